@@ -16,7 +16,7 @@ COPY src/Specs/Specs.csproj src/Specs/packages.lock.json src/Specs/
 COPY src/Sync/Sync.csproj src/Sync/packages.lock.json src/Sync/
 COPY src/Drift/Drift.csproj src/Drift/packages.lock.json src/Drift/
 COPY src/Reconcile/Reconcile.csproj src/Reconcile/packages.lock.json src/Reconcile/
-COPY src/Servers/Servers.csproj src/Servers/packages.lock.json src/Servers/
+COPY src/Monitoring/Monitoring.csproj src/Monitoring/packages.lock.json src/Monitoring/
 COPY src/Domains/Alertmanager/Domains.Alertmanager.csproj src/Domains/Alertmanager/packages.lock.json src/Domains/Alertmanager/
 COPY src/Domains/Etcd/Domains.Etcd.csproj src/Domains/Etcd/packages.lock.json src/Domains/Etcd/
 COPY src/Domains/Prometheus/Domains.Prometheus.csproj src/Domains/Prometheus/packages.lock.json src/Domains/Prometheus/

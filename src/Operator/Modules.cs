@@ -6,7 +6,7 @@ using GitOpsOperator.Domains.Etcd.Cli;
 using GitOpsOperator.Domains.Prometheus;
 using GitOpsOperator.Reconcile.Commands;
 using GitOpsOperator.Reconcile.Modules;
-using GitOpsOperator.Servers.Converting;
+using GitOpsOperator.Monitoring.Migration;
 using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Operator;

@@ -2,7 +2,8 @@ using System.Text;
 using GitOpsOperator.Reconcile.Checking;
 using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Reconcile.Reporting;
-using GitOpsOperator.Reconcile.Serving;
+using GitOpsOperator.Monitoring.Access;
+using GitOpsOperator.Reconcile.Pods;
 using GitOpsOperator.TestKit.Runs;
 
 namespace GitOpsOperator.Reconcile.Tests;

@@ -1,5 +1,5 @@
 using GitOpsOperator.Drift.Owners;
-using GitOpsOperator.Reconcile.Serving;
+using GitOpsOperator.Reconcile.Pods;
 using k8s.Models;
 
 namespace GitOpsOperator.Reconcile.Tests;

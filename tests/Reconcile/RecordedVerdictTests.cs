@@ -1,5 +1,5 @@
 using GitOpsOperator.Reconcile.Deciding;
-using GitOpsOperator.Reconcile.Tests.Proofs;
+using GitOpsOperator.Reconcile.Tests.ModelChecks;
 
 namespace GitOpsOperator.Reconcile.Tests;
 

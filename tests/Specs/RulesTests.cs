@@ -1,7 +1,7 @@
 using System.Text.RegularExpressions;
 using GitOpsOperator.Domains.Etcd.Spec;
 using GitOpsOperator.Domains.Prometheus.Spec;
-using GitOpsOperator.Servers.Spec;
+using GitOpsOperator.Monitoring.Spec;
 
 namespace GitOpsOperator.Specs.Tests;
 

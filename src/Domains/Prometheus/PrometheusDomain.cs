@@ -20,10 +20,10 @@ using GitOpsOperator.Reconcile.Modules;
 using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Reconcile.Preview;
 using GitOpsOperator.Reconcile.Reporting;
-using GitOpsOperator.Reconcile.Serving;
-using GitOpsOperator.Servers;
-using GitOpsOperator.Servers.Drifts;
-using GitOpsOperator.Servers.Observing;
+using GitOpsOperator.Monitoring.Access;
+using GitOpsOperator.Monitoring;
+using GitOpsOperator.Monitoring.Drifts;
+using GitOpsOperator.Monitoring.Observing;
 using GitOpsOperator.Specs;
 using Microsoft.Extensions.Logging;
 

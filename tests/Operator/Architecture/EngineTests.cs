@@ -1,7 +1,7 @@
 using System.Reflection;
 using System.Text.RegularExpressions;
 using GitOpsOperator.Reconcile.Steps;
-using GitOpsOperator.Servers.Steps;
+using GitOpsOperator.Monitoring.Steps;
 using GitOpsOperator.TestKit;
 
 namespace GitOpsOperator.Operator.Tests.Architecture;
@@ -27,7 +27,7 @@ public sealed partial class EngineTests
             { "Drift", "GitOpsOperator.Drift" },
             { "Sync", "GitOpsOperator.Sync" },
             { "Reconcile", "GitOpsOperator.Reconcile" },
-            { "Servers", "GitOpsOperator.Servers" },
+            { "Monitoring", "GitOpsOperator.Monitoring" },
             { Path.Combine("Domains", "Etcd"), "GitOpsOperator.Domains.Etcd" },
             { Path.Combine("Domains", "Prometheus"), "GitOpsOperator.Domains.Prometheus" },
             { Path.Combine("Domains", "Alertmanager"), "GitOpsOperator.Domains.Alertmanager" },

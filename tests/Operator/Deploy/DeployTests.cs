@@ -6,7 +6,7 @@ using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Domains.Etcd.Spec;
 using GitOpsOperator.Domains.Prometheus;
 using GitOpsOperator.Operator.Configuration;
-using GitOpsOperator.Operator.Tests.Accepted;
+using GitOpsOperator.Operator.Tests.KubernetesValidation;
 using GitOpsOperator.Operator.Tests.Outputs.Http;
 using GitOpsOperator.Sandbox.Api;
 using GitOpsOperator.Specs;

@@ -14,7 +14,7 @@ public sealed class BlockerReferenceTests
     [
         typeof(BlockerRule).Assembly,
         typeof(OperatorConfiguration).Assembly,
-        typeof(Servers.Steps.ServerBlockers).Assembly,
+        typeof(Monitoring.Steps.ServerBlockers).Assembly,
         .. new OperatorConfiguration().Modules.Select(module => module.GetType().Assembly),
     ];
 

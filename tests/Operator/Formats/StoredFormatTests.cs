@@ -8,7 +8,7 @@ using GitOpsOperator.Domains.Etcd.Spec;
 using GitOpsOperator.Domains.Prometheus.Live;
 using GitOpsOperator.Operator.Rollouts;
 using GitOpsOperator.Reconcile.References;
-using GitOpsOperator.Servers.Live;
+using GitOpsOperator.Monitoring.Live;
 using GitOpsOperator.TestKit;
 
 namespace GitOpsOperator.Operator.Tests.Formats;
@@ -24,7 +24,7 @@ public sealed class StoredFormatTests
         ["etcd-record"] = (typeof(EtcdRecordJson.Envelope), StoredJson.Record),
         ["etcd-storage"] = (typeof(EtcdStorage), StoredJson.Record),
         ["followed-manifest"] = (typeof(FollowedDocument), null),
-        ["held-change"] = (typeof(Servers.Live.HeldChange), null),
+        ["held-change"] = (typeof(Monitoring.Live.HeldChange), null),
         ["object-store"] = (typeof(EtcdObjectStore), StoredJson.Compact),
         ["prometheus-files"] = (typeof(ConfirmedFiles.Stored), null),
         ["rejected-files"] = (typeof(RejectedFiles), null),

@@ -1,7 +1,7 @@
 using System.Text;
 using GitOpsOperator.Domains.Alertmanager.Spec;
 using GitOpsOperator.Domains.Prometheus.Spec;
-using GitOpsOperator.Servers.Spec;
+using GitOpsOperator.Monitoring.Spec;
 using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Operator.Tests.Health;

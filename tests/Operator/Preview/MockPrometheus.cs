@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using System.Text.Json;
 using GitOpsOperator.Operator.Tests.Tenants;
-using GitOpsOperator.Reconcile.Serving;
+using GitOpsOperator.Monitoring.Access;
 using Microsoft.AspNetCore.Http;
 
 namespace GitOpsOperator.Operator.Tests.Preview;

@@ -8,7 +8,7 @@ using GitOpsOperator.Domains.Prometheus.Steps;
 using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Reconcile.Preview;
 using GitOpsOperator.Reconcile.Reviews;
-using GitOpsOperator.Servers.Steps;
+using GitOpsOperator.Monitoring.Steps;
 using GitOpsOperator.Specs;
 using GitOpsOperator.Specs.Configuration;
 using GitOpsOperator.TestKit;

@@ -2,8 +2,8 @@ using GitOpsOperator.Domains.Prometheus.Live;
 using GitOpsOperator.Domains.Prometheus.Preview;
 using GitOpsOperator.Domains.Prometheus.Spec;
 using GitOpsOperator.Reconcile.Preview;
-using GitOpsOperator.Reconcile.Serving;
-using GitOpsOperator.Servers.Live;
+using GitOpsOperator.Monitoring.Access;
+using GitOpsOperator.Monitoring.Live;
 using GitOpsOperator.Specs;
 using GitOpsOperator.TestKit;
 

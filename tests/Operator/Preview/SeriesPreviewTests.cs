@@ -2,7 +2,7 @@ using System.Diagnostics;
 using GitOpsOperator.Operator.PullRequests;
 using GitOpsOperator.Reconcile.Preview;
 using GitOpsOperator.Reconcile.Reviews;
-using GitOpsOperator.Reconcile.Serving;
+using GitOpsOperator.Monitoring.Access;
 using GitOpsOperator.TestKit;
 using Microsoft.Extensions.Time.Testing;
 using static GitOpsOperator.Operator.Tests.Preview.PreviewManifests;

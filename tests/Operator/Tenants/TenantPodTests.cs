@@ -4,7 +4,7 @@ using System.Text.Json;
 using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Operator.Tests.Running;
 using GitOpsOperator.Reconcile.Reporting;
-using GitOpsOperator.Reconcile.Serving;
+using GitOpsOperator.Monitoring.Access;
 using GitOpsOperator.TestKit;
 using GitOpsOperator.TestKit.Etcd;
 using GitOpsOperator.TestKit.Git;

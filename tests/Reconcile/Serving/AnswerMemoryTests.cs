@@ -1,4 +1,4 @@
-using GitOpsOperator.Reconcile.Serving;
+using GitOpsOperator.Monitoring.Access;
 using GitOpsOperator.TestKit;
 using Microsoft.Extensions.Time.Testing;
 

@@ -1,5 +1,5 @@
 using System.Text;
-using GitOpsOperator.Reconcile.Serving;
+using GitOpsOperator.Monitoring.Access;
 using GitOpsOperator.TestKit;
 
 namespace GitOpsOperator.Reconcile.Tests.Serving;

@@ -1,7 +1,7 @@
 using GitOpsOperator.Domains.Etcd.Planning;
-using GitOpsOperator.Domains.Etcd.Tests.Proofs;
+using GitOpsOperator.Domains.Etcd.Tests.ModelChecks;
 using GitOpsOperator.Reconcile.Recording;
-using GitOpsOperator.Reconcile.Tests.Proofs;
+using GitOpsOperator.Reconcile.Tests.ModelChecks;
 
 namespace GitOpsOperator.TestKit.Runs;
 

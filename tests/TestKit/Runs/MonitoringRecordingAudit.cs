@@ -1,7 +1,7 @@
-using GitOpsOperator.Domains.Prometheus.Tests.Proofs;
+using GitOpsOperator.Domains.Prometheus.Tests.ModelChecks;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Recording;
-using GitOpsOperator.Reconcile.Tests.Proofs;
+using GitOpsOperator.Reconcile.Tests.ModelChecks;
 
 namespace GitOpsOperator.TestKit.Runs;
 

@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 using GitOpsOperator.Domains.Alertmanager.Configuration;
 using GitOpsOperator.Domains.Alertmanager.Spec;
 using GitOpsOperator.Reconcile.References;
-using GitOpsOperator.Servers.Selection;
+using GitOpsOperator.Monitoring.Selection;
 
 namespace GitOpsOperator.Domains.Alertmanager.Assembling;
 

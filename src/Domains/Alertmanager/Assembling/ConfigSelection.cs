@@ -1,5 +1,5 @@
 using GitOpsOperator.Domains.Alertmanager.Spec;
-using GitOpsOperator.Servers.Selection;
+using GitOpsOperator.Monitoring.Selection;
 
 namespace GitOpsOperator.Domains.Alertmanager.Assembling;
 

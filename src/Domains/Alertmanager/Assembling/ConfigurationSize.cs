@@ -1,6 +1,6 @@
 using System.Text;
 using GitOpsOperator.Domains.Alertmanager.Configuration;
-using GitOpsOperator.Reconcile.Serving;
+using GitOpsOperator.Monitoring.Pods;
 using GitOpsOperator.Specs.Configuration;
 
 namespace GitOpsOperator.Domains.Alertmanager.Assembling;

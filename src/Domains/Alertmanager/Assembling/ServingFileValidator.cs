@@ -2,7 +2,8 @@ using GitOpsOperator.Domains.Alertmanager.Configuration;
 using GitOpsOperator.Domains.Alertmanager.Live.Access;
 using GitOpsOperator.Domains.Alertmanager.Spec;
 using GitOpsOperator.Reconcile.References;
-using GitOpsOperator.Reconcile.Serving;
+using GitOpsOperator.Monitoring.Access;
+using GitOpsOperator.Monitoring.Pods;
 
 namespace GitOpsOperator.Domains.Alertmanager.Assembling;
 

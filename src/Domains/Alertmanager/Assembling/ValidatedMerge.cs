@@ -1,7 +1,7 @@
 using GitOpsOperator.Domains.Alertmanager.Configuration;
 using GitOpsOperator.Domains.Alertmanager.Live;
 using GitOpsOperator.Domains.Alertmanager.Spec;
-using GitOpsOperator.Servers.Selection;
+using GitOpsOperator.Monitoring.Selection;
 
 namespace GitOpsOperator.Domains.Alertmanager.Assembling;
 

@@ -1,5 +1,6 @@
 using GitOpsOperator.Domains.Alertmanager.Spec;
-using GitOpsOperator.Reconcile.Serving;
+using GitOpsOperator.Monitoring.Access;
+using GitOpsOperator.Monitoring.Pods;
 using GitOpsOperator.Specs.Configuration;
 using GitOpsOperator.Specs.Kubernetes;
 

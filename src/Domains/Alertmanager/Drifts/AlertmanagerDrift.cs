@@ -1,5 +1,5 @@
 using GitOpsOperator.Drift.Cache;
-using GitOpsOperator.Servers.Drifts;
+using GitOpsOperator.Monitoring.Drifts;
 
 namespace GitOpsOperator.Domains.Alertmanager.Drifts;
 

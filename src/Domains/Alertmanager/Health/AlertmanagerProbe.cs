@@ -3,8 +3,8 @@ using System.Globalization;
 using GitOpsOperator.Domains.Alertmanager.Live;
 using GitOpsOperator.Domains.Alertmanager.Live.Access;
 using GitOpsOperator.Reconcile.Health;
-using GitOpsOperator.Reconcile.Serving;
-using GitOpsOperator.Servers.Health;
+using GitOpsOperator.Monitoring.Access;
+using GitOpsOperator.Monitoring.Health;
 
 namespace GitOpsOperator.Domains.Alertmanager.Health;
 

@@ -1,7 +1,7 @@
 using GitOpsOperator.Domains.Alertmanager.Live.Access;
 using GitOpsOperator.Drift.Cache;
-using GitOpsOperator.Reconcile.Serving;
-using GitOpsOperator.Servers.Observing;
+using GitOpsOperator.Monitoring.Access;
+using GitOpsOperator.Monitoring.Observing;
 using k8s.Models;
 
 namespace GitOpsOperator.Domains.Alertmanager.Live;

@@ -7,7 +7,7 @@ using GitOpsOperator.Domains.Alertmanager.Steps;
 using GitOpsOperator.Reconcile.Approvals;
 using GitOpsOperator.Reconcile.Commands;
 using GitOpsOperator.Reconcile.Writing;
-using GitOpsOperator.Servers.Converting;
+using GitOpsOperator.Monitoring.Migration;
 using GitOpsOperator.Specs;
 using k8s;
 using k8s.Autorest;

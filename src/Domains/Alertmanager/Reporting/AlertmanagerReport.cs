@@ -4,8 +4,8 @@ using GitOpsOperator.Domains.Alertmanager.Steps;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Health;
 using GitOpsOperator.Reconcile.Reporting;
-using GitOpsOperator.Reconcile.Serving;
-using GitOpsOperator.Servers.Reporting;
+using GitOpsOperator.Monitoring.Access;
+using GitOpsOperator.Monitoring.Reporting;
 
 namespace GitOpsOperator.Domains.Alertmanager.Reporting;
 

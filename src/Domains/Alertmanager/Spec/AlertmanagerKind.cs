@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 using GitOpsOperator.Reconcile.Rendering;
-using GitOpsOperator.Servers.Spec;
+using GitOpsOperator.Monitoring.Spec;
 using GitOpsOperator.Specs;
 using GitOpsOperator.Specs.Kubernetes;
 using GitOpsOperator.Specs.Reading;

@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 using System.Text.RegularExpressions;
-using GitOpsOperator.Reconcile.Serving;
+using GitOpsOperator.Monitoring.Pods;
 using GitOpsOperator.Specs.Kubernetes;
 
 namespace GitOpsOperator.Domains.Alertmanager.Spec;

@@ -1,5 +1,5 @@
 using GitOpsOperator.Domains.Alertmanager.Live;
-using GitOpsOperator.Reconcile.Serving;
+using GitOpsOperator.Monitoring.Access;
 using GitOpsOperator.Reconcile.Steps;
 
 namespace GitOpsOperator.Domains.Alertmanager.Steps;

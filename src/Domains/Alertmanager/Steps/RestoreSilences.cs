@@ -1,6 +1,6 @@
 using System.Text.Json;
 using GitOpsOperator.Domains.Alertmanager.Live;
-using GitOpsOperator.Reconcile.Serving;
+using GitOpsOperator.Monitoring.Access;
 using GitOpsOperator.Reconcile.Steps;
 using GitOpsOperator.Reconcile.Writing;
 using GitOpsOperator.Specs;

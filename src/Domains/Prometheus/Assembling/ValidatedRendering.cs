@@ -1,7 +1,7 @@
 using GitOpsOperator.Domains.Prometheus.Checking;
 using GitOpsOperator.Domains.Prometheus.Configuration;
 using GitOpsOperator.Reconcile.Checking;
-using GitOpsOperator.Servers.Selection;
+using GitOpsOperator.Monitoring.Selection;
 
 namespace GitOpsOperator.Domains.Prometheus.Assembling;
 

@@ -6,7 +6,7 @@ using GitOpsOperator.Domains.Prometheus.Preview;
 using GitOpsOperator.Domains.Prometheus.Spec;
 using GitOpsOperator.Reconcile.Modules;
 using GitOpsOperator.Reconcile.Preview;
-using GitOpsOperator.Servers.Reporting;
+using GitOpsOperator.Monitoring.Reporting;
 using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Domains.Prometheus.Cli;

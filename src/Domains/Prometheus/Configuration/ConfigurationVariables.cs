@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 using GitOpsOperator.Domains.Prometheus.Spec;
-using GitOpsOperator.Servers.Spec;
+using GitOpsOperator.Monitoring.Spec;
 
 namespace GitOpsOperator.Domains.Prometheus.Configuration;
 

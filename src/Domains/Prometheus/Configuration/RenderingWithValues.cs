@@ -3,9 +3,10 @@ using System.Net;
 using System.Security.Cryptography;
 using GitOpsOperator.Domains.Prometheus.Live.Access;
 using GitOpsOperator.Domains.Prometheus.Spec;
-using GitOpsOperator.Reconcile.Serving;
+using GitOpsOperator.Monitoring.Access;
+using GitOpsOperator.Monitoring.Pods;
 using GitOpsOperator.Reconcile.Writing;
-using GitOpsOperator.Servers.Selection;
+using GitOpsOperator.Monitoring.Selection;
 
 namespace GitOpsOperator.Domains.Prometheus.Configuration;
 

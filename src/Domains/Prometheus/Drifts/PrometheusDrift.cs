@@ -3,7 +3,7 @@ using GitOpsOperator.Domains.Prometheus.Rendering;
 using GitOpsOperator.Domains.Prometheus.Steps;
 using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Drift.Comparison;
-using GitOpsOperator.Servers.Drifts;
+using GitOpsOperator.Monitoring.Drifts;
 using k8s.Models;
 
 namespace GitOpsOperator.Domains.Prometheus.Drifts;

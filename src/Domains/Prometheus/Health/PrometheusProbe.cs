@@ -3,8 +3,8 @@ using GitOpsOperator.Domains.Prometheus.Configuration;
 using GitOpsOperator.Domains.Prometheus.Live;
 using GitOpsOperator.Domains.Prometheus.Live.Access;
 using GitOpsOperator.Reconcile.Health;
-using GitOpsOperator.Reconcile.Serving;
-using GitOpsOperator.Servers.Health;
+using GitOpsOperator.Monitoring.Access;
+using GitOpsOperator.Monitoring.Health;
 
 namespace GitOpsOperator.Domains.Prometheus.Health;
 

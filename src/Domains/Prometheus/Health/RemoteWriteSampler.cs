@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using GitOpsOperator.Reconcile.Health;
-using GitOpsOperator.Reconcile.Serving;
-using GitOpsOperator.Servers.Health;
+using GitOpsOperator.Monitoring.Access;
+using GitOpsOperator.Monitoring.Health;
 
 namespace GitOpsOperator.Domains.Prometheus.Health;
 

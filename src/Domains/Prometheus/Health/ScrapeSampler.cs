@@ -1,7 +1,7 @@
 using GitOpsOperator.Domains.Prometheus.Configuration;
 using GitOpsOperator.Domains.Prometheus.Live.Access;
 using GitOpsOperator.Reconcile.Health;
-using GitOpsOperator.Servers.Health;
+using GitOpsOperator.Monitoring.Health;
 
 namespace GitOpsOperator.Domains.Prometheus.Health;
 

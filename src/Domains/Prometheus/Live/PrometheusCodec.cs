@@ -1,6 +1,6 @@
 using System.Runtime.CompilerServices;
 using GitOpsOperator.Drift.Cache;
-using GitOpsOperator.Servers.Observing;
+using GitOpsOperator.Monitoring.Observing;
 using k8s.Models;
 
 namespace GitOpsOperator.Domains.Prometheus.Live;

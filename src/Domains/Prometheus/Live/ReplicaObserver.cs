@@ -1,8 +1,8 @@
 using System.Collections.Concurrent;
 using GitOpsOperator.Domains.Prometheus.Live.Access;
 using GitOpsOperator.Drift.Cache;
-using GitOpsOperator.Reconcile.Serving;
-using GitOpsOperator.Servers.Observing;
+using GitOpsOperator.Monitoring.Access;
+using GitOpsOperator.Monitoring.Observing;
 using k8s.Models;
 
 namespace GitOpsOperator.Domains.Prometheus.Live;

@@ -3,7 +3,7 @@ using GitOpsOperator.Domains.Prometheus.Live;
 using GitOpsOperator.Domains.Prometheus.Rendering;
 using GitOpsOperator.Domains.Prometheus.Steps;
 using GitOpsOperator.Reconcile.Deciding;
-using GitOpsOperator.Servers.Health;
+using GitOpsOperator.Monitoring.Health;
 
 namespace GitOpsOperator.Domains.Prometheus.Planning;
 

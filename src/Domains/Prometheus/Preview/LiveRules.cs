@@ -2,7 +2,7 @@ using GitOpsOperator.Domains.Prometheus.Live;
 using GitOpsOperator.Domains.Prometheus.Spec;
 using GitOpsOperator.Reconcile.Connecting;
 using GitOpsOperator.Reconcile.Preview;
-using GitOpsOperator.Reconcile.Serving;
+using GitOpsOperator.Monitoring.Access;
 
 namespace GitOpsOperator.Domains.Prometheus.Preview;
 

@@ -3,7 +3,7 @@ using System.Globalization;
 using System.Net;
 using System.Text.Json;
 using GitOpsOperator.Reconcile.Preview;
-using GitOpsOperator.Reconcile.Serving;
+using GitOpsOperator.Monitoring.Access;
 using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Domains.Prometheus.Preview;

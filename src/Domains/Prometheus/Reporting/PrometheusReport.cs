@@ -5,8 +5,8 @@ using GitOpsOperator.Domains.Prometheus.Rendering;
 using GitOpsOperator.Domains.Prometheus.Steps;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Reporting;
-using GitOpsOperator.Reconcile.Serving;
-using GitOpsOperator.Servers.Reporting;
+using GitOpsOperator.Monitoring.Access;
+using GitOpsOperator.Monitoring.Reporting;
 
 namespace GitOpsOperator.Domains.Prometheus.Reporting;
 

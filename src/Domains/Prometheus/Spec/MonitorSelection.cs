@@ -1,4 +1,4 @@
-using GitOpsOperator.Servers.Selection;
+using GitOpsOperator.Monitoring.Selection;
 using GitOpsOperator.Specs.Kubernetes;
 
 namespace GitOpsOperator.Domains.Prometheus.Spec;

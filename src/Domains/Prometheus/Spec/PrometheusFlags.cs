@@ -1,4 +1,4 @@
-using GitOpsOperator.Reconcile.Serving;
+using GitOpsOperator.Monitoring.Pods;
 
 namespace GitOpsOperator.Domains.Prometheus.Spec;
 

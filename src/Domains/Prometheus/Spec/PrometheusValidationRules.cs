@@ -1,5 +1,5 @@
 using System.Collections.Immutable;
-using GitOpsOperator.Servers.Spec;
+using GitOpsOperator.Monitoring.Spec;
 using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Domains.Prometheus.Spec;

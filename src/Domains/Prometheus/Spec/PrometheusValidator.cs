@@ -1,5 +1,5 @@
 using System.Text.RegularExpressions;
-using GitOpsOperator.Reconcile.Serving;
+using GitOpsOperator.Monitoring.Pods;
 using GitOpsOperator.Specs;
 using GitOpsOperator.Specs.Kubernetes;
 using GitOpsOperator.Specs.Reading;

@@ -1,12 +1,12 @@
 using GitOpsOperator.Domains.Prometheus.Live;
 using GitOpsOperator.Reconcile.Deciding;
-using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Servers.Steps.ServerStep>;
+using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Monitoring.Steps.ServerStep>;
 
 namespace GitOpsOperator.Domains.Prometheus.Steps;
 
 /// <summary>
 /// Compares the first upgraded replica with a replica of the previous version. The upgraded replica must scrape about as many targets as
-/// the old replica. <see cref="Servers.Health.HealthCanary"/> compares the health checks.
+/// the old replica. <see cref="Monitoring.Health.HealthCanary"/> compares the health checks.
 /// </summary>
 internal static class CanaryComparison
 {

@@ -3,7 +3,7 @@ using GitOpsOperator.Operator.Configuration;
 using GitOpsOperator.Operator.Hosting;
 using GitOpsOperator.Reconcile.Connecting;
 using GitOpsOperator.Reconcile.Reviews;
-using GitOpsOperator.Reconcile.Serving;
+using GitOpsOperator.Reconcile.Pods;
 using k8s;
 using k8s.Autorest;
 using k8s.Models;

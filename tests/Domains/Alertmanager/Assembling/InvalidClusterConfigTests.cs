@@ -5,7 +5,7 @@ using GitOpsOperator.Domains.Alertmanager.Rendering;
 using GitOpsOperator.Domains.Alertmanager.Spec;
 using GitOpsOperator.Domains.Alertmanager.Steps;
 using GitOpsOperator.Reconcile.References;
-using GitOpsOperator.Servers.Reporting;
+using GitOpsOperator.Monitoring.Reporting;
 using GitOpsOperator.Specs;
 using static GitOpsOperator.Domains.Alertmanager.Tests.AlertmanagerScene;
 

@@ -8,7 +8,7 @@ using GitOpsOperator.Domains.Alertmanager.Steps;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Health;
 using GitOpsOperator.Reconcile.Tests.Serving;
-using GitOpsOperator.Servers.Health;
+using GitOpsOperator.Monitoring.Health;
 using Microsoft.Extensions.Time.Testing;
 using static GitOpsOperator.Domains.Alertmanager.Tests.AlertmanagerScene;
 

@@ -2,7 +2,7 @@ using System.Net;
 using System.Text;
 using GitOpsOperator.Domains.Alertmanager.Live;
 using GitOpsOperator.Domains.Alertmanager.Live.Access;
-using GitOpsOperator.Reconcile.Serving;
+using GitOpsOperator.Monitoring.Access;
 using GitOpsOperator.Reconcile.Tests.Serving;
 using Microsoft.Extensions.Time.Testing;
 

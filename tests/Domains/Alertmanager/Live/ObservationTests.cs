@@ -6,8 +6,8 @@ using GitOpsOperator.Domains.Alertmanager.Live.Access;
 using GitOpsOperator.Domains.Alertmanager.Rendering;
 using GitOpsOperator.Domains.Alertmanager.Steps;
 using GitOpsOperator.Drift.Comparison;
-using GitOpsOperator.Servers.Observing;
-using GitOpsOperator.Servers.Tests;
+using GitOpsOperator.Monitoring.Observing;
+using GitOpsOperator.Monitoring.Tests;
 using GitOpsOperator.TestKit.Drift;
 using static GitOpsOperator.Domains.Alertmanager.Tests.AlertmanagerScene;
 

@@ -1,6 +1,6 @@
 using GitOpsOperator.Domains.Alertmanager.Configuration;
 using GitOpsOperator.Domains.Alertmanager.Rendering;
-using GitOpsOperator.Servers.Tests;
+using GitOpsOperator.Monitoring.Tests;
 using static GitOpsOperator.Domains.Alertmanager.Tests.AlertmanagerScene;
 
 namespace GitOpsOperator.Domains.Alertmanager.Tests.Live;

@@ -1,4 +1,4 @@
-using GitOpsOperator.Servers.Tests.Proofs;
+using GitOpsOperator.Monitoring.Tests.ModelChecks;
 
 namespace GitOpsOperator.Domains.Alertmanager.Tests.Spec;
 

@@ -1,6 +1,6 @@
 using System.Text;
 using GitOpsOperator.Domains.Alertmanager.Spec;
-using GitOpsOperator.Servers.Upstream;
+using GitOpsOperator.Monitoring.Upstream;
 using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Domains.Alertmanager.Tests.Spec;

@@ -3,7 +3,7 @@ using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Domains.Etcd.Planning;
 using GitOpsOperator.Domains.Etcd.Steps;
 using GitOpsOperator.Domains.Etcd.Tests.Planning;
-using GitOpsOperator.Domains.Etcd.Tests.Proofs;
+using GitOpsOperator.Domains.Etcd.Tests.ModelChecks;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Plans;
 using Microsoft.Extensions.Time.Testing;

@@ -2,7 +2,7 @@ using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Domains.Etcd.Planning;
 using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Reconcile.Reporting;
-using GitOpsOperator.Reconcile.Tests.Proofs;
+using GitOpsOperator.Reconcile.Tests.ModelChecks;
 using GitOpsOperator.TestKit;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Simulation;

@@ -1,6 +1,6 @@
 using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Domains.Etcd.Planning;
-using GitOpsOperator.Domains.Etcd.Tests.Proofs;
+using GitOpsOperator.Domains.Etcd.Tests.ModelChecks;
 using GitOpsOperator.Reconcile.Recording;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Simulation;

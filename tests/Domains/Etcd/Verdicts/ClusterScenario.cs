@@ -1,6 +1,6 @@
 using System.Text.Json.Nodes;
 using GitOpsOperator.Domains.Etcd.Tests.Simulation;
-using GitOpsOperator.Reconcile.Tests.Proofs;
+using GitOpsOperator.Reconcile.Tests.ModelChecks;
 using GitOpsOperator.Specs;
 using GitOpsOperator.TestKit.Documents;
 

@@ -7,7 +7,7 @@ using GitOpsOperator.Domains.Prometheus.Live;
 using GitOpsOperator.Domains.Prometheus.Spec;
 using GitOpsOperator.Domains.Prometheus.Steps;
 using GitOpsOperator.Domains.Prometheus.Tests.Planning;
-using GitOpsOperator.Servers.Reporting;
+using GitOpsOperator.Monitoring.Reporting;
 using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.Assembling;

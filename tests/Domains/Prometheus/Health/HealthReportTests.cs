@@ -3,7 +3,7 @@ using GitOpsOperator.Domains.Prometheus.Planning;
 using GitOpsOperator.Domains.Prometheus.Reporting;
 using GitOpsOperator.Reconcile.Health;
 using GitOpsOperator.Reconcile.Reporting;
-using GitOpsOperator.Servers.Health;
+using GitOpsOperator.Monitoring.Health;
 using static GitOpsOperator.Domains.Prometheus.Tests.Health.HealthScene;
 using static GitOpsOperator.Domains.Prometheus.Tests.Planning.PrometheusScene;
 

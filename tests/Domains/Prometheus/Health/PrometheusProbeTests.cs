@@ -5,7 +5,7 @@ using GitOpsOperator.Domains.Prometheus.Live;
 using GitOpsOperator.Domains.Prometheus.Live.Access;
 using GitOpsOperator.Reconcile.Health;
 using GitOpsOperator.Reconcile.Tests.Serving;
-using GitOpsOperator.Servers.Health;
+using GitOpsOperator.Monitoring.Health;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.Health;
 

@@ -11,7 +11,7 @@ using GitOpsOperator.Reconcile.Loop;
 using GitOpsOperator.Reconcile.Modules;
 using GitOpsOperator.Reconcile.Writing;
 using GitOpsOperator.Sandbox.Api;
-using GitOpsOperator.Servers.Argo;
+using GitOpsOperator.Monitoring.Argo;
 using GitOpsOperator.Specs;
 using GitOpsOperator.TestKit;
 using k8s;

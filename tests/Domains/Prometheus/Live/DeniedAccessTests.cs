@@ -1,6 +1,6 @@
 using System.Net;
 using GitOpsOperator.Domains.Prometheus.Live.Access;
-using GitOpsOperator.Reconcile.Serving;
+using GitOpsOperator.Monitoring.Access;
 using GitOpsOperator.Reconcile.Tests.Serving;
 using Microsoft.Extensions.Time.Testing;
 

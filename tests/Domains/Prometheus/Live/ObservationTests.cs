@@ -5,8 +5,8 @@ using GitOpsOperator.Domains.Prometheus.Rendering;
 using GitOpsOperator.Domains.Prometheus.Steps;
 using GitOpsOperator.Drift.Comparison;
 using GitOpsOperator.Drift.Owners;
-using GitOpsOperator.Servers.Observing;
-using GitOpsOperator.Servers.Tests;
+using GitOpsOperator.Monitoring.Observing;
+using GitOpsOperator.Monitoring.Tests;
 using GitOpsOperator.TestKit.Drift;
 using static GitOpsOperator.Domains.Prometheus.Tests.Planning.PrometheusScene;
 

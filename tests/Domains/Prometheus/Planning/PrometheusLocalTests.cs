@@ -1,6 +1,6 @@
 using GitOpsOperator.Domains.Prometheus.Planning;
 using GitOpsOperator.Domains.Prometheus.Reporting;
-using GitOpsOperator.Servers.Observing;
+using GitOpsOperator.Monitoring.Observing;
 using k8s.Models;
 using static GitOpsOperator.Domains.Prometheus.Tests.Planning.PrometheusScene;
 

@@ -3,7 +3,7 @@ using GitOpsOperator.Domains.Prometheus.Live.Access;
 using GitOpsOperator.Domains.Prometheus.Planning;
 using GitOpsOperator.Domains.Prometheus.Rendering;
 using GitOpsOperator.Domains.Prometheus.Steps;
-using GitOpsOperator.Reconcile.Serving;
+using GitOpsOperator.Monitoring.Access;
 using k8s.Models;
 using static GitOpsOperator.Domains.Prometheus.Tests.Planning.PrometheusScene;
 

@@ -4,7 +4,7 @@ using GitOpsOperator.Domains.Prometheus.Planning;
 using GitOpsOperator.Domains.Prometheus.Steps;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Plans;
-using GitOpsOperator.Servers.Observing;
+using GitOpsOperator.Monitoring.Observing;
 using k8s.Models;
 using static GitOpsOperator.Domains.Prometheus.Tests.Planning.PrometheusScene;
 

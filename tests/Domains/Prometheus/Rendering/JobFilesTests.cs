@@ -15,7 +15,7 @@ using GitOpsOperator.Domains.Prometheus.Steps;
 using GitOpsOperator.Domains.Prometheus.Tests.Live;
 using GitOpsOperator.Domains.Prometheus.Tests.Planning;
 using GitOpsOperator.Reconcile.Deciding;
-using GitOpsOperator.Reconcile.Serving;
+using GitOpsOperator.Monitoring.Access;
 using GitOpsOperator.TestKit;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.Rendering;

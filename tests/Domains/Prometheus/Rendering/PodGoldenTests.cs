@@ -1,6 +1,6 @@
 using GitOpsOperator.Domains.Prometheus.Live;
 using GitOpsOperator.Domains.Prometheus.Rendering;
-using GitOpsOperator.Servers.Tests;
+using GitOpsOperator.Monitoring.Tests;
 using static GitOpsOperator.Domains.Prometheus.Tests.Planning.PrometheusScene;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.Rendering;

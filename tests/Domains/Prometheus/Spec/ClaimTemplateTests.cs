@@ -1,6 +1,6 @@
 using System.Text;
 using GitOpsOperator.Domains.Prometheus.Spec;
-using GitOpsOperator.Servers.Tests.Proofs;
+using GitOpsOperator.Monitoring.Tests.ModelChecks;
 using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.Spec;

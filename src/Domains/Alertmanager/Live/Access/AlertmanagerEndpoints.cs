@@ -1,7 +1,7 @@
 using System.Net;
 using System.Text.Json;
 using GitOpsOperator.Reconcile.Connecting;
-using GitOpsOperator.Reconcile.Serving;
+using GitOpsOperator.Monitoring.Access;
 
 namespace GitOpsOperator.Domains.Alertmanager.Live.Access;
 

@@ -1,5 +1,5 @@
 using System.Net;
-using GitOpsOperator.Reconcile.Serving;
+using GitOpsOperator.Reconcile.Pods;
 using GitOpsOperator.Reconcile.Steps;
 using k8s;
 using k8s.Autorest;

@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using GitOpsOperator.Domains.Prometheus.Live;
 using GitOpsOperator.Domains.Prometheus.Spec;
-using GitOpsOperator.Servers.Selection;
+using GitOpsOperator.Monitoring.Selection;
 using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Domains.Prometheus.Configuration;

@@ -1,5 +1,5 @@
 using System.Collections.Immutable;
-using GitOpsOperator.Reconcile.Serving;
+using GitOpsOperator.Monitoring.Access;
 
 namespace GitOpsOperator.Domains.Prometheus.Live.Access;
 

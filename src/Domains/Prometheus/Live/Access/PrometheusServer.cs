@@ -1,4 +1,4 @@
-using GitOpsOperator.Reconcile.Serving;
+using GitOpsOperator.Monitoring.Pods;
 using GitOpsOperator.Specs.Kubernetes;
 
 namespace GitOpsOperator.Domains.Prometheus.Live.Access;

@@ -1,0 +1,38 @@
+using System.Globalization;
+using System.Text.RegularExpressions;
+
+namespace GitOpsOperator.Monitoring.Access;
+
+/// <summary>One series of a metric with labels.</summary>
+public sealed partial record MetricSeries(IReadOnlyDictionary<string, string> Labels, double Value)
+{
+    /// <summary>Returns a label's value, which is empty if the series lacks the label.</summary>
+    public string this[string label] => Labels.GetValueOrDefault(label, "");
+
+    /// <summary>Parses the part of a line that follows the metric name. Returns null if it is malformed or has no finite value.</summary>
+    internal static MetricSeries? Parse(string text)
+    {
+        var match = LabelsAndValueRegex().Match(text);
+        if (
+            !double.TryParse(match.Groups["number"].ValueSpan, NumberStyles.Float, CultureInfo.InvariantCulture, out var value)
+            || !double.IsFinite(value)
+        )
+        {
+            return null;
+        }
+
+        var labels = new Dictionary<string, string>(StringComparer.Ordinal);
+        foreach (var (name, escaped) in match.Groups["name"].Captures.Zip(match.Groups["value"].Captures))
+        {
+            labels[name.Value] = EscapeRegex().Replace(escaped.Value, escape => escape.Value[1] == 'n' ? "\n" : escape.Value[1..]);
+        }
+
+        return new(labels, value);
+    }
+
+    [GeneratedRegex("""^\{(?>(?<name>\w+)="(?<value>(?>[^"\\]|\\.)*)",?)*\} (?<number>\S+)""", RegexOptions.CultureInvariant)]
+    private static partial Regex LabelsAndValueRegex();
+
+    [GeneratedRegex("""\\.""", RegexOptions.CultureInvariant)]
+    private static partial Regex EscapeRegex();
+}

@@ -1,0 +1,40 @@
+using System.Collections.Concurrent;
+using GitOpsOperator.Reconcile.References;
+
+namespace GitOpsOperator.Monitoring.Access;
+
+/// <summary>Reads an entry of a Secret or ConfigMap. Returns null if the entry does not exist or access is denied.</summary>
+public delegate Task<string?> ReadEntry(string @namespace, MountedEntry entry, CancellationToken cancellationToken);
+
+/// <summary>Tracks the current and the previous TLS certificate of each server. The operator accepts either certificate.</summary>
+public sealed class ServerCertificates(ReadEntry readEntry)
+{
+    private readonly ConcurrentDictionary<(string Namespace, MountedEntry Entry), ServerTrust> _trustByEntry = [];
+
+    public static ServerCertificates FromReferences(ReferencedObjects referenced) =>
+        new(
+            (@namespace, entry, cancellationToken) =>
+                referenced.ReadAsync(new(entry.IsSecret, @namespace, entry.Name), entry.Key, cancellationToken)
+        );
+
+    /// <summary>Adds the expected certificates to an address.</summary>
+    /// <param name="namespace">The pod's namespace.</param>
+    public async Task<ServerAddress> WithTrustAsync(string @namespace, ServerAddress address, CancellationToken cancellationToken)
+    {
+        if (address.CertificateFile is not { } file || MountedEntry.FindCertificateEntry(file) is not { } entry)
+        {
+            return address;
+        }
+
+        // A pod keeps its mounted files after the Secret is deleted, so continue to trust the previously read certificates.
+        var previous = _trustByEntry.GetValueOrDefault((@namespace, entry), ServerTrust.None);
+        var trust = await readEntry(@namespace, entry, cancellationToken) is { } pem
+            ? _trustByEntry.AddOrUpdate(
+                (@namespace, entry),
+                _ => previous.WithCertificate(pem),
+                (_, current) => current.WithCertificate(pem)
+            )
+            : previous;
+        return address with { Trust = trust, UnreadCertificate = trust == ServerTrust.None ? entry.Describe(@namespace) : null };
+    }
+}

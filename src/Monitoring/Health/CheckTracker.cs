@@ -1,0 +1,112 @@
+using System.Collections.Immutable;
+using GitOpsOperator.Reconcile.Health;
+
+namespace GitOpsOperator.Monitoring.Health;
+
+/// <summary>Turns the samples of one check on a replica group into a result that ignores brief failures. Times are monotonic.</summary>
+internal sealed class CheckTracker(HealthCheck check)
+{
+    /// <summary>The longest time after a reload for which a rollout waits for evidence.</summary>
+    public static readonly TimeSpan MaxEvidenceWait = TimeSpan.FromMinutes(2);
+
+    private Dictionary<string, Sighting> _sightings = [];
+    private Dictionary<string, DeliveryTracker> _deliveries = [];
+    private TimeSpan? _sampledAt;
+    private bool _hasVerdict;
+    private HealthResult? _lastResult;
+
+    /// <param name="sample">A sample from <see cref="GroupCounters"/>, whose delivery counters are increases.</param>
+    /// <param name="loadedAt">The time at which the server was first observed with its current configuration.</param>
+    /// <param name="settleTime">See <see cref="IHealthProbe.SettleTime"/>.</param>
+    public HealthResult Update(CheckSample sample, TimeSpan now, TimeSpan loadedAt, TimeSpan settleTime)
+    {
+        if (!sample.IsObserved)
+        {
+            // One failed request keeps the last result, but a rollout must not rely on that result.
+            return _lastResult is not null && now - _sampledAt < check.Grace
+                ? _lastResult with
+                {
+                    IsSettling = true,
+                }
+                : new(check, []) { IsObserved = false, IsSettling = now - loadedAt < MaxEvidenceWait };
+        }
+
+        var problems = MergeProblems(
+            TrackProblems(sample, now, loadedAt).Concat(TrackDeliveries(sample, now, hasReloaded: _sampledAt < loadedAt))
+        );
+        _sampledAt = now;
+        var awaitsEvidence = sample.AwaitsEvidence && now - loadedAt < MaxEvidenceWait;
+        var result = new HealthResult(check, problems) { Working = sample.Working, IsSettling = awaitsEvidence };
+        _hasVerdict |= !result.IsPending || result.Confirmed.Any();
+        return _lastResult = result with { HasVerdict = _hasVerdict, IsSettling = awaitsEvidence || now - loadedAt < settleTime };
+    }
+
+    /// <summary>Keeps the most certain problem for each key, and sorts the result by key.</summary>
+    public static ImmutableArray<HealthProblem> MergeProblems(IEnumerable<HealthProblem> problems) =>
+        [
+            .. problems
+                .GroupBy(problem => problem.Key)
+                .Select(group => group.MaxBy(problem => problem.State)!)
+                .OrderBy(problem => problem.Key, StringComparer.Ordinal),
+        ];
+
+    private IEnumerable<HealthProblem> TrackProblems(CheckSample sample, TimeSpan now, TimeSpan loadedAt)
+    {
+        Dictionary<string, Sighting> sightings = [];
+        foreach (var problem in sample.Problems)
+        {
+            // A problem in the first sample is assumed to be as old as the configuration, so an operator restart does not hide it.
+            var since = _sightings.GetValueOrDefault(problem.Key)?.Since ?? (_sampledAt is null ? loadedAt : now);
+            var state = now - since >= check.Grace ? ProblemState.Confirmed : ProblemState.Suspected;
+            sightings.TryAdd(problem.Key, new(problem with { State = state }, since, now));
+        }
+
+        foreach (var (key, sighting) in _sightings.Where(entry => entry.Value.Problem.State == ProblemState.Confirmed))
+        {
+            // A problem that disappears with a reload was fixed. Any other problem may be intermittent.
+            var mayReturn = sighting.LastSeen >= loadedAt && now - sighting.LastSeen < check.Grace;
+            if (mayReturn || sample.Undecided.Contains(key))
+            {
+                sightings.TryAdd(key, sighting);
+            }
+        }
+
+        _sightings = sightings;
+        return sightings.Values.Select(sighting => sighting.Problem);
+    }
+
+    private List<HealthProblem> TrackDeliveries(CheckSample sample, TimeSpan now, bool hasReloaded)
+    {
+        Dictionary<string, DeliveryTracker> deliveries = [];
+        List<HealthProblem> problems = [];
+        foreach (var counters in sample.Deliveries)
+        {
+            if (_deliveries.TryGetValue(counters.Id, out var delivery))
+            {
+                delivery.Update(counters, now, hasReloaded || counters.SpansReload);
+            }
+            else
+            {
+                delivery = new(check.Grace);
+                delivery.Initialize(counters, now);
+            }
+
+            deliveries[counters.Id] = delivery;
+            if (delivery.State is { } state)
+            {
+                problems.Add(counters.Problem with { State = state });
+            }
+        }
+
+        _deliveries = deliveries;
+        if (sample.TotalFailure is not { } totalFailure || problems.Count == 0 || problems.Count < deliveries.Count)
+        {
+            return problems;
+        }
+
+        var weakestState = problems.Min(problem => problem.State);
+        return [totalFailure with { State = weakestState }, .. problems.Where(problem => problem.State > weakestState)];
+    }
+
+    private sealed record Sighting(HealthProblem Problem, TimeSpan Since, TimeSpan LastSeen);
+}

@@ -1,0 +1,124 @@
+using System.Collections.Immutable;
+using GitOpsOperator.Reconcile.Health;
+using GitOpsOperator.Reconcile.Reporting;
+using GitOpsOperator.Monitoring.Live;
+using GitOpsOperator.Monitoring.Steps;
+
+namespace GitOpsOperator.Monitoring.Health;
+
+/// <summary>Combines the health results of a cluster's replicas. Stopped replicas and removed shards do not count.</summary>
+public sealed class ClusterHealth
+{
+    private readonly ServersDesired _desired;
+
+    /// <summary>The running replicas, in groups that do the same work.</summary>
+    private readonly List<List<ReplicaLive>> _groups;
+
+    /// <param name="checks">The checks that apply to the manifest.</param>
+    public ClusterHealth(ServersDesired desired, ServersLive live, IEnumerable<HealthCheck> checks)
+    {
+        _desired = desired;
+        _groups =
+        [
+            .. Enumerable.Range(0, desired.Shards).Select(index => (live.FindShard(index)?.Replicas ?? []).Where(IsRunning).ToList()),
+        ];
+        if (desired.OnEachNode && _groups.Exists(group => group.Count > 0))
+        {
+            _groups = [.. _groups.SelectMany(group => group).Select(agent => new List<ReplicaLive> { agent })];
+        }
+
+        Results = desired is { Replicas: 0, OnEachNode: false } ? [] : [.. checks.Select(CombineResults)];
+    }
+
+    public ImmutableArray<HealthResult> Results { get; }
+
+    public IEnumerable<Condition> Conditions => Results.Select(CreateCondition);
+
+    /// <summary>The failures that make the cluster degraded, as a suffix for its summary. Empty if there are none.</summary>
+    public string SummarySuffix => string.Concat(DegradingResults.Select(result => $", {result.Check.Failure}"));
+
+    /// <summary>The true <c>Degraded</c> condition that follows from the checks, or null if no check makes the cluster degraded.</summary>
+    public Condition? Degraded =>
+        DegradingResults.Select(result => CreateCondition(result) with { Type = "Degraded", Status = true }).FirstOrDefault();
+
+    private IEnumerable<HealthResult> DegradingResults => Results.Where(result => !result.Check.IsAdvisory && result.Confirmed.Any());
+
+    /// <summary>Returns the lines that <c>explain</c> shows. Unlike a condition, they list every problem and its likely cause.</summary>
+    public IEnumerable<string> ExplainProblems() =>
+        from result in Results
+        from problem in result.Problems
+        where problem.State is ProblemState.Suspected or ProblemState.Confirmed
+        let certainty = problem.State == ProblemState.Suspected ? " (not confirmed yet)" : ""
+        select $"! {problem.Text}{certainty}{(problem.Cause is { } cause ? $": {cause}" : "")}";
+
+    private static bool IsRunning(ReplicaLive replica) => replica is { Running: true, Terminating: false, Server: null or { Ready: true } };
+
+    private HealthResult CombineResults(HealthCheck check)
+    {
+        var groups = _groups.ConvertAll(group => group.Select(replica => replica.FindHealth(check)).OfType<HealthResult>().ToList());
+        var results = groups.SelectMany(group => group).ToList();
+        var observed = groups.ConvertAll(group => group.FindAll(result => result.IsObserved));
+        var problems = check.IsAdvisory ? FindCommonProblems(observed) : results.SelectMany(result => result.Problems);
+        return new(check, CheckTracker.MergeProblems(problems))
+        {
+            IsObserved =
+                _groups.TrueForAll(group => group.Count > 0 && group.TrueForAll(CanBeQueried))
+                && results.TrueForAll(result => result.IsObserved),
+            HasVerdict = observed.TrueForAll(group => group.Exists(result => result.HasVerdict)),
+            IsSettling =
+                results.Exists(result => result.IsSettling)
+                || observed.Exists(group => group.Count > 0 && !group.Exists(result => result.HasVerdict)),
+            Working = [.. results.SelectMany(result => result.Working)],
+        };
+    }
+
+    private static bool CanBeQueried(ReplicaLive replica) => ProcessComparison.IsServing(replica) && !replica.Server!.IsAssumed;
+
+    /// <summary>
+    /// Returns the problems that every replica has. Shards divide the targets, so a monitor usually has no targets in some of them. A
+    /// problem is only as certain as it is in the shard that has had it for the shortest time.
+    /// </summary>
+    private static IEnumerable<HealthProblem> FindCommonProblems(List<List<HealthResult>> groups) =>
+        groups
+            .SelectMany(group =>
+                group
+                    .SelectMany(result => result.Problems)
+                    .GroupBy(problem => problem.Key)
+                    .Where(matches => matches.Count() == group.Count)
+                    .Select(matches => matches.MaxBy(problem => problem.State)!)
+            )
+            .GroupBy(problem => problem.Key)
+            .Where(matches =>
+                matches.Count()
+                == groups.Count(group => group.Count == 0 || group.Exists(result => CanDetectProblem(result, matches.First())))
+            )
+            .Select(matches => matches.MinBy(problem => problem.State)!);
+
+    /// <summary>A shard that has no targets of a job shows nothing about the job's scrapes.</summary>
+    private static bool CanDetectProblem(HealthResult result, HealthProblem problem) =>
+        result.Check != HealthCheck.Scrapes
+        || problem.HasWorked(result.Working.Contains)
+        || result.Problems.Any(other => other.Key == problem.Key);
+
+    private Condition CreateCondition(HealthResult result)
+    {
+        var check = result.Check;
+        if (result.Confirmed.FirstOrDefault() is { } problem)
+        {
+            return new(check.Type, false, problem.Reason, $"{HealthText.FormatProblems(result.Confirmed)}. {check.Remedy}");
+        }
+
+        if (!result.IsObserved)
+        {
+            var limit = check == HealthCheck.Scrapes ? " or has too many targets" : "";
+            var cause = _desired.ListensLocally
+                ? "the replicas listen only on localhost (spec.listenLocal)"
+                : $"a replica does not respond{limit}, or a shard has no serving replica";
+            return new(check.Type, null, "NotObserved", $"The operator cannot run this check, because {cause}");
+        }
+
+        return result.HasVerdict
+            ? new(check.Type, true, "Healthy", check.Success)
+            : new(check.Type, null, "Pending", "The operator has not observed the replicas for long enough");
+    }
+}

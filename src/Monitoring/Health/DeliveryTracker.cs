@@ -1,0 +1,81 @@
+using GitOpsOperator.Reconcile.Health;
+
+namespace GitOpsOperator.Monitoring.Health;
+
+/// <summary>
+/// Decides from the increases of a destination's counters whether deliveries to the destination fail. Only a success ends a failure. Time
+/// only stops it from being reported. Times are monotonic.
+/// </summary>
+internal sealed class DeliveryTracker(TimeSpan grace)
+{
+    /// <summary>Prometheus resends firing alerts within two minutes, and Alertmanager retries a request sooner than that.</summary>
+    private static readonly TimeSpan RetryWindow = TimeSpan.FromSeconds(150);
+
+    /// <summary>How long a confirmed failure is reported without further evidence.</summary>
+    private static readonly TimeSpan Expiry = TimeSpan.FromMinutes(15);
+
+    private TimeSpan _suspectedSince;
+    private TimeSpan _expiresAt;
+    private bool _hasSucceeded;
+
+    /// <summary>True if a success may belong to another destination, so that it counts only if the failure does not repeat.</summary>
+    private bool _defersSuccess;
+
+    /// <summary>The state of the destination's problem, or null if the destination works.</summary>
+    public ProblemState? State { get; private set; }
+
+    /// <summary>The first totals do not show when the failures occurred, so they count only if no attempt has succeeded.</summary>
+    public void Initialize(DeliveryCounters totals, TimeSpan now)
+    {
+        if (totals.Failures + totals.Lost == 0)
+        {
+            return;
+        }
+
+        if (totals.Failures >= totals.Attempts && !totals.IsPartial)
+        {
+            RecordFailure(totals, now, isCertain: totals.Lost > 0);
+            return;
+        }
+
+        (State, _expiresAt, _defersSuccess) = (ProblemState.Dormant, now + Expiry, totals.IsShared);
+    }
+
+    /// <param name="hasReloaded">True if a server has reloaded its configuration since the previous sample.</param>
+    public void Update(DeliveryCounters increase, TimeSpan now, bool hasReloaded)
+    {
+        if (increase.Lost > 0 || (increase.Failures > 0 && increase.Failures >= increase.Attempts))
+        {
+            // A reload cancels the notifications in flight, so a loss at that moment proves nothing.
+            RecordFailure(increase, now, isCertain: increase.Lost > 0 && !hasReloaded);
+            return;
+        }
+
+        var succeeds = increase.Attempts > increase.Failures;
+        var isExpired = now >= _expiresAt;
+        _hasSucceeded |= succeeds;
+        _defersSuccess &= !hasReloaded;
+        if ((succeeds && !_defersSuccess) || (_hasSucceeded && isExpired))
+        {
+            State = null;
+        }
+        else if (isExpired && State is (ProblemState.Suspected or ProblemState.Confirmed))
+        {
+            State = ProblemState.Unresolved;
+        }
+    }
+
+    private void RecordFailure(DeliveryCounters counters, TimeSpan now, bool isCertain)
+    {
+        if (State is not (ProblemState.Suspected or ProblemState.Confirmed))
+        {
+            _suspectedSince = now;
+        }
+
+        var isConfirmed = isCertain || State == ProblemState.Confirmed || now - _suspectedSince >= grace;
+        State = isConfirmed ? ProblemState.Confirmed : ProblemState.Suspected;
+        _expiresAt = now + (isConfirmed ? Expiry : RetryWindow);
+        _hasSucceeded = false;
+        _defersSuccess = isConfirmed && counters.IsShared;
+    }
+}

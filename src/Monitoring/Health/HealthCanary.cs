@@ -1,0 +1,136 @@
+using GitOpsOperator.Reconcile.Approvals;
+using GitOpsOperator.Reconcile.Deciding;
+using GitOpsOperator.Reconcile.Health;
+using GitOpsOperator.Monitoring.Access;
+using GitOpsOperator.Monitoring.Live;
+using GitOpsOperator.Monitoring.Steps;
+using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Monitoring.Steps.ServerStep>;
+
+namespace GitOpsOperator.Monitoring.Health;
+
+/// <summary>
+/// Compares the replicas that have restarted with a new pod template (the canaries) with the replicas of the same shard that have not. A
+/// problem that only a canary has stops the rollout. The comparison requires that every replica does all the work, so it does not apply to
+/// Alertmanager. A restarted Alertmanager is the last peer, and sends nothing while another peer works.
+/// </summary>
+public static class HealthCanary
+{
+    /// <summary>Returns the decision to restart an outdated replica, unless a canary is worse or its results are still pending.</summary>
+    public static Decision<ServerStep>? GuardRestart(ServerComparison context, Decision<ServerStep>? restart) =>
+        EvaluateCanaries(context) switch
+        {
+            Blocked blocked => blocked,
+            Progress pending when restart is Act => pending,
+            _ => restart,
+        };
+
+    private static Decision<ServerStep>? EvaluateCanaries(ServerComparison context)
+    {
+        if (context.Pods.Outdated.FirstOrDefault().Shard is not { } shard)
+        {
+            return null;
+        }
+
+        var replicas = shard
+            .RetainedReplicas.Where(replica => !replica.Terminating)
+            .ToLookup(replica => replica.TemplateHash == shard.Set!.TemplateHash);
+        var (canaries, previous) = (replicas[true].ToList(), replicas[false].ToList());
+
+        // Restarting a replica that is down loses nothing, and may be its fix.
+        if (
+            IsRollback(context, canaries, previous)
+            || previous.Exists(replica => ProcessComparison.GetAvailability(replica) == Availability.Down)
+        )
+        {
+            return null;
+        }
+
+        var comparisons = (
+            from canary in canaries
+            from result in canary.Server?.Health ?? []
+            where !(result.Check.IsAdvisory && context.Desired.OnEachNode)
+            let before = previous
+                .Select(peer => peer.FindHealth(result.Check))
+                .OfType<HealthResult>()
+                .Where(peer => peer.IsObserved)
+                .ToList()
+            where before.Count > 0
+            select (
+                Name: context.GetPodName(shard, canary),
+                Result: result with
+                {
+                    Problems = [.. ListNewProblems(result, before)],
+                },
+                Before: before
+            )
+        ).ToList();
+        // A problem of another check may explain why work has stopped, so it takes precedence.
+        if (!comparisons.Exists(comparison => comparison.Result.IsPending || comparison.Result.Blocking.Any()))
+        {
+            comparisons = comparisons.ConvertAll(comparison =>
+                comparison with
+                {
+                    Result = AddStoppedWork(comparison.Result, comparison.Before, context.Desired),
+                }
+            );
+        }
+
+        if (
+            !comparisons.Exists(comparison => comparison.Result.IsPending || comparison.Result.Blocking.Any())
+            || HealthApproval.IsApproved(context.Desired.Source)
+        )
+        {
+            return null;
+        }
+
+        if (comparisons.Find(comparison => comparison.Result.Blocking.Any()) is ({ } name, var worseResult, _))
+        {
+            return new Blocked(
+                ServerBlockers.CanaryWorse,
+                $"the restarted replica {name} has a problem that the other replicas do not have: {HealthText.FormatProblems(worseResult.Blocking)}. "
+                    + "The operator has paused the rollout",
+                $"Revert the change or commit a fix. {HealthApproval.Describe(context.Desired.Source, worseResult.Check)}"
+            );
+        }
+
+        return new Progress(
+            $"the health checks of {comparisons.Find(comparison => comparison.Result.IsPending).Name} before restarting more replicas"
+        );
+    }
+
+    /// <summary>
+    /// A pod that is older than an outdated pod has kept the template to which the cluster returns. The pods of a withdrawn change must
+    /// not block that return, even if they are better in some respect.
+    /// </summary>
+    private static bool IsRollback(ServerComparison context, List<ReplicaLive> current, List<ReplicaLive> outdated) =>
+        current.Exists(replica => outdated.Exists(other => replica.CreatedAt < other.CreatedAt))
+        || (
+            context.Pods.ConfirmedVersion == context.Pods.DesiredVersion
+            && current.Exists(replica =>
+                replica.Server is { } server
+                && outdated.Exists(other => other.Server is { } oldServer && oldServer.Version != server.Version)
+            )
+        );
+
+    /// <summary>Agents on different nodes have different work. A canary lacks a verdict only while it confirms a known problem.</summary>
+    private static HealthResult AddStoppedWork(HealthResult result, List<HealthResult> before, ServersDesired desired) =>
+        (result with { HasVerdict = true }).FindUnreportedLoss(
+            !desired.OnEachNode && before.Exists(baseline => baseline.KindsOfWork > result.KindsOfWork)
+        )
+            is { } loss
+            ? result with
+            {
+                Problems = [new("", "WorkStopped", loss) { State = ProblemState.Confirmed }],
+            }
+            : result;
+
+    private static IEnumerable<HealthProblem> ListNewProblems(HealthResult result, List<HealthResult> before)
+    {
+        var knownKeys = before.SelectMany(baseline => baseline.Problems).Select(problem => problem.Key).ToHashSet();
+
+        return result.Problems.Where(problem =>
+            !problem.IsKnown(knownKeys.Contains)
+            && (!result.Check.IsAdvisory || before.Exists(baseline => problem.HasWorked(baseline.Working.Contains)))
+        );
+    }
+}

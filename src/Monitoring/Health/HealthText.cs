@@ -1,0 +1,24 @@
+using GitOpsOperator.Reconcile.Health;
+using GitOpsOperator.Reconcile.Plans;
+
+namespace GitOpsOperator.Monitoring.Health;
+
+/// <summary>Formats names and problems for statuses and events.</summary>
+public static class HealthText
+{
+    private const int MaxNameLength = 100;
+    private const int MaxListed = 3;
+
+    /// <summary>Quotes a name that a server has reported. The name is untrusted, so it is shortened to one printable line.</summary>
+    public static string Quote(string name)
+    {
+        var displayName = string.Concat(name.EnumerateRunes().Take(MaxNameLength));
+        return $"\"{MarkdownText.ToPrintable(displayName).Replace('"', '\'')}{(displayName.Length < name.Length ? "…" : "")}\"";
+    }
+
+    public static string FormatProblems(IEnumerable<HealthProblem> problems)
+    {
+        var texts = problems.Select(problem => problem.Text).ToList();
+        return string.Join(", ", texts.Take(MaxListed)) + (texts.Count > MaxListed ? $", and {texts.Count - MaxListed} more" : "");
+    }
+}

@@ -1,0 +1,67 @@
+using System.Collections.Immutable;
+using System.Text.RegularExpressions;
+using GitOpsOperator.Specs.Configuration;
+
+namespace GitOpsOperator.Monitoring.Live;
+
+/// <summary>The kind of a <see cref="ConfiguredItem"/>. Approval digests include the numeric value, so add new values at the end.</summary>
+public enum ConfiguredKind
+{
+    Job,
+    RuleGroup,
+    Receiver,
+}
+
+/// <summary>A scrape job, rule group or receiver in a server's configuration.</summary>
+/// <param name="Name">The name that a user chose, which must be escaped for display.</param>
+public sealed partial record ConfiguredItem(ConfiguredKind Kind, string Name)
+{
+    /// <summary>The PrometheusRule of a rule group, as <c>NAMESPACE-NAME</c>. Empty for kinds whose names are unique.</summary>
+    public string Source { get; init; } = "";
+
+    /// <summary>The names of the rules in a rule group.</summary>
+    public ImmutableArray<string> Rules { get; init; } = [];
+
+    /// <summary>
+    /// Returns the names in a top-level list of YAML that a server or this operator has written in block style. Only the names are parsed,
+    /// because a configuration with thousands of jobs exceeds the limits of <see cref="ConfigParser"/>.
+    /// </summary>
+    /// <param name="listKey">The key of the list, such as <c>scrape_configs</c>.</param>
+    /// <param name="key">The key of each item's name, such as <c>job_name</c>.</param>
+    public static IEnumerable<string> ReadNames(string yaml, string listKey, string key)
+    {
+        var isInList = false;
+        foreach (Match field in FieldRegex().Matches(yaml))
+        {
+            var text = field.Groups["field"];
+            if (!field.Groups["indent"].Success)
+            {
+                isInList = text.ValueSpan.StartsWith($"{listKey}:", StringComparison.Ordinal);
+            }
+            else if (isInList && text.ValueSpan.StartsWith($"{key}:", StringComparison.Ordinal))
+            {
+                yield return ParseValue(text.Value, key);
+            }
+        }
+    }
+
+    /// <summary>Returns the unparsed text if the value is invalid, so that the item is still counted.</summary>
+    private static string ParseValue(string field, string key)
+    {
+        var rawValue = field[(key.Length + 1)..].Trim();
+        try
+        {
+            return ConfigParser.Parse($"- {field}\n") is ConfigSequence items && (items.First() as ConfigMapping)?[key] is ConfigScalar name
+                ? name.Text
+                : rawValue;
+        }
+        catch (InvalidDataException)
+        {
+            return rawValue;
+        }
+    }
+
+    /// <summary>Matches a top-level field or a field of a top-level list item, with its continuation lines.</summary>
+    [GeneratedRegex(@"^(?<indent>- |  )?(?<field>\w+:.*(?:\n+   .*)*)", RegexOptions.Multiline | RegexOptions.ExplicitCapture)]
+    private static partial Regex FieldRegex();
+}

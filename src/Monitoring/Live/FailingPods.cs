@@ -1,0 +1,86 @@
+using GitOpsOperator.Reconcile.Pods;
+using k8s.Models;
+
+namespace GitOpsOperator.Monitoring.Live;
+
+/// <summary>
+/// Distinguishes a pod that will not recover by itself from a pod that is being rescheduled or is slow to start. A running server never
+/// fails merely because it is not ready, since Prometheus can replay its data for a long time. The result depends only on the pod's status,
+/// because <c>sync</c> and <c>plan</c> may observe a pod only once.
+/// </summary>
+public static class FailingPods
+{
+    private const int CrashLoopRestarts = 2;
+
+    /// <summary>The termination reason that the kubelet reports after a node reboot.</summary>
+    private const string RebootReason = "Unknown";
+
+    /// <summary>The time for which a crash explains why a server is not ready.</summary>
+    private static readonly TimeSpan CrashRelevance = TimeSpan.FromHours(1);
+
+    /// <summary>The limit for a container that has exited or cannot be started, for example because its image cannot be pulled.</summary>
+    private static readonly TimeSpan ErrorLimit = TimeSpan.FromMinutes(1);
+
+    /// <summary>The limit for a pod without a node. A cluster autoscaler needs a few minutes to add a node during a drain.</summary>
+    private static readonly TimeSpan SchedulingLimit = TimeSpan.FromMinutes(5);
+
+    /// <summary>The limit for mounting volumes. Kubernetes waits six minutes before it detaches a volume from a lost node.</summary>
+    private static readonly TimeSpan CreationLimit = TimeSpan.FromMinutes(10);
+
+    /// <summary>Returns whether the pod's server keeps crashing or cannot be started.</summary>
+    /// <param name="container">The name of the server container.</param>
+    public static bool IsFailing(V1Pod pod, string container, DateTime now)
+    {
+        var server = pod.Status?.ContainerStatuses?.FirstOrDefault(status => status.Name == container);
+        if (server?.Ready == true || pod.Metadata.DeletionTimestamp is not null || PodMessages.IsNodeUnresponsive(pod))
+        {
+            return false;
+        }
+
+        return IsInCrashLoop(server, now) || now - FindStartOfWait(pod) >= FindTimeLimit(pod, server);
+    }
+
+    private static bool IsInCrashLoop(V1ContainerStatus? server, DateTime now) =>
+        server is { RestartCount: >= CrashLoopRestarts }
+        && GetLastExit(server) is { Reason: not RebootReason } exit
+        && now - exit.FinishedAt < CrashRelevance;
+
+    /// <summary>Returns the time at which the pod last made progress or stopped being ready.</summary>
+    private static DateTime? FindStartOfWait(V1Pod pod)
+    {
+        var conditions = (pod.Status?.Conditions ?? []).Where(condition => condition.Type is "PodScheduled" or "Initialized" or "Ready");
+        return conditions.Select(condition => condition.LastTransitionTime).Append(pod.Metadata.CreationTimestamp).Max();
+    }
+
+    /// <summary>Returns how long the pod's current problem may last, or null if the pod shows no problem.</summary>
+    private static TimeSpan? FindTimeLimit(V1Pod pod, V1ContainerStatus? server)
+    {
+        if (server?.State?.Running is not null)
+        {
+            return null;
+        }
+
+        var initStatuses = pod.Status?.InitContainerStatuses ?? [];
+        var hasError = server?.State?.Terminated is not null || initStatuses.Append(server).Any(HasError);
+        if (hasError && GetLastExit(server)?.Reason != RebootReason)
+        {
+            return ErrorLimit;
+        }
+
+        if (pod.Status?.Conditions?.Any(condition => condition is { Type: "PodScheduled", Status: "False" }) == true)
+        {
+            return SchedulingLimit;
+        }
+
+        // A running init container is making progress. A native sidecar runs all the time, so it shows nothing about the server.
+        return initStatuses.Any(status => status.State?.Running is not null && !PodContainers.IsNativeSidecar(pod, status))
+            ? null
+            : CreationLimit;
+    }
+
+    private static V1ContainerStateTerminated? GetLastExit(V1ContainerStatus? status) =>
+        status?.State?.Terminated ?? status?.LastState?.Terminated;
+
+    private static bool HasError(V1ContainerStatus? status) =>
+        status?.State is { Terminated.ExitCode: not 0 } or { Waiting.Reason: not (null or "ContainerCreating" or "PodInitializing") };
+}

@@ -1,0 +1,51 @@
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using GitOpsOperator.Reconcile.Reviews;
+
+namespace GitOpsOperator.Monitoring.Live;
+
+/// <summary>
+/// A change that the operator has put on hold because its current plan is worse than the reviewed plan. The operator stores this
+/// information in Kubernetes.
+/// </summary>
+/// <param name="Change">
+/// The hash of the Prometheus or Alertmanager manifest. Older operator releases append a slash and the configuration digest.
+/// </param>
+public sealed record HeldChange(
+    [property: JsonPropertyName("Change")] string Change,
+    [property: JsonPropertyName("Reviewed")] ReviewedPlan Reviewed
+)
+{
+    public const string Annotation = "gitops-operator.dev/held-change";
+
+    /// <summary>The last commit that changed the manifest, or null if an older operator release wrote this record.</summary>
+    [JsonPropertyName("Commit")]
+    public string? Commit { get; init; }
+
+    /// <summary>
+    /// Returns true if the manifest in Git is still the version that was put on hold. A new commit to the manifest releases the hold,
+    /// because the operator assumes that the commit's author has read why the change was on hold.
+    /// </summary>
+    public bool MatchesManifest(string desiredHash, string commit) =>
+        Change.Split('/')[0] == desiredHash && (Commit is null || Commit == commit);
+
+    /// <summary>Parses the annotation. Returns null if the value is missing or invalid.</summary>
+    public static HeldChange? Parse(string? text)
+    {
+        try
+        {
+            if (text is null)
+            {
+                return null;
+            }
+
+            return JsonSerializer.Deserialize<HeldChange>(text) is { Change: not null, Reviewed: not null } change ? change : null;
+        }
+        catch (JsonException)
+        {
+            return null;
+        }
+    }
+
+    public string Serialize() => JsonSerializer.Serialize(this);
+}

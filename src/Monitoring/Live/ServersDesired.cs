@@ -1,0 +1,96 @@
+using System.Collections.Immutable;
+using GitOpsOperator.Drift.Owners;
+using GitOpsOperator.Reconcile.Deciding;
+using GitOpsOperator.Reconcile.Reviews;
+using GitOpsOperator.Specs;
+using GitOpsOperator.Specs.Kubernetes;
+using k8s;
+using k8s.Models;
+
+namespace GitOpsOperator.Monitoring.Live;
+
+/// <summary>The desired state of the servers that one manifest defines.</summary>
+/// <param name="Commit">The last commit that changed the manifest.</param>
+/// <param name="RepositoryMode">The repository's policy for handling drift.</param>
+public abstract record ServersDesired(ClusterKey Cluster, OwnerId Owner, string Repository, string Commit, DriftMode RepositoryMode)
+    : IDesired
+{
+    /// <summary>The manifest in Git.</summary>
+    public abstract ClusterDocument Source { get; }
+
+    /// <summary>The kind of the manifest, such as <c>PrometheusAgent</c>.</summary>
+    public abstract string Kind { get; }
+
+    public abstract SpecNode Spec { get; }
+
+    public abstract ServerNames Names { get; }
+
+    /// <summary>The Kubernetes object that provides the spec. Null if the spec comes from Git.</summary>
+    public SpecOrigin? SpecOrigin { get; init; }
+
+    /// <inheritdoc/>
+    public Blocker? SpecRejection { get; init; }
+
+    public abstract ServersDesired WithManifest(ClusterDocument manifest);
+
+    /// <summary>The plan that a reviewer saw before the merge. Null if the change was not reviewed.</summary>
+    public ReviewedPlan? Reviewed { get; init; }
+
+    /// <summary>
+    /// The number of ConfigMaps and Secrets that the pods should mount. The numbers depend on the configuration files that already exist.
+    /// </summary>
+    public abstract FileLayout Layout { get; init; }
+
+    /// <summary>The number of shards, which is at least 1.</summary>
+    public virtual int Shards => 1;
+
+    /// <summary>Whether the manifest's kind can have more than one shard.</summary>
+    public virtual bool SupportsShards => false;
+
+    /// <summary>The number of replicas of each shard.</summary>
+    public abstract int Replicas { get; }
+
+    /// <summary>Whether the servers run as a DaemonSet, with one replica on each node.</summary>
+    public virtual bool OnEachNode => false;
+
+    /// <summary>
+    /// Returns true if the shard is being removed. The replicas of such a shard terminate after other shards have taken over the shard's
+    /// scrape targets.
+    /// </summary>
+    public virtual bool IsLeaving(ShardLive shard) => shard.Index >= Shards;
+
+    /// <summary>
+    /// Returns the desired replica count of a shard. For a shard that is being removed, returns the current count, because the planner
+    /// decides when to scale that shard down.
+    /// </summary>
+    public int GetReplicaCount(ShardLive shard) => IsLeaving(shard) ? shard.Set?.Replicas ?? 0 : Replicas;
+
+    /// <summary>
+    /// True if pods restart when an operator upgrade changes their template, even though the manifest has not changed. Users set this
+    /// option with an annotation, because prometheus-operator defines the manifest's spec fields.
+    /// </summary>
+    public bool RollsForRendering =>
+        Source.Annotations.GetValueOrDefault(ClusterDocument.RolloutPolicyAnnotation) == nameof(RolloutPolicy.Always);
+
+    /// <summary>Whether the servers listen only on localhost.</summary>
+    public bool ListensLocally => Spec["listenLocal"].Boolean == true;
+
+    /// <summary>
+    /// True if the cluster was paused in Git after the operator stored this manifest in Kubernetes. Applies only when the operator uses
+    /// that stored copy instead of the manifest in Git.
+    /// </summary>
+    public bool WasPaused { get; init; }
+
+    public bool Paused => WasPaused || Spec["paused"].Boolean == true;
+
+    /// <summary>The prefix of all HTTP paths, without leading or trailing slashes.</summary>
+    public string RoutePrefix => (Spec["routePrefix"].NonEmptyText ?? "/").Trim('/');
+
+    /// <summary>Returns true if prometheus-operator created an object that this operator does not own.</summary>
+    public bool IsUpstream(IKubernetesObject<V1ObjectMeta>? item) =>
+        item is not null && !Ownership.IsOwned(item.Metadata, Owner) && Names.Upstream.IsCreator(item.Metadata);
+}
+
+/// <param name="Chart">The name and version of the chart that rendered the object, if its labels state them.</param>
+/// <param name="Warnings">The validation warnings of the object's spec.</param>
+public sealed record SpecOrigin(string? Chart, long? Generation, ImmutableArray<string> Warnings);

@@ -1,0 +1,181 @@
+using System.Collections.Immutable;
+using GitOpsOperator.Drift.Comparison;
+using GitOpsOperator.Reconcile.Modules;
+using GitOpsOperator.Reconcile.References;
+using GitOpsOperator.Reconcile.Writing;
+using GitOpsOperator.Specs;
+
+namespace GitOpsOperator.Monitoring.Live;
+
+/// <summary>
+/// A snapshot of the servers that one manifest defines. The snapshot is plain data and has no access to clients or a clock. A null value
+/// means "not observed" and must not be treated as healthy or absent. Prometheus and Alertmanager each add their own properties in a
+/// subtype.
+/// </summary>
+public abstract record ServersLive
+{
+    public required ClusterKey Cluster { get; init; }
+
+    public abstract ServerNames Names { get; }
+
+    /// <summary>The result of rendering the manifests for this observation.</summary>
+    public abstract RenderingOutcome Outcome { get; }
+
+    /// <summary>The objects that use this cluster's names but have another owner, formatted as <c>Kind/name</c>.</summary>
+    public ImmutableArray<string> ForeignObjects { get; init; } = [];
+
+    /// <summary>
+    /// Whether prometheus-operator still manages the StatefulSets or DaemonSets that it created for this cluster. Null if no such workloads
+    /// exist.
+    /// </summary>
+    public OtherOperatorState? OtherOperator { get; init; }
+
+    /// <summary>The StatefulSets or DaemonSets that are left over from a previous <c>spec.mode</c>.</summary>
+    public ImmutableArray<OtherModeLive> OtherMode { get; init; } = [];
+
+    /// <inheritdoc cref="ServerNames.UsesSeparateFileNames"/>
+    public bool UsesSeparateFileNames { get; init; }
+
+    /// <summary>Hash of the governing Service. Null if it does not exist.</summary>
+    public string? ServiceHash { get; init; }
+
+    /// <summary>
+    /// True if prometheus-operator owns the governing Service. That Service is equivalent to the Service that this operator would create.
+    /// Kubernetes garbage-collects the Service after all prometheus-operator resources that own it have been deleted.
+    /// </summary>
+    public bool IsServiceUpstream { get; init; }
+
+    /// <summary>
+    /// True if a PodDisruptionBudget that this operator does not own selects the cluster's pods, or has a name that the operator needs.
+    /// </summary>
+    public bool HasOtherBudget { get; init; }
+
+    /// <summary>Whether the API server serves policy/v1 PodDisruptionBudgets, which require Kubernetes 1.21 or later.</summary>
+    public bool ServesDisruptionBudgets { get; init; } = true;
+
+    /// <summary>The shards that have at least one Kubernetes object, ordered by index.</summary>
+    public ImmutableArray<ShardLive> Shards { get; init; } = [];
+
+    /// <summary>
+    /// The last known good configuration. A configuration becomes last known good after every responsive replica has loaded it. Null until
+    /// the replicas have loaded their first configuration.
+    /// </summary>
+    public ServerFiles? Confirmed { get; init; }
+
+    /// <summary>
+    /// The configuration that a running server rejected. Null if there was no rejection, or if the replicas have successfully loaded a
+    /// newer configuration from Git.
+    /// </summary>
+    public RejectedFiles? Rejected { get; init; }
+
+    /// <summary>
+    /// The selected resources, such as monitors, that may have caused a server to reject its configuration. The operator keeps the last
+    /// known good version of these resources.
+    /// </summary>
+    public SuspectResources Suspects { get; init; } = SuspectResources.None;
+
+    /// <summary>The approved data losses, and the number of approvals that the cluster has already used.</summary>
+    public ApprovalLive Approval { get; init; } = ApprovalLive.None;
+
+    /// <summary>
+    /// The hash of the last manifest that was fully applied. Null until the first rollout completes, and while any later rollout is in
+    /// progress.
+    /// </summary>
+    public string? ReachedHash { get; init; }
+
+    /// <summary>The change that is on hold because its plan is worse than the reviewed plan. Null if no change is on hold.</summary>
+    public HeldChange? HeldChange { get; init; }
+
+    /// <summary>The result of the dry run for a pending pod template. Null if the template is unchanged or was accepted.</summary>
+    public PodCheck? PodCheck { get; init; }
+
+    /// <summary>Returns the shards with <c>IsRestartDue</c> set on each replica that has a restart request or a manual edit.</summary>
+    public ImmutableArray<ShardLive> WithRestarts(ServersDesired desired, RestartRequests requests) =>
+        MarkForRestart(fact => !fact.AwaitsRevert, replica => requests.IsDue(Cluster, desired.Source.RestartBefore, replica.CreatedAt));
+
+    internal ImmutableArray<ShardLive> MarkForRestart(Func<DriftFact, bool> applies, Func<ReplicaLive, bool> isRequested) =>
+        [
+            .. Shards.Select(shard =>
+                shard with
+                {
+                    Replicas =
+                    [
+                        .. shard.Replicas.Select(replica =>
+                            replica with
+                            {
+                                IsRestartDue =
+                                    isRequested(replica)
+                                    || Drifts.Any(fact =>
+                                        fact.PodToRestart is { } pod && applies(fact) && pod == GetPodName(shard.Index, replica.Ordinal)
+                                    ),
+                            }
+                        ),
+                    ],
+                }
+            ),
+        ];
+
+    /// <summary>
+    /// True if a replica currently reports a configuration error. Also true if the operator has recorded that a server rejected a
+    /// configuration.
+    /// </summary>
+    public bool HasRefusal =>
+        Rejected is not null
+        || Shards.SelectMany(shard => shard.Replicas).Any(replica => replica.Refusal is not null || replica.StartError is not null);
+
+    /// <summary>
+    /// The digest of the configuration that is stored in Kubernetes, or null if no configuration is stored. The pods may not have received
+    /// this configuration yet.
+    /// </summary>
+    public abstract string? PublishedDigest { get; }
+
+    /// <summary>
+    /// The differences between the live objects and Git. Drift detection sets this property after the cluster has been observed.
+    /// </summary>
+    public ImmutableArray<DriftFact> Drifts { get; init; } = [];
+
+    public ShardLive? FindShard(int index) => Shards.FirstOrDefault(shard => shard.Index == index);
+
+    /// <summary>Returns the text of every rendered or last known good configuration that a shard's servers may have read.</summary>
+    public abstract IEnumerable<string> ListKnownTexts(int shard);
+
+    /// <summary>Returns the names of the workloads that prometheus-operator created.</summary>
+    public IEnumerable<string> ListUpstreamSets() =>
+        Shards
+            .Where(shard => shard.Set is { IsUpstream: true })
+            .Select(shard => Names.GetShardName(shard.Index))
+            .Concat(OtherMode.Where(set => set.IsUpstream).Select(set => $"{set.Kind} {set.Name}"));
+
+    /// <summary>
+    /// Returns the reason why a selected resource keeps its last known good version, or null if the resource is not held back.
+    /// </summary>
+    /// <param name="digest">The digest of the resource as rendered from Git.</param>
+    public string? GetPostponementReason(string resource, string digest)
+    {
+        var suspect = Suspects.ByName.GetValueOrDefault(resource);
+        return suspect is { IsReleased: false } && suspect.MatchesDigest(digest) && !IsNewTemplateServing(suspect.Template)
+            ? suspect.Reason
+            : null;
+    }
+
+    /// <summary>
+    /// Returns true if a serving pod uses a newer pod template than <c>template</c>. Such a pod may accept a resource, such as a monitor,
+    /// that the old pods rejected. The operator waits until the new pod is serving before it retries the resource, so that the resource
+    /// cannot break the pod's startup.
+    /// </summary>
+    private bool IsNewTemplateServing(string? template) =>
+        FindShard(0) is { Set.TemplateHash: { } currentHash } firstShard
+        && currentHash != template
+        && firstShard.Replicas.Any(replica => replica.TemplateHash == currentHash && replica is { Terminating: false, Server.Ready: true });
+
+    /// <summary>Returns the name of a replica's pod, even if the pod does not exist.</summary>
+    public string GetPodName(int shard, int ordinal) =>
+        FindShard(shard)?.Replicas.FirstOrDefault(replica => replica.Ordinal == ordinal)?.PodName ?? Names.GetPodName(shard, ordinal);
+}
+
+/// <param name="Kind">The workload kind: StatefulSet or DaemonSet.</param>
+public sealed record OtherModeLive(string Kind, string Name, string Uid)
+{
+    /// <summary>True if prometheus-operator created the workload.</summary>
+    public bool IsUpstream { get; init; }
+}

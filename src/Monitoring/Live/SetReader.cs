@@ -1,0 +1,92 @@
+using System.Globalization;
+using GitOpsOperator.Drift.Cache;
+using GitOpsOperator.Drift.Owners;
+using GitOpsOperator.Reconcile.Rendering;
+using k8s;
+using k8s.Models;
+
+namespace GitOpsOperator.Monitoring.Live;
+
+/// <summary>Reads the Kubernetes objects of a shard from the watch cache.</summary>
+public static class SetReader
+{
+    /// <summary>
+    /// A placeholder hash for pod templates that prometheus-operator created. The placeholder never matches the template hash of a pod.
+    /// </summary>
+    public const string UpstreamTemplate = "prometheus-operator";
+
+    /// <summary>The version label, which prometheus-operator also sets on its templates.</summary>
+    private const string VersionLabel = "app.kubernetes.io/version";
+
+    /// <param name="container">The name of the server container.</param>
+    /// <param name="isUpstream">Whether prometheus-operator created the StatefulSet.</param>
+    public static ShardSetLive Read(V1StatefulSet set, string container, bool isUpstream)
+    {
+        var template = set.Spec.Template;
+        return new(
+            set.Metadata.Uid,
+            set.GetAnnotation(ObjectLabels.SpecHashAnnotation),
+            set.Spec.Replicas ?? 1,
+            Terminating: set.Metadata.DeletionTimestamp is not null
+        )
+        {
+            IsUpstream = isUpstream,
+            DesiredHash = set.GetAnnotation(ObjectLabels.DesiredHashAnnotation),
+            TemplateHash = isUpstream ? UpstreamTemplate : FindValue(template.Metadata?.Annotations, ObjectLabels.SpecHashAnnotation),
+            Version = FindValue(template.Metadata?.Labels, VersionLabel),
+            ServiceName = set.Spec.ServiceName,
+            PodManagement = set.Spec.PodManagementPolicy,
+            Claim = ClaimTemplate.FromClaim(set.Spec.VolumeClaimTemplates?.FirstOrDefault()),
+            Arguments = [.. template.Spec?.Containers.FirstOrDefault(candidate => candidate.Name == container)?.Args ?? []],
+        };
+    }
+
+    /// <summary>
+    /// Finds the PVCs of a shard's replicas by name, as the StatefulSet controller does. A PVC gets its labels from the claim template, so
+    /// it may lack the operator's labels.
+    /// </summary>
+    /// <param name="podPrefix">The pod name without its ordinal.</param>
+    public static IEnumerable<ReplicaClaimLive> ListClaims(
+        KubernetesView view,
+        string @namespace,
+        ClaimTemplate? template,
+        string podPrefix
+    )
+    {
+        if (template is null)
+        {
+            return [];
+        }
+
+        return from claim in view.Claims.Objects.Values
+            where claim.Metadata.NamespaceProperty == @namespace && claim.Metadata.DeletionTimestamp is null
+            let ordinal = ParseOrdinal(claim.Metadata.Name, template.GetClaimName(podPrefix))
+            where ordinal is not null
+            orderby ordinal
+            select new ReplicaClaimLive(ordinal.Value, claim.Metadata.Uid, ClaimTemplate.GetSize(claim))
+            {
+                Capacity = ClaimRequest.GetCapacity(claim),
+                ExpansionError = ClaimRequest.FindExpansionError(claim),
+            };
+    }
+
+    /// <summary>Returns the ordinal at the end of a name, or null if the name does not belong to a replica.</summary>
+    /// <param name="prefix">The name without its ordinal.</param>
+    public static int? ParseOrdinal(string name, string prefix) =>
+        name.StartsWith(prefix, StringComparison.Ordinal)
+        && int.TryParse(name.AsSpan(prefix.Length), NumberStyles.None, CultureInfo.InvariantCulture, out var ordinal)
+            ? ordinal
+            : null;
+
+    /// <summary>
+    /// Returns the time at which the operator last applied an object, with a precision of one second. The time comes from the API server's
+    /// clock, so it can be compared with pod creation times. Patches are ignored, because they do not write configuration files.
+    /// </summary>
+    public static DateTime? GetLastApplyTime(IKubernetesObject<V1ObjectMeta>? item) =>
+        item
+            ?.Metadata.ManagedFields?.Where(entry => entry is { Manager: ObjectLabels.FieldManager, Operation: not "Update" })
+            .Max(entry => entry.Time);
+
+    private static string? FindValue(IDictionary<string, string>? entries, string key) =>
+        entries is not null && entries.TryGetValue(key, out var value) ? value : null;
+}

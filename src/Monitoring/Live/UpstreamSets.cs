@@ -1,0 +1,48 @@
+using GitOpsOperator.Reconcile.Deciding;
+using GitOpsOperator.Reconcile.References;
+using k8s;
+
+namespace GitOpsOperator.Monitoring.Live;
+
+/// <summary>
+/// Reads the StatefulSets and DaemonSets that prometheus-operator created or has taken back from this operator. This operator must not
+/// modify a workload while prometheus-operator manages it. The custom resource in the Kubernetes cluster shows whether it still does.
+/// </summary>
+public sealed class UpstreamSets(IKubernetes client)
+{
+    /// <summary>Describes prometheus-operator as the manager of one kind of custom resource.</summary>
+    public static OtherOperator DescribeOperator(string version, string kind, string plural) =>
+        new("prometheus-operator", "monitoring.coreos.com", version, kind, plural, MarkerAnnotation: "prometheus-operator-input-hash");
+
+    /// <summary>Returns the reason why prometheus-operator's workloads cannot be taken over yet, or null if they can.</summary>
+    public static Blocker? FindBlocker(ServersLive live) =>
+        live.Names.Upstream.FindAdoptionBlocker(
+            live.OtherOperator,
+            live.Cluster.Namespace,
+            live.Cluster.Name,
+            string.Join(", ", live.ListUpstreamSets())
+        );
+
+    /// <summary>Reads a workload and its pods from the API server. Returns null if prometheus-operator no longer owns it.</summary>
+    /// <param name="kind">The workload kind: StatefulSet or DaemonSet.</param>
+    public Task<OperatedSet?> ReadAsync(ServerNames names, string kind, string name, CancellationToken cancellationToken)
+    {
+        var namespaceName = names.Cluster.Namespace;
+        return names.Upstream.ReadStatefulSetAsync(
+            client,
+            namespaceName,
+            async () =>
+                kind == NodeSet.Kind
+                    ? NodeSet.AsStatefulSet(
+                        await client.AppsV1.ReadNamespacedDaemonSetAsync(name, namespaceName, cancellationToken: cancellationToken)
+                    )
+                    : await client.AppsV1.ReadNamespacedStatefulSetAsync(name, namespaceName, cancellationToken: cancellationToken),
+            names.Cluster.Name,
+            cancellationToken
+        );
+    }
+
+    /// <inheritdoc cref="OtherOperator.HasCreatedSecretAsync"/>
+    public Task<bool> HasCreatedSecretAsync(ServerNames names, string name, CancellationToken cancellationToken) =>
+        names.Upstream.HasCreatedSecretAsync(client, names.Cluster.Namespace, name, cancellationToken);
+}

@@ -1,0 +1,113 @@
+using System.Collections.Immutable;
+using System.Globalization;
+using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
+using GitOpsOperator.Reconcile.Commands;
+using GitOpsOperator.Specs;
+using GitOpsOperator.Specs.Kubernetes;
+using GitOpsOperator.Specs.Yaml;
+
+namespace GitOpsOperator.Monitoring.Migration;
+
+/// <summary>Parses the output of <c>helm template</c> or <c>helm get manifest</c>.</summary>
+internal static partial class HelmOutput
+{
+    /// <summary>Decodes the input. Windows PowerShell writes redirected output as UTF-16 with a byte order mark.</summary>
+    public static string Decode(SourceFile file)
+    {
+        using var reader = new StreamReader(new MemoryStream(file.Content.ToArray()));
+        return reader.ReadToEnd();
+    }
+
+    /// <summary>Returns whether the text has both a server and the label that the chart puts on its objects.</summary>
+    public static bool IsStack(string text) => ServerKindRegex().IsMatch(text) && ChartLabelRegex().IsMatch(text);
+
+    /// <summary>
+    /// Returns the names of the charts from the release's own chart down to kube-prometheus-stack, according to Helm's source comments.
+    /// The result has more than one entry if kube-prometheus-stack is a dependency of another chart.
+    /// </summary>
+    public static ImmutableArray<string> FindChartPath(string text) =>
+        ServerSourceRegex().Match(text) is { Success: true } match ? [.. match.Groups[1].Value.Split("/charts/")] : [];
+
+    /// <exception cref="CommandException">An object that the conversion needs is not valid YAML.</exception>
+    public static ImmutableArray<ReleaseObject> Parse(string path, string text) =>
+        [.. DocumentSplitter.Split(text).SelectMany(part => ParseDocument(path, part))];
+
+    private static ReleaseObject[] ParseDocument(string path, DocumentSplitter.Part part)
+    {
+        var document = YamlDocument.Read(path, part, new(), root => root["kind"] is YamlScalar kind && !IsNeededOrList(kind.Text));
+        if (document.IsForeign)
+        {
+            return [];
+        }
+
+        var root = new SpecNode();
+        if (document.Root is YamlMapping mapping)
+        {
+            root = SpecNode.Parse(ToJson(mapping)!.ToJsonString());
+        }
+
+        ReleaseObject[] objects =
+        [
+            .. (root["kind"].Text == "List" ? root["items"].Items : [root])
+                .Select(item => new ReleaseObject(item["apiVersion"].Text ?? "", item["kind"].Text ?? "", item["metadata"], item["spec"]))
+                .Where(item => ReleaseObject.IsNeeded(item.Kind)),
+        ];
+
+        // Helm accepts duplicate keys. They matter only in the servers, because no other object is copied.
+        if (document.Findings.HasErrors && (!document.IsComplete || objects.Any(item => item.IsServer)))
+        {
+            var errors = document.Findings.ListFindings(null, 10).Where(finding => finding.Severity == FindingSeverity.Error);
+            throw new CommandException(string.Join('\n', errors));
+        }
+
+        return objects;
+    }
+
+    private static bool IsNeededOrList(string kind) => kind == "List" || ReleaseObject.IsNeeded(kind);
+
+    /// <summary>Converts a node to the JSON that the API server would store. The API server drops fields whose value is null.</summary>
+    private static JsonNode? ToJson(YamlNode node) =>
+        node switch
+        {
+            YamlMapping mapping => new JsonObject(
+                mapping
+                    .Entries.Select(entry => KeyValuePair.Create(entry.Key.Text, ToJson(entry.Value)))
+                    .Where(entry => entry.Value is not null)
+                    .DistinctBy(entry => entry.Key)
+            ),
+            YamlSequence sequence => new JsonArray([.. sequence.Items.Select(ToJson)]),
+            YamlScalar { Plain: true } scalar => ResolvePlain(scalar),
+            YamlScalar scalar => scalar.Text,
+            _ => null,
+        };
+
+    /// <summary>Helm reads YAML 1.1, in which <c>on</c> is a boolean and <c>0644</c> is an octal number.</summary>
+    private static JsonNode? ResolvePlain(YamlScalar scalar) =>
+        scalar.Text switch
+        {
+            "true" or "True" or "TRUE" or "y" or "Y" or "yes" or "Yes" or "YES" or "on" or "On" or "ON" => true,
+            "false" or "False" or "FALSE" or "n" or "N" or "no" or "No" or "NO" or "off" or "Off" or "OFF" => false,
+            _ when scalar.Type == ScalarType.Null => null,
+            var text when scalar.Type == ScalarType.Integer => JsonNode.Parse(
+                CoreSchema.ParseInteger(OctalRegex().IsMatch(text) ? $"0o{text}" : text).ToString(CultureInfo.InvariantCulture)
+            ),
+            var text
+                when scalar.Type == ScalarType.Number
+                    && double.TryParse(text, CultureInfo.InvariantCulture, out var number)
+                    && double.IsFinite(number) => number,
+            var text => text,
+        };
+
+    [GeneratedRegex(@"\A0[0-7]+\z")]
+    private static partial Regex OctalRegex();
+
+    [GeneratedRegex(@"\bkind: *""?(?:Prometheus|PrometheusAgent|Alertmanager|ThanosRuler)\b")]
+    private static partial Regex ServerKindRegex();
+
+    [GeneratedRegex(@"[ {]chart: *\S")]
+    private static partial Regex ChartLabelRegex();
+
+    [GeneratedRegex(@"^# Source: (\S+)/templates/(?:prometheus/prometheus|alertmanager/alertmanager)\.yaml", RegexOptions.Multiline)]
+    private static partial Regex ServerSourceRegex();
+}

@@ -1,0 +1,14 @@
+using GitOpsOperator.Specs;
+using k8s;
+
+namespace GitOpsOperator.Monitoring.Migration;
+
+/// <summary>Predicts whether a takeover loses silences, so that the converted manifest can include the approval.</summary>
+public interface ISilenceApproval
+{
+    /// <summary>Returns whether the takeover loses silences, based only on the manifest.</summary>
+    bool LosesSilences(ClusterDocument document);
+
+    /// <summary>Returns the digest that approves the loss, or null if the running StatefulSet keeps its silences or is missing.</summary>
+    Task<string?> ComputeDigestAsync(ClusterDocument document, IKubernetes client, CancellationToken cancellationToken);
+}

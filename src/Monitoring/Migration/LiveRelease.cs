@@ -1,0 +1,88 @@
+using System.Collections.Immutable;
+using System.IO.Compression;
+using System.Net;
+using System.Text;
+using System.Text.Json;
+using GitOpsOperator.Reconcile.Commands;
+using GitOpsOperator.Reconcile.Writing;
+using GitOpsOperator.Specs.Kubernetes;
+using k8s;
+using k8s.Autorest;
+
+namespace GitOpsOperator.Monitoring.Migration;
+
+/// <summary>Reads an installed release from the API server, without changing anything.</summary>
+internal sealed class LiveRelease(IKubernetes client, ReleaseName release)
+{
+    private static readonly (string Group, string Version, string Plural, string Kind)[] Resources =
+    [
+        (ReleaseObject.MonitoringGroup, "v1", "prometheuses", ReleaseObject.Prometheus),
+        (ReleaseObject.MonitoringGroup, "v1alpha1", "prometheusagents", ReleaseObject.PrometheusAgent),
+        (ReleaseObject.MonitoringGroup, "v1", "alertmanagers", ReleaseObject.Alertmanager),
+        (ReleaseObject.MonitoringGroup, "v1", "thanosrulers", ReleaseObject.ThanosRuler),
+        ("apps", "v1", "deployments", ReleaseObject.Deployment),
+        ("networking.k8s.io", "v1", "networkpolicies", ReleaseObject.NetworkPolicy),
+        ("cilium.io", "v2", "ciliumnetworkpolicies", ReleaseObject.CiliumNetworkPolicy),
+    ];
+
+    /// <summary>Lists the release's objects, and every server in the cluster, because other servers may need prometheus-operator.</summary>
+    public async Task<ImmutableArray<ReleaseObject>> ListObjectsAsync(CancellationToken cancellationToken)
+    {
+        var objects = ImmutableArray.CreateBuilder<ReleaseObject>();
+        foreach (var (group, version, plural, kind) in Resources)
+        {
+            try
+            {
+                var list = await client.CustomObjects.ListClusterCustomObjectAsync<JsonElement>(
+                    group,
+                    version,
+                    plural,
+                    labelSelector: group == ReleaseObject.MonitoringGroup ? null : $"release={release.Name}",
+                    cancellationToken: cancellationToken
+                );
+                var items = new SpecNode(list)["items"].Items;
+                objects.AddRange(items.Select(item => new ReleaseObject($"{group}/{version}", kind, item["metadata"], item["spec"])));
+            }
+            catch (HttpOperationException exception) when (exception.Response.StatusCode == HttpStatusCode.NotFound)
+            {
+                // The CRD is not installed, so the cluster has no such objects.
+            }
+            catch (HttpOperationException exception)
+            {
+                throw new CommandException(
+                    $"{new KubernetesCallException($"list {plural} in all namespaces", exception).Message}. "
+                        + "Use an account that has this permission, or convert the output of helm get manifest"
+                );
+            }
+        }
+
+        return objects.ToImmutable();
+    }
+
+    /// <summary>Returns the same text as <c>helm get manifest</c>, or null if Helm's record is missing or cannot be read.</summary>
+    public async Task<string?> ReadManifestAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            var records = await client.CoreV1.ListNamespacedSecretAsync(
+                release.Namespace,
+                labelSelector: $"owner=helm,name={release.Name},status=deployed",
+                cancellationToken: cancellationToken
+            );
+            if (records.Items is not [.., { Data: { } data }] || !data.TryGetValue("release", out var encoded))
+            {
+                return null;
+            }
+
+            // Helm compresses the release's JSON, and encodes the result in Base64 before Kubernetes encodes it again.
+            var compressed = new MemoryStream(Convert.FromBase64String(Encoding.ASCII.GetString(encoded)));
+            await using var json = new GZipStream(compressed, CompressionMode.Decompress);
+            using var record = await JsonDocument.ParseAsync(json, cancellationToken: cancellationToken);
+            return new SpecNode(record.RootElement)["manifest"].Text;
+        }
+        catch (Exception exception) when (exception is HttpOperationException or FormatException or InvalidDataException or JsonException)
+        {
+            return null;
+        }
+    }
+}

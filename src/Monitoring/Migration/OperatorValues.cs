@@ -1,0 +1,75 @@
+using System.Collections.Immutable;
+using System.Text.Json.Nodes;
+using GitOpsOperator.Specs.Kubernetes;
+
+namespace GitOpsOperator.Monitoring.Migration;
+
+/// <summary>The values for this operator's Helm chart.</summary>
+internal sealed class OperatorValues(StackRelease release)
+{
+    /// <summary>The pod privileges that the repository must allow.</summary>
+    public ImmutableArray<string> Privileges { get; } =
+    [.. release.Servers.SelectMany(FindPrivileges).Select(privilege => privilege.Name).Distinct().Order(StringComparer.Ordinal)];
+
+    /// <summary>The namespaces to which prometheus-operator was restricted. Empty if it selected resources from all namespaces.</summary>
+    public ImmutableArray<string> Namespaces { get; } =
+        release.FindFlag("namespaces") is { Length: > 0 } list
+            ? [.. list.Split(',').Union(release.Servers.Select(server => server.Namespace))]
+            : [];
+
+    /// <param name="repository">The repository to configure, or null to keep the installed operator's repositories.</param>
+    public string RenderYaml(TargetRepository? repository, SelfMonitoring monitoring)
+    {
+        var config = new JsonObject();
+        foreach (var server in release.Servers)
+        {
+            config[server.Section] = new JsonObject { ["enabled"] = true, ["objectsFromCluster"] = true };
+        }
+
+        // The kubelet Service has no owner, so it outlives prometheus-operator. Using another name would scrape each kubelet twice.
+        if (release.RemovesOperator && release.FindFlag("kubelet-service") is { Length: > 0 } service)
+        {
+            var prometheus = config["prometheus"] ??= new JsonObject { ["enabled"] = true };
+            prometheus["kubeletService"] = service;
+        }
+
+        if (repository is not null)
+        {
+            config["repositories"] = new JsonArray(RenderRepository(repository));
+        }
+
+        return YamlOutput.Serialize(
+            "Values for the GitOps Operator chart. With objectsFromCluster, the servers keep the monitors, rules and\n"
+                + "AlertmanagerConfigs that are in Kubernetes instead of Git.",
+            new() { ["config"] = config, ["monitoring"] = monitoring.CreateValues() }
+        );
+    }
+
+    private static IEnumerable<PodPrivilege> FindPrivileges(ReleaseObject server) =>
+        [
+            .. PodPrivileges.Find(server.Spec, "spec"),
+            .. PodPrivileges.FindInAnnotations(server.Spec["podMetadata"]["annotations"], "spec.podMetadata.annotations"),
+        ];
+
+    private JsonObject RenderRepository(TargetRepository repository)
+    {
+        var entry = new JsonObject
+        {
+            ["name"] = "platform",
+            ["url"] = repository.Url,
+            ["ref"] = repository.Ref,
+            ["path"] = repository.Folder,
+        };
+        foreach (
+            var (setting, names) in new[] { ("namespaces", Namespaces), ("privileges", Privileges) }.Where(allowList =>
+                !allowList.Item2.IsEmpty
+            )
+        )
+        {
+            var allow = entry["allow"] ??= new JsonObject();
+            allow[setting] = new JsonArray([.. names.Select(name => JsonValue.Create(name))]);
+        }
+
+        return entry;
+    }
+}

@@ -1,0 +1,101 @@
+using System.Text.Json.Nodes;
+using GitOpsOperator.Monitoring.Steps;
+using GitOpsOperator.Specs;
+using GitOpsOperator.Specs.Kubernetes;
+
+namespace GitOpsOperator.Monitoring.Migration;
+
+/// <summary>Turns one of the chart's servers into a manifest for Git.</summary>
+internal static class ServerManifest
+{
+    /// <summary>The labels that describe the Helm release. They would be wrong on a manifest that Helm does not manage.</summary>
+    private static readonly string[] ReleaseLabels =
+    [
+        "app.kubernetes.io/managed-by",
+        "app.kubernetes.io/instance",
+        "app.kubernetes.io/version",
+        "chart",
+        "heritage",
+    ];
+
+    /// <summary>The prefixes of the keys that deployment tools add. kubectl's annotation contains a copy of the whole object.</summary>
+    private static readonly string[] ToolPrefixes =
+    [
+        "meta.helm.sh/",
+        "helm.sh/",
+        "kubectl.kubernetes.io/",
+        "argocd.argoproj.io/",
+        "helm.toolkit.fluxcd.io/",
+    ];
+
+#pragma warning disable CA1308 // File names are lowercase.
+    public static string GetFileName(ReleaseObject server) => $"{server.Kind.ToLowerInvariant()}-{server.Name}.yaml";
+#pragma warning restore CA1308
+
+    /// <param name="approval">The approval digest to add, or null.</param>
+    public static string RenderYaml(StackRelease release, ReleaseObject server, string? approval)
+    {
+        var metadata = new JsonObject { ["name"] = server.Name, ["namespace"] = server.Namespace };
+        var labels = CopyPairs(server.Metadata["labels"], ReleaseLabels);
+        var annotations = CopyPairs(server.Metadata["annotations"], []);
+        if (release.FollowsChart)
+        {
+            annotations[ClusterDocument.SpecFromAnnotation] = "Cluster";
+        }
+
+        if (approval is not null)
+        {
+            annotations[ClusterDocument.ApprovalAnnotation] = approval;
+        }
+
+        // The chart removes prometheus-operator's ServiceMonitor together with its Deployment. Both have the same name.
+        if (server.Kind != ReleaseObject.Alertmanager && release is { RemovesOperator: true, Operator: { } deployment })
+        {
+            annotations[TakeoverComparison.RemoveJobsAnnotation] = $"serviceMonitor/{deployment.Namespace}/{deployment.Name}/0";
+        }
+
+        foreach (var (field, pairs) in new[] { ("labels", labels), ("annotations", annotations) }.Where(entry => entry.Item2.Count > 0))
+        {
+            metadata[field] = pairs;
+        }
+
+        var manifest = new JsonObject
+        {
+            ["apiVersion"] = server.ApiVersion,
+            ["kind"] = server.Kind,
+            ["metadata"] = metadata,
+        };
+        if (!release.FollowsChart)
+        {
+            manifest["spec"] = CopySpec(release, server);
+        }
+
+        return YamlOutput.Serialize(
+            "GitOps Operator reads this manifest from Git. Do not apply it with kubectl, Flux or Argo CD, because it would overwrite\n"
+                + "the paused object that belongs to the Helm release.",
+            manifest
+        );
+    }
+
+    private static JsonObject CopySpec(StackRelease release, ReleaseObject server)
+    {
+        var spec = server.Spec.IsMapping ? JsonNode.Parse(server.Spec.ToString())!.AsObject() : [];
+        spec.Remove("paused");
+
+        if (release.FindDefaultThanosImage(server) is { } image)
+        {
+            spec["thanos"]!["image"] = image;
+        }
+
+        return spec;
+    }
+
+    private static JsonObject CopyPairs(SpecNode pairs, string[] excludedKeys) =>
+        new(
+            pairs
+                .Fields.Where(pair =>
+                    !excludedKeys.Contains(pair.Key) && !ToolPrefixes.Any(prefix => pair.Key.StartsWith(prefix, StringComparison.Ordinal))
+                )
+                .Select(pair => KeyValuePair.Create(pair.Key, (JsonNode?)(pair.Value.ScalarText ?? "")))
+        );
+}

@@ -1,0 +1,167 @@
+using System.Collections.Immutable;
+using System.CommandLine;
+using System.Text;
+using GitOpsOperator.Reconcile.Commands;
+using GitOpsOperator.Specs;
+
+namespace GitOpsOperator.Monitoring.Migration;
+
+/// <summary>Writes the files that migrate a kube-prometheus-stack release, and prints the remaining commands.</summary>
+/// <param name="kinds">The manifest kinds with which to validate the result.</param>
+public sealed class StackConverter(ImmutableArray<DocumentKind> kinds, ISilenceApproval silences) : IManifestConverter
+{
+    private readonly StackOptions _options = new();
+
+    public string Help =>
+        """
+            kube-prometheus-stack: Read the output of helm get manifest or helm template, or read the installed release with --release.
+            The command writes the manifests to commit, the values for this operator's chart, and the values that stop
+            prometheus-operator. It then prints the remaining commands. It never changes the cluster or copies Secrets.
+            See docs/monitoring/migration.md.
+            """;
+
+    public string ExpectedInput => "kube-prometheus-stack release";
+
+    public IEnumerable<Option> Options => _options.All;
+
+    public async Task<Verdict?> ConvertAsync(ConversionRequest request, CancellationToken cancellationToken)
+    {
+        if (await ReadReleaseAsync(request, cancellationToken) is not { } release)
+        {
+            return null;
+        }
+
+        var parseResult = request.Parsed;
+        release = release with { FollowsChart = parseResult.GetValue(_options.FollowChart) };
+        var folder = parseResult.GetRequiredValue(_options.Manifests);
+        var repository = parseResult.GetValue(_options.Repository) is { } url ? TargetRepository.Locate(url, folder) : null;
+        var manifests = new List<ConvertedServer>();
+        foreach (var server in release.Servers)
+        {
+            var path = Path.Combine(folder, ServerManifest.GetFileName(server));
+            manifests.Add(await ConvertServerAsync(request, release, server, path, cancellationToken));
+        }
+
+        var operatorNamespace = parseResult.GetRequiredValue(_options.OperatorNamespace);
+        var valuesFolder = parseResult.GetRequiredValue(_options.ValuesDirectory);
+        var settings = new OperatorValues(release);
+        var monitoring = new SelfMonitoring(release, operatorNamespace);
+        var stackValues = new OutputFile(
+            Path.Combine(valuesFolder, "stack-values.yaml"),
+            StackValues.RenderYaml(release, operatorNamespace)
+        );
+        var operatorValues = new OutputFile(
+            Path.Combine(valuesFolder, "operator-values.yaml"),
+            settings.RenderYaml(repository, monitoring)
+        );
+        OutputFile[] files = [.. manifests.Select(manifest => manifest.File), stackValues, operatorValues];
+        await OutputFiles.WriteAsync(files, parseResult.GetValue(_options.Force), cancellationToken);
+
+        var findings = manifests.SelectMany(manifest => manifest.State.Findings).ToList();
+        var hasErrors = findings.Exists(finding => finding.Severity == FindingSeverity.Error);
+        string[] warnings =
+        [
+            .. manifests.Select(manifest => manifest.Warning).OfType<string>(),
+            .. MigrationWarnings.Find(release, stackValues.Path),
+            .. monitoring.ListWarnings(settings.Namespaces),
+            .. MigrationWarnings.FindRepositoryWarnings(settings, repository, folder),
+        ];
+        var commands = new MigrationCommands(release, request, operatorNamespace);
+        request.Terminal.Print(files.Select(file => $"Wrote {file.Path}"));
+        request.Terminal.Warn([.. findings.Select(finding => finding.ToString()), .. warnings.Select(warning => $"warning: {warning}")]);
+        var specSource = release.FollowsChart ? "chart's values" : "manifests";
+        request.Terminal.Print(
+            "",
+            hasErrors ? $"Correct the errors in the {specSource} first. Then run:" : "To complete the migration, run:"
+        );
+        request.Terminal.Print(commands.Describe(manifests.Select(manifest => manifest.File.Path), stackValues.Path, operatorValues.Path));
+        return hasErrors ? Verdict.Blocked : Verdict.Done;
+    }
+
+    private async Task<StackRelease?> ReadReleaseAsync(ConversionRequest request, CancellationToken cancellationToken)
+    {
+        var name = ReleaseName.Parse(request.Parsed.GetValue(_options.Release));
+        if (request.File is { } file)
+        {
+            var text = HelmOutput.Decode(file);
+            if (name is null && !HelmOutput.IsStack(text))
+            {
+                return null;
+            }
+
+            return StackRelease.Find(HelmOutput.Parse(file.Path, text), name, isLive: false) with
+            {
+                ChartPath = HelmOutput.FindChartPath(text),
+            };
+        }
+
+        if (name is null)
+        {
+            return null;
+        }
+
+        using var connection = request.Connect();
+        var live = new LiveRelease(connection.Client, name);
+        var release = StackRelease.Find(await live.ListObjectsAsync(cancellationToken), name, isLive: true);
+        return await live.ReadManifestAsync(cancellationToken) is { } manifest
+            ? release with
+            {
+                ChartPath = HelmOutput.FindChartPath(manifest),
+            }
+            : release;
+    }
+
+    private async Task<ConvertedServer> ConvertServerAsync(
+        ConversionRequest request,
+        StackRelease release,
+        ReleaseObject server,
+        string path,
+        CancellationToken cancellationToken
+    )
+    {
+        var converted = Render(approval: null);
+        if (converted.State.Documents is not [var document] || !silences.LosesSilences(document))
+        {
+            return converted;
+        }
+
+        if (!request.Parsed.GetValue(_options.DiscardSilences))
+        {
+            return server.Spec["listenLocal"].Boolean != true
+                ? converted
+                : converted with
+                {
+                    Warning =
+                        $"{server} listens only on localhost, so the operator cannot copy its silences. The old pod will keep running "
+                        + "until you approve their loss. Save the silences with amtool silence query -o json. Then add the "
+                        + "approval that gitops-operator status shows, or run convert with --discard-silences --force",
+                };
+        }
+
+        using var connection = request.Connect();
+        return await silences.ComputeDigestAsync(document, connection.Client, cancellationToken) is { } digest
+            ? Render(digest)
+            : converted with
+            {
+                Warning = $"no approval was added, because the cluster has no StatefulSet of {server} that would lose its silences",
+            };
+
+        ConvertedServer Render(string? approval)
+        {
+            var text = ServerManifest.RenderYaml(release, server, approval);
+            var state = new DocumentReader(kinds).Read([new(path, "", Encoding.UTF8.GetBytes(text))]);
+            if (state.Documents is [{ AwaitsSpec: true } manifest])
+            {
+                state = new ChartOutput(kinds, [server]).AddRenderedSpec(manifest);
+            }
+
+            return new(new(path, text), state);
+        }
+    }
+
+    /// <param name="State">The result of validating the file.</param>
+    private sealed record ConvertedServer(OutputFile File, DesiredState State)
+    {
+        public string? Warning { get; init; }
+    }
+}

@@ -1,0 +1,76 @@
+using System.Text.Json.Nodes;
+using GitOpsOperator.Drift.Owners;
+using GitOpsOperator.Monitoring.Upstream;
+
+namespace GitOpsOperator.Monitoring.Migration;
+
+/// <summary>
+/// Writes the kube-prometheus-stack values that release the servers. The servers are paused instead of disabled. Disabling a server would
+/// delete its custom resource, and Kubernetes would then delete the StatefulSet, the pods and the governing Service. Helm would also delete
+/// the server's Service, ServiceAccount, roles and Secrets.
+/// </summary>
+internal static class StackValues
+{
+    private const int PrometheusPort = 9090;
+    private const int AlertmanagerPort = 9093;
+
+    public static string RenderYaml(StackRelease release, string operatorNamespace)
+    {
+        var values = new JsonObject();
+        foreach (var server in release.Servers)
+        {
+            var spec = new JsonObject { ["paused"] = true };
+            if (release.FindDefaultThanosImage(server) is { } image)
+            {
+                spec["thanos"] = new JsonObject { ["image"] = image };
+            }
+
+            var section = new JsonObject
+            {
+                [$"{server.Section}Spec"] = spec,
+                ["annotations"] = new JsonObject { [UpstreamStatusWriter.ControllerAnnotation] = ObjectLabels.FieldManager },
+            };
+            if (release.FindNetworkPolicy(server) is { } policy)
+            {
+                section["networkPolicy"] = RenderOperatorIngress(server, policy, operatorNamespace);
+            }
+
+            values[server.Section] = section;
+        }
+
+        if (release.RemovesOperator)
+        {
+            values["prometheusOperator"] = new JsonObject { ["enabled"] = false };
+        }
+
+        return YamlOutput.Serialize(
+            "Values for kube-prometheus-stack that hand its servers over to GitOps Operator. Keep them in every later upgrade.\n"
+                + "Do not set prometheus.enabled or alertmanager.enabled to false, because the servers still need the chart's Services,\n"
+                + "ServiceAccounts, roles and Secrets.",
+            release.ValuesPrefix.Reverse().Aggregate(values, (inner, key) => new JsonObject { [key] = inner })
+        );
+    }
+
+    /// <summary>Lets the operator query and reload a server. Helm replaces lists, so the values repeat the existing rules.</summary>
+    private static JsonObject RenderOperatorIngress(ReleaseObject server, ReleaseObject policy, string operatorNamespace)
+    {
+        var isAlertmanager = server.Kind == ReleaseObject.Alertmanager;
+        var peer = new JsonObject
+        {
+            ["namespaceSelector"] = CreateSelector("kubernetes.io/metadata.name", operatorNamespace),
+            ["podSelector"] = CreateSelector("app.kubernetes.io/name", "gitops-operator"),
+        };
+        var port = new JsonObject { ["port"] = isAlertmanager ? AlertmanagerPort : PrometheusPort, ["protocol"] = "TCP" };
+        var rule = new JsonObject { ["from"] = new JsonArray(peer), ["ports"] = new JsonArray(port) };
+        var existingRules = policy.Spec["ingress"].Items.Where(item => item.Exists).Select(item => JsonNode.Parse(item.ToString()));
+        return new()
+        {
+            [isAlertmanager ? "additionalIngress" : "ingress"] = new JsonArray([
+                .. existingRules.Where(item => !JsonNode.DeepEquals(item, rule)),
+                rule,
+            ]),
+        };
+    }
+
+    private static JsonObject CreateSelector(string label, string value) => new() { ["matchLabels"] = new JsonObject { [label] = value } };
+}

@@ -1,0 +1,47 @@
+using GitOpsOperator.Reconcile.Commands;
+
+namespace GitOpsOperator.Monitoring.Migration;
+
+/// <summary>The location from which the operator reads the converted manifests.</summary>
+/// <param name="Folder">The manifest folder, relative to the root of the repository.</param>
+internal sealed record TargetRepository(string Url, string Ref, string Folder)
+{
+    private const string SymbolicRef = "ref: ";
+    private const string LinkedCheckout = "gitdir: ";
+
+    /// <summary>Determines the branch and the folder from the Git checkout that contains the manifest folder.</summary>
+    /// <exception cref="CommandException">The URL contains credentials, or the folder is not on a branch of a Git checkout.</exception>
+    public static TargetRepository Locate(string url, string manifests)
+    {
+        if (Uri.TryCreate(url, UriKind.Absolute, out var uri) && uri is { Scheme: "http" or "https", UserInfo.Length: > 0 })
+        {
+            throw new CommandException("--repository: the URL contains credentials. Remove them, and set tokenFile (see docs/install.md)");
+        }
+
+        var folder = Path.TrimEndingDirectorySeparator(Path.GetFullPath(manifests));
+        var root = folder;
+        while (!Path.Exists(Path.Combine(root, ".git")))
+        {
+            root =
+                Path.GetDirectoryName(root)
+                ?? throw new CommandException(
+                    $"{manifests} is not in a Git checkout. Run the command in a clone of the repository, or set --manifests"
+                );
+        }
+
+        var relativePath = Path.GetRelativePath(root, folder).Replace(Path.DirectorySeparatorChar, '/');
+        return new(url, ReadBranch(root), relativePath == "." ? "" : relativePath);
+    }
+
+    private static string ReadBranch(string root)
+    {
+        // In a worktree or a submodule, .git is a file that points to the real directory.
+        var gitPath = Path.Combine(root, ".git");
+        var directory = File.Exists(gitPath) ? Path.Combine(root, ReadValue(gitPath, LinkedCheckout) ?? "") : gitPath;
+        return ReadValue(Path.Combine(directory, "HEAD"), SymbolicRef)
+            ?? throw new CommandException($"{root} is not on a branch. Check out the branch that the operator should track");
+    }
+
+    private static string? ReadValue(string file, string prefix) =>
+        File.ReadAllText(file).Trim() is var text && text.StartsWith(prefix, StringComparison.Ordinal) ? text[prefix.Length..] : null;
+}

@@ -1,0 +1,27 @@
+using GitOpsOperator.Monitoring.Pods;
+using GitOpsOperator.Monitoring.Live;
+using k8s.Models;
+
+namespace GitOpsOperator.Monitoring.Observing;
+
+/// <summary>The assumed state of a server that the operator cannot query, for example because it listens only on localhost.</summary>
+/// <param name="HasLoaded">True if the server has had enough time to load the files that the operator last wrote.</param>
+/// <param name="ReadyFor">The time since the pod's readiness last changed.</param>
+public sealed record AssumedServer(string Version, bool HasLoaded, TimeSpan ReadyFor)
+{
+    /// <summary>Infers the state from the pod's status. Returns null unless the kubelet reports the server as ready.</summary>
+    /// <param name="writtenAt">The time at which the operator last wrote any of the files, or null if no files exist.</param>
+    public static AssumedServer? Infer(V1Pod pod, ReplicaLive replica, DateTime? writtenAt, DateTimeOffset now)
+    {
+        if (replica is not { Running: true, Ready: true, Terminating: false })
+        {
+            return null;
+        }
+
+        var readySince = pod.Status.Conditions?.FirstOrDefault(condition => condition.Type == "Ready")?.LastTransitionTime;
+
+        // A pod that another operator created does not mount the files that this operator wrote.
+        var hasLoaded = replica.TemplateHash is not null && LocalServer.HasLoaded(pod, writtenAt, now);
+        return new(pod.GetLabel("app.kubernetes.io/version") ?? "unknown", hasLoaded, (now - readySince) ?? TimeSpan.Zero);
+    }
+}

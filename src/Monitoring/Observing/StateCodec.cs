@@ -1,0 +1,32 @@
+using GitOpsOperator.Monitoring.Live;
+using k8s.Models;
+
+namespace GitOpsOperator.Monitoring.Observing;
+
+/// <summary>
+/// Decodes the Secrets and ConfigMaps of one kind of server. Prometheus and Alertmanager store their files in different formats, and
+/// <see cref="ServerObserver{TLive}"/> reads everything else.
+/// </summary>
+public abstract class StateCodec<TLive>
+    where TLive : ServersLive
+{
+    /// <summary>Returns a live state with the last known good files, the last rejection and any other state of this format.</summary>
+    public abstract TLive ReadState(OwnObjects objects, ServerNames names);
+
+    /// <summary>Returns a shard with the digests of its published files.</summary>
+    public abstract ShardLive ReadShard(OwnObjects objects, TLive live, ServersDesired desired, int index);
+
+    /// <summary>Returns the number of ConfigMaps and Secrets that a pod or pod template mounts.</summary>
+    public virtual FileLayout ReadLayout(V1PodSpec? pod, TLive live) => new(0, 0) { UsesSeparateFileNames = live.UsesSeparateFileNames };
+
+    /// <summary>Returns the time at which the operator last wrote any file that a shard mounts, or null if no file exists.</summary>
+    public virtual DateTime? FindLastWrite(OwnObjects objects, TLive live, int shard) =>
+        SetReader.GetLastApplyTime(objects.Secrets.GetValueOrDefault(live.Names.GetSecretName(shard)));
+
+    /// <summary>Returns the status that a server presumably would report.</summary>
+    public abstract ServerLive InferStatus(AssumedServer server, OwnObjects objects, TLive live, ShardLive shard, IEnumerable<V1Pod> pods);
+
+    /// <summary>Returns true if prometheus-operator has left Secrets or ConfigMaps with the names that this operator would use.</summary>
+    /// <param name="isServiceUpstream">True if the governing Service belongs to prometheus-operator.</param>
+    public abstract Task<bool> HasUpstreamFilesAsync(ServersDesired desired, bool isServiceUpstream, CancellationToken cancellationToken);
+}

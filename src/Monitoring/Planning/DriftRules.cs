@@ -1,0 +1,70 @@
+using GitOpsOperator.Drift.Comparison;
+using GitOpsOperator.Reconcile.Deciding;
+using GitOpsOperator.Monitoring.Steps;
+using GitOpsOperator.Specs;
+using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Monitoring.Steps.ServerStep>;
+
+namespace GitOpsOperator.Monitoring.Planning;
+
+/// <summary>Rules that revert manual changes to live objects, unless the repository is in <c>report</c> mode.</summary>
+internal static class DriftRules
+{
+    private static readonly string[] FileKinds = ["ConfigMap/", "Secret/"];
+
+    /// <summary>Reverts edits to the configuration files, even while a pod rollout is pending.</summary>
+    public static Act? RevertFiles(ServerComparison context) => RevertDrift(context, IsFile);
+
+    public static Act? RevertDrift(ServerComparison context) => RevertDrift(context, fact => !IsFile(fact));
+
+    /// <summary>Returns whether the repository is in <c>report</c> mode and the desired state has already been fully applied.</summary>
+    public static bool IsReportOnly(ServerComparison context) =>
+        context.Desired.RepositoryMode == DriftMode.Report
+        && context.Pods.IsRolledOut
+        && context.FilePlan.Desired is { } files
+        && context.Live.Confirmed?.Digest == files.Digest;
+
+    /// <summary>
+    /// Returns true if the step completes a change that the operator started. Returns false if the step corrects a manual edit. A step that
+    /// records state completes a change. A step that replaces a published configuration also completes a change if that configuration never
+    /// became last known good. A reload always completes a change, because the operator reloads a server only if no file was manually
+    /// edited.
+    /// </summary>
+    public static bool CompletesOwnChange(ServerComparison context, ServerStep step) =>
+        step switch
+        {
+            ServerStep.Confirm or ServerStep.Suspect or ServerStep.Reload or ServerStep.TakeApproval { Digest: null } => true,
+            ServerStep.Publish publish => context.Files.HasPublishedOtherThan(publish.Files),
+            _ => false,
+        };
+
+    public static Blocked BlockInReportMode(ServerComparison context, ServerStep step) =>
+        new(
+            ReconcileBlockers.ReportOnly,
+            $"the repository is in report mode, so the operator does not run this step: {step.Describe(context.Live).Sentence}",
+            $"Set the repository's mode to \"correct\", or undo the change to the live {context.Messages.Name} manually"
+        );
+
+    private static Act? RevertDrift(ServerComparison context, Func<DriftFact, bool> predicate) =>
+        context.Live.Drifts.FirstOrDefault(fact => fact.Reverts && predicate(fact)) is { } fact
+            ? new(new ServerStep.RevertDrift(fact.Target))
+            : null;
+
+    private static bool IsFile(DriftFact fact) => FileKinds.Any(kind => fact.Target.StartsWith(kind, StringComparison.Ordinal));
+
+    /// <summary>
+    /// Blocks the removal of replicas or shards while a retention policy that Git does not declare could delete their PVCs.
+    /// </summary>
+    public static Blocked? BlockVolumeLoss(ServerComparison context) =>
+        (
+            from fact in context.Live.Drifts
+            where fact.IsAddition && fact.IsWithin(AddedSettings.RetentionPolicy)
+            from shard in context.Pods.RunningShards
+            where fact.Target == $"StatefulSet/{context.Names.GetShardName(shard.Index)}"
+            where context.Desired.IsLeaving(shard) || shard.Set!.Replicas > context.Pods.GetReplicaCount(shard)
+            select new Blocked(
+                ReconcileBlockers.DestructiveSetting,
+                $"cannot remove replicas: {fact.Location} was added outside Git, and Kubernetes could delete their PVCs",
+                ReconcileBlockers.RemoveSettingRemediation
+            )
+        ).FirstOrDefault();
+}

@@ -1,0 +1,34 @@
+using GitOpsOperator.Reconcile.Deciding;
+using GitOpsOperator.Monitoring.Steps;
+using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Monitoring.Steps.ServerStep>;
+
+namespace GitOpsOperator.Monitoring.Planning;
+
+/// <summary>
+/// Rules that block a change that would lose data, unless the manifest contains an approval for that change. An approval refers to a
+/// specific live state, but that state changes while the operator applies the change. After the operator has accepted an approval, the
+/// approval therefore remains valid until the whole change completes. The operator then marks the approval as used, so that it cannot be
+/// reused.
+/// </summary>
+internal static class LossRules
+{
+    public static Decision<ServerStep>? RequireApproval(ServerComparison context)
+    {
+        var losses = context.Losses;
+        var approval = context.Live.Approval;
+        if (losses.All(loss => approval.Effects.Contains(loss.Name)))
+        {
+            return null;
+        }
+
+        var digest = context.ComputeApproval(losses);
+        return context.Desired.Source.Approvals.Contains(digest)
+            ? new Act(new ServerStep.TakeApproval(approval with { Effects = [.. losses.Select(loss => loss.Name)] }, digest))
+            : new Blocked(context.Takeover.AddAdvice(context.CreateApprovalBlocker(losses, digest)));
+    }
+
+    public static Act? MarkApprovalUsed(ServerComparison context) =>
+        context.Live.Approval.IsActive && context.Losses.IsEmpty
+            ? new(new ServerStep.TakeApproval(new(context.Live.Approval.UsedCount + 1, []), null))
+            : null;
+}

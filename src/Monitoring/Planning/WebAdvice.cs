@@ -1,0 +1,34 @@
+using GitOpsOperator.Monitoring.Access;
+using GitOpsOperator.Monitoring.Pods;
+using GitOpsOperator.Monitoring.Steps;
+using GitOpsOperator.Specs.Yaml;
+
+namespace GitOpsOperator.Monitoring.Planning;
+
+/// <summary>Warns that clients must be updated when a server changes its path or scheme, or starts to listen only on localhost.</summary>
+internal static class WebAdvice
+{
+    public static IEnumerable<string> ListWarnings(ServerComparison context)
+    {
+        var usesTls = WebConfiguration.IsEncrypted(context.Desired.Spec);
+        var addresses = context.Live.Shards.SelectMany(shard => shard.Replicas, (_, replica) => replica.Address).OfType<ServerAddress>();
+        if (addresses.Any(address => address.Root.LocalPath.Trim('/') != context.Desired.RoutePrefix))
+        {
+            var path = DisplayText.Quote($"/{context.Desired.RoutePrefix}");
+            yield return $"after the restart, each replica will serve only under the path {path}. "
+                + $"Set this path in {context.Messages.ClientSettings}, and update the URL in other clients";
+        }
+
+        if (context.Desired.ListensLocally && addresses.Any())
+        {
+            yield return "after the restart, each replica will listen only on localhost, so clients must connect through a proxy sidecar "
+                + "defined in spec.containers";
+        }
+        else if (addresses.Any(address => usesTls != (address.CertificateFile is not null)))
+        {
+            var (protocol, scheme) = usesTls ? ("HTTPS", "https") : ("plain HTTP", "http");
+            yield return $"after the restart, each replica will serve only {protocol}. Set scheme: {scheme} in "
+                + $"{context.Messages.ClientSettings}, and update the URL in other clients";
+        }
+    }
+}

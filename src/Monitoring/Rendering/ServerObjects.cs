@@ -1,0 +1,138 @@
+using System.Text.Json;
+using GitOpsOperator.Drift.Owners;
+using GitOpsOperator.Reconcile.Rendering;
+using GitOpsOperator.Reconcile.Writing;
+using GitOpsOperator.Monitoring.Live;
+using k8s.Models;
+
+namespace GitOpsOperator.Monitoring.Rendering;
+
+/// <summary>
+/// Renders the metadata, Secrets and governing Service that every kind of server has. The objects have no owner references, so uninstalling
+/// the operator does not delete data or stop servers.
+/// </summary>
+public static class ServerObjects
+{
+    /// <summary>The annotation that stores the digest of the files that the operator wrote to a Secret or ConfigMap.</summary>
+    public const string DigestAnnotation = "gitops-operator.dev/files-digest";
+
+    /// <summary>
+    /// Returns the hash of the manifest's spec. The hash must remain stable across operator versions, so it omits
+    /// <c>retentionPercentage</c>, which older versions drop. That field affects only the configuration file.
+    /// </summary>
+    public static string ComputeDesiredHash(ServersDesired desired)
+    {
+        var fields = JsonSerializer.Deserialize<Dictionary<string, JsonElement>>(desired.Spec.ToString())!;
+        fields.Remove("retentionPercentage");
+        return RenderedHash.Hash(CanonicalJson.Serialize(JsonSerializer.SerializeToElement(fields)));
+    }
+
+    /// <summary>Returns the PVC template for the replicas, or null if they use ephemeral storage such as an emptyDir.</summary>
+    public static ClaimTemplate? GetClaimTemplate(ServersDesired desired) =>
+        ClaimTemplate.FromClaim(StorageFields.RenderClaim(desired.Spec["storage"], desired.Names.ClaimTemplate));
+
+    public static string GetServiceName(ServersDesired desired) =>
+        desired.Spec["serviceName"].NonEmptyText ?? desired.Names.GoverningService;
+
+    public static V1ObjectMeta RenderMetadata(ServersDesired desired, string name, string? digest = null)
+    {
+        var annotations = new Dictionary<string, string>
+        {
+            [ObjectLabels.PathAnnotation] = desired.Source.Entry.Path,
+            [ObjectLabels.RepositoryAnnotation] = desired.Repository,
+        };
+        if (digest is not null)
+        {
+            annotations[DigestAnnotation] = digest;
+        }
+
+        return new()
+        {
+            Name = name,
+            NamespaceProperty = desired.Cluster.Namespace,
+            Labels = new Dictionary<string, string>
+            {
+                [ObjectLabels.Instance] = desired.Cluster.Name,
+                [ObjectLabels.ManagedBy] = ObjectLabels.FieldManager,
+                [ObjectLabels.Application] = desired.Names.Application,
+                [ObjectLabels.Cluster] = desired.Cluster.Name,
+                [ObjectLabels.Owner] = desired.Owner.Label,
+            },
+            Annotations = annotations,
+        };
+    }
+
+    public static V1Secret RenderSecret(V1ObjectMeta metadata, Dictionary<string, byte[]> data) =>
+        new()
+        {
+            ApiVersion = "v1",
+            Kind = "Secret",
+            Metadata = metadata,
+            Type = "Opaque",
+            Data = data,
+        };
+
+    /// <summary>Renders the Secret in which the operator persists its state, such as the last known good configuration.</summary>
+    /// <param name="annotations">Further annotations. An annotation whose value is null is omitted.</param>
+    public static V1Secret RenderStateSecret(
+        ServersDesired desired,
+        ServersLive live,
+        Dictionary<string, byte[]> data,
+        params (string Key, string? Value)[] annotations
+    )
+    {
+        var metadata = RenderMetadata(desired, desired.Names.ConfirmedSecret, live.Confirmed?.Digest ?? "none");
+        foreach (
+            var (key, value) in annotations
+                .Append((HeldChange.Annotation, live.HeldChange?.Serialize()))
+                .Append((ObjectLabels.DesiredHashAnnotation, live.ReachedHash))
+        )
+        {
+            if (value is not null)
+            {
+                metadata.Annotations[key] = value;
+            }
+        }
+
+        return RenderSecret(metadata, data);
+    }
+
+    /// <summary>
+    /// Renders the headless Service that provides a DNS name for every replica, without its hash. All servers of one kind in a namespace
+    /// share the Service, so the Service has no instance-specific metadata.
+    /// </summary>
+    /// <param name="label">The label that prometheus-operator sets on the Service, such as <c>operated-prometheus</c>.</param>
+    public static V1Service RenderGoverningService(ServersDesired desired, string label, IList<V1ServicePort> ports) =>
+        new()
+        {
+            ApiVersion = "v1",
+            Kind = "Service",
+            Metadata = new V1ObjectMeta
+            {
+                Name = desired.Names.GoverningService,
+                NamespaceProperty = desired.Cluster.Namespace,
+                Labels = new Dictionary<string, string>
+                {
+                    ["managed-by"] = ObjectLabels.FieldManager,
+                    [label] = "true",
+                    [ObjectLabels.Owner] = desired.Owner.Label,
+                },
+                Annotations = new Dictionary<string, string>(),
+            },
+            Spec = new V1ServiceSpec
+            {
+                ClusterIP = "None",
+                Selector = new Dictionary<string, string> { [ObjectLabels.Application] = desired.Names.Application },
+                Ports = ports,
+            },
+        };
+
+    public static V1ServicePort RenderServicePort(string name, int port, string protocol, IntOrString target) =>
+        new()
+        {
+            Name = name,
+            Port = port,
+            Protocol = protocol,
+            TargetPort = target,
+        };
+}

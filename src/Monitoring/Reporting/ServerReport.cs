@@ -1,0 +1,128 @@
+using System.Collections.Immutable;
+using System.Text.Json.Nodes;
+using GitOpsOperator.Reconcile.Deciding;
+using GitOpsOperator.Reconcile.Reporting;
+using GitOpsOperator.Monitoring.Health;
+using GitOpsOperator.Monitoring.Live;
+using GitOpsOperator.Monitoring.Steps;
+
+namespace GitOpsOperator.Monitoring.Reporting;
+
+/// <summary>Builds the status report of a Prometheus or Alertmanager from the shared fields and the details that a domain sets.</summary>
+public sealed class ServerReport(ServerComparison context)
+{
+    /// <summary>The maximum number of warnings in a report, because thousands of selected resources can be invalid.</summary>
+    private const int MaxFindings = 100;
+
+    /// <summary>The most important fields of the spec. The full spec can have thousands of fields and is available in Git.</summary>
+    public required JsonObject Spec { get; init; }
+
+    /// <summary>The conditions in display order. The report appends the health checks and <c>CreateAccepted</c>.</summary>
+    public required ImmutableArray<Condition> Conditions { get; init; }
+
+    public required ClusterHealth Health { get; init; }
+
+    /// <summary>Returns the role of a shard's replicas, such as <c>scraping</c>.</summary>
+    public required Func<ShardLive, string> GetRole { get; init; }
+
+    /// <summary>Describes a replica whose server responds, and either is still starting or runs the published configuration.</summary>
+    public required Func<ShardLive, ReplicaLive, string> DescribeProcess { get; init; }
+
+    /// <param name="note">The reason why the chosen step is incomplete, or null if there is no incomplete step.</param>
+    public ClusterReport Create(Decision<ServerStep> decision, string? note)
+    {
+        var (desired, live) = (context.Desired, context.Live);
+        var phase = DecisionReport.GetPhase(decision, desired.Paused);
+        var readyCount = live
+            .Shards.Where(shard => shard.Index < desired.Shards)
+            .Sum(shard => shard.Replicas.Count(ProcessComparison.IsReady));
+        return new()
+        {
+            Cluster = live.Cluster,
+            Revision = desired.Commit,
+            Path = desired.Source.Entry.Path,
+            Desired =
+                context.DescribeDesired()
+                + (
+                    desired is { SpecRejection: null, SpecOrigin: { } origin }
+                        ? $", from {origin.Chart ?? "Kubernetes"} (generation {origin.Generation})"
+                        : ""
+                ),
+            Spec = Spec.ToJsonString(),
+            Phase = phase,
+            Summary = $"{readyCount}/{desired.Shards * desired.Replicas} ready{GetSuffix(phase)}{Health.SummarySuffix}",
+            Conditions =
+            [
+                .. Conditions.Select(IncludeHealth),
+                .. ReportOutage(),
+                .. Health.Conditions,
+                ServerConditions.CreateAccepted(decision),
+            ],
+            Health = Health.Results,
+            Members = [.. live.Shards.SelectMany(shard => shard.Replicas, CreateMember)],
+            CurrentStep = DecisionReport.DescribeCurrentStep(decision, step => step.Describe(live).Sentence, note),
+            Blocker = decision.Blocker,
+            Skipped = live.Outcome.SkippedResources,
+            Findings = Truncate([.. desired.SpecOrigin?.Warnings ?? [], .. live.Outcome.Warnings]),
+        };
+    }
+
+    /// <summary>A shard that is still being created has never served, so it is not an outage.</summary>
+    private Condition[] ReportOutage()
+    {
+        var confirmedShards = context.Pods.ActiveShards.Where(index =>
+            context.Desired.Replicas > 0 && index < context.Live.Confirmed?.ShardCount
+        );
+        return Condition.ReportOutage(
+            Conditions.First(condition => condition.Type == "Ready"),
+            shouldServe: confirmedShards.Any(index => context.Live.FindShard(index)?.Replicas.Any(ProcessComparison.IsReady) != true)
+        );
+    }
+
+    private Condition IncludeHealth(Condition condition) =>
+        condition is { Type: "Degraded", Status: not true } ? Health.Degraded ?? condition : condition;
+
+    private MemberReport CreateMember(ShardLive shard, ReplicaLive replica) =>
+        new(
+            context.GetPodName(shard, replica),
+            GetRole(shard),
+            replica.Server?.Version ?? "unknown",
+            ProcessComparison.IsReady(replica),
+            DescribeReplica(shard, replica, context.Processes.RunsPublished(shard, replica))
+        );
+
+    private string DescribeReplica(ShardLive shard, ReplicaLive replica, bool runsPublished) =>
+        replica switch
+        {
+            { Terminating: true } => "pod is terminating",
+            { IsNodeUnresponsive: true } => "node does not respond",
+            _ when replica.DescribeDenial() is { } denial => denial,
+            { NotReadyReason: { } reason } => reason,
+            { Running: false } => "container is not running",
+            { Server: null, Address.CertificateFile: { } file } => $"does not respond with the certificate from {file}",
+            { Server: null, Ready: true } => "is ready, but does not respond to the operator",
+            { Server: null } => "does not respond",
+            { Server.Ready: false } => DescribeProcess(shard, replica),
+            { TemplateHash: null } when !runsPublished => "runs the configuration of prometheus-operator",
+            { Refusal: { } refusal } when !runsPublished => $"rejected the configuration: {refusal.Error}",
+            { Server.IsAssumed: true } => runsPublished
+                ? "ready, presumably with the published configuration (unverified, because the replica listens only on localhost)"
+                : "ready, and will load the published configuration automatically",
+            _ => runsPublished ? DescribeProcess(shard, replica) : "runs an older configuration",
+        };
+
+    private static ImmutableArray<string> Truncate(ImmutableArray<string> notes) =>
+        notes.Length <= MaxFindings
+            ? notes
+            : [.. notes.Take(MaxFindings), $"and {notes.Length - MaxFindings} more (the explain command lists all warnings)"];
+
+    private static string GetSuffix(ClusterPhase phase) =>
+        phase switch
+        {
+            ClusterPhase.Progressing => ", settling",
+            ClusterPhase.Blocked => ", blocked",
+            ClusterPhase.Refused => ", refused",
+            ClusterPhase.Suspended => ", paused",
+            _ => "",
+        };
+}

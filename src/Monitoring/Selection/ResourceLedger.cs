@@ -1,0 +1,148 @@
+using System.Collections.Immutable;
+using GitOpsOperator.Reconcile.References;
+using GitOpsOperator.Monitoring.Live;
+using GitOpsOperator.Specs;
+
+namespace GitOpsOperator.Monitoring.Selection;
+
+/// <summary>The form in which a resource is part of a configuration.</summary>
+public enum ResourceForm
+{
+    NotSelected,
+    Current,
+    LastKnownGood,
+    Skipped,
+}
+
+/// <summary>Describes an unavailable Secret or ConfigMap value that a resource refers to.</summary>
+/// <param name="IsMissing">True if the value does not exist. False if the operator cannot determine whether the value exists.</param>
+public sealed record MissingReference(string Reason, bool IsMissing);
+
+/// <summary>
+/// Records, for one rendering, which form of each monitor, rule or AlertmanagerConfig the configuration uses, and why. A selected resource
+/// starts in its current form. The first error moves the resource to its last known good form, and the next error skips it. A resource
+/// never moves back, so a loop that renders until no resource is rejected always terminates.
+/// </summary>
+/// <remarks>Subclasses read the last known good forms from the stored configuration, so those forms survive an operator restart.</remarks>
+public abstract class ResourceLedger(ClusterKey server, IncompleteResources incomplete)
+{
+    private readonly OrderedDictionary<string, Entry> _entries = [];
+    private readonly List<string> _warnings = [];
+
+    public ImmutableArray<SelectedObject> Selection => [.. _entries.Values.Select(entry => entry.ToSelectedObject())];
+
+    /// <summary>The errors of the selected resources, followed by the warnings.</summary>
+    public ImmutableArray<string> Notes => [.. Selection.Select(item => item.Skipped?.Message).OfType<string>(), .. _warnings];
+
+    /// <summary>Lists the resources that have one of the given forms. The result is a snapshot.</summary>
+    public IReadOnlyList<Candidate> ListResources(params ResourceForm[] forms) =>
+        [.. _entries.Values.Where(entry => forms.Contains(entry.Form)).Select(entry => entry.Candidate)];
+
+    public ResourceForm GetForm(string name) => _entries.GetValueOrDefault(name)?.Form ?? ResourceForm.NotSelected;
+
+    public void AddWarnings(IEnumerable<string> warnings) => _warnings.AddRange(warnings);
+
+    public void Add(Candidate candidate, SelectionResult selection)
+    {
+        _entries[candidate.Name] = selection.IsSelected
+            ? new(candidate, ResourceForm.Current, selection.Reason) { Error = candidate.Error }
+            : new(candidate, ResourceForm.NotSelected, selection.Reason);
+        if (candidate is { Document: null, Error: { } error })
+        {
+            Reject(candidate.Name, error);
+        }
+    }
+
+    /// <summary>Replaces the form that is in use. Returns false if the configuration does not include such a resource.</summary>
+    /// <param name="error">The reason for users. If the last known good form fails too, the error of the current form is reported.</param>
+    public bool Reject(string name, string error)
+    {
+        if (_entries.GetValueOrDefault(name) is not { IsIncluded: true } entry)
+        {
+            return false;
+        }
+
+        _entries[name] =
+            entry.Form == ResourceForm.LastKnownGood
+                ? entry with
+                {
+                    Form = ResourceForm.Skipped,
+                }
+                : entry with
+                {
+                    Form = HasLastKnownGood(entry.Candidate) ? ResourceForm.LastKnownGood : ResourceForm.Skipped,
+                    Error = error,
+                };
+        return true;
+    }
+
+    /// <summary>Calls <see cref="Reject"/> with each name and error. Returns false if no resource changed its form.</summary>
+    public bool RejectAll(IEnumerable<KeyValuePair<string, string>> errors) =>
+        errors.ToList().Aggregate(false, (hasChanged, entry) => Reject(entry.Key, entry.Value) || hasChanged);
+
+    /// <summary>Removes a resource from the configuration without trying its last known good form.</summary>
+    public void Skip(string name, string error) => _entries[name] = _entries[name] with { Form = ResourceForm.Skipped, Error = error };
+
+    /// <summary>
+    /// Records whether the values that a resource refers to are available. If a value is missing, the resource keeps its last known good
+    /// form for a grace period. If the API server denies access, the resource keeps that form until access is granted.
+    /// </summary>
+    public void RecordReferences(string name, MissingReference? reference)
+    {
+        var isOverdue = incomplete.IsOverdue(server, name, reference is { IsMissing: true });
+        if (reference is null || GetForm(name) != ResourceForm.Current)
+        {
+            return;
+        }
+
+        if (isOverdue || !HasLastKnownGood(_entries[name].Candidate))
+        {
+            Skip(name, reference.Reason);
+            return;
+        }
+
+        Reject(name, reference.Reason + (reference.IsMissing ? $". The resource will be skipped {IncompleteResources.Deadline}" : ""));
+    }
+
+    protected abstract bool HasLastKnownGood(Candidate resource);
+
+    /// <summary>Adds candidates, and the warnings about their selectors and about the selected resources from the cluster.</summary>
+    /// <param name="select">Evaluates the selectors for a candidate whose labels are known.</param>
+    protected void AddCandidates(
+        CandidateSources sources,
+        IEnumerable<Candidate> candidates,
+        IEnumerable<ResourceSelector> selectors,
+        Func<Candidate, IReadOnlyDictionary<string, string>?, SelectionResult> select
+    )
+    {
+        foreach (var candidate in candidates)
+        {
+            // A candidate without labels is a loaded resource with an unreadable manifest, so it was selected before.
+            Add(
+                candidate,
+                candidate.Labels is null ? new(true, "") : select(candidate, sources.GetNamespaceLabels(candidate.Key.Namespace))
+            );
+        }
+
+        AddWarnings(sources.KnowsNamespaces ? [] : selectors.Select(selector => selector.NamespaceScopeWarning).OfType<string>());
+        var fromCluster = ListResources(ResourceForm.Current).Where(resource => resource.Location == SelectableObjects.LocationText);
+        AddWarnings(
+            from finding in sources.ClusterFindings
+            join resource in fromCluster on finding.Subject equals resource.Key
+            select $"in-cluster resource {resource.Name}: {CandidateSources.DescribeFinding(finding)}"
+        );
+    }
+
+    private sealed record Entry(Candidate Candidate, ResourceForm Form, string SelectionReason)
+    {
+        public string? Error { get; init; }
+
+        public bool IsIncluded => Form is ResourceForm.Current or ResourceForm.LastKnownGood;
+
+        public SelectedObject ToSelectedObject()
+        {
+            var reason = IsIncluded && Error is not null ? $"using the last known good version: {Error}" : Error;
+            return new(Candidate.Name, Candidate.Location, IsIncluded, reason ?? SelectionReason) { Error = Error };
+        }
+    }
+}

@@ -1,0 +1,85 @@
+using GitOpsOperator.Specs.Kubernetes;
+
+namespace GitOpsOperator.Monitoring.Selection;
+
+/// <summary>Whether a Prometheus or Alertmanager selects a resource, and why.</summary>
+/// <param name="Reason">A message for users. The message names the matching selector or the failed condition.</param>
+public sealed record SelectionResult(bool IsSelected, string Reason);
+
+/// <summary>
+/// Selects resources of one kind in the same way as prometheus-operator (https://prometheus-operator.dev/docs/api-reference/api/). A
+/// missing label selector matches no resources, and an empty one matches all resources. A missing namespace selector matches only the
+/// server's namespace, and an empty one matches all namespaces.
+/// </summary>
+/// <param name="spec">The spec of the Prometheus or Alertmanager.</param>
+/// <param name="prefix">The prefix of the two selector fields, such as <c>rule</c> for <c>ruleSelector</c>.</param>
+public sealed class ResourceSelector(SpecNode spec, string serverNamespace, string prefix)
+{
+    private readonly SpecNode _labelSelector = spec[$"{prefix}Selector"];
+    private readonly SpecNode _namespaceSelector = spec[$"{prefix}NamespaceSelector"];
+
+    /// <summary>A warning for a namespace-scoped operator, or null if the built-in namespace labels are sufficient.</summary>
+    public string? NamespaceScopeWarning =>
+        NeedsNamespaceLabels
+            ? $"{prefix}NamespaceSelector matches no namespaces, because a namespace-scoped operator cannot read namespace labels. "
+                + "Select namespaces by name (kubernetes.io/metadata.name) instead"
+            : null;
+
+    private bool NeedsNamespaceLabels =>
+        _namespaceSelector is { Exists: true, IsBlank: false } && !NamespaceLabels.UsesOnlyName(new(_namespaceSelector));
+
+    /// <param name="namespaceLabels">The labels of the resource's namespace, or null if only the built-in labels are known.</param>
+    public SelectionResult Evaluate(
+        string @namespace,
+        IReadOnlyDictionary<string, string> labels,
+        IReadOnlyDictionary<string, string>? namespaceLabels
+    )
+    {
+        if (!_labelSelector.Exists)
+        {
+            return new(false, $"{prefix}Selector is not set, so no resources are selected. Set it to {{}} to select all resources");
+        }
+
+        if (FindNamespaceMismatch(@namespace, namespaceLabels) is { } mismatch)
+        {
+            return new(false, mismatch);
+        }
+
+        if (new LabelSelector(_labelSelector).FindMismatch(labels) is { } condition)
+        {
+            return new(false, $"the resource's labels do not match {prefix}Selector ({condition})");
+        }
+
+        return new(
+            true,
+            _labelSelector.IsBlank
+                ? $"{prefix}Selector is empty, so it selects all resources"
+                : $"the resource's labels match {prefix}Selector"
+        );
+    }
+
+    private string? FindNamespaceMismatch(string @namespace, IReadOnlyDictionary<string, string>? labels)
+    {
+        if (!_namespaceSelector.Exists)
+        {
+            return @namespace == serverNamespace
+                ? null
+                : $"the resource is in namespace {@namespace}. Without {prefix}NamespaceSelector, only resources in "
+                    + $"namespace {serverNamespace} are selected";
+        }
+
+        if (_namespaceSelector.IsBlank)
+        {
+            return null;
+        }
+
+        if (labels is null && NeedsNamespaceLabels)
+        {
+            return $"cannot evaluate {prefix}NamespaceSelector, because the labels on namespace {@namespace} cannot be read";
+        }
+
+        return new LabelSelector(_namespaceSelector).FindMismatch(labels ?? NamespaceLabels.GetBuiltIn(@namespace)) is { } condition
+            ? $"the labels on namespace {@namespace} do not match {prefix}NamespaceSelector ({condition})"
+            : null;
+    }
+}

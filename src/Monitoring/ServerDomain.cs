@@ -1,0 +1,319 @@
+using System.Collections.Concurrent;
+using System.Collections.Immutable;
+using GitOpsOperator.Drift.Cache;
+using GitOpsOperator.Drift.Comparison;
+using GitOpsOperator.Drift.Ledger;
+using GitOpsOperator.Drift.Owners;
+using GitOpsOperator.Reconcile.Deciding;
+using GitOpsOperator.Reconcile.Health;
+using GitOpsOperator.Reconcile.Modules;
+using GitOpsOperator.Reconcile.References;
+using GitOpsOperator.Reconcile.Reporting;
+using GitOpsOperator.Reconcile.Steps;
+using GitOpsOperator.Reconcile.Writing;
+using GitOpsOperator.Monitoring.Argo;
+using GitOpsOperator.Monitoring.Drifts;
+using GitOpsOperator.Monitoring.Health;
+using GitOpsOperator.Monitoring.Live;
+using GitOpsOperator.Monitoring.Observing;
+using GitOpsOperator.Monitoring.Planning;
+using GitOpsOperator.Monitoring.Rendering;
+using GitOpsOperator.Monitoring.Reporting;
+using GitOpsOperator.Monitoring.Steps;
+using GitOpsOperator.Monitoring.Upstream;
+using GitOpsOperator.Specs;
+using k8s;
+using k8s.Models;
+
+namespace GitOpsOperator.Monitoring;
+
+/// <summary>The base class for Prometheus, Alertmanager and any other workload whose servers load configuration files.</summary>
+/// <typeparam name="TDesired">The desired state of a cluster, built from its manifest.</typeparam>
+/// <typeparam name="TLive">The observed state of a cluster.</typeparam>
+/// <typeparam name="TContext">The comparison of the desired and the observed state.</typeparam>
+/// <param name="selectable">The kinds of Kubernetes resources that manifests can select, with their plural names.</param>
+public abstract class ServerDomain<TDesired, TLive, TContext>(
+    DomainServices services,
+    DocumentKind kind,
+    KubernetesView view,
+    ImmutableArray<(DocumentKind Kind, string Plural)> selectable
+) : ClusterDomain<TDesired, TLive, ServerStep>(services, view)
+    where TDesired : ServersDesired
+    where TLive : ServersLive
+    where TContext : ServerComparison
+{
+    /// <summary>The pod that each cluster is restarting. Its deletion is not drift.</summary>
+    private readonly ConcurrentDictionary<ClusterKey, (string Name, string Uid)> _restartingPods = [];
+
+    private readonly SpecFollower _specs = new(services.Kubernetes, kind);
+    private readonly UpstreamStatusWriter _statuses = new(services, kind);
+    private ArgoAnnotator? _annotator;
+    private ServerExecutor? _executor;
+
+    /// <inheritdoc/>
+    public sealed override ViewAge? Stale => base.Stale ?? Selectable.Stale;
+
+    /// <inheritdoc/>
+    public override ImmutableArray<Func<CancellationToken, Task>> BackgroundTasks => [Annotator.RunAsync];
+
+    /// <summary>The Kubernetes resources that manifests can select, such as monitors.</summary>
+    protected ClusterObjects Selectable { get; } = new(services.Cache, selectable, view.NotifyAll);
+
+    /// <summary>The Secrets and ConfigMaps that manifests reference.</summary>
+    protected ReferencedObjects Referenced { get; } = new(services.Kubernetes, services.Time);
+
+    protected abstract ServerObserver<TLive> Observer { get; }
+
+    protected abstract ProcessOutput Output { get; }
+
+    private ArgoAnnotator Annotator => LazyInitializer.EnsureInitialized(ref _annotator, () => new(Services, View, Application));
+
+    private ServerExecutor Executor =>
+        LazyInitializer.EnsureInitialized(
+            ref _executor,
+            () => new(Services.Kubernetes, View, Observer.Replicas, Services.Leadership, Services.Time)
+        );
+
+    /// <summary>
+    /// Returns true if the spec differs from the spec that the operator last applied. Selected resources, such as monitors, are not
+    /// compared, because the operator does not store their previous manifests. Changing them also does not restart pods.
+    /// </summary>
+    public sealed override bool IsChange(ClusterDocument document) =>
+        !(
+            document.AwaitsSpec
+            && ReadStoredManifest(document.Key)?.Annotations.GetValueOrDefault(ClusterDocument.SpecFromAnnotation) == "Cluster"
+        )
+        && FindLastApplied(document.Key) is { } lastApplied
+        && Ownership.IsOwned(lastApplied.Metadata, Services.Owner)
+        && lastApplied.GetAnnotation(ObjectLabels.DesiredHashAnnotation) is { } hash
+        && hash != ServerObjects.ComputeDesiredHash(CreateDesired(document, new("", "")));
+
+    protected abstract ServerNames GetNames(ClusterKey cluster);
+
+    /// <summary>Returns the object that records the hash of the last applied spec, or null if the object does not exist.</summary>
+    protected virtual IKubernetesObject<V1ObjectMeta>? FindLastApplied(ClusterKey cluster) => FindStateSecret(cluster);
+
+    protected abstract TDesired CreateDesired(ClusterDocument document, DocumentSource source);
+
+    /// <summary>Returns whether the manifest selects resources from Kubernetes, or null if the manifest does not configure this.</summary>
+    protected virtual bool? SelectsFromCluster(TDesired desired) => null;
+
+    /// <summary>Returns the observation together with the files that are rendered for it.</summary>
+    protected abstract Task<TLive> RenderAsync(TDesired desired, TLive live, CancellationToken cancellationToken);
+
+    /// <summary>Adds the results of the health checks to an observation that already has its rendered files.</summary>
+    protected abstract Task<TLive> ObserveHealthAsync(TDesired desired, TLive live, CancellationToken cancellationToken);
+
+    protected abstract TContext Compare(TDesired desired, TLive live);
+
+    protected abstract ServerRendering CreateRendering(TContext context);
+
+    protected abstract ServerDrift CreateDriftDetection(TContext context);
+
+    /// <summary>
+    /// Keeps the previous version of each selected resource whose manifest is now invalid. A mistake in one file must not stop scraping or
+    /// notifications.
+    /// </summary>
+    protected sealed override TDesired BuildDesired(ClusterDocument document, DocumentSource source, TDesired? before) =>
+        CreateDesired(before is null ? document : document.WithLastKnownGood(before.Source), source) with
+        {
+            Reviewed = source.Reviewed,
+        };
+
+    protected sealed override async Task<TDesired> CompleteDesiredAsync(TDesired desired, CancellationToken cancellationToken) =>
+        desired.Source.AwaitsSpec
+            ? (TDesired)await _specs.ResolveSpecAsync(desired, () => ReadStoredManifest(desired.Cluster)?.Spec, cancellationToken)
+            : desired;
+
+    protected sealed override Task ExportStatusAsync(
+        TDesired desired,
+        TLive? live,
+        ClusterReport report,
+        CancellationToken cancellationToken
+    ) => _statuses.WriteAsync(desired, live is null ? null : Compare(desired, live), report, cancellationToken);
+
+    protected sealed override void ExpireReferences()
+    {
+        Referenced.Clear();
+        _executor?.Checks.Clear();
+    }
+
+    protected sealed override void ResetCluster(ClusterKey cluster) => _statuses.RemoveCluster(cluster);
+
+    /// <summary>Watches the resources that the manifest can select for as long as the operator manages the cluster.</summary>
+    protected sealed override IDisposable WatchReferences(TDesired desired) => Selectable.Watch(SelectsFromCluster(desired));
+
+    /// <inheritdoc/>
+    protected sealed override async Task<TLive> ObserveAsync(TDesired desired, CancellationToken cancellationToken)
+    {
+        using var watch = WatchReferences(desired);
+        var live = await Observer.ObserveAsync(desired, cancellationToken);
+        live = live with { Shards = live.WithRestarts(desired, Services.Restarts) };
+        await Selectable.WaitFreshAsync(SelectsFromCluster(desired), cancellationToken);
+        live = Output.Mask(await RenderAsync(desired, live, cancellationToken));
+        live = await ObserveHealthAsync(desired, live, cancellationToken);
+        var context = Compare(desired, live);
+        live = live with
+        {
+            Drifts = ExcludeOwnRestart(live, CreateDriftDetection(context).Detect(Services.StartedAt)),
+            PodCheck = Executor.Checks.FindFailure(context) ?? await CheckPodAsync(context, cancellationToken),
+        };
+        return live with { Shards = live.WithRestarts(desired, Services.Restarts) };
+    }
+
+    private ImmutableArray<DriftFact> ExcludeOwnRestart(TLive live, ImmutableArray<DriftFact> facts)
+    {
+        if (!_restartingPods.TryGetValue(live.Cluster, out var pod))
+        {
+            return facts;
+        }
+
+        var deletion = facts.FirstOrDefault(fact => fact is { Path: "", IsDrift: true } && fact.Target == $"Pod/{pod.Name}");
+        if (deletion is not null)
+        {
+            return facts.Replace(deletion, DriftFact.CreateNotChecked(deletion.Target, "", "the replica is restarting"));
+        }
+
+        if (!live.Shards.Any(shard => shard.Replicas.Any(replica => replica.PodUid == pod.Uid)))
+        {
+            _restartingPods.TryRemove(live.Cluster, out _);
+        }
+
+        return facts;
+    }
+
+    /// <summary>The first shard represents all shards, because their templates differ only in the shard number.</summary>
+    private async Task<PodCheck?> CheckPodAsync(TContext context, CancellationToken cancellationToken)
+    {
+        var isApplied = context.Pods.IsRolledOut || (context.Live.FindShard(0) is { } shard && context.Pods.IsTemplateAsDesired(shard));
+        if (isApplied || context.Desired.Paused || context.FilePlan.Desired is null)
+        {
+            return null;
+        }
+
+        var desiredSet = CreateRendering(context).RenderStatefulSet(shard: 0, replicas: 1);
+        return await DryRun.CheckAsync(desiredSet, View.StatefulSets.Find(desiredSet.Namespace(), desiredSet.Name()), cancellationToken);
+    }
+
+    /// <summary>
+    /// Rebuilds a manifest from the copy that is stored in Kubernetes. The rebuilt manifest uses the last known good versions of its
+    /// selected resources.
+    /// </summary>
+    protected abstract ClusterDocument RestoreManifest(ClusterKey cluster, FollowedDocument storedManifest);
+
+    /// <inheritdoc/>
+    protected sealed override TDesired? LoadAccepted(ClusterKey cluster, DocumentSource source)
+    {
+        if (ReadStoredManifest(cluster) is not { } accepted)
+        {
+            return null;
+        }
+
+        var document = RestoreManifest(cluster, accepted) with { Policy = source.Policy };
+
+        // The operator writes no state to Kubernetes for a paused cluster, so only the cluster's status in Git records the pause. If the
+        // status cannot be read, assume that the cluster is paused.
+        return BuildDesired(document, new(source.Repository, accepted.Commit, source.Mode), before: null) with
+        {
+            WasPaused = source.StatusReadError is not null || source.ReadStoredReport()?.Phase == ClusterPhase.Suspended,
+        };
+    }
+
+    /// <inheritdoc/>
+    protected sealed override Finding? FindViolation(DocumentPolicy policy, TDesired accepted, TLive live, ServerStep step) =>
+        ValidateStoredManifest(policy, accepted, live) is { } violations ? ServerPolicy.FindViolation(violations, step) : null;
+
+    /// <inheritdoc/>
+    protected sealed override ImmutableArray<DriftFact> GetDrifts(TLive live) => live.Drifts;
+
+    /// <inheritdoc/>
+    protected sealed override TLive WithDrifts(TLive live, ImmutableArray<DriftFact> drifts) => live with { Drifts = drifts };
+
+    /// <inheritdoc/>
+    protected sealed override (bool Urgent, bool? HasStarted) ClassifyForAdmission(TLive live, ServerStep step) =>
+        ServerAdmission.Classify(live, step);
+
+    /// <inheritdoc/>
+    protected sealed override (Decision<ServerStep> Decision, string Rule)? DecideWhilePostponed(
+        TDesired desired,
+        TLive live,
+        Func<ServerStep, bool> mayRun
+    ) =>
+        Decide(desired, live).Decision is Decision<ServerStep>.Act { Step: var postponed }
+        && DecideInstead(Compare(desired, live), postponed, mayRun) is { } decision
+            ? (decision, "repair")
+            : null;
+
+    /// <inheritdoc cref="ServerPlanner{TContext}.DecideInstead"/>
+    protected abstract Decision<ServerStep>? DecideInstead(TContext context, ServerStep postponed, Func<ServerStep, bool> mayRun);
+
+    /// <inheritdoc/>
+    protected sealed override Task<StepOutcome> ExecuteAsync(
+        TDesired desired,
+        TLive live,
+        long observedAt,
+        ServerStep step,
+        CancellationToken cancellationToken
+    )
+    {
+        if (step is ServerStep.Restart restart)
+        {
+            _restartingPods[live.Cluster] = (live.GetPodName(restart.Shard, restart.Ordinal), restart.PodUid);
+        }
+
+        if (ServerAdmission.EndsRollout(live, step))
+        {
+            Services.Admission.ReleaseSlot(desired.Cluster);
+        }
+
+        var context = Compare(desired, live);
+        return Executor.ExecuteAsync(context, CreateRendering(context), step, cancellationToken);
+    }
+
+    /// <inheritdoc/>
+    protected sealed override ClusterReport Report(TDesired desired, TLive live, Decision<ServerStep> decision, string? note)
+    {
+        if (!desired.Paused && live is { OtherOperator: null, ForeignObjects.IsEmpty: true })
+        {
+            Annotator.EnqueueCluster(desired.Cluster, [.. live.Shards.SelectMany(shard => shard.Claims).Select(claim => claim.Uid)]);
+        }
+
+        return CreateReport(desired, live, decision, note);
+    }
+
+    /// <summary>Builds the status of a reconcile pass.</summary>
+    /// <param name="note">The reason why the chosen step is incomplete, or null if there is no incomplete step.</param>
+    protected abstract ClusterReport CreateReport(TDesired desired, TLive live, Decision<ServerStep> decision, string? note);
+
+    /// <summary>Explains whether each resource from Git and the Kubernetes cluster is selected, and then shows the plan.</summary>
+    protected sealed override string Explain(TDesired desired, TLive live) =>
+        string.Join(
+            '\n',
+            [
+                .. SelectionExplanation.FormatLines(live.Outcome),
+                .. new ClusterHealth(desired, live, HealthCheck.All).ExplainProblems(),
+                .. ExplainConfiguration(desired, live),
+                "",
+                base.Explain(desired, live),
+            ]
+        );
+
+    /// <summary>Returns the lines that <c>explain</c> shows between the selected resources and the plan.</summary>
+    protected virtual IEnumerable<string> ExplainConfiguration(TDesired desired, TLive live) => [];
+
+    /// <inheritdoc/>
+    protected sealed override ImmutableArray<DriftEntry> ExplainDrift(TDesired desired, ImmutableArray<DriftEntry> entries) =>
+        ClusterReport.ExplainDrift(entries, desired.RepositoryMode, desired.Paused ? "no action while spec.paused is true" : null);
+
+    /// <inheritdoc/>
+    protected sealed override IEnumerable<string> ListUnresponsive(TLive live) =>
+        from shard in live.Shards
+        from replica in shard.Replicas
+        where replica is { Running: true, Terminating: false, Server: null, Address: not null }
+        select replica.PodName ?? live.Names.GetPodName(shard.Index, replica.Ordinal);
+
+    private FollowedDocument? ReadStoredManifest(ClusterKey cluster) =>
+        FollowedDocument.Read(FindStateSecret(cluster), cluster, Services.Owner);
+
+    private V1Secret? FindStateSecret(ClusterKey cluster) => View.Secrets?.Find(cluster.Namespace, GetNames(cluster).ConfirmedSecret);
+}

@@ -1,0 +1,55 @@
+using System.Text.RegularExpressions;
+using GitOpsOperator.Specs;
+using GitOpsOperator.Specs.Kubernetes;
+using GitOpsOperator.Specs.Reading;
+using GitOpsOperator.Specs.Yaml;
+
+namespace GitOpsOperator.Monitoring.Spec;
+
+/// <summary>Validates free-text fields that become flag values, because the server exits during startup if a value is invalid.</summary>
+/// <param name="values">The spec with the API server's defaults.</param>
+/// <param name="container">The name of the server container.</param>
+/// <param name="rule">The rule under which errors are reported.</param>
+public sealed partial class FlagValueValidator(Fields spec, SpecNode values, string container, Rule rule)
+{
+    /// <summary>
+    /// True if the manifest overrides the container's arguments. In that case, the operator does not convert any field to a command-line
+    /// flag.
+    /// </summary>
+    private bool OverridesArguments => values["containers"].Items.Any(patch => patch["name"].Text == container && patch["args"].Count > 0);
+
+    /// <summary>
+    /// Returns false if Go's <c>url.Parse</c> would definitely reject the text. A true result does not guarantee a valid URL.
+    /// </summary>
+    public static bool MayBeUrl(string text) => !InvalidUrlRegex().IsMatch(text);
+
+    /// <summary>Reports an error for each value of a string or list field that would prevent the server from starting.</summary>
+    /// <param name="path">The dot-separated path of the field below <c>spec</c>.</param>
+    /// <param name="remedy">A message that describes a valid value.</param>
+    public void ValidateField(string path, Func<string, bool> isValid, string remedy)
+    {
+        var node = path.Split('.').Aggregate((YamlNode?)spec.Mapping, (parent, name) => (parent as YamlMapping)?[name]);
+        var value = path.Split('.').Aggregate(values, (parent, name) => parent[name]);
+        if (node is null || OverridesArguments)
+        {
+            return;
+        }
+
+        // An empty field produces no command-line flag, but an empty list item produces a flag with an empty value. Values that contain
+        // $(NAME) cannot be validated, because Kubernetes expands them from the container's environment.
+        IEnumerable<string> texts = value.NonEmptyText is { } singleText ? [singleText] : value.Texts;
+        foreach (var text in texts.Where(text => !text.Contains("$(", StringComparison.Ordinal) && !isValid(text)))
+        {
+            var message = $"{DisplayText.Quote(text)} is invalid and would prevent the server from starting. {remedy}";
+            spec.Findings.AddError(node.Location, $"spec.{path}", message, rule);
+        }
+    }
+
+    /// <summary>Matches a control character, an invalid escape before the query, a space in the host, or a port without a scheme.</summary>
+    [GeneratedRegex(
+        @"\A[^#]*[\x00-\x1f\x7f]|\A(?:[a-zA-Z][a-zA-Z0-9+.-]*://)?[^:?#]*%(?![0-9a-fA-F]{2})"
+            + @"|\A[a-zA-Z][a-zA-Z0-9+.-]*://[^/?#]* |\A[0-9][^/?#]*:",
+        RegexOptions.CultureInvariant
+    )]
+    private static partial Regex InvalidUrlRegex();
+}

@@ -1,0 +1,149 @@
+using System.Text.RegularExpressions;
+using GitOpsOperator.Specs;
+using GitOpsOperator.Specs.Kubernetes;
+using GitOpsOperator.Specs.Yaml;
+
+namespace GitOpsOperator.Monitoring.Spec;
+
+/// <summary>The Secret or ConfigMap key that holds the value of a variable. The object is in the server's namespace.</summary>
+public sealed record VariableSource(bool IsSecret, string Name, string Key);
+
+/// <summary>A value in a manifest, with its field path and location.</summary>
+public sealed record LocatedValue(string Field, SourceLocation Location, string Text);
+
+/// <summary>
+/// The environment variables that a manifest defines for the <c>config-reloader</c> container. prometheus-operator's reloader replaces
+/// <c>$(NAME)</c> in the configuration with these variables. This operator replaces them when it renders the configuration (see
+/// <see cref="VariableExpansion"/>), so it supports only variables that have the same value in every pod.
+/// </summary>
+public sealed partial class ReloaderVariables
+{
+    /// <summary>The maximum number of references that are reported for one manifest.</summary>
+    private const int MaxReferences = 30;
+
+    private readonly Dictionary<string, SpecNode> _definitions = new(StringComparer.Ordinal);
+    private readonly string _namespace;
+
+    /// <param name="spec">The spec of a Prometheus, PrometheusAgent or Alertmanager.</param>
+    /// <param name="reservedNames">The variables that the operator expands separately. Their definitions are ignored.</param>
+    public ReloaderVariables(SpecNode spec, string @namespace, params IReadOnlyCollection<string> reservedNames)
+    {
+        _namespace = @namespace;
+        var reloaders = spec["initContainers"]
+            .Items.Where(container => container["name"].Text == "init-config-reloader")
+            .Concat(spec["containers"].Items.Where(container => container["name"].Text == "config-reloader"));
+        foreach (var variable in reloaders.SelectMany(container => container["env"].Items))
+        {
+            if (variable["name"].Text is { } name && !reservedNames.Contains(name))
+            {
+                _definitions[name] = variable;
+            }
+        }
+    }
+
+    public bool IsEmpty => _definitions.Count == 0;
+
+    /// <summary>The Secret and ConfigMap keys that the variables refer to.</summary>
+    public IEnumerable<VariableSource> Sources => _definitions.Keys.Select(FindSource).OfType<VariableSource>().Distinct();
+
+    /// <summary>
+    /// Returns the <c>$(NAME)</c> references below a node. The text of each result is the variable's name. A lowercase name in a sentence
+    /// is skipped, because it is usually a shell command in a notification, such as <c>echo $(date)</c>.
+    /// </summary>
+    public static ValueList<LocatedValue> FindReferences(YamlNode? node, string path, params IReadOnlyCollection<string> skippedKeys) =>
+        [
+            .. YamlScalars
+                .Find(node, path, text => text.Contains("$(", StringComparison.Ordinal), skippedKeys)
+                .SelectMany(match =>
+                    FindNames(match.Scalar.Text).Select(name => new LocatedValue(match.Field, match.Scalar.Location, name))
+                )
+                .Take(MaxReferences),
+        ];
+
+    /// <summary>Returns a warning for a reference that is not expanded.</summary>
+    /// <param name="problem">The cause and the fix.</param>
+    public static Finding CreateWarning(LocatedValue reference, string problem, ClusterKey? subject = null) =>
+        new(
+            FindingSeverity.Warning,
+            reference.Location,
+            reference.Field,
+            DescribeProblem(reference.Text, problem),
+            ServerValidationRules.UnexpandedVariable.Id,
+            subject
+        );
+
+    public static string DescribeProblem(string name, string problem) =>
+        $"variable $({DisplayText.Shorten(name)}) is not expanded, because {problem}";
+
+    /// <summary>Returns why a variable is not expanded and how to fix that, or null if the variable is expanded.</summary>
+    /// <param name="server">The server's kind and name, as they appear in the message.</param>
+    /// <param name="allowSecrets">
+    /// False for a selected resource. Its author could otherwise send the value of the server's Secret to any URL.
+    /// </param>
+    public string? FindProblem(string name, string server, bool allowSecrets)
+    {
+        if (!_definitions.TryGetValue(name, out var definition))
+        {
+            return $"{server} does not define it. Replace the variable with its value, or add it to the env list of an entry named "
+                + "config-reloader in the server's spec.containers";
+        }
+
+        if (FindSource(name) is { } source)
+        {
+            return source.IsSecret && !allowSecrets
+                ? $"{server} reads it from a Secret, and selected resources must not read the server's Secrets. Use a field that "
+                    + "references a Secret in this resource's namespace, or replace the variable with its value"
+                : null;
+        }
+
+        if (FindLiteral(name) is not null)
+        {
+            return null;
+        }
+
+        var cause = definition["valueFrom"].Exists ? "its value is known only inside the pod" : "its value contains another variable";
+        return $"{cause}. In {server}, define the variable with a literal value, configMapKeyRef or secretKeyRef";
+    }
+
+    /// <summary>Returns the pod field that a variable refers to, such as <c>metadata.name</c>, or null if there is no such field.</summary>
+    public string? FindPodField(string name) => _definitions.GetValueOrDefault(name)["valueFrom"]["fieldRef"]["fieldPath"].Text;
+
+    /// <summary>Returns the value of a variable if the manifest alone determines the value.</summary>
+    internal string? FindLiteral(string name)
+    {
+        if (!_definitions.TryGetValue(name, out var definition))
+        {
+            return null;
+        }
+
+        if (definition["valueFrom"].Exists)
+        {
+            return FindPodField(name) == "metadata.namespace" ? _namespace : null;
+        }
+
+        var value = definition["value"].ScalarText ?? "";
+        return ReferenceRegex().IsMatch(value) ? null : value;
+    }
+
+    internal VariableSource? FindSource(string name)
+    {
+        var valueFrom = _definitions.GetValueOrDefault(name)["valueFrom"];
+        var isSecret = valueFrom["secretKeyRef"].Exists;
+        var selector = valueFrom[isSecret ? "secretKeyRef" : "configMapKeyRef"];
+        return selector["name"].NonEmptyText is { } source && selector["key"].NonEmptyText is { } key ? new(isSecret, source, key) : null;
+    }
+
+    /// <summary>Matches a reference in the same way as prometheus-operator's reloader.</summary>
+    [GeneratedRegex(@"\$\((?<name>[A-Za-z0-9_]+)\)", RegexOptions.CultureInvariant)]
+    internal static partial Regex ReferenceRegex();
+
+    private static IEnumerable<string> FindNames(string text)
+    {
+        var isSentence = text.Any(char.IsWhiteSpace);
+        return ReferenceRegex()
+            .Matches(text)
+            .Select(match => match.Groups["name"].Value)
+            .Where(name => !isSentence || !name.Any(char.IsAsciiLetterLower))
+            .Distinct();
+    }
+}

@@ -1,0 +1,26 @@
+using GitOpsOperator.Reconcile.Steps;
+using GitOpsOperator.Monitoring.Live;
+
+namespace GitOpsOperator.Monitoring.Steps;
+
+public abstract partial record ServerStep
+{
+    /// <summary>Creates or updates the headless Service that governs the StatefulSets.</summary>
+    public sealed record ApplyService : ServerStep
+    {
+        public override StepDescription Describe(ServersLive before) =>
+            DescribeMinorStep(before, $"apply Service {before.Names.GoverningService}");
+
+        public override async Task<StepOutcome> ExecuteAsync(ServerExecution execution, CancellationToken cancellationToken)
+        {
+            await execution.ApplyAsync(execution.Objects.Kinds.Services, execution.Rendering.GoverningService, cancellationToken);
+            return Done;
+        }
+
+        public override ServersLive ApplyTo(ServersLive live, ServerModel model) =>
+            live with
+            {
+                ServiceHash = model.Compare(live).Pods.ServiceHash,
+            };
+    }
+}

@@ -1,0 +1,72 @@
+using GitOpsOperator.Reconcile.Steps;
+using GitOpsOperator.Monitoring.Live;
+
+namespace GitOpsOperator.Monitoring.Steps;
+
+public abstract partial record ServerStep
+{
+    /// <summary>Applies the StatefulSet or DaemonSet of a shard without restarting any pod.</summary>
+    public abstract record ApplySet(int Shard, int Replicas, bool IsNew) : ServerStep
+    {
+        /// <summary>Whether the workload is a DaemonSet. If so, the replica count is the number of nodes.</summary>
+        public bool OnEachNode { get; init; }
+
+        public override StepDescription Describe(ServersLive before) =>
+            new()
+            {
+                Symbol = IsNew ? StepSymbol.Add : StepSymbol.Change,
+                Subject = before.Names.GetShardName(Shard),
+                Sentence = DescribeAction(before),
+                ClientImpact = WithRepairNote(DescribeImpact(before)),
+                Risk = RiskClass.None,
+                Undo = IsNew ? $"remove {WorkloadNoun}" : "apply the previous StatefulSet",
+                IsMinor = false,
+                IsDisruptive = !IsNew,
+            };
+
+        public override async Task<StepOutcome> ExecuteAsync(ServerExecution execution, CancellationToken cancellationToken)
+        {
+            var objects = execution.Objects;
+            var set = execution.Rendering.RenderStatefulSet(Shard, Replicas);
+            await (
+                OnEachNode
+                    ? execution.ApplyAsync(objects.Kinds.DaemonSets, NodeSet.ToDaemonSet(set), cancellationToken)
+                    : execution.ApplyAsync(objects.Kinds.StatefulSets, set, cancellationToken)
+            );
+            return Done;
+        }
+
+        public override ServersLive ApplyTo(ServersLive live, ServerModel model) =>
+            ServerModel.WithShard(
+                live,
+                Shard,
+                shard => shard with { Set = model.Compare(live).Pods.PredictSet(Shard, Replicas, shard.Set?.Uid ?? $"new-{Shard}") }
+            );
+
+        /// <summary>
+        /// The noun for the newly created workload, such as <c>the shard</c>. The noun appears in the instructions for undoing this step.
+        /// </summary>
+        protected abstract string WorkloadNoun { get; }
+
+        /// <summary>Describes the effect of this step on clients.</summary>
+        protected abstract ClientImpact DescribeImpact(ServersLive before);
+
+        protected bool HasPods(ServersLive before) => before.FindShard(Shard) is { Replicas.IsEmpty: false };
+
+        private string DescribeAction(ServersLive before)
+        {
+            var kind = OnEachNode ? NodeSet.Kind : "StatefulSet";
+            var name = before.Names.GetShardName(Shard);
+            if (!IsNew)
+            {
+                return $"update {kind} {name} ({DescribeSize()})";
+            }
+
+            return HasPods(before)
+                ? $"create {kind} {name} to adopt the existing pods ({DescribeSize()})"
+                : $"create {name} with {DescribeSize()}";
+        }
+
+        private string DescribeSize() => OnEachNode ? "an agent on each node" : $"{Replicas} {(Replicas == 1 ? "replica" : "replicas")}";
+    }
+}

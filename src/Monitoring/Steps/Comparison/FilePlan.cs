@@ -1,0 +1,113 @@
+using System.Collections.Immutable;
+using GitOpsOperator.Monitoring.Live;
+
+namespace GitOpsOperator.Monitoring.Steps;
+
+/// <summary>
+/// Decides, once for each reconcile pass, which configuration to publish, load and roll back to, and which replicas may load it.
+/// </summary>
+public sealed class FilePlan
+{
+    private readonly ServerComparison _context;
+
+    internal FilePlan(ServerComparison context)
+    {
+        _context = context;
+        var files = context.Files;
+        (Desired, var forRunningPods, Preferred, Fallback) = files.Variants;
+        Candidates = [.. new[] { Preferred, Desired, forRunningPods }.OfType<ServerFiles>().DistinctBy(variant => variant.Digest)];
+        IsRejected = Candidates.Any(WasRejected);
+
+        var nextFiles = IsRejected ? Fallback : Preferred;
+        var confirmed = context.Live.Confirmed;
+        ToPublish = nextFiles is null || WasRejected(nextFiles) || !files.CanStartWith(nextFiles) ? null : nextFiles;
+        ToRollBackTo = confirmed is not null && files.CanStartWith(confirmed) ? confirmed : null;
+        ToLoad = new[] { ToPublish, confirmed }.OfType<ServerFiles>().FirstOrDefault(files.IsPublished);
+    }
+
+    /// <summary>The files for the desired pods, or null if the manifests cannot be rendered.</summary>
+    public ServerFiles? Desired { get; }
+
+    /// <summary>The variant that suits the existing pods, even if a server rejected it.</summary>
+    public ServerFiles? Preferred { get; }
+
+    /// <summary>The files to try if a server rejects a candidate.</summary>
+    public ServerFiles? Fallback { get; }
+
+    /// <summary>The files for the desired pods and for the running pods. A server may have rejected either variant.</summary>
+    public ImmutableArray<ServerFiles> Candidates { get; }
+
+    /// <summary>Whether a server has rejected any candidate.</summary>
+    public bool IsRejected { get; }
+
+    /// <summary>The files to publish, or null if no configuration is left to try or a new pod cannot start with it safely.</summary>
+    public ServerFiles? ToPublish { get; }
+
+    /// <summary>The last known good files, or null if none exist or a new pod cannot start with them safely.</summary>
+    public ServerFiles? ToRollBackTo { get; }
+
+    /// <summary>The published files that every server should load. Null while different files are about to be published.</summary>
+    public ServerFiles? ToLoad { get; }
+
+    /// <summary>
+    /// True if no earlier configuration exists. This includes last known good files that equal the preferred files, because the servers
+    /// accepted those files under a previous manifest.
+    /// </summary>
+    public bool HasNoEarlierFiles =>
+        _context.Live.Confirmed is not { } confirmed || (confirmed.Digest == Preferred?.Digest && !_context.Pods.IsRolledOut);
+
+    /// <summary>The serving replicas that still have to load <see cref="ToLoad"/> and are able to. Ready pods come first.</summary>
+    public IEnumerable<(ShardLive Shard, ReplicaLive Replica)> ToReload =>
+        _context
+            .Pods.ManagedReplicas.Where(entry =>
+                entry.Shard.Index < ToLoad?.ShardCount
+                && entry.Replica.Server is { Ready: true, IsAssumed: false }
+                && !_context.Processes.RunsPublished(entry.Shard, entry.Replica)
+                && CanLoad(entry.Shard, entry.Replica)
+            )
+            .OrderByDescending(entry => entry.Replica.Ready);
+
+    /// <summary>Creates the step that reloads a replica of <see cref="ToReload"/>.</summary>
+    public ServerStep.Reload CreateReloadStep(ShardLive shard, ReplicaLive replica) =>
+        new(shard.Index, replica.Ordinal, replica.PodUid, ToLoad!.Digest)
+        {
+            MayMountUnsafeFiles = _context.Processes.MayMountUnsafeFiles(replica),
+        };
+
+    /// <summary>
+    /// Returns false if reloading a replica with <see cref="ToLoad"/> is unsafe or cannot help. The pod must mount all files. A server that
+    /// has rejected the files is retried only if its pod is up to date and a rollback is possible.
+    /// </summary>
+    public bool CanLoad(ShardLive shard, ReplicaLive replica)
+    {
+        if (ToLoad is not { } files || !files.FitsInto(replica.Layout ?? shard.Set?.Layout ?? _context.Desired.Layout))
+        {
+            return false;
+        }
+
+        if (!_context.Processes.CanLoadSafely(replica, files))
+        {
+            return false;
+        }
+
+        var isOutdated = replica.TemplateHash != shard.Set?.TemplateHash || !_context.Pods.IsTemplateAsDesired(shard);
+        return replica.Refusal?.Digest != files.Digest || !(isOutdated || HasNoEarlierFiles);
+    }
+
+    /// <summary>Returns true if a reload or restart of the replica would drop targets that no other replica scrapes yet.</summary>
+    public bool WouldDropTargets(ShardLive shard, ReplicaLive replica) =>
+        ToLoad is { } files && shard.Index < files.ShardCount && !_context.Processes.KeepsTargetsCovered(shard, replica, files);
+
+    /// <summary>
+    /// Returns true if a server has rejected the given configuration and no retry is due. A rejection by pods that used neither the current
+    /// nor the desired pod template is ignored.
+    /// </summary>
+    public bool WasRejected(ServerFiles files) =>
+        _context.Live.Rejected is { IsRetryDue: false } rejected
+        && (rejected.Digest == files.Digest || rejected.FallbackDigest == files.Digest)
+        && (
+            rejected.TemplateHash is null
+            || _context.Pods.RetainedShards.Any(shard => shard.Set!.TemplateHash == rejected.TemplateHash)
+            || _context.Pods.ActiveShards.Any(shard => _context.Pods.GetTemplateHash(shard) == rejected.TemplateHash)
+        );
+}

@@ -1,0 +1,50 @@
+using GitOpsOperator.Monitoring.Access;
+using GitOpsOperator.Monitoring.Live;
+
+namespace GitOpsOperator.Monitoring.Steps;
+
+/// <summary>Interprets the status that the server processes of a cluster report.</summary>
+public abstract class ProcessComparison
+{
+    /// <summary>Returns whether a server runs the configuration that is published for its shard.</summary>
+    public abstract bool RunsPublished(ShardLive shard, ReplicaLive replica);
+
+    /// <summary>Returns whether a server has read the published configuration but has not fully activated it yet.</summary>
+    public virtual bool IsLoading(ShardLive shard, ReplicaLive replica) => false;
+
+    /// <summary>Returns true if a running server can load the files without losing data.</summary>
+    public virtual bool CanLoadSafely(ReplicaLive replica, ServerFiles files) => true;
+
+    /// <summary>Returns true if a pod may still mount earlier files that its server cannot load safely.</summary>
+    public virtual bool MayMountUnsafeFiles(ReplicaLive replica) => false;
+
+    /// <summary>Returns true if a replica that loads the files drops no scrape target that only this replica scrapes.</summary>
+    public virtual bool KeepsTargetsCovered(ShardLive shard, ReplicaLive replica, ServerFiles files) => true;
+
+    /// <summary>Returns true if a replica is serving and has run long enough to cover for the other replicas in its shard.</summary>
+    public virtual bool HasCaughtUp(ReplicaLive replica) => IsServing(replica) && replica.HasBeenReady && replica.Server!.HasSettled;
+
+    /// <summary>Describes how an operational replica must still catch up, as an infinitive clause. Returns null if unknown.</summary>
+    public virtual string? DescribeLag(ReplicaLive replica) => null;
+
+    /// <summary>Returns whether a replica is fully operational, so that the planner does not need to wait for it.</summary>
+    public virtual bool IsOperational(ReplicaLive replica) => IsServing(replica);
+
+    /// <summary>
+    /// Returns a replica's availability. The server's own status takes precedence over Kubernetes readiness, which can be false because of
+    /// a slow probe or another failing container.
+    /// </summary>
+    public static Availability GetAvailability(ReplicaLive replica) =>
+        replica switch
+        {
+            { Terminating: true } => Availability.Down,
+            { Server: { } server } => server.Ready ? Availability.Serving : Availability.Down,
+            _ => replica.Ready ? Availability.Unresponsive : Availability.Down,
+        };
+
+    /// <summary>Returns whether a replica is serving, regardless of its pod's readiness.</summary>
+    public static bool IsServing(ReplicaLive replica) => replica is { Terminating: false, Server.Ready: true };
+
+    /// <summary>Returns whether a replica is serving and its pod is ready to receive Service traffic.</summary>
+    public static bool IsReady(ReplicaLive replica) => IsServing(replica) && replica is { Ready: true, IsPodReady: true };
+}

@@ -1,0 +1,73 @@
+using System.Collections.Immutable;
+using GitOpsOperator.Reconcile.Approvals;
+using GitOpsOperator.Reconcile.Deciding;
+using GitOpsOperator.Monitoring.Live;
+
+namespace GitOpsOperator.Monitoring.Steps;
+
+/// <summary>
+/// Compares the desired state of a cluster with one observation, for planner rules, steps and reports. The comparison has no side effects.
+/// Prometheus and Alertmanager each implement its three parts: files, pods and processes.
+/// </summary>
+public abstract class ServerComparison
+{
+    public abstract ServersDesired Desired { get; }
+
+    public abstract ServersLive Live { get; }
+
+    public virtual ServerNames Names => Live.Names;
+
+    public abstract ServerMessages Messages { get; }
+
+    public abstract FileComparison Files { get; }
+
+    public abstract PodComparison Pods { get; }
+
+    public abstract ProcessComparison Processes { get; }
+
+    public FilePlan FilePlan => field ??= new(this);
+
+    public TakeoverComparison Takeover => field ??= new(this);
+
+    /// <summary>The blocker to report while prometheus-operator still manages the cluster, otherwise null.</summary>
+    public Blocker? OtherOperatorBlocker => UpstreamSets.FindBlocker(Live);
+
+    /// <summary>The permanent data losses that the desired change would cause.</summary>
+    public virtual ImmutableArray<DataEffect> Losses => [];
+
+    public string ComputeApproval(ImmutableArray<DataEffect> losses) =>
+        ApprovalDigest.Compute(Desired.Cluster, Pods.RunningShards.Select(shard => shard.Set!.Uid), losses, Live.Approval.UsedCount);
+
+    /// <summary>Returns a blocker that describes the data losses and explains how to approve them.</summary>
+    public virtual Blocker CreateApprovalBlocker(ImmutableArray<DataEffect> losses, string digest) =>
+        ApprovalRules.CreateBlocker(Desired.Source, losses, digest);
+
+    /// <summary>
+    /// True if the desired state is fully applied, and the operator has stored the configuration and related state as last known good.
+    /// </summary>
+    public bool IsConfirmed => Live.Confirmed?.Digest == FilePlan.Desired!.Digest && Pods.IsRolledOut && !HasUnstoredState;
+
+    /// <summary>
+    /// True if the subclass has Prometheus-specific or Alertmanager-specific state that still has to be stored. This can happen even if the
+    /// configuration is already stored as last known good.
+    /// </summary>
+    protected virtual bool HasUnstoredState => false;
+
+    /// <summary>Returns the state to store after the replicas have loaded a configuration.</summary>
+    /// <param name="isFullyRolledOut">Whether every replica is responsive and the desired state is fully applied.</param>
+    public virtual ServersLive BuildConfirmedState(ServerFiles files, bool isFullyRolledOut, DateTimeOffset now)
+    {
+        var state = Live with { Confirmed = files, Rejected = FilePlan.IsRejected ? Live.Rejected : null };
+        return isFullyRolledOut ? state with { HeldChange = null, ReachedHash = Pods.DesiredHash } : state;
+    }
+
+    /// <summary>Summarizes the desired state, for example as <c>2 shards with 2 replicas each, version 3.5.0</c>.</summary>
+    public string DescribeDesired()
+    {
+        var replicas = Desired.Replicas == 1 ? "1 replica" : $"{Desired.Replicas} replicas";
+        var size = Desired.Shards == 1 ? replicas : $"{Desired.Shards} shards with {replicas} each";
+        return $"{(Desired.OnEachNode ? "one agent per node" : size)}, version {Pods.DesiredVersion}";
+    }
+
+    public string GetPodName(ShardLive shard, ReplicaLive replica) => replica.PodName ?? Names.GetPodName(shard.Index, replica.Ordinal);
+}

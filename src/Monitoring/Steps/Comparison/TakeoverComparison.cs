@@ -1,0 +1,171 @@
+using System.Collections.Immutable;
+using GitOpsOperator.Reconcile.Approvals;
+using GitOpsOperator.Reconcile.Deciding;
+using GitOpsOperator.Monitoring.Access;
+using GitOpsOperator.Monitoring.Live;
+using GitOpsOperator.Specs.Yaml;
+
+namespace GitOpsOperator.Monitoring.Steps;
+
+/// <summary>
+/// Compares the scrape jobs, rule groups and receivers in the pods of prometheus-operator with the desired configuration. The comparison
+/// applies until the last of those pods is replaced, and it needs no stored state.
+/// </summary>
+public sealed class TakeoverComparison
+{
+    /// <summary>
+    /// The annotation that approves removing scrape jobs by name, separated by commas. Unlike a digest, the names do not depend on the live
+    /// state, so <c>convert</c> can approve the job that scrapes prometheus-operator itself.
+    /// </summary>
+    public const string RemoveJobsAnnotation = "gitops-operator.dev/remove-jobs";
+
+    private const int MaxNamesInMessage = 5;
+    private const int MaxNameLength = 200;
+
+    private readonly ServerComparison _context;
+    private readonly ImmutableArray<(ShardLive Shard, ReplicaLive Replica)> _oldReplicas;
+
+    internal TakeoverComparison(ServerComparison context)
+    {
+        _context = context;
+        _oldReplicas =
+        [
+            .. from shard in context.Live.Shards
+            from replica in shard.Replicas
+            where context.Live.UsesSeparateFileNames && replica is { TemplateHash: null, Terminating: false }
+            select (shard, replica),
+        ];
+        var runningItems = _oldReplicas.Where(entry => HasReported(entry.Replica)).Select(entry => entry.Replica.Server!.Items).ToList();
+        if (runningItems.Count == 0 || context.FilePlan.Desired is not { } files)
+        {
+            return;
+        }
+
+        var desired = context.Files.ListItems(files);
+        Lost =
+        [
+            .. runningItems
+                .SelectMany(items => FindMissing(items, desired))
+                .DistinctBy(GetKey)
+                .OrderBy(item => item.Kind)
+                .ThenBy(item => item.Name, StringComparer.Ordinal)
+                .ThenBy(item => item.Source, StringComparer.Ordinal),
+        ];
+    }
+
+    /// <summary>The items that an old replica runs and that the desired configuration lacks.</summary>
+    public ImmutableArray<ConfiguredItem> Lost { get; } = [];
+
+    public ImmutableArray<DataEffect> Losses => [.. LostItems, .. IgnoredFields];
+
+    /// <summary>prometheus-operator may be newer than this operator, so an unknown field may be what protects the data.</summary>
+    private IEnumerable<DataEffect> IgnoredFields =>
+        from path in _context.Desired.Source.UnknownFields
+        where _context.Live.Shards.Any(shard => shard.Set is { IsUpstream: true })
+        select new DataEffect(
+            $"ignore {ContentDigest.Compute([path])}",
+            "running",
+            $"the operator does not know the field {DisplayText.Shorten(path, MaxNameLength)}, so the takeover ends any effect that it has"
+        );
+
+    /// <summary>
+    /// Each item is a separate loss, so an approval stays valid if a later commit restores some of the items. The
+    /// names are hashed, because the operator stores the approved losses in an annotation of limited size.
+    /// </summary>
+    private ImmutableArray<DataEffect> LostItems =>
+        NeedsUnverifiedApproval
+            ? [new("unverified takeover", "running", DescribeUnverified())]
+            :
+            [
+                .. from kind in Lost.Where(item => !IsApprovedByName(item)).GroupBy(item => item.Kind)
+                let loss = DescribeLoss([.. kind])
+                from item in kind
+                select new DataEffect($"lose {ContentDigest.Compute([$"{item.Kind:D}", item.Source, item.Name])}", "running", loss),
+            ];
+
+    /// <summary>The lines that list the lost items in a plan.</summary>
+    public IEnumerable<string> Changes => Lost.Select(item => $"{GetNoun(item.Kind)} removed: {DescribeItem(item)}");
+
+    public IEnumerable<string> Warnings => IsUnverified ? [DescribeUnverified()] : [];
+
+    /// <summary>
+    /// True if no old replica has reported its configuration before the takeover. One report is enough, because all shards have the same
+    /// jobs and rules. After the takeover has started, the check has already passed.
+    /// </summary>
+    private bool IsUnverified =>
+        _oldReplicas.Any(entry => entry.Shard.Set is { IsUpstream: true }) && !_oldReplicas.Any(entry => HasReported(entry.Replica));
+
+    /// <summary>
+    /// True if the takeover would replace working replicas unchecked. A failing replica runs nothing that could be lost. A ready replica
+    /// that does not respond blocks the takeover until it is reachable.
+    /// </summary>
+    private bool NeedsUnverifiedApproval =>
+        IsUnverified
+        && !_oldReplicas.All(entry => entry.Replica.IsFailing)
+        && !_oldReplicas.Any(entry => ProcessComparison.GetAvailability(entry.Replica) == Availability.Unresponsive);
+
+    /// <summary>Adds the ways to avoid the losses to a blocker that requests their approval.</summary>
+    public Blocker AddAdvice(Blocker blocker)
+    {
+        if (NeedsUnverifiedApproval)
+        {
+            var advice =
+                $"If the replicas are starting, wait for them. Otherwise, compare their {_context.Messages.Items} with Git yourself";
+            return blocker with { Remediation = $"{advice}. {_context.Messages.KeepItemsAdvice}. {blocker.Remediation}" };
+        }
+
+        return LostItems.IsEmpty ? blocker : blocker with { Remediation = $"{_context.Messages.KeepItemsAdvice}. {blocker.Remediation}" };
+    }
+
+    private bool IsApprovedByName(ConfiguredItem item) =>
+        item.Kind == ConfiguredKind.Job
+        && _context.Desired.Source.Annotations.TryGetValue(RemoveJobsAnnotation, out var jobs)
+        && jobs.Split(',', StringSplitOptions.TrimEntries).Contains(item.Name);
+
+    private static bool HasReported(ReplicaLive replica) => replica.Server is { Ready: true, IsAssumed: false };
+
+    private static (ConfiguredKind, string, string) GetKey(ConfiguredItem item) => (item.Kind, item.Source, item.Name);
+
+    /// <summary>
+    /// Pairs each running item with one desired item, and returns the rest. Group names are unique only within a PrometheusRule. A group
+    /// therefore counts as moved to another PrometheusRule only if an unpaired group has the same name and all of its rules.
+    /// </summary>
+    private static List<ConfiguredItem> FindMissing(ImmutableArray<ConfiguredItem> runningItems, ImmutableArray<ConfiguredItem> desired)
+    {
+        var unpaired = desired.GroupBy(item => (item.Kind, item.Name)).ToDictionary(group => group.Key, group => group.ToList());
+        var unmatched = runningItems.Where(item => !TryPair(item, other => other.Source == item.Source)).ToList();
+        return unmatched.FindAll(item => !TryPair(item, other => item.Rules.All(other.Rules.Contains)));
+
+        bool TryPair(ConfiguredItem item, Predicate<ConfiguredItem> matches) =>
+            unpaired.TryGetValue((item.Kind, item.Name), out var candidates)
+            && candidates.Find(matches) is { } match
+            && candidates.Remove(match);
+    }
+
+    private string DescribeUnverified()
+    {
+        var cause = _oldReplicas.Any(entry => entry.Replica.Server is { IsAssumed: true })
+            ? "the operator cannot query servers that listen only on localhost or use TLS settings that it cannot read"
+            : "none of them responds";
+        return $"cannot check which {_context.Messages.Items} of the existing replicas the takeover removes, because {cause}";
+    }
+
+    private static string DescribeLoss(List<ConfiguredItem> items)
+    {
+        var names = string.Join(", ", items.Take(MaxNamesInMessage).Select(DescribeItem));
+        var suffix = items.Count > MaxNamesInMessage ? $" and {items.Count - MaxNamesInMessage} more" : "";
+        return $"the takeover removes {items.Count} active {GetNoun(items[0].Kind)}{(items.Count == 1 ? "" : "s")}: {names}{suffix}";
+    }
+
+    private static string DescribeItem(ConfiguredItem item) =>
+        $"\"{DisplayText.Shorten(item.Name, MaxNameLength)}\""
+        + (item.Source.Length == 0 ? "" : $" in {DisplayText.Shorten(item.Source, MaxNameLength)}");
+
+    private static string GetNoun(ConfiguredKind kind) =>
+        kind switch
+        {
+            ConfiguredKind.Job => "job",
+            ConfiguredKind.RuleGroup => "rule group",
+            _ => "receiver",
+        };
+}

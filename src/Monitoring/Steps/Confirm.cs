@@ -1,0 +1,47 @@
+using GitOpsOperator.Reconcile.Steps;
+using GitOpsOperator.Monitoring.Live;
+
+namespace GitOpsOperator.Monitoring.Steps;
+
+public abstract partial record ServerStep
+{
+    /// <summary>
+    /// Stores a configuration as last known good after every responsive replica has loaded it. A rollback restores this configuration.
+    /// </summary>
+    public sealed record Confirm(ServerFiles Files) : ServerStep
+    {
+        /// <summary>Whether every replica is responsive and the desired state is fully applied.</summary>
+        public bool IsFullyRolledOut { get; init; } = true;
+
+        public override StepDescription Describe(ServersLive before) => DescribeMinorStep(before, DescribeAction(before));
+
+        public override Task<StepOutcome> ExecuteAsync(ServerExecution execution, CancellationToken cancellationToken) =>
+            execution.StoreAsync(
+                execution.Context.BuildConfirmedState(Files, IsFullyRolledOut, execution.Time.GetUtcNow()),
+                cancellationToken
+            );
+
+        public override ServersLive ApplyTo(ServersLive live, ServerModel model) =>
+            model.Compare(live).BuildConfirmedState(Files, IsFullyRolledOut, DateTimeOffset.UnixEpoch);
+
+        private string DescribeAction(ServersLive before)
+        {
+            var liveReplicas = before.Shards.SelectMany(shard => shard.Replicas).ToList();
+            if (liveReplicas.Count == 0)
+            {
+                return $"record configuration {Files.Digest} as last known good (unverified, because no replica exists)";
+            }
+
+            if (liveReplicas.Exists(replica => replica.Server is { IsAssumed: true }))
+            {
+                return $"record configuration {Files.Digest} as last known good (unverified, because spec.listenLocal is set)";
+            }
+
+            var replicas =
+                IsFullyRolledOut && !liveReplicas.Exists(replica => replica.IsNodeUnresponsive)
+                    ? "all replicas"
+                    : "all responsive replicas";
+            return $"record that {replicas} have loaded configuration {Files.Digest}";
+        }
+    }
+}

@@ -1,0 +1,38 @@
+using GitOpsOperator.Reconcile.Steps;
+using GitOpsOperator.Monitoring.Live;
+
+namespace GitOpsOperator.Monitoring.Steps;
+
+public abstract partial record ServerStep
+{
+    /// <summary>Deletes a PodDisruptionBudget that would block node drains.</summary>
+    public sealed record DeleteDisruptionBudget(int Shard) : ServerStep
+    {
+        public override StepDescription Describe(ServersLive before) =>
+            DescribeMinorStep(before, $"delete PodDisruptionBudget {before.Names.GetBudgetName(Shard)}: {DescribeReason(before)}");
+
+        public override async Task<StepOutcome> ExecuteAsync(ServerExecution execution, CancellationToken cancellationToken)
+        {
+            await execution.Objects.DeleteAsync(
+                execution.Objects.Kinds.DisruptionBudgets,
+                execution.GetKey(execution.Names.GetBudgetName(Shard)),
+                execution.Desired.Owner,
+                uid: null,
+                cancellationToken
+            );
+            return Done;
+        }
+
+        public override ServersLive ApplyTo(ServersLive live, ServerModel model) =>
+            ServerModel.WithShard(live, Shard, shard => shard with { DisruptionBudgetHash = null });
+
+        private string DescribeReason(ServersLive before) =>
+            before switch
+            {
+                { HasOtherBudget: true } =>
+                    "another budget already covers these pods, and Kubernetes cannot evict a pod that has two budgets",
+                _ when before.FindShard(Shard)?.Set?.Replicas == 1 => "with a single replica, the budget would block node drains",
+                _ => "its replicas are being removed",
+            };
+    }
+}

@@ -1,0 +1,76 @@
+using System.Collections.Concurrent;
+using System.Collections.Immutable;
+using GitOpsOperator.Monitoring.Live;
+using GitOpsOperator.Specs;
+
+namespace GitOpsOperator.Monitoring.Steps;
+
+/// <summary>
+/// Tracks the last rejected configuration of each cluster. A pod keeps the rejected files until the kubelet delivers new files, and a
+/// reload error does not identify which files failed to load. Without this tracking, the operator would mistake the old error for a
+/// rejection of the new configuration.
+/// </summary>
+public sealed class RecentRefusals(TimeProvider time)
+{
+    /// <summary>
+    /// The time allowed for the kubelet to update a mounted Secret
+    /// (https://kubernetes.io/docs/concepts/configuration/secret/#mounted-secrets-are-updated-automatically).
+    /// </summary>
+    internal static readonly TimeSpan KubeletDelay = TimeSpan.FromMinutes(2);
+
+    private readonly ConcurrentDictionary<ClusterKey, Refusal> _refusals = [];
+
+    /// <summary>
+    /// Records a successful reload. If the pod loaded a configuration other than the rejected one, the operator assumes that the pod no
+    /// longer has the rejected files.
+    /// </summary>
+    public void RecordSuccess(ClusterKey cluster, string podUid, string digest)
+    {
+        if (!_refusals.TryGetValue(cluster, out var refusal) || refusal.Error.Digest == digest)
+        {
+            return;
+        }
+
+        var pods = refusal.Pods.Remove(podUid);
+        if (pods.IsEmpty)
+        {
+            _refusals.TryRemove(cluster, out _);
+            return;
+        }
+
+        _refusals[cluster] = refusal with { Pods = pods };
+    }
+
+    /// <summary>
+    /// Records that a server rejected a configuration. Returns false if the error may be caused by previously rejected files that the pod
+    /// still has.
+    /// </summary>
+    public bool TryRecordRefusal(ServersLive live, string podUid, ReloadError error)
+    {
+        if (_refusals.TryGetValue(live.Cluster, out var refusal) && refusal.IsRepeatedBy(podUid, error))
+        {
+            var since = refusal.RepeatedSince ?? time.GetTimestamp();
+            if (time.GetElapsedTime(since) < KubeletDelay)
+            {
+                _refusals[live.Cluster] = refusal with { RepeatedSince = since };
+                return false;
+            }
+        }
+
+        _refusals[live.Cluster] = new(error, [.. live.Shards.SelectMany(shard => shard.Replicas).Select(replica => replica.PodUid)]);
+        return true;
+    }
+
+    /// <param name="Pods">The UIDs of the pods that may still have the rejected files.</param>
+    private sealed record Refusal(ReloadError Error, ImmutableHashSet<string> Pods)
+    {
+        /// <summary>
+        /// The time at which a pod first returned this error again after the operator published a new configuration. Null if the error has
+        /// not recurred.
+        /// </summary>
+        public long? RepeatedSince { get; init; }
+
+        public bool IsRepeatedBy(string podUid, ReloadError error) =>
+            error.Digest != Error.Digest && error.Error == Error.Error && Pods.Contains(podUid);
+    }
+}

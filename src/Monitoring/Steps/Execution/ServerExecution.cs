@@ -1,0 +1,51 @@
+using GitOpsOperator.Drift.Cache;
+using GitOpsOperator.Drift.Owners;
+using GitOpsOperator.Reconcile.Steps;
+using GitOpsOperator.Reconcile.Writing;
+using GitOpsOperator.Monitoring.Live;
+using k8s;
+using k8s.Models;
+
+namespace GitOpsOperator.Monitoring.Steps;
+
+/// <summary>The desired state, observed state and clients that a step needs during execution.</summary>
+/// <param name="Context">The desired and live states from which the planner chose the step.</param>
+/// <param name="Generation">An identifier for the files that the step writes. Each step has a unique identifier.</param>
+public sealed record ServerExecution(
+    ServerComparison Context,
+    ServerRendering Rendering,
+    IServerAccess Servers,
+    PendingReloads Reloads,
+    ReloadSchedule Schedule,
+    VolumeSync Volumes,
+    RecentRefusals Refusals,
+    OwnedObjects Objects,
+    KubernetesView View,
+    ILeadership Leadership,
+    TimeProvider Time,
+    string Generation
+)
+{
+    public ServersDesired Desired => Context.Desired;
+
+    public ServersLive Live => Context.Live;
+
+    public ServerNames Names => Live.Names;
+
+    public ObjectKey GetKey(string name) => new(Desired.Cluster.Namespace, name);
+
+    /// <summary>Applies an object of the cluster, together with the annotations that protect it from Argo CD.</summary>
+    public Task ApplyAsync<T>(WritableKind<T> kind, T rendered, CancellationToken cancellationToken)
+        where T : class, IKubernetesObject<V1ObjectMeta> => Objects.ApplyAsync(kind, PruneProtection.Protect(rendered), cancellationToken);
+
+    /// <summary>Stores the state that must survive an operator restart.</summary>
+    public async Task<StepOutcome> StoreAsync(ServersLive state, CancellationToken cancellationToken)
+    {
+        foreach (var secret in Rendering.RenderStateSecrets(state, name => View.Secrets?.Find(Desired.Cluster.Namespace, name)))
+        {
+            await ApplyAsync(Objects.Kinds.Secrets, secret, cancellationToken);
+        }
+
+        return new StepOutcome.Done();
+    }
+}

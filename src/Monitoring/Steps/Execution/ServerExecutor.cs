@@ -1,0 +1,61 @@
+using System.Globalization;
+using GitOpsOperator.Drift.Cache;
+using GitOpsOperator.Monitoring.Access;
+using GitOpsOperator.Reconcile.Steps;
+using GitOpsOperator.Reconcile.Writing;
+using k8s;
+
+namespace GitOpsOperator.Monitoring.Steps;
+
+/// <summary>Executes one step. Transient errors that also occur in a healthy cluster cause a retry instead of a failure.</summary>
+public sealed class ServerExecutor(
+    IKubernetes client,
+    KubernetesView view,
+    IServerAccess servers,
+    ILeadership leadership,
+    TimeProvider time
+)
+{
+    private readonly OwnedObjects _objects = new(client, view, leadership, time);
+    private readonly PendingReloads _reloads = new(servers, time);
+    private readonly ReloadSchedule _schedule = new(time);
+    private readonly VolumeSync _volumes = new(client, view, leadership);
+    private readonly RecentRefusals _refusals = new(time);
+
+    internal ConfigurationChecks Checks { get; } = new();
+
+    /// <param name="context">The desired and live states from which the planner chose the step.</param>
+    public async Task<StepOutcome> ExecuteAsync(
+        ServerComparison context,
+        ServerRendering rendering,
+        ServerStep step,
+        CancellationToken cancellationToken
+    )
+    {
+        var generation = time.GetUtcNow().ToUnixTimeMilliseconds().ToString("x", CultureInfo.InvariantCulture);
+        try
+        {
+            leadership.EnsureLeader();
+            var execution = new ServerExecution(
+                context,
+                rendering,
+                servers,
+                _reloads,
+                _schedule,
+                _volumes,
+                _refusals,
+                _objects,
+                view,
+                leadership,
+                time,
+                generation
+            );
+            return await Checks.CheckBeforeStepAsync(step, execution, cancellationToken)
+                ?? await step.ExecuteAsync(execution, cancellationToken);
+        }
+        catch (Exception exception) when (TransientWriteError.IsRetryable(exception) || exception is ServerCallException)
+        {
+            return new StepOutcome.NotYet(exception.Message);
+        }
+    }
+}

@@ -1,0 +1,61 @@
+using GitOpsOperator.Drift.Cache;
+using GitOpsOperator.Drift.Owners;
+using GitOpsOperator.Reconcile.Writing;
+using k8s;
+using k8s.Autorest;
+using k8s.Models;
+
+namespace GitOpsOperator.Monitoring.Steps;
+
+/// <summary>
+/// Prompts a kubelet to update a pod's mounted Secrets and ConfigMaps. The kubelet does so whenever the pod changes, and otherwise only
+/// every 60 to 90 seconds. The annotation is not part of the pod template, so it causes neither drift nor a restart.
+/// </summary>
+public sealed class VolumeSync(IKubernetes client, KubernetesView view, ILeadership leadership)
+{
+    public const string Annotation = "gitops-operator.dev/files-generation";
+
+    /// <summary>Annotates a pod. Returns the reason for a failure, in which case the kubelet's periodic sync delivers the files.</summary>
+    public async Task<string?> RequestSyncAsync(ObjectKey key, OwnerId owner, string generation, CancellationToken cancellationToken)
+    {
+        if (view.Pods.Find(key.Namespace, key.Name) is not { } pod || !Ownership.IsOwned(pod.Metadata, owner))
+        {
+            return null;
+        }
+
+        var annotations = new Dictionary<string, string> { [Annotation] = generation };
+        var patch = new V1Patch(new { metadata = new { uid = pod.Metadata.Uid, annotations } }, V1Patch.PatchType.MergePatch);
+        try
+        {
+            // A mutating webhook can change an image during any update of a pod, which restarts the container.
+            if (!ListImages(await PatchAsync(dryRun: "All")).SequenceEqual(ListImages(pod)))
+            {
+                return "cannot annotate the pod to speed up the delivery, because an admission webhook would change its images";
+            }
+
+            await PatchAsync(dryRun: null);
+            return null;
+        }
+        catch (HttpOperationException exception)
+        {
+            var failure = new KubernetesCallException($"annotate Pod/{key} to speed up the delivery", exception);
+            return failure.Message;
+        }
+
+        Task<V1Pod> PatchAsync(string? dryRun)
+        {
+            leadership.EnsureLeader();
+            return client.CoreV1.PatchNamespacedPodAsync(
+                patch,
+                key.Name,
+                key.Namespace,
+                dryRun: dryRun,
+                fieldManager: ObjectLabels.FieldManager,
+                cancellationToken: cancellationToken
+            );
+        }
+    }
+
+    private static IEnumerable<string> ListImages(V1Pod pod) =>
+        pod.Spec.Containers.Concat(pod.Spec.InitContainers ?? []).Select(container => container.Image);
+}

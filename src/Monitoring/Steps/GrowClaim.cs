@@ -1,0 +1,46 @@
+using GitOpsOperator.Reconcile.Steps;
+using GitOpsOperator.Monitoring.Live;
+using GitOpsOperator.Specs;
+
+namespace GitOpsOperator.Monitoring.Steps;
+
+public abstract partial record ServerStep
+{
+    /// <summary>Requests a larger volume for a replica. Most storage classes can expand a volume while it is in use.</summary>
+    public sealed record GrowClaim(int Shard, int Ordinal, string ClaimUid, Quantity From, Quantity To) : ServerStep
+    {
+        public override StepDescription Describe(ServersLive before) =>
+            new()
+            {
+                Symbol = StepSymbol.Change,
+                Subject = before.Names.GetPodName(Shard, Ordinal),
+                Sentence = $"expand {before.Names.GetPodName(Shard, Ordinal)}'s volume from {From} to {To}",
+                ClientImpact = ClientImpact.NoneIf("the storage class supports online volume expansion"),
+                Risk = RiskClass.None,
+                Undo = null,
+                IsMinor = false,
+                IsDisruptive = false,
+            };
+
+        public override async Task<StepOutcome> ExecuteAsync(ServerExecution execution, CancellationToken cancellationToken)
+        {
+            if (execution.Live.FindShard(Shard)?.Set?.Claim is not { } template)
+            {
+                return new StepOutcome.NotYet("the StatefulSet no longer exists");
+            }
+
+            var name = template.GetClaimName(execution.Names.GetPodName(Shard, Ordinal));
+            await execution.Objects.ExpandClaimAsync(execution.GetKey(name), ClaimUid, To, cancellationToken);
+            return Done;
+        }
+
+        public override ServersLive ApplyTo(ServersLive live, ServerModel model) =>
+            ServerModel.WithShard(
+                live,
+                Shard,
+                shard => shard with { Claims = [.. shard.Claims.Select(claim => claim.Uid == ClaimUid ? WithNewSize(claim) : claim)] }
+            );
+
+        private ReplicaClaimLive WithNewSize(ReplicaClaimLive claim) => claim with { Size = To, ExpansionError = null };
+    }
+}

@@ -1,0 +1,86 @@
+using System.Collections.Immutable;
+using GitOpsOperator.Reconcile.Steps;
+using GitOpsOperator.Monitoring.Live;
+
+namespace GitOpsOperator.Monitoring.Steps;
+
+public abstract partial record ServerStep
+{
+    /// <summary>Writes the configuration files to Kubernetes for the pods to mount. This step does not reload the servers.</summary>
+    /// <param name="Shards">The shards whose configuration is written.</param>
+    public sealed record Publish(ServerFiles Files, ImmutableArray<int> Shards, PublishReason Reason) : ServerStep
+    {
+        /// <summary>
+        /// Returns true if the operator must write a file. If the published file already has the same digest, the write is needed only if a
+        /// server has loaded a manually edited copy.
+        /// </summary>
+        public bool NeedsWrite(string? liveDigest, string digest) => liveDigest != digest || Reason == PublishReason.EditLoaded;
+
+        public override StepDescription Describe(ServersLive before) =>
+            new()
+            {
+                Symbol = StepSymbol.Change,
+                Subject = before.Cluster.Name,
+                Sentence = DescribeAction(before),
+                ClientImpact = Reason == PublishReason.RollBack ? ClientImpact.None : "",
+                Risk = RiskClass.None,
+                Undo = Reason == PublishReason.RollBack ? "republish the new configuration" : "restore the last known good configuration",
+                IsMinor = Reason is not (PublishReason.RollBack or PublishReason.EditLoaded),
+                IsDisruptive = false,
+            };
+
+        public override async Task<StepOutcome> ExecuteAsync(ServerExecution execution, CancellationToken cancellationToken)
+        {
+            execution.Schedule.Reset(execution.Live.Cluster);
+            await execution.Rendering.PublishAsync(execution, this, cancellationToken);
+            foreach (var replica in execution.Live.Shards.SelectMany(shard => shard.Replicas))
+            {
+                execution.Servers.RecordReloadResult(replica.PodUid, null);
+            }
+
+            return Done;
+        }
+
+        /// <summary>
+        /// Returns the simulated state after this step. Reload errors are cleared, because they refer to the previous configuration.
+        /// </summary>
+        public override ServersLive ApplyTo(ServersLive live, ServerModel model)
+        {
+            var published = model.SimulatePublish(live, this);
+            return published with { Shards = [.. published.Shards.Select(WithoutRefusals)] };
+        }
+
+        private static ShardLive WithoutRefusals(ShardLive shard) =>
+            shard.Replicas.Any(replica => replica.Refusal is not null)
+                ? shard with
+                {
+                    Replicas = [.. shard.Replicas.Select(replica => replica with { Refusal = null })],
+                }
+                : shard;
+
+        private string DescribeAction(ServersLive before) =>
+            Reason switch
+            {
+                PublishReason.RollBack => "restore the last known good configuration",
+                PublishReason.NewShards => $"write the configuration for {string.Join(", ", Shards.Select(before.Names.GetShardName))}",
+                PublishReason.Change => $"write configuration {Files.Digest}",
+                PublishReason.EditLoaded => $"rewrite configuration {Files.Digest}, because a replica loaded a manually edited copy",
+                _ => throw new InvalidOperationException($"Unknown publish reason: {Reason}"),
+            };
+    }
+}
+
+public enum PublishReason
+{
+    /// <summary>New shards need a configuration before they are created.</summary>
+    NewShards,
+
+    /// <summary>The configuration rendered from Git has changed.</summary>
+    Change,
+
+    /// <summary>A server loaded manually edited files, and the edit was undone before the operator detected the drift.</summary>
+    EditLoaded,
+
+    /// <summary>A server rejected the published configuration, so the last known good configuration is restored.</summary>
+    RollBack,
+}

@@ -1,0 +1,25 @@
+using GitOpsOperator.Reconcile.Steps;
+using GitOpsOperator.Monitoring.Live;
+
+namespace GitOpsOperator.Monitoring.Steps;
+
+public abstract partial record ServerStep
+{
+    /// <summary>Records that a running server rejected a configuration.</summary>
+    public sealed record Reject(RejectedFiles Rejected) : ServerStep
+    {
+        public override StepDescription Describe(ServersLive before) =>
+            DescribeMinorStep(before, $"record that configuration {Rejected.Digest} was rejected: {Rejected.Error}");
+
+        public override Task<StepOutcome> ExecuteAsync(ServerExecution execution, CancellationToken cancellationToken) =>
+            execution.StoreAsync(
+                execution.Live with
+                {
+                    Rejected = Rejected with { RejectedAt = execution.Time.GetUtcNow() },
+                },
+                cancellationToken
+            );
+
+        public override ServersLive ApplyTo(ServersLive live, ServerModel model) => live with { Rejected = Rejected };
+    }
+}

@@ -1,0 +1,182 @@
+using GitOpsOperator.Monitoring.Access;
+using GitOpsOperator.Reconcile.Steps;
+using GitOpsOperator.Reconcile.Writing;
+using GitOpsOperator.Monitoring.Live;
+
+namespace GitOpsOperator.Monitoring.Steps;
+
+public abstract partial record ServerStep
+{
+    /// <summary>Makes a replica reload its configuration, and waits until the new configuration is active.</summary>
+    public sealed record Reload(int Shard, int Ordinal, string PodUid, string Digest) : ServerStep
+    {
+        /// <summary>
+        /// The maximum number of times that the operator polls the server's status after a reload. The polls are one second apart. In
+        /// Prometheus, new jobs become active only after passing through the discovery manager and the scrape manager. Each manager can add
+        /// a delay of five seconds (discovery/manager.go and scrape/manager.go).
+        /// </summary>
+        private const int MaxPolls = 15;
+
+        /// <summary>The number of pods that one step annotates, so that their kubelets deliver the files at the same time.</summary>
+        private const int SyncBatch = 10;
+
+        /// <summary>The step's time limit, which covers the reload, the status polls and their response times.</summary>
+        private static readonly TimeSpan MaxReloadTime =
+            ReloadSchedule.FirstDelay + PendingReloads.MaxWait + ServerClient.BusyDeadline + TimeSpan.FromSeconds(2 * MaxPolls);
+
+        /// <summary>Whether the reload must wait until even a slow kubelet has replaced the pod's earlier files.</summary>
+        public bool MayMountUnsafeFiles { get; init; }
+
+        /// <inheritdoc/>
+        protected override TimeSpan? Limit => MaxReloadTime;
+
+        public override StepDescription Describe(ServersLive before) =>
+            new()
+            {
+                Symbol = StepSymbol.Change,
+                Subject = before.GetPodName(Shard, Ordinal),
+                Sentence = $"reload {before.GetPodName(Shard, Ordinal)} with configuration {Digest}",
+                ClientImpact = ClientImpact.NoneBecause("no pod is restarted"),
+                Risk = RiskClass.None,
+                Undo = "restore the last known good configuration",
+                IsMinor = false,
+                IsDisruptive = false,
+            };
+
+        public override async Task<StepOutcome> ExecuteAsync(ServerExecution execution, CancellationToken cancellationToken)
+        {
+            var live = execution.Live;
+            if (
+                live.FindShard(Shard) is not { } shard
+                || shard.Replicas.FirstOrDefault(replica => replica.PodUid == PodUid) is not { Address: { } address } replica
+            )
+            {
+                return new StepOutcome.NotYet("the pod no longer exists");
+            }
+
+            var delivery =
+                execution.Schedule.FindDelivery(live.Cluster, PodUid, Digest) ?? await StartDeliveryAsync(execution, cancellationToken);
+            if (MayMountUnsafeFiles && delivery.Age < RecentRefusals.KubeletDelay)
+            {
+                return new StepOutcome.NotYet("waiting two minutes for the kubelet, because loading the earlier files could delete data");
+            }
+
+            var wait = delivery.DueIn;
+            if (wait > ReloadSchedule.FirstDelay)
+            {
+                return new StepOutcome.NotYet(delivery.Reason);
+            }
+
+            await Task.Delay(wait > TimeSpan.Zero ? wait : TimeSpan.Zero, execution.Time, cancellationToken);
+            var outcome = await ReloadAsync(execution, shard, replica, address, cancellationToken);
+            if (outcome is not StepOutcome.NotYet failure)
+            {
+                return outcome;
+            }
+
+            delivery.BackOff(failure.Reason);
+            return new StepOutcome.NotYet(delivery.Reason);
+        }
+
+        public override ServersLive ApplyTo(ServersLive live, ServerModel model) =>
+            ServerModel.WithShard(
+                live,
+                Shard,
+                shard =>
+                    shard with
+                    {
+                        Replicas =
+                        [
+                            .. shard.Replicas.Select(replica =>
+                                replica.PodUid == PodUid ? model.SimulateReload(live, shard, replica) : replica
+                            ),
+                        ],
+                    }
+            );
+
+        /// <summary>Prompts the kubelets of this replica and of the next replicas to deliver the published files.</summary>
+        private async Task<ReloadSchedule.Delivery> StartDeliveryAsync(ServerExecution execution, CancellationToken cancellationToken)
+        {
+            var live = execution.Live;
+            var pods = execution
+                .Context.FilePlan.ToReload.Select(entry => (Shard: entry.Shard.Index, entry.Replica.Ordinal, entry.Replica.PodUid))
+                .Where(pod => pod.PodUid != PodUid && execution.Schedule.FindDelivery(live.Cluster, pod.PodUid, Digest) is null)
+                .Prepend((Shard, Ordinal, PodUid))
+                .Take(SyncBatch)
+                .ToList();
+            foreach (var (shard, ordinal, uid) in pods)
+            {
+                var key = execution.GetKey(live.GetPodName(shard, ordinal));
+                var error = await execution.Volumes.RequestSyncAsync(key, execution.Desired.Owner, execution.Generation, cancellationToken);
+                execution.Schedule.StartDelivery(live.Cluster, uid, Digest, error);
+            }
+
+            return execution.Schedule.FindDelivery(live.Cluster, PodUid, Digest)!;
+        }
+
+        private async Task<StepOutcome> ReloadAsync(
+            ServerExecution execution,
+            ShardLive shard,
+            ReplicaLive replica,
+            ServerAddress address,
+            CancellationToken cancellationToken
+        )
+        {
+            execution.Leadership.EnsureLeader();
+            if (await execution.Reloads.ReloadAsync(PodUid, address, Digest, cancellationToken) is { } message)
+            {
+                return RecordRefusal(execution, message);
+            }
+
+            execution.Refusals.RecordSuccess(execution.Live.Cluster, PodUid, Digest);
+            execution.Servers.RecordReloadResult(PodUid, null);
+            return await WaitUntilLoadedAsync(execution, shard, replica, address, cancellationToken)
+                ? Done
+                : new StepOutcome.NotYet("the replica reloaded, but the kubelet has not delivered the new files yet");
+        }
+
+        private StepOutcome RecordRefusal(ServerExecution execution, string message)
+        {
+            var error = new ReloadError(Digest, execution.Rendering.MaskSecrets(message, Shard));
+            if (!execution.Refusals.TryRecordRefusal(execution.Live, PodUid, error))
+            {
+                return new StepOutcome.NotYet("the pod may still have the configuration files that were rejected earlier");
+            }
+
+            execution.Servers.RecordReloadResult(PodUid, error);
+
+            // Retry if the server rejected the last known good configuration. If the server rejected a new configuration, the planner
+            // handles the error.
+            return Digest == execution.Live.Confirmed?.Digest ? new StepOutcome.NotYet(error.Error) : Done;
+        }
+
+        /// <summary>
+        /// Polls the server to verify that it runs the published configuration. HTTP 200 from a reload does not prove this, because the
+        /// kubelet may not have delivered the new files yet.
+        /// </summary>
+        private static async Task<bool> WaitUntilLoadedAsync(
+            ServerExecution execution,
+            ShardLive shard,
+            ReplicaLive replica,
+            ServerAddress address,
+            CancellationToken cancellationToken
+        )
+        {
+            for (var polls = 0; ; polls++)
+            {
+                var polledReplica = replica with { Server = await execution.Servers.GetStatusAsync(address, cancellationToken) };
+                if (execution.Context.Processes.RunsPublished(shard, polledReplica))
+                {
+                    return true;
+                }
+
+                if (polls == MaxPolls || !execution.Context.Processes.IsLoading(shard, polledReplica))
+                {
+                    return false;
+                }
+
+                await Task.Delay(TimeSpan.FromSeconds(1), execution.Time, cancellationToken);
+            }
+        }
+    }
+}

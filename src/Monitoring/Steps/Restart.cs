@@ -1,0 +1,62 @@
+using GitOpsOperator.Monitoring.Access;
+using GitOpsOperator.Reconcile.Steps;
+using GitOpsOperator.Monitoring.Live;
+
+namespace GitOpsOperator.Monitoring.Steps;
+
+public abstract partial record ServerStep
+{
+    /// <summary>Deletes a replica's pod so that the StatefulSet or DaemonSet recreates it.</summary>
+    public abstract record Restart(int Shard, int Ordinal, string PodUid) : ServerStep
+    {
+        public override StepDescription Describe(ServersLive before) =>
+            new()
+            {
+                Symbol = StepSymbol.Change,
+                Subject = before.GetPodName(Shard, Ordinal),
+                Sentence = $"restart {before.GetPodName(Shard, Ordinal)}",
+                ClientImpact = WithRepairNote(DescribeImpact(before)),
+                Risk = GetRisk(before),
+                Undo = GetRisk(before) == RiskClass.Data ? null : "restart the replica with the previous pod template",
+                IsMinor = false,
+                IsDisruptive = true,
+            };
+
+        public override async Task<StepOutcome> ExecuteAsync(ServerExecution execution, CancellationToken cancellationToken)
+        {
+            await execution.Objects.DeleteAsync(
+                execution.Objects.Kinds.Pods,
+                execution.GetKey(execution.Live.GetPodName(Shard, Ordinal)),
+                execution.Desired.Owner,
+                PodUid,
+                cancellationToken
+            );
+            return Done;
+        }
+
+        public override ServersLive ApplyTo(ServersLive live, ServerModel model) =>
+            ServerModel.WithShard(
+                live,
+                Shard,
+                shard => shard with { Replicas = shard.Replicas.RemoveAll(replica => replica.PodUid == PodUid) }
+            );
+
+        /// <summary>Describes the effect of this step on clients.</summary>
+        protected abstract string DescribeImpact(ServersLive before);
+
+        protected abstract RiskClass GetRisk(ServersLive before);
+
+        /// <summary>Returns the best availability among the shard's other replicas, or null if the shard has no other replica.</summary>
+        protected Availability? GetPeerAvailability(ServersLive before) =>
+            before
+                .FindShard(Shard)!
+                .Replicas.Where(replica => replica.PodUid != PodUid)
+                .Max(replica => (Availability?)ProcessComparison.GetAvailability(replica));
+
+        /// <summary>Returns true if deleting the pod deletes data, because the pod has run without a persistent volume.</summary>
+        protected bool DeletesData(ServersLive before) =>
+            before.FindShard(Shard)!.Replicas.Any(replica => replica.PodUid == PodUid && replica.HoldsData);
+
+        protected bool HasPeers(ServersLive before) => before.FindShard(Shard)!.Replicas.Length > 1;
+    }
+}

@@ -1,0 +1,104 @@
+using GitOpsOperator.Drift.Owners;
+using GitOpsOperator.Reconcile.Steps;
+using GitOpsOperator.Monitoring.Live;
+
+namespace GitOpsOperator.Monitoring.Steps;
+
+public abstract partial record ServerStep
+{
+    /// <summary>Reverts a manual change to an object.</summary>
+    /// <param name="Target">The object's kind and name, such as <c>StatefulSet/prometheus-main</c>.</param>
+    public sealed record RevertDrift(string Target) : ServerStep, IRevertStep
+    {
+        public override StepDescription Describe(ServersLive before) =>
+            new()
+            {
+                Symbol = StepSymbol.Change,
+                Subject = Target,
+                Sentence = $"revert {Target} to match Git",
+                ClientImpact = ClientImpact.None,
+                Risk = RiskClass.None,
+                Undo = "repeat the manual change",
+                IsMinor = false,
+                IsDisruptive = false,
+            };
+
+        public override async Task<StepOutcome> ExecuteAsync(ServerExecution execution, CancellationToken cancellationToken)
+        {
+            var generation = HasEditedFiles(execution.Live) ? execution.Generation : null;
+            if (execution.Rendering.RenderRevertTarget(execution.Context, Target, generation) is not { } rendered)
+            {
+                return new StepOutcome.NotYet($"{Target} no longer exists");
+            }
+
+            execution.Schedule.Reset(execution.Live.Cluster);
+            await execution.Objects.RevertAsync(
+                PruneProtection.Protect(rendered),
+                execution.Live.Drifts,
+                execution.Desired.Owner,
+                cancellationToken
+            );
+            return Done;
+        }
+
+        public override ServersLive ApplyTo(ServersLive live, ServerModel model) =>
+            SimulateRevert(
+                live with
+                {
+                    Shards = live.MarkForRestart(fact => fact.Workload == Target, replica => replica.IsRestartDue),
+                },
+                model
+            ) with
+            {
+                Drifts = live.Drifts.RemoveAll(fact => fact.Target == Target),
+            };
+
+        /// <summary>
+        /// Returns the simulated state after the revert. If the operator reverts any field of a StatefulSet, the StatefulSet's replica
+        /// count is restored too.
+        /// </summary>
+        private ServersLive SimulateRevert(ServersLive live, ServerModel model)
+        {
+            if (HasEditedFiles(live))
+            {
+                return model.WithNextGeneration(live, Target);
+            }
+
+            if (
+                live.Shards.FirstOrDefault(shard =>
+                    shard.Set is not null && Target == $"StatefulSet/{live.Names.GetShardName(shard.Index)}"
+                )
+                is not { } driftedShard
+            )
+            {
+                return live;
+            }
+
+            var context = model.Compare(live);
+            var replicas = context.Pods.GetReplicaCount(driftedShard);
+
+            // If an older operator version rendered the pod template, the revert keeps that template.
+            var isOlder = live.Drifts.Any(fact => fact.Target == Target && fact.IsOlderRendering);
+            return ServerModel.WithShard(
+                live,
+                driftedShard.Index,
+                shard =>
+                    shard with
+                    {
+                        Set = isOlder
+                            ? shard.Set! with
+                            {
+                                Replicas = replicas,
+                            }
+                            : context.Pods.PredictSet(shard.Index, replicas, shard.Set!.Uid),
+                    }
+            );
+        }
+
+        /// <summary>
+        /// Returns true if a user edited the data of the Secret or ConfigMap. A server may have loaded the edited files. The restored files
+        /// therefore get a new generation ID, which makes the operator reload all servers.
+        /// </summary>
+        private bool HasEditedFiles(ServersLive live) => live.Drifts.Any(fact => fact.Target == Target && fact.Path == "data");
+    }
+}

@@ -1,0 +1,22 @@
+using GitOpsOperator.Reconcile.Deciding;
+
+namespace GitOpsOperator.Monitoring.Steps;
+
+/// <summary>Rules that block changes to a Prometheus or an Alertmanager.</summary>
+public static class ServerBlockers
+{
+    /// <summary>
+    /// The first restarted Prometheus replica fails a <see href="../monitoring/health.md">health check</see> that the other replicas pass,
+    /// or the first replica with a new Prometheus version scrapes fewer targets. An updated Alertmanager replica is worse if it receives
+    /// no alerts.
+    /// </summary>
+    /// <remarks>Fix the problem that the message names, or revert the change.</remarks>
+    public static readonly BlockerRule CanaryWorse = new("canary-worse");
+
+    /// <summary>
+    /// promtool or amtool from the server's own image has rejected the configuration. The only working replica keeps running,
+    /// because its replacement might not start.
+    /// </summary>
+    /// <remarks>Fix the error in the message. To skip the check, add the annotation that the message shows.</remarks>
+    public static readonly BlockerRule ConfigurationCheckFailed = new("configuration-check-failed");
+}

@@ -1,0 +1,171 @@
+using System.Collections.Immutable;
+using GitOpsOperator.Monitoring.Live;
+
+namespace GitOpsOperator.Monitoring.Steps;
+
+/// <summary>
+/// Simulates the effects of successful steps, and the reactions of Kubernetes and the servers. Plans are computed on this model. The
+/// methods have no side effects.
+/// </summary>
+public abstract class ServerModel
+{
+    /// <summary>The generation ID that the model assigns to configuration files when they are rewritten.</summary>
+    public const string NextGeneration = "next";
+
+    public abstract ServerComparison Compare(ServersLive live);
+
+    /// <summary>Returns the state after the configuration is published.</summary>
+    public abstract ServersLive SimulatePublish(ServersLive live, ServerStep.Publish step);
+
+    /// <summary>Returns the state after the files in a Secret or ConfigMap are rewritten with a new generation ID.</summary>
+    public virtual ServersLive WithNextGeneration(ServersLive live, string target) => live;
+
+    /// <summary>Returns the simulated status of a server that runs its shard's published configuration.</summary>
+    protected abstract ServerLive SimulateStatus(ServersLive live, ShardLive shard, ReplicaLive replica);
+
+    /// <summary>Returns the simulated status of a server after a reload, which does not change the server's version.</summary>
+    protected abstract ServerLive SimulateStatusAfterReload(ServersLive live, ShardLive shard, ReplicaLive replica);
+
+    /// <summary>Simulates the progress that depends on the other replicas of a shard, such as peer discovery.</summary>
+    protected virtual IEnumerable<ReplicaLive> SimulatePeers(ImmutableArray<ReplicaLive> replicas) => replicas;
+
+    public ServersLive Apply(ServersLive live, ServerStep step) => step.ApplyTo(live, this);
+
+    /// <summary>
+    /// Simulates the progress of one shard: missing pods are created, all pods start serving, excess pods are removed, volumes expand, and
+    /// a terminating StatefulSet disappears. Returns the same object if no shard would change.
+    /// </summary>
+    public ServersLive Advance(ServersLive live)
+    {
+        foreach (var shard in live.Shards.Where(shard => shard.Set is not null))
+        {
+            if (shard.Set!.Terminating)
+            {
+                return WithShard(live, shard.Index, before => before with { Set = null });
+            }
+
+            var replicas = SimulatePeers([
+                    .. AdvanceReplicas(live, shard).Concat(CreateMissingReplicas(live, shard)).OrderBy(replica => replica.Ordinal),
+                ])
+                .ToImmutableArray();
+            var claims = SimulateClaims(shard).Select(ExpandClaim).ToImmutableArray();
+            if (!replicas.SequenceEqual(shard.Replicas) || !claims.SequenceEqual(shard.Claims))
+            {
+                return WithShard(live, shard.Index, before => before with { Replicas = replicas, Claims = claims });
+            }
+        }
+
+        return live;
+    }
+
+    /// <summary>Returns the simulated replica after it has started serving with its shard's published configuration.</summary>
+    public ReplicaLive SimulateServing(ServersLive live, ShardLive shard, ReplicaLive replica) =>
+        ToServing(replica with { PodIp = replica.PodIp ?? $"pod-{shard.Index}-{replica.Ordinal}" }, SimulateStatus(live, shard, replica));
+
+    /// <summary>Returns the simulated replica after it has reloaded the published configuration.</summary>
+    public ReplicaLive SimulateReload(ServersLive live, ShardLive shard, ReplicaLive replica) =>
+        ToServing(replica, replica.Server is null ? SimulateStatus(live, shard, replica) : SimulateStatusAfterReload(live, shard, replica));
+
+    public static T WithShard<T>(T live, int index, Func<ShardLive, ShardLive> change)
+        where T : ServersLive
+    {
+        var newShard = change(live.FindShard(index) ?? new(index));
+        return live with { Shards = [.. live.Shards.Where(shard => shard.Index != index).Append(newShard).OrderBy(shard => shard.Index)] };
+    }
+
+    private IEnumerable<ReplicaLive> AdvanceReplicas(ServersLive live, ShardLive shard)
+    {
+        foreach (var replica in shard.Replicas.Where(replica => replica.Ordinal < shard.Set!.Replicas && !replica.Terminating))
+        {
+            if (Compare(live).Pods.IsIgnoredAgent(replica))
+            {
+                yield return replica;
+            }
+            else if (ProcessComparison.IsServing(replica) && !AwaitsAutoReload(live, shard, replica))
+            {
+                var health = replica.Server!.Health;
+                var isPending = health.Any(result => result.IsPending);
+                yield return !isPending && replica.Server.HasSettled && replica.HasBeenReady && ProcessComparison.IsReady(replica)
+                    ? replica
+                    : replica with
+                    {
+                        Ready = true,
+                        IsPodReady = true,
+                        HasBeenReady = true,
+                        NotReadyReason = null,
+                        Server = replica.Server with
+                        {
+                            HasSettled = true,
+                            Health = isPending ? [.. health.Select(result => result.AssumeSettled())] : health,
+                        },
+                    };
+            }
+            else
+            {
+                yield return SimulateServing(live, shard, replica);
+            }
+        }
+    }
+
+    private IEnumerable<ReplicaLive> CreateMissingReplicas(ServersLive live, ShardLive shard) =>
+        Enumerable
+            .Range(0, shard.Replicas.Where(shard.Set!.IsBlockedBy).Select(replica => replica.Ordinal).Append(shard.Set.Replicas).Min())
+            .Where(ordinal => !shard.Replicas.Any(replica => replica.Ordinal == ordinal && !replica.Terminating))
+            .Select(ordinal => SimulateServing(live, shard, CreateReplica(shard, ordinal)));
+
+    private static ReplicaLive CreateReplica(ShardLive shard, int ordinal) =>
+        new(
+            ordinal,
+            $"made-{shard.Index}-{ordinal}-{shard.Set!.TemplateHash}",
+            shard.Set.TemplateHash,
+            Running: true,
+            Ready: true,
+            Terminating: false,
+            Address: null
+        )
+        {
+            DataInPod = shard.Set.Claim is null,
+            Arguments = shard.Set.Arguments,
+        };
+
+    private static ImmutableArray<ReplicaClaimLive> SimulateClaims(ShardLive shard) =>
+        shard.Set!.Claim is not { } template
+            ? shard.Claims
+            : shard.Claims.AddRange(
+                Enumerable
+                    .Range(0, shard.Set.Replicas)
+                    .Where(ordinal => !shard.Claims.Any(claim => claim.Ordinal == ordinal))
+                    .Select(ordinal => new ReplicaClaimLive(ordinal, $"claim-{shard.Index}-{ordinal}", template.Size))
+            );
+
+    private static ReplicaClaimLive ExpandClaim(ReplicaClaimLive claim) =>
+        claim.ExpansionError is null && claim.Capacity < claim.Size ? claim with { Capacity = claim.Size } : claim;
+
+    private bool AwaitsAutoReload(ServersLive live, ShardLive shard, ReplicaLive replica) =>
+        replica.Server is { IsAssumed: true } && !Compare(live).Processes.RunsPublished(shard, replica);
+
+    private static ReplicaLive ToServing(ReplicaLive replica, ServerLive server) =>
+        replica with
+        {
+            Running = true,
+            Ready = true,
+            IsPodReady = true,
+            HasBeenReady = true,
+            IsNodeUnresponsive = false,
+            IsFailing = false,
+            HasNeverStarted = false,
+            Terminating = false,
+            NotReadyReason = null,
+            Refusal = null,
+            StartError = null,
+            Server = server,
+        };
+}
+
+public abstract class ServerModel<TLive> : ServerModel
+    where TLive : ServersLive
+{
+    public TLive Apply(TLive live, ServerStep step) => (TLive)step.ApplyTo(live, this);
+
+    public TLive Advance(TLive live) => (TLive)base.Advance(live);
+}

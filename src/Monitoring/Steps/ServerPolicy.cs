@@ -1,0 +1,25 @@
+using GitOpsOperator.Specs;
+
+namespace GitOpsOperator.Monitoring.Steps;
+
+/// <summary>
+/// Checks steps against the repository's policy. The check applies when the operator uses the last accepted manifest that is stored in
+/// Kubernetes, instead of the manifest in Git.
+/// </summary>
+public static class ServerPolicy
+{
+    /// <summary>
+    /// Returns the policy violation that forbids a step, or null if the step is allowed. If only the pod settings violate the policy, the
+    /// operator may still update the configuration of running servers.
+    /// </summary>
+    public static Finding? FindViolation(PolicyViolations violations, ServerStep step) =>
+        violations.Cluster ?? (MayCreatePod(step) ? violations.Pods : null);
+
+    private static bool MayCreatePod(ServerStep step) =>
+        step switch
+        {
+            ServerStep.Begin or ServerStep.ApplySet or ServerStep.Restart or ServerStep.TakeOver or ServerStep.OrphanStatefulSet => true,
+            ServerStep.RevertDrift revert => revert.Target.Split('/')[0] is "StatefulSet" or "DaemonSet",
+            _ => false,
+        };
+}

@@ -1,0 +1,64 @@
+using GitOpsOperator.Reconcile.Steps;
+using GitOpsOperator.Monitoring.Live;
+
+namespace GitOpsOperator.Monitoring.Steps;
+
+/// <summary>
+/// One action on a Prometheus or Alertmanager cluster. Each step has a file in this folder with its parameters, description, execution and
+/// effect on the model. Steps are idempotent, so an interrupted step can be executed again.
+/// </summary>
+public abstract partial record ServerStep : IStep<ServersLive>
+{
+    protected static readonly StepOutcome Done = new StepOutcome.Done();
+
+    public StepPurpose Purpose { get; init; }
+
+    /// <summary>Whether the step replaces a postponed step, and runs regardless of maintenance windows and planned changes.</summary>
+    public bool IsUrgent { get; init; }
+
+    /// <inheritdoc/>
+    public abstract StepDescription Describe(ServersLive before);
+
+    TimeSpan? IStep<ServersLive>.TimeLimit => Limit;
+
+    /// <inheritdoc cref="IStep{TLive}.TimeLimit"/>
+    protected virtual TimeSpan? Limit => null;
+
+    public abstract Task<StepOutcome> ExecuteAsync(ServerExecution execution, CancellationToken cancellationToken);
+
+    /// <summary>Returns the expected state immediately after the step succeeds. This method has no side effects.</summary>
+    public abstract ServersLive ApplyTo(ServersLive live, ServerModel model);
+
+    /// <summary>Returns the client impact of a disruptive step, with a note if the step is a repair.</summary>
+    protected ClientImpact WithRepairNote(ClientImpact impact)
+    {
+        if (Purpose != StepPurpose.Repair)
+        {
+            return impact;
+        }
+
+        const string RepairNote = "repairs a failing replica";
+        return impact.Text.Length == 0 ? RepairNote : impact with { Text = $"{impact.Text} ({RepairNote})" };
+    }
+
+    /// <summary>Returns the client impact of a step that replaces a shard's workload and leaves its pods alone.</summary>
+    protected static ClientImpact DescribeKeptPods(ServersLive before, int shard) =>
+        before.FindShard(shard) is { Replicas: { IsEmpty: false } pods }
+        && pods.All(pod => pod is { Running: true, IsNodeUnresponsive: false })
+            ? ClientImpact.NoneBecause("the pods keep running")
+            : ClientImpact.NoneBecause("no pod is restarted");
+
+    /// <summary>Describes a minor bookkeeping step that does not need to be shown to users.</summary>
+    protected static StepDescription DescribeMinorStep(ServersLive before, string sentence) =>
+        new()
+        {
+            Symbol = StepSymbol.Change,
+            Subject = before.Cluster.Name,
+            Sentence = sentence,
+            ClientImpact = "",
+            Risk = RiskClass.None,
+            Undo = "restore the previous state",
+            IsMinor = true,
+            IsDisruptive = false,
+        };
+}

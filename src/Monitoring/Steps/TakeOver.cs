@@ -1,0 +1,69 @@
+using GitOpsOperator.Drift.Owners;
+using GitOpsOperator.Reconcile.Steps;
+using GitOpsOperator.Monitoring.Live;
+
+namespace GitOpsOperator.Monitoring.Steps;
+
+public abstract partial record ServerStep
+{
+    /// <summary>
+    /// Deletes a StatefulSet or DaemonSet that prometheus-operator created and no longer manages. The pods keep running and receive this
+    /// operator's labels, so that a new workload can adopt the pods and their PVCs.
+    /// </summary>
+    public sealed record TakeOver(int Shard, string Uid) : ServerStep
+    {
+        /// <summary>Whether the workload is a DaemonSet.</summary>
+        public bool OnEachNode { get; init; }
+
+        public override StepDescription Describe(ServersLive before) =>
+            new()
+            {
+                Symbol = StepSymbol.Change,
+                Subject = before.Names.GetShardName(Shard),
+                Sentence = $"take over {before.Names.GetShardName(Shard)}'s {DescribeAdopted(before)} from prometheus-operator",
+                ClientImpact = WithRepairNote(DescribeKeptPods(before, Shard)),
+                Risk = RiskClass.None,
+                Undo =
+                    $"let prometheus-operator recreate its {(OnEachNode ? NodeSet.Kind : "StatefulSet")}, which adopts the same "
+                    + DescribeAdopted(before),
+                IsMinor = false,
+
+                // Adopted pods receive no configuration updates until they restart. The takeover therefore counts as disruptive, so that it
+                // waits for the same maintenance window as the restart.
+                IsDisruptive = true,
+            };
+
+        public override async Task<StepOutcome> ExecuteAsync(ServerExecution execution, CancellationToken cancellationToken)
+        {
+            var name = execution.Names.GetShardName(Shard);
+            var labels = new Dictionary<string, string>
+            {
+                [ObjectLabels.Cluster] = execution.Desired.Cluster.Name,
+                [ObjectLabels.Owner] = execution.Desired.Owner.Label,
+                [ObjectLabels.Member] = name,
+            };
+            var objects = execution.Objects;
+            var key = execution.GetKey(name);
+            if (!OnEachNode)
+            {
+                var replicas = execution.Live.FindShard(Shard)?.Set?.Replicas ?? 0;
+                await objects.DryRunReplacementAsync(execution.Rendering.RenderStatefulSet(Shard, replicas), cancellationToken);
+            }
+
+            await (
+                OnEachNode
+                    ? objects.AdoptPodsAsync(objects.Kinds.DaemonSets, key, Uid, set => set.Spec.Selector, labels, cancellationToken)
+                    : objects.AdoptPodsAsync(objects.Kinds.StatefulSets, key, Uid, set => set.Spec.Selector, labels, cancellationToken)
+            );
+            return Done;
+        }
+
+        public override ServersLive ApplyTo(ServersLive live, ServerModel model)
+        {
+            var after = ServerModel.WithShard(live, Shard, shard => shard with { Set = null });
+            return after.Shards.Any(shard => shard.Set is { IsUpstream: true }) ? after : after with { OtherOperator = null };
+        }
+
+        private string DescribeAdopted(ServersLive before) => before.FindShard(Shard)?.Set?.Claim is null ? "pods" : "pods and volumes";
+    }
+}

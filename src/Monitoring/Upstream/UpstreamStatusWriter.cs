@@ -1,0 +1,131 @@
+using System.Collections.Concurrent;
+using System.Text.Json.Nodes;
+using GitOpsOperator.Drift.Cache;
+using GitOpsOperator.Drift.Owners;
+using GitOpsOperator.Reconcile.Modules;
+using GitOpsOperator.Reconcile.References;
+using GitOpsOperator.Reconcile.Reporting;
+using GitOpsOperator.Reconcile.Writing;
+using GitOpsOperator.Monitoring.Live;
+using GitOpsOperator.Monitoring.Steps;
+using GitOpsOperator.Specs;
+using k8s;
+using k8s.Autorest;
+using k8s.Models;
+using Microsoft.Extensions.Logging;
+
+namespace GitOpsOperator.Monitoring.Upstream;
+
+/// <summary>Writes the status of the Prometheus or Alertmanager object that a server follows or was taken over from.</summary>
+internal sealed partial class UpstreamStatusWriter(DomainServices services, DocumentKind kind)
+{
+    /// <summary>prometheus-operator ignores an object, and writes no status, if this annotation names another controller.</summary>
+    public const string ControllerAnnotation = "operator.prometheus.io/controller-id";
+
+    private readonly ILogger _logger = services.Loggers.CreateLogger<UpstreamStatusWriter>();
+
+    /// <summary>The response to the last write for each cluster.</summary>
+    private readonly ConcurrentDictionary<ClusterKey, CustomObject> _lastWrites = [];
+
+    private readonly ConcurrentDictionary<ClusterKey, string> _loggedErrors = [];
+
+    public void RemoveCluster(ClusterKey cluster)
+    {
+        _lastWrites.TryRemove(cluster, out _);
+        _loggedErrors.TryRemove(cluster, out _);
+    }
+
+    /// <param name="context">The observation, or null if the pass failed.</param>
+    public async Task WriteAsync(
+        ServersDesired desired,
+        ServerComparison? context,
+        ClusterReport report,
+        CancellationToken cancellationToken
+    )
+    {
+        var cluster = desired.Cluster;
+        var mayHaveObject =
+            desired.Source.Annotations.ContainsKey(ClusterDocument.SpecFromAnnotation)
+            || context?.Live.UsesSeparateFileNames == true
+            || _lastWrites.ContainsKey(cluster);
+        if (!mayHaveObject || services.Admission.Admit(new(cluster, Disruptive: false, Urgent: false)) is not null)
+        {
+            return;
+        }
+
+        try
+        {
+            var item = await desired.Names.Upstream.ReadResourceAsync(
+                services.Kubernetes,
+                cluster.Namespace,
+                cluster.Name,
+                cancellationToken
+            );
+            if (item is not null && IsOnlyWriter(cluster, item, context))
+            {
+                var status = new UpstreamStatus(kind, desired, item, services.Time.GetUtcNow()).Render(context, report);
+                await PatchAsync(desired, item, status, cancellationToken);
+            }
+
+            _loggedErrors.TryRemove(cluster, out _);
+        }
+#pragma warning disable CA1031 // The status is only a copy, so no failure may end the reconcile loop.
+        catch (Exception exception) when (!cancellationToken.IsCancellationRequested)
+#pragma warning restore CA1031
+        {
+            // The write may have succeeded, so a different status no longer proves that another controller wrote it.
+            _lastWrites.TryRemove(cluster, out _);
+            var cause = (exception as HttpOperationException)?.Response.Content ?? exception.Message;
+            if (_loggedErrors.GetValueOrDefault(cluster) != cause)
+            {
+                LogFailed(cluster, kind.Name, _loggedErrors[cluster] = cause);
+            }
+        }
+    }
+
+    /// <summary>prometheus-operator also writes the status of a paused object. If it overwrites ours, the two must not compete.</summary>
+    private bool IsOnlyWriter(ClusterKey cluster, CustomObject item, ServerComparison? context)
+    {
+        if (context?.Live.ForeignObjects is { IsEmpty: false })
+        {
+            return false;
+        }
+
+        if (item.GetAnnotation(ControllerAnnotation) == ObjectLabels.FieldManager)
+        {
+            return true;
+        }
+
+        if (_lastWrites.TryGetValue(cluster, out var lastWrite) && lastWrite.Uid() == item.Uid())
+        {
+            return JsonNode.DeepEquals(lastWrite.Status, item.Status);
+        }
+
+        return context is { Live.OtherOperator: null or OtherOperatorState.Released };
+    }
+
+    private async Task PatchAsync(ServersDesired desired, CustomObject item, JsonObject status, CancellationToken cancellationToken)
+    {
+        if (status.Any(entry => !JsonNode.DeepEquals(entry.Value, item.Status?[entry.Key])))
+        {
+            services.Leadership.EnsureLeader();
+            var upstream = desired.Names.Upstream;
+            var patch = new V1Patch(new JsonObject { ["status"] = status }.ToJsonString(), V1Patch.PatchType.MergePatch);
+            item = await services.Kubernetes.CustomObjects.PatchNamespacedCustomObjectStatusAsync<CustomObject>(
+                patch,
+                upstream.Group,
+                upstream.Version,
+                item.Namespace(),
+                upstream.Plural,
+                item.Name(),
+                fieldManager: ObjectLabels.FieldManager,
+                cancellationToken: cancellationToken
+            );
+        }
+
+        _lastWrites[desired.Cluster] = item;
+    }
+
+    [LoggerMessage(Level = LogLevel.Warning, Message = "{Cluster}: cannot update the status of the {Kind} object: {Cause}")]
+    private partial void LogFailed(ClusterKey cluster, string kind, string cause);
+}

@@ -1,0 +1,89 @@
+using System.Collections.Immutable;
+using GitOpsOperator.Reconcile.Deciding;
+using GitOpsOperator.Monitoring.Tests.ModelChecks;
+
+namespace GitOpsOperator.Domains.Alertmanager.Tests.ModelChecks;
+
+[Tier(Tier.Test)]
+public sealed class AlertmanagerProofTests(ITestOutputHelper output)
+{
+    private const int TooMany = 1_000_000;
+    private const string Volume = "storage: {volumeClaimTemplate: {spec: {resources: {requests: {storage: 1Gi}}}}}";
+    private const string Other = AlertmanagerScene.Base + "- name: other\n";
+
+    /// <summary>
+    /// The desired states that a commit can request. They cover changes that need a reload, restart pods, are rejected or would lose a
+    /// silence.
+    /// </summary>
+    private static readonly Dictionary<char, (string Spec, string Text, bool IsRefused)> Wishes = new()
+    {
+        ['a'] = ("replicas: 2", AlertmanagerScene.Base, false),
+        ['b'] = ("replicas: 2", Other, false),
+        ['c'] = ("replicas: 2\nlogLevel: debug", AlertmanagerScene.Base, false),
+        ['r'] = ("replicas: 2", AlertmanagerScene.Base + "# refused\n", true),
+        ['1'] = ("replicas: 1", AlertmanagerScene.Base, false),
+        ['d'] = ("replicas: 1\nlogLevel: debug", Other, false),
+        ['v'] = ($"replicas: 2\n{Volume}", AlertmanagerScene.Base, false),
+        ['w'] = ($"replicas: 1\n{Volume}", AlertmanagerScene.Base, false),
+        ['g'] = ("replicas: 2\nclusterLabel: other", AlertmanagerScene.Base, false),
+    };
+
+    [Theory]
+    [InlineData("ar", Traits = [Tier.Trait, Tier.Long])]
+    [InlineData("ac")]
+    [InlineData("1d", Traits = [Tier.Trait, Tier.Long])]
+    [InlineData("abr", Traits = [Tier.Trait, Tier.Long])]
+    [InlineData("abc", Traits = [Tier.Trait, Tier.Long])]
+    [InlineData("ac1", Traits = [Tier.Trait, Tier.Long])]
+    [InlineData("av")]
+    [InlineData("1w")]
+    [InlineData("ag")]
+    public async Task Model_check_finds_no_silence_loss_and_every_path_terminates(string desired)
+    {
+        var explorer = await ExploreAsync(desired, (wish, live) => wish.Decide(live));
+
+        output.WriteLine($"states explored: {explorer.States}, transitions: {explorer.Transitions} (Alertmanager, wishes {desired})");
+        foreach (var (end, times) in explorer.Ends)
+        {
+            output.WriteLine($"  ends {end}: {times}");
+        }
+
+        Assert.True(explorer.Broken.Count == 0, string.Join("\n\n", explorer.Broken.Select(b => $"{b.Key}:\n  {b.Value}")));
+        Assert.True(explorer.Ends["Converged"] >= 1);
+    }
+
+    [Theory]
+    [InlineData(nameof(ServerMutants.RestartsWithoutWaiting), "ac", "no-work-is-let-go")]
+    [InlineData(nameof(ServerMutants.TreatsUnresponsiveAsDown), "ac", "one-restart-at-a-time")]
+    [InlineData(nameof(ServerMutants.TakesUnreadyForDown), "ac", "one-restart-at-a-time")]
+    [InlineData(nameof(ServerMutants.RetriesRefusedChange), "ar", "what-was-refused-is-not-published-again")]
+    [InlineData(nameof(ServerMutants.ConfirmsTooEarly), "ab", "only-what-is-at-work-is-confirmed")]
+    [InlineData(nameof(ServerMutants.NeedsNoApproval), "ag", "no-work-is-let-go")]
+    public async Task Model_check_catches_each_mutated_planner(string mutant, string desired, string property)
+    {
+        var explorer = await ExploreAsync(desired, ServerMutants.ByName[mutant], until: property);
+
+        Assert.True(
+            explorer.Broken.ContainsKey(property),
+            $"{mutant} broke {string.Join(", ", explorer.Broken.Keys.DefaultIfEmpty("nothing"))}"
+        );
+        output.WriteLine(explorer.Broken[property]);
+    }
+
+    private static async Task<ServerExplorer> ExploreAsync(
+        string desired,
+        Func<ServerWish, ServersLive, Decision<ServerStep>> next,
+        string? until = null
+    )
+    {
+        var wishes = ImmutableArray.CreateBuilder<ServerWish>();
+        foreach (var name in desired)
+        {
+            wishes.Add(await AlertmanagerWish.OfAsync(name, Wishes[name].Spec, Wishes[name].Text, Wishes[name].IsRefused));
+        }
+
+        var explorer = new ServerExplorer(wishes[0], new AlertmanagerMoves(wishes.ToImmutable()), next) { AllWork = 0 };
+        explorer.Explore(TooMany, until, TestContext.Current.CancellationToken);
+        return explorer;
+    }
+}

@@ -1,0 +1,158 @@
+using GitOpsOperator.Domains.Etcd.Certificates;
+using GitOpsOperator.Domains.Etcd.Live;
+using GitOpsOperator.Domains.Etcd.Rendering;
+using GitOpsOperator.Domains.Etcd.Spec;
+using GitOpsOperator.Drift.Owners;
+using k8s;
+using k8s.Models;
+
+namespace GitOpsOperator.Operator.Tests.KubernetesValidation;
+
+/// <summary>Renders every object that the operator writes for an etcd cluster, both in the steady state and during a change.</summary>
+internal static class EtcdWrites
+{
+    private const string OwnImage = "registry.example/gitops-operator:1.0.0";
+    private const string Incarnation = "0123456789abcdef";
+
+    /// <summary>Member indexes are never reused, so an old cluster can have large indexes.</summary>
+    private static readonly int[] Indexes = [0, 1000];
+
+    private static readonly DateTimeOffset Now = TimeProvider.System.GetUtcNow();
+    private static readonly KeyPair Authority = CertificateAuthority.Create("shown", Now);
+
+    public static IEnumerable<IKubernetesObject<V1ObjectMeta>> Of(EtcdClusterDocument document)
+    {
+        var desired = Desired(document);
+        var names = new EtcdNames(desired.Cluster);
+        yield return Record(desired);
+        yield return EtcdRendering.RenderPeerService(desired);
+        yield return EtcdRendering.RenderClientService(desired);
+        yield return EtcdRendering.RenderDisruptionBudget(desired, 2);
+        yield return EtcdRendering.RenderNetworkPolicy(desired);
+        foreach (var index in Indexes)
+        {
+            yield return EtcdRendering.RenderNewClusterBoot(desired, index, Incarnation);
+            yield return EtcdRendering.RenderSealedBoot(desired, index, Incarnation);
+            yield return EtcdRendering.RenderJoiningBoot(
+                desired,
+                index,
+                [new(7, "", names.GetPeerUrl(index), IsLearner: true)],
+                Incarnation
+            );
+            yield return EtcdRendering.RenderStatefulSet(desired, index, voter: true);
+        }
+
+        foreach (var item in Certificates(desired, names).Concat(Snapshots(desired)).Concat(Restore(desired)))
+        {
+            yield return item;
+        }
+    }
+
+    /// <summary>Returns the desired state of the cluster after its members have adopted the manifest's TLS settings.</summary>
+    private static EtcdTarget Desired(EtcdClusterDocument document)
+    {
+        var source = new AcceptedSpec("0123abc", document.Location.Path, document.Location.Line, "blob", document.Spec);
+        var tls = document.Spec.Tls;
+        return new(document.Key, new OwnerId("default"), "https://git.example/platform.git", source)
+        {
+            Transport = tls is null
+                ? EtcdTransport.Plain
+                : new()
+                {
+                    Trust = Authority.Certificate,
+                    TrustedKeys = new([TrustBundle.Read(Authority.Certificate)[0].KeyId]),
+                    HasPeerCertificates = true,
+                    Clients = tls.Clients,
+                    NewAreEncrypted = tls.Peers == TlsMode.Required,
+                },
+        };
+    }
+
+    private static V1ConfigMap Record(EtcdTarget desired) =>
+        EtcdRecordStore.Render(
+            desired.Cluster,
+            desired.Owner,
+            new()
+            {
+                OwnerId = desired.Owner.Value,
+                Incarnation = Incarnation,
+                NextIndex = Indexes[^1],
+                Accepted = desired.Source,
+            },
+            "shown"
+        );
+
+    private static IEnumerable<V1Secret> Certificates(EtcdTarget desired, EtcdNames names)
+    {
+        if (desired.Spec.Tls is null)
+        {
+            yield break;
+        }
+
+        yield return EtcdRendering.RenderAuthoritySecret(desired, Authority, Authority.Certificate, previous: Authority, rotation: "today");
+        string[] holders =
+        [
+            names.OperatorCertificate,
+            names.GetMemberSecretName(Indexes[^1]),
+            names.ClientCertificate,
+            .. (desired.Spec.Auth?.Users ?? []).Select(user => names.GetUserSecretName(user.Name)),
+        ];
+        foreach (var holder in holders)
+        {
+            yield return EtcdRendering.RenderCertificateSecret(
+                desired,
+                holder,
+                names.ParseSecretIndex(holder),
+                Authority,
+                Authority.Certificate,
+                new TrustHistory { WrittenAt = Now, Rotation = "today" }
+            );
+        }
+    }
+
+    /// <summary>Renders the objects for a backup, and for the snapshot that is used to test a new etcd version before an upgrade.</summary>
+    private static IEnumerable<IKubernetesObject<V1ObjectMeta>> Snapshots(EtcdTarget desired)
+    {
+        if (EtcdRendering.RenderSnapshotClaim(desired) is { } claim)
+        {
+            yield return claim;
+        }
+
+        var spec = desired.Spec;
+        var encrypted = desired.Transport.Clients != TlsMode.Disabled;
+        foreach (var servedBy in (string[])[spec.Image, "registry.example/etcd:3.9.0"])
+        {
+            yield return EtcdRendering.RenderSnapshotPod(
+                desired,
+                "backup of 2026-01-31T03:00:00Z",
+                "snapshot-1.db",
+                Indexes[^1],
+                spec.Version,
+                spec.Image,
+                encrypted,
+                new(OwnImage, servedBy, Incarnation)
+            );
+        }
+    }
+
+    /// <summary>
+    /// Renders the objects for a restore from the manifest's restore source, and from one of the cluster's own snapshots.
+    /// </summary>
+    private static IEnumerable<IKubernetesObject<V1ObjectMeta>> Restore(EtcdTarget desired)
+    {
+        if (desired.Spec.Storage is not EtcdStorage.Persistent)
+        {
+            yield break;
+        }
+
+        var index = Indexes[^1];
+        yield return EtcdRendering.RenderRestoredClaim(desired, index);
+        foreach (var from in (EtcdRestore?[])[desired.Spec.Restore, new(null, "snapshot-1.db")])
+        {
+            if (from is not null)
+            {
+                yield return EtcdRendering.RenderRestorePod(desired, index, Incarnation, from, OwnImage);
+            }
+        }
+    }
+}
