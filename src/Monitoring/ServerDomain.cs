@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using System.Collections.Immutable;
 using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Drift.Comparison;
 using GitOpsOperator.Drift.Ledger;
@@ -21,7 +20,6 @@ using GitOpsOperator.Monitoring.Rendering;
 using GitOpsOperator.Monitoring.Reporting;
 using GitOpsOperator.Monitoring.Steps;
 using GitOpsOperator.Monitoring.Upstream;
-using GitOpsOperator.Specs;
 using k8s;
 using k8s.Models;
 

@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using GitOpsOperator.Domains.Alertmanager;
 using GitOpsOperator.Domains.Alertmanager.Migration;
 using GitOpsOperator.Domains.Etcd;
@@ -7,7 +6,6 @@ using GitOpsOperator.Domains.Prometheus;
 using GitOpsOperator.Reconcile.Commands;
 using GitOpsOperator.Reconcile.Modules;
 using GitOpsOperator.Monitoring.Migration;
-using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Operator;
 

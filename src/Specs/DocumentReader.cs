@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using GitOpsOperator.Specs.Reading;
 
 namespace GitOpsOperator.Specs;

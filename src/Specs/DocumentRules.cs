@@ -1,5 +1,3 @@
-using System.Collections.Immutable;
-
 namespace GitOpsOperator.Specs;
 
 /// <summary>The validation rules that apply to manifests of every kind. Each kind can define additional rules.</summary>

@@ -1,5 +1,3 @@
-using System.Globalization;
-
 namespace GitOpsOperator.Specs;
 
 /// <summary>Parses and formats the timestamp of a restart request, such as <c>2026-12-24T08:00:00Z</c>.</summary>

@@ -23,7 +23,6 @@ using GitOpsOperator.Monitoring;
 using GitOpsOperator.Monitoring.Drifts;
 using GitOpsOperator.Monitoring.Health;
 using GitOpsOperator.Monitoring.Observing;
-using GitOpsOperator.Specs;
 using k8s;
 using k8s.Models;
 

@@ -1,10 +1,8 @@
-using System.Collections.Immutable;
 using GitOpsOperator.Domains.Alertmanager.Checking;
 using GitOpsOperator.Domains.Alertmanager.Preview;
 using GitOpsOperator.Domains.Alertmanager.Spec;
 using GitOpsOperator.Reconcile.Checking;
 using GitOpsOperator.Reconcile.Modules;
-using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Domains.Alertmanager;
 

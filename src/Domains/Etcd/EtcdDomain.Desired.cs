@@ -6,7 +6,6 @@ using GitOpsOperator.Domains.Etcd.Spec;
 using GitOpsOperator.Domains.Etcd.Steps;
 using GitOpsOperator.Drift.Owners;
 using GitOpsOperator.Reconcile.Modules;
-using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Domains.Etcd;
 

@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using System.CommandLine;
 using GitOpsOperator.Domains.Etcd.Cli;
 using GitOpsOperator.Domains.Etcd.Live.Access;
@@ -6,7 +5,6 @@ using GitOpsOperator.Domains.Etcd.Migration;
 using GitOpsOperator.Domains.Etcd.Spec;
 using GitOpsOperator.Reconcile.Commands;
 using GitOpsOperator.Reconcile.Modules;
-using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Domains.Etcd;
 

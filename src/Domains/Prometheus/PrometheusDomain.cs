@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using GitOpsOperator.Domains.Prometheus.Assembling;
 using GitOpsOperator.Domains.Prometheus.Bindings;
 using GitOpsOperator.Domains.Prometheus.Checking;
@@ -24,7 +23,6 @@ using GitOpsOperator.Monitoring.Access;
 using GitOpsOperator.Monitoring;
 using GitOpsOperator.Monitoring.Drifts;
 using GitOpsOperator.Monitoring.Observing;
-using GitOpsOperator.Specs;
 using Microsoft.Extensions.Logging;
 
 namespace GitOpsOperator.Domains.Prometheus;

@@ -1,9 +1,7 @@
-using System.Collections.Immutable;
 using GitOpsOperator.Domains.Prometheus.Cli;
 using GitOpsOperator.Domains.Prometheus.Spec;
 using GitOpsOperator.Reconcile.Checking;
 using GitOpsOperator.Reconcile.Modules;
-using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Domains.Prometheus;
 

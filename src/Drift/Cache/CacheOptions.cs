@@ -1,5 +1,3 @@
-using System.Collections.Immutable;
-
 namespace GitOpsOperator.Drift.Cache;
 
 /// <summary>The scope and maximum age of the cache.</summary>

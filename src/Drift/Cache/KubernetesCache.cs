@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using GitOpsOperator.Drift.Owners;
 using k8s;
 using k8s.Models;

@@ -1,5 +1,3 @@
-using System.Globalization;
-
 namespace GitOpsOperator.Drift.Comparison;
 
 /// <summary>Formats times for drift reports: whole seconds in UTC (RFC 3339).</summary>

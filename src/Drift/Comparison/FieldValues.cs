@@ -1,8 +1,6 @@
 using System.Collections.Frozen;
-using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Drift.Comparison;
 

@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using GitOpsOperator.Drift.Comparison;
 
 namespace GitOpsOperator.Drift.Ledger;

@@ -1,5 +1,3 @@
-using GitOpsOperator.Specs;
-
 namespace GitOpsOperator.Drift.Ledger;
 
 /// <summary>The options that limit how often drift is reverted and how long resolved drift is reported.</summary>

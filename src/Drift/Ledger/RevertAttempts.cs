@@ -1,5 +1,4 @@
 using GitOpsOperator.Drift.Comparison;
-using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Drift.Ledger;
 

@@ -1,11 +1,9 @@
 using System.Collections.Concurrent;
-using System.Collections.Immutable;
 using System.Net;
 using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Drift.Owners;
 using GitOpsOperator.Reconcile.Modules;
 using GitOpsOperator.Reconcile.Writing;
-using GitOpsOperator.Specs;
 using k8s;
 using k8s.Autorest;
 using k8s.Models;

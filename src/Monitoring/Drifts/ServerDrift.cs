@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using System.Text;
 using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Drift.Comparison;
@@ -7,7 +6,6 @@ using GitOpsOperator.Reconcile.Approvals;
 using GitOpsOperator.Monitoring.Live;
 using GitOpsOperator.Monitoring.Planning;
 using GitOpsOperator.Monitoring.Steps;
-using GitOpsOperator.Specs;
 using k8s;
 using k8s.Models;
 

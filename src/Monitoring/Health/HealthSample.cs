@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using GitOpsOperator.Reconcile.Health;
 using GitOpsOperator.Monitoring.Access;
 using GitOpsOperator.Monitoring.Live;

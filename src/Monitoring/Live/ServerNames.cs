@@ -1,7 +1,5 @@
-using System.Globalization;
 using System.Text.Json.Serialization;
 using GitOpsOperator.Reconcile.References;
-using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Monitoring.Live;
 

@@ -1,8 +1,6 @@
-using System.Collections.Immutable;
 using GitOpsOperator.Drift.Owners;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Reviews;
-using GitOpsOperator.Specs;
 using GitOpsOperator.Specs.Kubernetes;
 using k8s;
 using k8s.Models;

@@ -1,9 +1,7 @@
-using System.Collections.Immutable;
 using GitOpsOperator.Drift.Comparison;
 using GitOpsOperator.Reconcile.Modules;
 using GitOpsOperator.Reconcile.References;
 using GitOpsOperator.Reconcile.Writing;
-using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Monitoring.Live;
 

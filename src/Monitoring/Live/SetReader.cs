@@ -1,4 +1,3 @@
-using System.Globalization;
 using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Drift.Owners;
 using GitOpsOperator.Reconcile.Rendering;

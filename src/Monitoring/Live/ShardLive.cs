@@ -1,6 +1,4 @@
-using System.Collections.Immutable;
 using GitOpsOperator.Reconcile.Rendering;
-using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Monitoring.Live;
 

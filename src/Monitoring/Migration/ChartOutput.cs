@@ -1,6 +1,4 @@
-using System.Collections.Immutable;
 using GitOpsOperator.Monitoring.Upstream;
-using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Monitoring.Migration;
 

@@ -1,6 +1,5 @@
 using System.Text.RegularExpressions;
 using GitOpsOperator.Reconcile.Commands;
-using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Monitoring.Migration;
 

@@ -1,6 +1,5 @@
 using System.Text.Json.Nodes;
 using GitOpsOperator.Monitoring.Steps;
-using GitOpsOperator.Specs;
 using GitOpsOperator.Specs.Kubernetes;
 
 namespace GitOpsOperator.Monitoring.Migration;

@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Monitoring.Steps;

@@ -2,7 +2,6 @@ using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Rendering;
 using GitOpsOperator.Monitoring.Live;
 using GitOpsOperator.Monitoring.Steps;
-using GitOpsOperator.Specs;
 using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Monitoring.Steps.ServerStep>;
 
 namespace GitOpsOperator.Monitoring.Planning;

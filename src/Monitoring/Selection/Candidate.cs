@@ -1,5 +1,3 @@
-using GitOpsOperator.Specs;
-
 namespace GitOpsOperator.Monitoring.Selection;
 
 /// <summary>A monitor, rule or AlertmanagerConfig that a server may select.</summary>

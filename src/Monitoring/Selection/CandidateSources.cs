@@ -1,5 +1,4 @@
 using GitOpsOperator.Reconcile.References;
-using GitOpsOperator.Specs;
 using GitOpsOperator.Specs.Kubernetes;
 
 namespace GitOpsOperator.Monitoring.Selection;

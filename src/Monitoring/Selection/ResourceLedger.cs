@@ -1,7 +1,5 @@
-using System.Collections.Immutable;
 using GitOpsOperator.Reconcile.References;
 using GitOpsOperator.Monitoring.Live;
-using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Monitoring.Selection;
 

@@ -1,6 +1,3 @@
-using System.Collections.Immutable;
-using GitOpsOperator.Specs;
-
 namespace GitOpsOperator.Monitoring.Spec;
 
 /// <summary>The validation rules that Prometheus and Alertmanager share.</summary>

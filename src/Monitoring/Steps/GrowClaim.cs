@@ -1,6 +1,5 @@
 using GitOpsOperator.Reconcile.Steps;
 using GitOpsOperator.Monitoring.Live;
-using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Monitoring.Steps;
 

@@ -1,8 +1,6 @@
-using System.Collections.Immutable;
 using System.Text.Json.Nodes;
 using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Reconcile.References;
-using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Monitoring.Upstream;
 

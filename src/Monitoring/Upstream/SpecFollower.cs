@@ -4,7 +4,6 @@ using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Writing;
 using GitOpsOperator.Monitoring.Live;
-using GitOpsOperator.Specs;
 using k8s;
 using k8s.Autorest;
 using k8s.Models;

@@ -1,10 +1,8 @@
-using System.Globalization;
 using System.Text.Json.Nodes;
 using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Reconcile.Reporting;
 using GitOpsOperator.Monitoring.Live;
 using GitOpsOperator.Monitoring.Steps;
-using GitOpsOperator.Specs;
 using k8s.Models;
 
 namespace GitOpsOperator.Monitoring.Upstream;

@@ -8,7 +8,6 @@ using GitOpsOperator.Reconcile.Reporting;
 using GitOpsOperator.Reconcile.Writing;
 using GitOpsOperator.Monitoring.Live;
 using GitOpsOperator.Monitoring.Steps;
-using GitOpsOperator.Specs;
 using k8s;
 using k8s.Autorest;
 using k8s.Models;

@@ -1,5 +1,4 @@
 using GitOpsOperator.Reconcile.Approvals;
-using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Operator.Admission;
 

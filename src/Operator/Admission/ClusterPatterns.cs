@@ -1,6 +1,4 @@
-using System.Collections.Immutable;
 using System.IO.Enumeration;
-using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Operator.Admission;
 

@@ -1,6 +1,3 @@
-using System.Collections.Immutable;
-using System.Globalization;
-using GitOpsOperator.Specs;
 using Quartz;
 
 namespace GitOpsOperator.Operator.Admission;

@@ -1,6 +1,4 @@
-using System.Collections.Immutable;
 using GitOpsOperator.Reconcile.Loop;
-using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Operator.Admission;
 

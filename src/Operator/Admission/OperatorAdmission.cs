@@ -1,6 +1,5 @@
 using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Reconcile.Loop;
-using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Operator.Admission;
 

@@ -1,6 +1,5 @@
 using GitOpsOperator.Operator.State;
 using GitOpsOperator.Reconcile.Modules;
-using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Operator.Clusters;
 

@@ -1,9 +1,7 @@
-using System.Collections.Immutable;
 using GitOpsOperator.Operator.State;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Modules;
 using GitOpsOperator.Reconcile.Reporting;
-using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Operator.Clusters;
 

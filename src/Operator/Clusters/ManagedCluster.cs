@@ -1,6 +1,5 @@
 using GitOpsOperator.Reconcile.Modules;
 using GitOpsOperator.Reconcile.Writing;
-using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Operator.Clusters;
 

@@ -1,6 +1,3 @@
-using System.Collections.Immutable;
-using GitOpsOperator.Specs;
-
 namespace GitOpsOperator.Operator.Clusters;
 
 /// <summary>Identifies the repository and folder that one entry in the configuration tracks.</summary>

@@ -1,7 +1,5 @@
 using System.Collections.Concurrent;
-using System.Collections.Immutable;
 using GitOpsOperator.Reconcile.Modules;
-using GitOpsOperator.Specs;
 using GitOpsOperator.Sync.Git;
 
 namespace GitOpsOperator.Operator.Clusters;

@@ -1,10 +1,8 @@
 using System.Collections.Frozen;
-using System.Collections.Immutable;
 using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Drift.Ledger;
 using GitOpsOperator.Reconcile.Commands;
 using GitOpsOperator.Reconcile.Modules;
-using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Operator.Clusters;
 

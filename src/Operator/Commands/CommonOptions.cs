@@ -1,8 +1,6 @@
 using System.CommandLine;
-using System.Globalization;
 using GitOpsOperator.Operator.Hosting;
 using GitOpsOperator.Reconcile.Commands;
-using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Operator.Commands;
 

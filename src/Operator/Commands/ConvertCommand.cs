@@ -1,7 +1,5 @@
-using System.Collections.Immutable;
 using System.CommandLine;
 using GitOpsOperator.Reconcile.Commands;
-using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Operator.Commands;
 

@@ -1,10 +1,8 @@
-using System.Collections.Immutable;
 using System.CommandLine;
 using GitOpsOperator.Operator.Commands.Running;
 using GitOpsOperator.Reconcile.Commands;
 using GitOpsOperator.Reconcile.Modules;
 using GitOpsOperator.Reconcile.Preview;
-using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Operator.Commands;
 

@@ -1,5 +1,4 @@
 using System.Collections.Frozen;
-using System.Collections.Immutable;
 using GitOpsOperator.Operator.Commands.Checking;
 using GitOpsOperator.Operator.Configuration;
 using GitOpsOperator.Operator.Hosting;

@@ -5,7 +5,6 @@ using GitOpsOperator.Operator.Hosting;
 using GitOpsOperator.Reconcile.Commands;
 using GitOpsOperator.Reconcile.Modules;
 using GitOpsOperator.Reconcile.Plans;
-using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Operator.Commands;
 

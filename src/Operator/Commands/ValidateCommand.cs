@@ -2,7 +2,6 @@ using System.CommandLine;
 using GitOpsOperator.Operator.Configuration;
 using GitOpsOperator.Reconcile.Commands;
 using GitOpsOperator.Reconcile.Modules;
-using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Operator.Commands;
 

@@ -1,6 +1,4 @@
-using System.Collections.Immutable;
 using System.Collections.ObjectModel;
-using GitOpsOperator.Specs;
 using GitOpsOperator.Specs.Kubernetes;
 
 namespace GitOpsOperator.Operator.Configuration;

@@ -1,7 +1,6 @@
 using System.Collections;
 using System.Reflection;
 using System.Text.Json;
-using GitOpsOperator.Specs;
 using GitOpsOperator.Specs.Reading;
 using GitOpsOperator.Specs.Yaml;
 using YamlDotNet.Core;

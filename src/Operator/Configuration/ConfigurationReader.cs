@@ -1,5 +1,4 @@
 using GitOpsOperator.Operator.Clusters;
-using GitOpsOperator.Specs;
 using GitOpsOperator.Specs.Yaml;
 
 namespace GitOpsOperator.Operator.Configuration;

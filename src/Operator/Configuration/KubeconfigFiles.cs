@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using k8s;
 
 namespace GitOpsOperator.Operator.Configuration;

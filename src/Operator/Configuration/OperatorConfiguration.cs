@@ -1,6 +1,4 @@
-using System.Collections.Immutable;
 using GitOpsOperator.Reconcile.Modules;
-using GitOpsOperator.Specs;
 using GitOpsOperator.Specs.Yaml;
 using GitOpsOperator.Sync.Git;
 using GitOpsOperator.Sync.Git.Mirror;

@@ -1,7 +1,5 @@
 using System.Collections;
-using System.Globalization;
 using System.IO.Enumeration;
-using GitOpsOperator.Specs;
 using GitOpsOperator.Specs.Configuration;
 
 namespace GitOpsOperator.Operator.Configuration;

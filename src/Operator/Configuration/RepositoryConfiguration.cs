@@ -1,7 +1,6 @@
 using GitOpsOperator.Operator.Admission;
 using GitOpsOperator.Operator.Clusters;
 using GitOpsOperator.Operator.Rollouts;
-using GitOpsOperator.Specs;
 using GitOpsOperator.Sync.Forges;
 using GitOpsOperator.Sync.Git;
 using GitOpsOperator.Sync.Rendering;

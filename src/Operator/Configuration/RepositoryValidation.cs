@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using GitOpsOperator.Reconcile.Modules;
 using GitOpsOperator.Sync.Git.Status;
 

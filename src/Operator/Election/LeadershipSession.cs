@@ -1,5 +1,3 @@
-using System.Collections.Immutable;
-
 namespace GitOpsOperator.Operator.Election;
 
 /// <summary>Acquires a set of Leases and renews them until the session is disposed.</summary>

@@ -1,5 +1,3 @@
-using System.Collections.Immutable;
-
 namespace GitOpsOperator.Operator.Election;
 
 /// <summary>The Leases that a replica must hold to be active.</summary>

@@ -1,7 +1,6 @@
 using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Operator.Configuration;
 using GitOpsOperator.Operator.Repositories;
-using GitOpsOperator.Specs;
 using k8s;
 using k8s.Autorest;
 using k8s.Models;

@@ -10,7 +10,6 @@ using GitOpsOperator.Reconcile.Loop;
 using GitOpsOperator.Reconcile.Modules;
 using GitOpsOperator.Reconcile.Recording;
 using GitOpsOperator.Reconcile.Reporting;
-using GitOpsOperator.Specs;
 using GitOpsOperator.Sync.Forges;
 using k8s.Models;
 

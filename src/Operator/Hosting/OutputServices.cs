@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Operator.Admission;
 using GitOpsOperator.Operator.Configuration;
@@ -12,7 +11,6 @@ using GitOpsOperator.Operator.Repositories;
 using GitOpsOperator.Operator.Requests;
 using GitOpsOperator.Operator.State;
 using GitOpsOperator.Operator.Webhooks;
-using GitOpsOperator.Specs;
 using GitOpsOperator.Sync.Git.Network;
 using GitOpsOperator.Sync.Git.Status;
 using k8s.Models;

@@ -8,7 +8,6 @@ using GitOpsOperator.Operator.Repositories;
 using GitOpsOperator.Operator.Rollouts;
 using GitOpsOperator.Operator.State;
 using GitOpsOperator.Reconcile.Modules;
-using GitOpsOperator.Specs;
 using GitOpsOperator.Sync.Backoffs;
 using GitOpsOperator.Sync.Forges;
 using GitOpsOperator.Sync.Git;

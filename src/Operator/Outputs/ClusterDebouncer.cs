@@ -1,6 +1,4 @@
-using System.Collections.Immutable;
 using System.Threading.Channels;
-using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Operator.Outputs;
 

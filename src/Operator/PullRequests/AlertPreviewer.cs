@@ -3,7 +3,6 @@ using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Modules;
 using GitOpsOperator.Reconcile.Preview;
 using GitOpsOperator.Reconcile.Writing;
-using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Operator.PullRequests;
 

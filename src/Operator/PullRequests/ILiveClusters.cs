@@ -1,9 +1,7 @@
-using System.Collections.Immutable;
 using GitOpsOperator.Drift.Comparison;
 using GitOpsOperator.Reconcile.Modules;
 using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Reconcile.Reporting;
-using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Operator.PullRequests;
 

@@ -1,5 +1,4 @@
 using GitOpsOperator.Operator.Repositories;
-using GitOpsOperator.Specs;
 using GitOpsOperator.Specs.Reading;
 using GitOpsOperator.Sync.Budgets;
 

@@ -1,7 +1,5 @@
-using System.Collections.Immutable;
 using GitOpsOperator.Operator.Repositories;
 using GitOpsOperator.Reconcile.Reviews;
-using GitOpsOperator.Specs;
 using GitOpsOperator.Sync.Files;
 using GitOpsOperator.Sync.Git.Mirror;
 

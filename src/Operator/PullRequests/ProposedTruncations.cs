@@ -1,5 +1,4 @@
 using GitOpsOperator.Operator.Repositories;
-using GitOpsOperator.Specs;
 using GitOpsOperator.Sync.Git.Mirror;
 
 namespace GitOpsOperator.Operator.PullRequests;

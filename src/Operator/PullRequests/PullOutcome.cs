@@ -1,7 +1,5 @@
-using System.Collections.Immutable;
 using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Reconcile.Reviews;
-using GitOpsOperator.Specs;
 using GitOpsOperator.Sync.Forges;
 
 namespace GitOpsOperator.Operator.PullRequests;

@@ -1,5 +1,3 @@
-using GitOpsOperator.Specs;
-
 namespace GitOpsOperator.Operator.PullRequests;
 
 /// <summary>The backoff for one pull request after a failed review. Other pull requests are not affected.</summary>

@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Operator.Admission;
 using GitOpsOperator.Operator.Repositories;
@@ -7,7 +6,6 @@ using GitOpsOperator.Reconcile.Modules;
 using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Reconcile.Reviews;
 using GitOpsOperator.Reconcile.Writing;
-using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Operator.PullRequests;
 

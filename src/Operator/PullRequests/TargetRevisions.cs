@@ -1,5 +1,4 @@
 using GitOpsOperator.Operator.Repositories;
-using GitOpsOperator.Specs;
 using GitOpsOperator.Sync.Files;
 using GitOpsOperator.Sync.Git.Mirror;
 

@@ -1,7 +1,6 @@
 using GitOpsOperator.Operator.Clusters;
 using GitOpsOperator.Operator.Rollouts;
 using GitOpsOperator.Reconcile.Reviews;
-using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Operator.PullRequests;
 

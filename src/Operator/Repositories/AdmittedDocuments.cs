@@ -1,7 +1,5 @@
-using System.Collections.Immutable;
 using GitOpsOperator.Operator.Records;
 using GitOpsOperator.Operator.Rollouts;
-using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Operator.Repositories;
 

@@ -1,8 +1,6 @@
-using System.Collections.Immutable;
 using GitOpsOperator.Operator.Admission;
 using GitOpsOperator.Operator.Clusters;
 using GitOpsOperator.Operator.Rollouts;
-using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Operator.Repositories;
 

@@ -1,7 +1,5 @@
-using System.Collections.Immutable;
 using GitOpsOperator.Operator.Admission;
 using GitOpsOperator.Reconcile.Deciding;
-using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Operator.Repositories;
 

@@ -1,6 +1,4 @@
-using System.Collections.Immutable;
 using GitOpsOperator.Operator.Clusters;
-using GitOpsOperator.Specs;
 using GitOpsOperator.Sync.Files;
 using GitOpsOperator.Sync.Git.Mirror;
 

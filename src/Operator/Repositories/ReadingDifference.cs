@@ -1,5 +1,3 @@
-using GitOpsOperator.Specs;
-
 namespace GitOpsOperator.Operator.Repositories;
 
 /// <summary>Compares the manifests that two render modes produce from one revision.</summary>

@@ -1,5 +1,4 @@
 using System.Runtime.InteropServices;
-using GitOpsOperator.Specs;
 using GitOpsOperator.Sync.Budgets;
 
 namespace GitOpsOperator.Operator.Repositories;

@@ -1,5 +1,4 @@
 using GitOpsOperator.Reconcile.Modules;
-using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Operator.Repositories;
 

@@ -1,7 +1,5 @@
-using System.Globalization;
 using GitOpsOperator.Operator.Clusters;
 using GitOpsOperator.Operator.Records;
-using GitOpsOperator.Specs;
 using GitOpsOperator.Sync.Budgets;
 
 namespace GitOpsOperator.Operator.Repositories;

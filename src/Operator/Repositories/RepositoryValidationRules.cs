@@ -1,6 +1,3 @@
-using System.Collections.Immutable;
-using GitOpsOperator.Specs;
-
 namespace GitOpsOperator.Operator.Repositories;
 
 /// <summary>The validation rules that compare a repository's manifests with the existing clusters.</summary>

@@ -1,11 +1,9 @@
-using System.Collections.Immutable;
 using GitOpsOperator.Operator.Admission;
 using GitOpsOperator.Operator.Clusters;
 using GitOpsOperator.Operator.Records;
 using GitOpsOperator.Operator.Rollouts;
 using GitOpsOperator.Operator.State;
 using GitOpsOperator.Reconcile.Modules;
-using GitOpsOperator.Specs;
 using GitOpsOperator.Sync.Files;
 using GitOpsOperator.Sync.Git.Mirror;
 using GitOpsOperator.Sync.Rendering;

@@ -1,5 +1,4 @@
 using GitOpsOperator.Operator.Records;
-using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Operator.Repositories;
 

@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Operator.State;
 using GitOpsOperator.Operator.Webhooks;

@@ -1,4 +1,3 @@
-using System.Globalization;
 using GitOpsOperator.Operator.Outputs.Http;
 using GitOpsOperator.Operator.Outputs.Viewers;
 using GitOpsOperator.Operator.State;

@@ -1,5 +1,3 @@
-using System.Globalization;
-
 namespace GitOpsOperator.Operator.Requests;
 
 /// <summary>

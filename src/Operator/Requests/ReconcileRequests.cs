@@ -1,8 +1,6 @@
-using System.Collections.Immutable;
 using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Operator.Clusters;
 using GitOpsOperator.Operator.State;
-using GitOpsOperator.Specs;
 using k8s.Models;
 
 namespace GitOpsOperator.Operator.Requests;

@@ -1,7 +1,6 @@
 using GitOpsOperator.Reconcile.Approvals;
 using GitOpsOperator.Reconcile.Health;
 using GitOpsOperator.Reconcile.Reporting;
-using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Operator.Rollouts;
 

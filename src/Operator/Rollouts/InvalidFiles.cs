@@ -1,5 +1,3 @@
-using System.Collections.Immutable;
-using GitOpsOperator.Specs;
 using GitOpsOperator.Sync.Git.Mirror;
 
 namespace GitOpsOperator.Operator.Rollouts;

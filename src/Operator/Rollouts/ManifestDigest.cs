@@ -1,7 +1,5 @@
-using System.Collections.Immutable;
 using System.Runtime.CompilerServices;
 using GitOpsOperator.Reconcile.Approvals;
-using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Operator.Rollouts;
 

@@ -1,6 +1,4 @@
-using System.Collections.Immutable;
 using GitOpsOperator.Reconcile.Approvals;
-using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Operator.Rollouts;
 

@@ -1,9 +1,7 @@
-using System.Collections.Immutable;
 using GitOpsOperator.Operator.Admission;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Reconcile.Reporting;
-using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Operator.Rollouts;
 

@@ -1,8 +1,6 @@
-using System.Collections.Immutable;
 using GitOpsOperator.Operator.Clusters;
 using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Reconcile.Reporting;
-using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Operator.Rollouts;
 

@@ -1,7 +1,3 @@
-using System.Collections.Immutable;
-using System.Globalization;
-using GitOpsOperator.Specs;
-
 namespace GitOpsOperator.Operator.Rollouts;
 
 /// <summary>

@@ -1,5 +1,4 @@
 using GitOpsOperator.Operator.Clusters;
-using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Operator.Rollouts;
 

@@ -1,6 +1,3 @@
-using System.Collections.Immutable;
-using GitOpsOperator.Specs;
-
 namespace GitOpsOperator.Operator.Rollouts;
 
 /// <summary>Computes the rollout state that follows from the clusters' stages and the planner's decision.</summary>

@@ -4,7 +4,6 @@ using GitOpsOperator.Operator.Clusters;
 using GitOpsOperator.Operator.Records;
 using GitOpsOperator.Reconcile.Approvals;
 using GitOpsOperator.Reconcile.Reviews;
-using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Operator.Rollouts;
 

@@ -1,6 +1,4 @@
-using System.Collections.Immutable;
 using GitOpsOperator.Operator.Admission;
-using GitOpsOperator.Specs;
 using GitOpsOperator.Specs.Kubernetes;
 
 namespace GitOpsOperator.Operator.Rollouts;

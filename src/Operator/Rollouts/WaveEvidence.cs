@@ -1,6 +1,3 @@
-using System.Collections.Immutable;
-using GitOpsOperator.Specs;
-
 namespace GitOpsOperator.Operator.Rollouts;
 
 /// <summary>The progress of one cluster's test of a change.</summary>

@@ -1,5 +1,3 @@
-using GitOpsOperator.Specs;
-
 namespace GitOpsOperator.Operator.State;
 
 /// <summary>Signals that a cluster's state may have changed. Subscribers read the new state from the store.</summary>

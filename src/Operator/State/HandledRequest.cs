@@ -1,5 +1,3 @@
-using System.Collections.Immutable;
-
 namespace GitOpsOperator.Operator.State;
 
 /// <summary>The result of a request to reconcile immediately.</summary>

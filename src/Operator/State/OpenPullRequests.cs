@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using GitOpsOperator.Reconcile.Reviews;
 
 namespace GitOpsOperator.Operator.State;

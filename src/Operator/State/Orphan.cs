@@ -1,5 +1,3 @@
-using GitOpsOperator.Specs;
-
 namespace GitOpsOperator.Operator.State;
 
 /// <summary>A running cluster whose manifest was removed from its repository.</summary>

@@ -1,6 +1,3 @@
-using System.Collections.Immutable;
-using GitOpsOperator.Specs;
-
 namespace GitOpsOperator.Operator.State;
 
 /// <summary>The status of a whole repository.</summary>

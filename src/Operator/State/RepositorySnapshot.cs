@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using GitOpsOperator.Sync.Forges;
 using GitOpsOperator.Sync.Git.Mirror;
 

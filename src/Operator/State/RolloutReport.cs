@@ -1,5 +1,3 @@
-using System.Collections.Immutable;
-
 namespace GitOpsOperator.Operator.State;
 
 /// <summary>The status of a commit that is being rolled out in waves.</summary>

@@ -1,5 +1,3 @@
-using System.Collections.Immutable;
-
 namespace GitOpsOperator.Operator.Webhooks;
 
 /// <summary>The webhook through which a Git provider reports changes to one repository.</summary>

@@ -1,5 +1,4 @@
 using GitOpsOperator.Reconcile.Health;
-using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Reconcile.Approvals;
 

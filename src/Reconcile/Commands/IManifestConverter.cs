@@ -1,6 +1,5 @@
 using System.CommandLine;
 using GitOpsOperator.Drift.Cache;
-using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Reconcile.Commands;
 

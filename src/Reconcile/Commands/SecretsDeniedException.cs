@@ -1,5 +1,3 @@
-using GitOpsOperator.Specs;
-
 namespace GitOpsOperator.Reconcile.Commands;
 
 /// <summary>Thrown when a command needs a cluster's Secrets but does not have permission to read them.</summary>

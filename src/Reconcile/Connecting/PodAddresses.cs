@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using System.Globalization;
 using System.Net;
 using GitOpsOperator.Drift.Cache;
 using k8s;

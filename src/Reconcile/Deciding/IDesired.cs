@@ -1,5 +1,3 @@
-using GitOpsOperator.Specs;
-
 namespace GitOpsOperator.Reconcile.Deciding;
 
 /// <summary>The desired state of one etcd, Prometheus or Alertmanager cluster.</summary>

@@ -1,5 +1,3 @@
-using GitOpsOperator.Specs;
-
 namespace GitOpsOperator.Reconcile.Deciding;
 
 /// <summary>Rules that block changes to any kind of cluster.</summary>

@@ -1,5 +1,3 @@
-using System.Collections.Immutable;
-
 namespace GitOpsOperator.Reconcile.Deciding;
 
 /// <summary>One rule of a planner.</summary>

@@ -1,5 +1,3 @@
-using System.Collections.Immutable;
-
 namespace GitOpsOperator.Reconcile.Health;
 
 /// <summary>An outcome that shows whether a cluster does its work, beyond matching Git. Each check has its own condition.</summary>

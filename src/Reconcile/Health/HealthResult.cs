@@ -1,5 +1,3 @@
-using System.Collections.Immutable;
-
 namespace GitOpsOperator.Reconcile.Health;
 
 /// <summary>The result of one check, for one replica or for a whole cluster.</summary>

@@ -1,6 +1,5 @@
 using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Reconcile.Deciding;
-using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Reconcile.Loop;
 

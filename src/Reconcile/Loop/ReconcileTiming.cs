@@ -1,5 +1,3 @@
-using GitOpsOperator.Specs;
-
 namespace GitOpsOperator.Reconcile.Loop;
 
 /// <summary>The delays between a cluster's reconcile passes, and the step timeout.</summary>

@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Drift.Comparison;
 using GitOpsOperator.Drift.Ledger;
@@ -8,7 +7,6 @@ using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Reconcile.Reporting;
 using GitOpsOperator.Reconcile.Steps;
 using GitOpsOperator.Reconcile.Writing;
-using GitOpsOperator.Specs;
 using Microsoft.Extensions.Logging;
 
 namespace GitOpsOperator.Reconcile.Modules;

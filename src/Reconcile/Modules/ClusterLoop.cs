@@ -4,7 +4,6 @@ using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Loop;
 using GitOpsOperator.Reconcile.Reporting;
 using GitOpsOperator.Reconcile.Steps;
-using GitOpsOperator.Specs;
 using Microsoft.Extensions.Logging;
 
 namespace GitOpsOperator.Reconcile.Modules;

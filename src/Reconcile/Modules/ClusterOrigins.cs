@@ -1,7 +1,6 @@
 using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Drift.Owners;
 using GitOpsOperator.Reconcile.Writing;
-using GitOpsOperator.Specs;
 using k8s;
 using k8s.Models;
 using Microsoft.Extensions.Logging;

@@ -1,5 +1,3 @@
-using System.Collections.Immutable;
-
 namespace GitOpsOperator.Reconcile.Modules;
 
 /// <summary>A section of the operator's configuration.</summary>

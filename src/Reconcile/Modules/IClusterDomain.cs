@@ -1,11 +1,9 @@
-using System.Collections.Immutable;
 using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Drift.Ledger;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Reconcile.Reporting;
 using GitOpsOperator.Reconcile.Reviews;
-using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Reconcile.Modules;
 

@@ -1,6 +1,4 @@
-using System.Collections.Immutable;
 using System.CommandLine;
-using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Reconcile.Modules;
 

@@ -1,8 +1,6 @@
-using System.Collections.Immutable;
 using System.CommandLine;
 using GitOpsOperator.Reconcile.Checking;
 using GitOpsOperator.Reconcile.Commands;
-using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Reconcile.Modules;
 

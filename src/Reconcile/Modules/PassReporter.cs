@@ -1,11 +1,9 @@
-using System.Collections.Immutable;
 using GitOpsOperator.Drift.Ledger;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Loop;
 using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Reconcile.Reporting;
 using GitOpsOperator.Reconcile.Steps;
-using GitOpsOperator.Specs;
 using Microsoft.Extensions.Logging;
 
 namespace GitOpsOperator.Reconcile.Modules;

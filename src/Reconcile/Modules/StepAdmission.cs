@@ -2,7 +2,6 @@ using GitOpsOperator.Drift.Ledger;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Loop;
 using GitOpsOperator.Reconcile.Steps;
-using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Reconcile.Modules;
 

@@ -3,7 +3,6 @@ using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Loop;
 using GitOpsOperator.Reconcile.Steps;
 using GitOpsOperator.Reconcile.Writing;
-using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Reconcile.Modules;
 

@@ -1,5 +1,3 @@
-using System.Globalization;
-
 namespace GitOpsOperator.Reconcile.Plans;
 
 /// <summary>Rounds durations, so that text that contains an estimate does not change with every measurement.</summary>

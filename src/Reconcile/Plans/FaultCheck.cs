@@ -1,5 +1,3 @@
-using System.Collections.Immutable;
-
 namespace GitOpsOperator.Reconcile.Plans;
 
 /// <summary>The result of a simulation that injects a single fault at each point of a plan.</summary>

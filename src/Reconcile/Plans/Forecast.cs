@@ -1,7 +1,5 @@
-using System.Collections.Immutable;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Steps;
-using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Reconcile.Plans;
 

@@ -1,7 +1,5 @@
-using System.Globalization;
 using System.Text;
 using System.Text.RegularExpressions;
-using GitOpsOperator.Specs;
 using GitOpsOperator.Specs.Yaml;
 
 namespace GitOpsOperator.Reconcile.Plans;

@@ -1,5 +1,3 @@
-using System.Collections.Immutable;
-
 namespace GitOpsOperator.Reconcile.Plans;
 
 /// <summary>The diff of one section of a configuration file.</summary>

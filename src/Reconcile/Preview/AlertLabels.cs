@@ -1,5 +1,3 @@
-using System.Collections.Immutable;
-
 namespace GitOpsOperator.Reconcile.Preview;
 
 /// <summary>The labels of an alert, as far as they are known before the alert fires. Each label is known, unknown or absent.</summary>

@@ -1,6 +1,3 @@
-using System.Collections.Immutable;
-using GitOpsOperator.Specs;
-
 namespace GitOpsOperator.Reconcile.Preview;
 
 /// <summary>The effect of a change on alerts. A preview is advisory, so no verdict, exit code or approval depends on it.</summary>

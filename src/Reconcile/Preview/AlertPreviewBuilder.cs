@@ -1,6 +1,3 @@
-using System.Collections.Immutable;
-using GitOpsOperator.Specs;
-
 namespace GitOpsOperator.Reconcile.Preview;
 
 /// <summary>Computes the preview of one change. The builder reads only the clusters that the change can affect.</summary>

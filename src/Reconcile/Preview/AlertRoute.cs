@@ -1,5 +1,3 @@
-using System.Collections.Immutable;
-
 namespace GitOpsOperator.Reconcile.Preview;
 
 /// <param name="HasIntegrations">False if the receiver discards its alerts.</param>

@@ -1,5 +1,4 @@
 using System.CommandLine;
-using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Reconcile.Preview;
 

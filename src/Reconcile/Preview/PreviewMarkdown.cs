@@ -1,6 +1,5 @@
 using System.Text;
 using System.Text.RegularExpressions;
-using GitOpsOperator.Specs;
 using static GitOpsOperator.Reconcile.Plans.MarkdownText;
 
 namespace GitOpsOperator.Reconcile.Preview;

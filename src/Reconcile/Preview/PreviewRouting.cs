@@ -1,5 +1,3 @@
-using GitOpsOperator.Specs;
-
 namespace GitOpsOperator.Reconcile.Preview;
 
 /// <summary>Routes alerts as they are routed before and after a change. Each cluster and each Service is read at most once.</summary>

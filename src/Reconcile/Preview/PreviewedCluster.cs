@@ -1,5 +1,3 @@
-using GitOpsOperator.Specs;
-
 namespace GitOpsOperator.Reconcile.Preview;
 
 /// <summary>A cluster that takes part in a preview, with the baseline that its manifest is compared with.</summary>

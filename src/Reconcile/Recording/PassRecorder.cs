@@ -2,7 +2,6 @@ using System.Text;
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Serialization;
-using GitOpsOperator.Specs;
 using Microsoft.Extensions.Logging;
 
 namespace GitOpsOperator.Reconcile.Recording;

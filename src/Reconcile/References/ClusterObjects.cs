@@ -1,7 +1,5 @@
-using System.Collections.Immutable;
 using System.Runtime.CompilerServices;
 using GitOpsOperator.Drift.Cache;
-using GitOpsOperator.Specs;
 using k8s.Models;
 
 namespace GitOpsOperator.Reconcile.References;

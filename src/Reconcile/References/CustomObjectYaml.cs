@@ -1,10 +1,8 @@
 using System.Buffers;
-using System.Globalization;
 using System.Text;
 using System.Text.Json;
 using System.Text.RegularExpressions;
 using GitOpsOperator.Drift.Cache;
-using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Reconcile.References;
 

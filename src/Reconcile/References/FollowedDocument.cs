@@ -1,8 +1,6 @@
-using System.Collections.Immutable;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using GitOpsOperator.Drift.Owners;
-using GitOpsOperator.Specs;
 using GitOpsOperator.Specs.Kubernetes;
 using k8s.Models;
 

@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Reconcile.References;
 

@@ -1,6 +1,3 @@
-using System.Collections.Immutable;
-using GitOpsOperator.Specs;
-
 namespace GitOpsOperator.Reconcile.References;
 
 /// <summary>A snapshot of the Kubernetes objects that selectors in manifests can match.</summary>

@@ -1,5 +1,4 @@
 using GitOpsOperator.Drift.Cache;
-using GitOpsOperator.Specs;
 using k8s;
 using k8s.Models;
 

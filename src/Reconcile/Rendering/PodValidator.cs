@@ -1,5 +1,4 @@
 using System.Text.RegularExpressions;
-using GitOpsOperator.Specs;
 using GitOpsOperator.Specs.Kubernetes;
 using GitOpsOperator.Specs.Reading;
 using GitOpsOperator.Specs.Yaml;

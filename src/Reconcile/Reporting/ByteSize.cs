@@ -1,5 +1,3 @@
-using System.Globalization;
-
 namespace GitOpsOperator.Reconcile.Reporting;
 
 /// <summary>Formats byte counts with the suffixes of Kubernetes quantities.</summary>

@@ -1,5 +1,3 @@
-using GitOpsOperator.Specs;
-
 namespace GitOpsOperator.Reconcile.Reporting;
 
 /// <summary>An event from a cluster's reconcile loop. Each event is reported once, not on every pass.</summary>

@@ -1,10 +1,8 @@
-using System.Collections.Immutable;
 using GitOpsOperator.Drift.Comparison;
 using GitOpsOperator.Drift.Ledger;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Health;
 using GitOpsOperator.Reconcile.Plans;
-using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Reconcile.Reporting;
 

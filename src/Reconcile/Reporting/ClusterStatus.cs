@@ -1,5 +1,4 @@
 using GitOpsOperator.Reconcile.Deciding;
-using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Reconcile.Reporting;
 

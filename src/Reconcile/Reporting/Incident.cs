@@ -1,5 +1,3 @@
-using System.Collections.Immutable;
-
 namespace GitOpsOperator.Reconcile.Reporting;
 
 /// <summary>A member failure and its outcome. The cluster's status keeps the last incident even after the incident has ended.</summary>

@@ -1,5 +1,3 @@
-using System.Collections.Immutable;
-
 namespace GitOpsOperator.Reconcile.Reporting;
 
 public sealed record MemberReport(string Name, string Role, string Version, bool Healthy, string Detail)

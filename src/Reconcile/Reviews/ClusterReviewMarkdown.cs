@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using System.Text;
 using GitOpsOperator.Drift.Comparison;
 using GitOpsOperator.Reconcile.Plans;

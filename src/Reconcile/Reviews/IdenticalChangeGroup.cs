@@ -1,5 +1,3 @@
-using System.Collections.Immutable;
-
 namespace GitOpsOperator.Reconcile.Reviews;
 
 /// <summary>A group of clusters with identical changes, shown as one entry in a review.</summary>

@@ -1,6 +1,4 @@
-using System.Collections.Immutable;
 using GitOpsOperator.Reconcile.Deciding;
-using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Reconcile.Reviews;
 

@@ -1,11 +1,9 @@
-using System.Collections.Immutable;
 using GitOpsOperator.Drift.Comparison;
 using GitOpsOperator.Reconcile.Commands;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Reconcile.Preview;
 using GitOpsOperator.Reconcile.Steps;
-using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Reconcile.Reviews;
 

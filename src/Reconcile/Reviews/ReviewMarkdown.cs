@@ -1,8 +1,6 @@
-using System.Globalization;
 using System.Text;
 using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Reconcile.Preview;
-using GitOpsOperator.Specs;
 using static GitOpsOperator.Reconcile.Plans.MarkdownText;
 
 namespace GitOpsOperator.Reconcile.Reviews;

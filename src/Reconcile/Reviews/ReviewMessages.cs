@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Reconcile.Steps;
 

@@ -1,5 +1,3 @@
-using System.Collections.Immutable;
-
 namespace GitOpsOperator.Specs.Kubernetes;
 
 /// <summary>The type of a field's value.</summary>

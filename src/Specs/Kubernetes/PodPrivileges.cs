@@ -1,5 +1,3 @@
-using System.Collections.Immutable;
-
 namespace GitOpsOperator.Specs.Kubernetes;
 
 /// <summary>An elevated privilege that a manifest requests for its pods.</summary>

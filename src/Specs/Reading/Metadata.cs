@@ -1,5 +1,3 @@
-using System.Collections.Immutable;
-
 namespace GitOpsOperator.Specs.Reading;
 
 /// <summary>The identity, labels and annotations that manifests of every kind have.</summary>

@@ -1,5 +1,3 @@
-using GitOpsOperator.Specs;
-
 namespace GitOpsOperator.Sync.Backoffs;
 
 /// <summary>Identifies the backoffs that apply to a call to a Git server or to a Git provider's API.</summary>

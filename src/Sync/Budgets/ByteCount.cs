@@ -1,5 +1,3 @@
-using System.Globalization;
-
 namespace GitOpsOperator.Sync.Budgets;
 
 public static class ByteCount

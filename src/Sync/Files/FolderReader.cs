@@ -1,6 +1,4 @@
-using System.Collections.Immutable;
 using System.Text;
-using GitOpsOperator.Specs;
 using GitOpsOperator.Specs.Reading;
 using GitOpsOperator.Sync.Git;
 using LibGit2Sharp;

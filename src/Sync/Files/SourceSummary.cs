@@ -1,6 +1,3 @@
-using System.Collections.Immutable;
-using GitOpsOperator.Specs;
-
 namespace GitOpsOperator.Sync.Files;
 
 /// <summary>

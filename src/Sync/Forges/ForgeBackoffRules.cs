@@ -1,7 +1,5 @@
-using System.Globalization;
 using System.Security.Cryptography;
 using System.Text;
-using GitOpsOperator.Specs;
 using GitOpsOperator.Sync.Backoffs;
 
 namespace GitOpsOperator.Sync.Forges;

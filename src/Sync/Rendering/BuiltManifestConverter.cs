@@ -1,5 +1,4 @@
 using System.Text;
-using GitOpsOperator.Specs;
 using GitOpsOperator.Specs.Yaml;
 using GitOpsOperator.Sync.Git;
 using GitOpsOperator.Sync.Rendering.Flux;

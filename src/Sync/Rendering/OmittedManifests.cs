@@ -1,4 +1,3 @@
-using GitOpsOperator.Specs;
 using GitOpsOperator.Sync.Git;
 using GitOpsOperator.Sync.Rendering.Inputs;
 

@@ -1,5 +1,3 @@
-using System.Collections.Immutable;
-using GitOpsOperator.Specs;
 using GitOpsOperator.Specs.Yaml;
 using GitOpsOperator.Sync.Files;
 using GitOpsOperator.Sync.Rendering.Inputs;

@@ -2,7 +2,6 @@ using System.Text;
 using GitOpsOperator.Domains.Alertmanager.Configuration;
 using GitOpsOperator.Domains.Alertmanager.Spec;
 using GitOpsOperator.Monitoring.Spec;
-using GitOpsOperator.Specs;
 using GitOpsOperator.Specs.Yaml;
 
 namespace GitOpsOperator.Domains.Alertmanager.Checking;

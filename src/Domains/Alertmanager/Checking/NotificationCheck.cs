@@ -1,8 +1,6 @@
-using System.Collections.Immutable;
 using System.CommandLine;
 using GitOpsOperator.Domains.Alertmanager.Spec;
 using GitOpsOperator.Reconcile.Modules;
-using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Domains.Alertmanager.Checking;
 

@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using GitOpsOperator.Domains.Alertmanager.Spec;
 using GitOpsOperator.Specs.Configuration;
 using GitOpsOperator.Specs.Kubernetes;

@@ -1,5 +1,3 @@
-using System.Collections.Immutable;
-
 namespace GitOpsOperator.Domains.Alertmanager.Configuration;
 
 /// <summary>The result of rendering an Alertmanager's manifests.</summary>

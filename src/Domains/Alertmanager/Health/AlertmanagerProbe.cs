@@ -1,5 +1,3 @@
-using System.Collections.Immutable;
-using System.Globalization;
 using GitOpsOperator.Domains.Alertmanager.Live;
 using GitOpsOperator.Domains.Alertmanager.Live.Access;
 using GitOpsOperator.Reconcile.Health;

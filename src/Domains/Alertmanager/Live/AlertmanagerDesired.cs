@@ -1,6 +1,5 @@
 using GitOpsOperator.Domains.Alertmanager.Spec;
 using GitOpsOperator.Drift.Owners;
-using GitOpsOperator.Specs;
 using GitOpsOperator.Specs.Kubernetes;
 
 namespace GitOpsOperator.Domains.Alertmanager.Live;

@@ -1,7 +1,6 @@
 using System.Text.Json.Serialization;
 using GitOpsOperator.Domains.Alertmanager.Spec;
 using GitOpsOperator.Reconcile.References;
-using GitOpsOperator.Specs;
 using k8s.Models;
 
 namespace GitOpsOperator.Domains.Alertmanager.Live;

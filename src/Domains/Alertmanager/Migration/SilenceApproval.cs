@@ -8,7 +8,6 @@ using GitOpsOperator.Reconcile.Approvals;
 using GitOpsOperator.Reconcile.Commands;
 using GitOpsOperator.Reconcile.Writing;
 using GitOpsOperator.Monitoring.Migration;
-using GitOpsOperator.Specs;
 using k8s;
 using k8s.Autorest;
 using k8s.Models;

@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using GitOpsOperator.Reconcile.Preview;
 using GitOpsOperator.Specs.Configuration;
 

@@ -1,5 +1,3 @@
-using System.Globalization;
-
 namespace GitOpsOperator.Domains.Alertmanager.Rendering;
 
 /// <summary>Parses sizes in the format of prometheus-operator manifests. All units are powers of 1024, so MB and MiB are equal.</summary>

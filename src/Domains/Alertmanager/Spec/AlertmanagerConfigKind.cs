@@ -1,6 +1,4 @@
-using System.Collections.Immutable;
 using GitOpsOperator.Monitoring.Spec;
-using GitOpsOperator.Specs;
 using GitOpsOperator.Specs.Kubernetes;
 using GitOpsOperator.Specs.Reading;
 

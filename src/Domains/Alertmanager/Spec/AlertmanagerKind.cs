@@ -1,7 +1,5 @@
-using System.Collections.Immutable;
 using GitOpsOperator.Reconcile.Rendering;
 using GitOpsOperator.Monitoring.Spec;
-using GitOpsOperator.Specs;
 using GitOpsOperator.Specs.Kubernetes;
 using GitOpsOperator.Specs.Reading;
 using GitOpsOperator.Specs.Yaml;

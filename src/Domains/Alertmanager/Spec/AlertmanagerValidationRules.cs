@@ -1,6 +1,3 @@
-using System.Collections.Immutable;
-using GitOpsOperator.Specs;
-
 namespace GitOpsOperator.Domains.Alertmanager.Spec;
 
 /// <summary>The validation rules that are specific to Alertmanager and AlertmanagerConfig manifests.</summary>

@@ -1,5 +1,4 @@
 using GitOpsOperator.Monitoring.Spec;
-using GitOpsOperator.Specs;
 using GitOpsOperator.Specs.Yaml;
 
 namespace GitOpsOperator.Domains.Alertmanager.Spec;

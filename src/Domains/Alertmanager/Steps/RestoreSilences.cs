@@ -3,7 +3,6 @@ using GitOpsOperator.Domains.Alertmanager.Live;
 using GitOpsOperator.Monitoring.Access;
 using GitOpsOperator.Reconcile.Steps;
 using GitOpsOperator.Reconcile.Writing;
-using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Domains.Alertmanager.Steps;
 

@@ -1,5 +1,3 @@
-using System.Collections.Immutable;
-
 namespace GitOpsOperator.Domains.Etcd.Certificates;
 
 /// <summary>The subject and subject alternative names for a new certificate.</summary>

@@ -1,8 +1,6 @@
-using System.Collections.Immutable;
 using GitOpsOperator.Domains.Etcd.Migration;
 using GitOpsOperator.Domains.Etcd.Spec;
 using GitOpsOperator.Reconcile.Commands;
-using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Domains.Etcd.Cli;
 

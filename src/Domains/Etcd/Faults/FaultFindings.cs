@@ -1,5 +1,3 @@
-using System.Collections.Immutable;
-
 namespace GitOpsOperator.Domains.Etcd.Faults;
 
 /// <summary>The results of injecting faults at every point of a plan, one fault at a time.</summary>

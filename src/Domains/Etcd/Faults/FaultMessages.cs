@@ -1,5 +1,3 @@
-using System.Collections.Immutable;
-using System.Globalization;
 using GitOpsOperator.Reconcile.Plans;
 
 namespace GitOpsOperator.Domains.Etcd.Faults;

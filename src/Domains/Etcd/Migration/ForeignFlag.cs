@@ -1,5 +1,4 @@
 using GitOpsOperator.Domains.Etcd.Spec;
-using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Domains.Etcd.Migration;
 

@@ -1,5 +1,4 @@
 using GitOpsOperator.Domains.Etcd.Spec;
-using GitOpsOperator.Specs;
 using GitOpsOperator.Specs.Reading;
 using GitOpsOperator.Specs.Yaml;
 

@@ -1,7 +1,6 @@
 using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Domains.Etcd.Spec;
 using GitOpsOperator.Drift.Owners;
-using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Domains.Etcd.Rendering;
 

@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using GitOpsOperator.Domains.Etcd.Live;
 using k8s.Models;
 using static GitOpsOperator.Reconcile.Rendering.RenderedHash;

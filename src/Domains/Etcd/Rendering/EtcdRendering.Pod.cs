@@ -1,9 +1,6 @@
-using System.Collections.Immutable;
-using System.Globalization;
 using System.Text.Json.Nodes;
 using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Domains.Etcd.Spec;
-using GitOpsOperator.Specs;
 using GitOpsOperator.Specs.Kubernetes;
 using k8s;
 using k8s.Models;

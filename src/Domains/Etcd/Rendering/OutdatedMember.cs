@@ -1,6 +1,5 @@
 using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Domains.Etcd.Spec;
-using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Domains.Etcd.Rendering;
 

@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using System.Runtime.CompilerServices;
 using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Drift.Comparison;

@@ -1,4 +1,3 @@
-using System.Globalization;
 using System.Text;
 using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Domains.Etcd.Planning;

@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using GitOpsOperator.Domains.Etcd.Planning;
 using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Reconcile.Reporting;

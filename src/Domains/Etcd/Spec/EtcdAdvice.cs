@@ -1,5 +1,4 @@
 using GitOpsOperator.Drift.Owners;
-using GitOpsOperator.Specs;
 using GitOpsOperator.Specs.Reading;
 using GitOpsOperator.Specs.Yaml;
 

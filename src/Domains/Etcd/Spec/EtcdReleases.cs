@@ -1,5 +1,3 @@
-using System.Collections.Immutable;
-
 namespace GitOpsOperator.Domains.Etcd.Spec;
 
 /// <summary>The requirements for upgrading to a minor release of etcd, according to that release's upgrade guide.</summary>

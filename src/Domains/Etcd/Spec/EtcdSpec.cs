@@ -1,5 +1,4 @@
 using System.Text.Json.Serialization;
-using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Domains.Etcd.Spec;
 

@@ -1,7 +1,6 @@
 using System.Runtime.CompilerServices;
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Domains.Etcd.Spec;
 

@@ -1,6 +1,3 @@
-using System.Collections.Immutable;
-using GitOpsOperator.Specs;
-
 namespace GitOpsOperator.Domains.Etcd.Spec;
 
 /// <summary>The validation rules that apply to an EtcdCluster in addition to <see cref="DocumentRules"/>.</summary>

@@ -1,6 +1,5 @@
 using System.Security.Cryptography.X509Certificates;
 using Amazon.Runtime;
-using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Domains.Etcd.Stores;
 

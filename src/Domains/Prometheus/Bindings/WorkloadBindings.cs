@@ -1,7 +1,6 @@
 using System.Text.Json.Nodes;
 using GitOpsOperator.Domains.Prometheus.Spec;
 using GitOpsOperator.Drift.Comparison;
-using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Domains.Prometheus.Bindings;
 

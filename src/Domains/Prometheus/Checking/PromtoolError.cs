@@ -1,4 +1,3 @@
-using System.Globalization;
 using System.Text.RegularExpressions;
 
 namespace GitOpsOperator.Domains.Prometheus.Checking;

@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using System.CommandLine;
 using GitOpsOperator.Domains.Prometheus.Assembling;
 using GitOpsOperator.Domains.Prometheus.Checking;
@@ -7,7 +6,6 @@ using GitOpsOperator.Domains.Prometheus.Spec;
 using GitOpsOperator.Reconcile.Modules;
 using GitOpsOperator.Reconcile.Preview;
 using GitOpsOperator.Monitoring.Reporting;
-using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Domains.Prometheus.Cli;
 

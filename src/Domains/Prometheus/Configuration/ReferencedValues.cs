@@ -1,5 +1,3 @@
-using System.Collections.Immutable;
-
 namespace GitOpsOperator.Domains.Prometheus.Configuration;
 
 /// <summary>The Secret and ConfigMap values that manifests refer to, as read from the cluster. These values are never printed.</summary>

@@ -1,5 +1,3 @@
-using System.Collections.Immutable;
-
 namespace GitOpsOperator.Domains.Prometheus.Configuration;
 
 /// <param name="Configuration">The rendered configuration, or null if rendering failed.</param>

@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using System.Net;
 using System.Security.Cryptography;
 using GitOpsOperator.Domains.Prometheus.Live.Access;

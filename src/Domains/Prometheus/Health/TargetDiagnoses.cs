@@ -5,7 +5,6 @@ using GitOpsOperator.Domains.Prometheus.Live.Access;
 using GitOpsOperator.Reconcile.Health;
 using GitOpsOperator.Monitoring.Access;
 using GitOpsOperator.Monitoring.Health;
-using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Domains.Prometheus.Health;
 

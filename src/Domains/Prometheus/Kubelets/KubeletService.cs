@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using System.Net;
 using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Drift.Owners;

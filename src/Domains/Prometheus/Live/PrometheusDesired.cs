@@ -1,7 +1,5 @@
-using System.Collections.Immutable;
 using GitOpsOperator.Domains.Prometheus.Spec;
 using GitOpsOperator.Drift.Owners;
-using GitOpsOperator.Specs;
 using GitOpsOperator.Specs.Kubernetes;
 
 namespace GitOpsOperator.Domains.Prometheus.Live;

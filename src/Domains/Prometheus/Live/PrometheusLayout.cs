@@ -1,5 +1,4 @@
 using GitOpsOperator.Domains.Prometheus.Spec;
-using GitOpsOperator.Specs;
 using k8s.Models;
 
 namespace GitOpsOperator.Domains.Prometheus.Live;

@@ -1,4 +1,3 @@
-using System.Globalization;
 using GitOpsOperator.Domains.Prometheus.Spec;
 using GitOpsOperator.Specs.Kubernetes;
 

@@ -1,5 +1,3 @@
-using System.Collections.Immutable;
-using System.Globalization;
 using GitOpsOperator.Domains.Prometheus.Spec;
 using GitOpsOperator.Specs.Kubernetes;
 

@@ -1,8 +1,6 @@
-using System.Collections.Immutable;
 using System.Text.Json;
 using GitOpsOperator.Domains.Prometheus.Configuration;
 using GitOpsOperator.Reconcile.Preview;
-using GitOpsOperator.Specs;
 using GitOpsOperator.Specs.Kubernetes;
 
 namespace GitOpsOperator.Domains.Prometheus.Preview;

@@ -1,10 +1,7 @@
-using System.Collections.Immutable;
-using System.Globalization;
 using System.Net;
 using System.Text.Json;
 using GitOpsOperator.Reconcile.Preview;
 using GitOpsOperator.Monitoring.Access;
-using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Domains.Prometheus.Preview;
 

@@ -1,4 +1,3 @@
-using System.Globalization;
 using System.Text;
 using GitOpsOperator.Domains.Prometheus.Configuration;
 using GitOpsOperator.Domains.Prometheus.Live;

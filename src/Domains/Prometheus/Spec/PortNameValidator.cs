@@ -1,4 +1,3 @@
-using System.Globalization;
 using GitOpsOperator.Specs.Reading;
 using GitOpsOperator.Specs.Yaml;
 

@@ -1,6 +1,5 @@
 using System.Text.RegularExpressions;
 using GitOpsOperator.Monitoring.Pods;
-using GitOpsOperator.Specs;
 using GitOpsOperator.Specs.Kubernetes;
 using GitOpsOperator.Specs.Reading;
 using GitOpsOperator.Specs.Yaml;

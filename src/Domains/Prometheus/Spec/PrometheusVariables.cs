@@ -1,5 +1,4 @@
 using GitOpsOperator.Monitoring.Spec;
-using GitOpsOperator.Specs;
 using GitOpsOperator.Specs.Kubernetes;
 using GitOpsOperator.Specs.Reading;
 

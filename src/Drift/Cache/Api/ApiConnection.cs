@@ -1,4 +1,3 @@
-using GitOpsOperator.Specs;
 using k8s;
 
 namespace GitOpsOperator.Drift.Cache;

@@ -1,6 +1,4 @@
-using System.Collections.Immutable;
 using System.Net;
-using GitOpsOperator.Specs;
 using k8s;
 using k8s.Models;
 using Microsoft.Extensions.Logging;

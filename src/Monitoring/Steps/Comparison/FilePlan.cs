@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using GitOpsOperator.Monitoring.Live;
 
 namespace GitOpsOperator.Monitoring.Steps;

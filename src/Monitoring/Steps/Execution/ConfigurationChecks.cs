@@ -9,7 +9,6 @@ using GitOpsOperator.Reconcile.Steps;
 using GitOpsOperator.Reconcile.Writing;
 using GitOpsOperator.Monitoring.Live;
 using GitOpsOperator.Monitoring.Rendering;
-using GitOpsOperator.Specs;
 using k8s.Models;
 
 namespace GitOpsOperator.Monitoring.Steps;

@@ -1,7 +1,5 @@
 using System.Collections.Concurrent;
-using System.Collections.Immutable;
 using GitOpsOperator.Monitoring.Live;
-using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Monitoring.Steps;
 

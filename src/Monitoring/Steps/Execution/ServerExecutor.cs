@@ -1,4 +1,3 @@
-using System.Globalization;
 using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Monitoring.Access;
 using GitOpsOperator.Reconcile.Steps;

@@ -1,6 +1,5 @@
 using GitOpsOperator.Operator.Configuration;
 using GitOpsOperator.Operator.Repositories;
-using GitOpsOperator.Specs;
 using GitOpsOperator.Sync.Files;
 using GitOpsOperator.Sync.Forges;
 using GitOpsOperator.Sync.Git.Mirror;

@@ -1,7 +1,6 @@
 using System.CommandLine;
 using GitOpsOperator.Operator.Outputs.Reports;
 using GitOpsOperator.Reconcile.Commands;
-using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Operator.Commands.Running;
 

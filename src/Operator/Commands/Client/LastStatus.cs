@@ -4,7 +4,6 @@ using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Drift.Owners;
 using GitOpsOperator.Reconcile.Commands;
 using GitOpsOperator.Reconcile.Reporting;
-using GitOpsOperator.Specs;
 using k8s;
 using k8s.Autorest;
 using k8s.Models;

@@ -1,7 +1,6 @@
 using System.Net;
 using System.Text.RegularExpressions;
 using GitOpsOperator.Drift.Owners;
-using GitOpsOperator.Specs;
 using k8s;
 using k8s.Models;
 

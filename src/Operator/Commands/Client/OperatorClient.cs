@@ -1,4 +1,3 @@
-using System.Globalization;
 using System.Net;
 using System.Text.Json;
 using System.Text.RegularExpressions;
@@ -9,7 +8,6 @@ using GitOpsOperator.Operator.Outputs.Answers;
 using GitOpsOperator.Operator.Outputs.Reports;
 using GitOpsOperator.Operator.Requests;
 using GitOpsOperator.Reconcile.Commands;
-using GitOpsOperator.Specs;
 using k8s;
 
 namespace GitOpsOperator.Operator.Commands.Running;

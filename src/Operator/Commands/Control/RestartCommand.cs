@@ -2,7 +2,6 @@ using System.CommandLine;
 using GitOpsOperator.Reconcile.Commands;
 using GitOpsOperator.Reconcile.Modules;
 using GitOpsOperator.Reconcile.Reporting;
-using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Operator.Commands.Running;
 

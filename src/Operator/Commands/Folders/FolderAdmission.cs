@@ -1,11 +1,9 @@
-using System.Collections.Immutable;
 using GitOpsOperator.Operator.Clusters;
 using GitOpsOperator.Operator.Outputs.Reports;
 using GitOpsOperator.Operator.Repositories;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Modules;
 using GitOpsOperator.Reconcile.Reporting;
-using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Operator.Commands;
 

@@ -5,7 +5,6 @@ using GitOpsOperator.Operator.Configuration;
 using GitOpsOperator.Operator.Outputs.Reports;
 using GitOpsOperator.Reconcile.Commands;
 using GitOpsOperator.Reconcile.Plans;
-using GitOpsOperator.Specs;
 using GitOpsOperator.Sync.Rendering;
 
 namespace GitOpsOperator.Operator.Commands;

@@ -1,6 +1,4 @@
-using System.Collections.Immutable;
 using GitOpsOperator.Operator.Configuration;
-using GitOpsOperator.Specs;
 using GitOpsOperator.Sync.Git;
 
 namespace GitOpsOperator.Operator.Commands;

@@ -1,8 +1,6 @@
-using System.Collections.Immutable;
 using System.Text;
 using GitOpsOperator.Operator.Configuration;
 using GitOpsOperator.Reconcile.Modules;
-using GitOpsOperator.Specs;
 using GitOpsOperator.Specs.Reading;
 using GitOpsOperator.Sync.Files;
 using GitOpsOperator.Sync.Rendering;

@@ -1,5 +1,4 @@
 using GitOpsOperator.Operator.Outputs.Reports;
-using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Operator.Commands;
 

@@ -1,6 +1,3 @@
-using System.Collections.Immutable;
-using GitOpsOperator.Specs;
-
 namespace GitOpsOperator.Operator.Commands;
 
 /// <summary>The result of validating a folder against the <c>allow</c> section and limits of the configured repositories.</summary>

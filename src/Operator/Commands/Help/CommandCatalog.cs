@@ -1,5 +1,3 @@
-using System.Collections.Immutable;
-
 namespace GitOpsOperator.Operator.Commands.Help;
 
 /// <summary>The short help for one command.</summary>

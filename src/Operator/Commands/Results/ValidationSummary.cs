@@ -1,7 +1,5 @@
-using System.Collections.Immutable;
 using System.Text.Json.Nodes;
 using GitOpsOperator.Reconcile.Reviews;
-using GitOpsOperator.Specs;
 using GitOpsOperator.Sync.Rendering.Inputs;
 
 namespace GitOpsOperator.Operator.Commands;

@@ -4,7 +4,6 @@ using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Reconcile.Reporting;
 using GitOpsOperator.Reconcile.Reviews;
-using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Operator.Commands;
 

@@ -2,7 +2,6 @@ using System.CommandLine;
 using GitOpsOperator.Drift.Owners;
 using GitOpsOperator.Operator.Election;
 using GitOpsOperator.Reconcile.Commands;
-using GitOpsOperator.Specs;
 using k8s;
 using k8s.Models;
 

@@ -2,7 +2,6 @@ using GitOpsOperator.Operator.Outputs.Reports;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Reporting;
 using GitOpsOperator.Reconcile.Reviews;
-using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Operator.Commands.Running;
 

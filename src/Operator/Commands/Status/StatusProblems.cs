@@ -3,7 +3,6 @@ using GitOpsOperator.Reconcile.Commands;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Reconcile.Reporting;
-using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Operator.Commands.Running;
 

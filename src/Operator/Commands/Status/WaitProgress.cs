@@ -1,8 +1,6 @@
-using System.Collections.Immutable;
 using GitOpsOperator.Operator.Outputs.Reports;
 using GitOpsOperator.Reconcile.Commands;
 using GitOpsOperator.Reconcile.Reporting;
-using GitOpsOperator.Specs;
 using GitOpsOperator.Sync.Git;
 
 namespace GitOpsOperator.Operator.Commands.Running;

@@ -9,7 +9,6 @@ using GitOpsOperator.Operator.State;
 using GitOpsOperator.Reconcile.Commands;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Reporting;
-using GitOpsOperator.Specs;
 using GitOpsOperator.Sync.Git;
 
 namespace GitOpsOperator.Operator.Commands;

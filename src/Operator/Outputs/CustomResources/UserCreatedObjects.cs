@@ -1,8 +1,6 @@
-using System.Collections.Immutable;
 using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Drift.Comparison;
 using GitOpsOperator.Drift.Owners;
-using GitOpsOperator.Specs;
 using k8s.Models;
 
 namespace GitOpsOperator.Operator.Outputs.CustomResources;

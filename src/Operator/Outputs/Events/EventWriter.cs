@@ -1,9 +1,7 @@
-using System.Collections.Immutable;
 using System.Threading.Channels;
 using GitOpsOperator.Drift.Owners;
 using GitOpsOperator.Reconcile.Reporting;
 using GitOpsOperator.Reconcile.Writing;
-using GitOpsOperator.Specs;
 using k8s;
 using k8s.Autorest;
 using k8s.Models;

@@ -1,5 +1,4 @@
 using System.Diagnostics.Metrics;
-using System.Globalization;
 using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Operator.State;
 using GitOpsOperator.Reconcile.Modules;

@@ -1,5 +1,4 @@
 using GitOpsOperator.Operator.State;
-using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Operator.Outputs.Page;
 

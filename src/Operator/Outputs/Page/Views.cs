@@ -1,5 +1,3 @@
-using System.Collections.Immutable;
-using GitOpsOperator.Specs;
 using GitOpsOperator.Sync.Forges;
 
 namespace GitOpsOperator.Operator.Outputs.Page;

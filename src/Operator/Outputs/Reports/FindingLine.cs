@@ -1,6 +1,4 @@
-using System.Globalization;
 using System.Text.RegularExpressions;
-using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Operator.Outputs.Reports;
 

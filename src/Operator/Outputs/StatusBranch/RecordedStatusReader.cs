@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using GitOpsOperator.Operator.State;
 using GitOpsOperator.Reconcile.Modules;
 using GitOpsOperator.Reconcile.Reporting;

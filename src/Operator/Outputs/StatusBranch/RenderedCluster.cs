@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using GitOpsOperator.Reconcile.Reporting;
 
 namespace GitOpsOperator.Operator.Outputs.StatusBranch;

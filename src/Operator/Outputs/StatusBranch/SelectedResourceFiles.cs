@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using System.Text;
 using GitOpsOperator.Reconcile.Reporting;
 using static GitOpsOperator.Reconcile.Plans.MarkdownText;

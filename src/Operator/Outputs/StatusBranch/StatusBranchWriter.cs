@@ -1,7 +1,5 @@
-using System.Collections.Immutable;
 using GitOpsOperator.Operator.State;
 using GitOpsOperator.Reconcile.Reporting;
-using GitOpsOperator.Specs;
 using GitOpsOperator.Sync.Git.Status;
 using Branch = GitOpsOperator.Sync.Git.Status.StatusBranch;
 

@@ -1,11 +1,9 @@
-using System.Collections.Immutable;
 using System.Text;
 using GitOpsOperator.Drift.Comparison;
 using GitOpsOperator.Operator.Outputs.Reports;
 using GitOpsOperator.Operator.State;
 using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Reconcile.Reporting;
-using GitOpsOperator.Specs;
 using YamlDotNet.Core;
 using YamlDotNet.Serialization;
 using YamlDotNet.Serialization.NamingConventions;

@@ -1,8 +1,6 @@
-using System.Collections.Immutable;
 using GitOpsOperator.Drift.Ledger;
 using GitOpsOperator.Operator.State;
 using GitOpsOperator.Reconcile.Reporting;
-using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Operator.Outputs.StatusBranch;
 

@@ -1,5 +1,3 @@
-using System.Collections.Immutable;
-
 namespace GitOpsOperator.Operator.Outputs.Viewers;
 
 /// <summary>A user or client that reads the web UI with a token.</summary>

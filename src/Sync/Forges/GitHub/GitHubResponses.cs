@@ -1,4 +1,3 @@
-using System.Globalization;
 using GitOpsOperator.Sync.Git;
 
 namespace GitOpsOperator.Sync.Forges.GitHub;

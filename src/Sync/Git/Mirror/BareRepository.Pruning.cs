@@ -1,5 +1,3 @@
-using System.Globalization;
-
 namespace GitOpsOperator.Sync.Git.Mirror;
 
 /// <summary>Removes unreachable objects and limits the number of files in the mirror.</summary>

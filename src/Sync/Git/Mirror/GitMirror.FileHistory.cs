@@ -1,4 +1,3 @@
-using GitOpsOperator.Specs;
 using GitOpsOperator.Sync.Files;
 using LibGit2Sharp;
 

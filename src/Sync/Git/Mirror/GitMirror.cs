@@ -1,5 +1,3 @@
-using System.Collections.Immutable;
-using GitOpsOperator.Specs;
 using GitOpsOperator.Sync.Git.Network;
 using GitOpsOperator.Sync.Rendering;
 using LibGit2Sharp;

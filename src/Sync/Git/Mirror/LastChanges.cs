@@ -1,5 +1,3 @@
-using System.Collections.Immutable;
-using GitOpsOperator.Specs;
 using LibGit2Sharp;
 
 namespace GitOpsOperator.Sync.Git.Mirror;

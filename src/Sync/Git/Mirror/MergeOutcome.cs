@@ -1,5 +1,3 @@
-using System.Collections.Immutable;
-
 namespace GitOpsOperator.Sync.Git.Mirror;
 
 /// <summary>The result of an in-memory merge.</summary>

@@ -1,4 +1,3 @@
-using GitOpsOperator.Specs;
 using GitOpsOperator.Sync.Backoffs;
 
 namespace GitOpsOperator.Sync.Git.Network;

@@ -1,4 +1,3 @@
-using System.Globalization;
 using LibGit2Sharp;
 
 namespace GitOpsOperator.Sync.Git.Signatures;

@@ -1,4 +1,3 @@
-using GitOpsOperator.Specs;
 using GitOpsOperator.Specs.Yaml;
 using GitOpsOperator.Sync.Rendering.Inputs;
 

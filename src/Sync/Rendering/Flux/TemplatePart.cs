@@ -1,5 +1,3 @@
-using System.Collections.Immutable;
-
 namespace GitOpsOperator.Sync.Rendering.Flux;
 
 /// <summary>

@@ -1,5 +1,3 @@
-using GitOpsOperator.Specs;
-
 namespace GitOpsOperator.Sync.Rendering.Inputs;
 
 /// <summary>Thrown when a folder cannot be rendered. The message states the cause and the fix.</summary>

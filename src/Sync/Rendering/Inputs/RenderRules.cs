@@ -1,5 +1,3 @@
-using GitOpsOperator.Specs;
-
 namespace GitOpsOperator.Sync.Rendering.Inputs;
 
 /// <summary>The rule IDs of findings about Kustomize, Flux and Argo CD.</summary>

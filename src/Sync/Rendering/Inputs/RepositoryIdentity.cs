@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using GitOpsOperator.Sync.Git;
 
 namespace GitOpsOperator.Sync.Rendering.Inputs;

@@ -1,5 +1,4 @@
 using System.Text;
-using GitOpsOperator.Specs;
 using GitOpsOperator.Specs.Reading;
 using GitOpsOperator.Sync.Files;
 using GitOpsOperator.Sync.Git;

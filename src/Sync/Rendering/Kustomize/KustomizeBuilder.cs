@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using GitOpsOperator.Sync.Files;
 using GitOpsOperator.Sync.Rendering.Inputs;
 

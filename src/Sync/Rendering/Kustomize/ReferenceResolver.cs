@@ -1,5 +1,4 @@
 using System.Text.RegularExpressions;
-using GitOpsOperator.Specs;
 using GitOpsOperator.Specs.Yaml;
 using GitOpsOperator.Sync.Rendering.Inputs;
 

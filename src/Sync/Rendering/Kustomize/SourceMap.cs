@@ -1,5 +1,3 @@
-using System.Globalization;
-using GitOpsOperator.Specs;
 using GitOpsOperator.Specs.Yaml;
 using GitOpsOperator.Sync.Rendering.Inputs;
 

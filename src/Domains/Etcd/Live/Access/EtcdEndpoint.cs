@@ -1,4 +1,3 @@
-using System.Globalization;
 using System.Text.RegularExpressions;
 using Etcdserverpb;
 using GitOpsOperator.Domains.Etcd.Spec;

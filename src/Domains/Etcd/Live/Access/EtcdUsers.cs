@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using Authpb;
 using Etcdserverpb;
 using GitOpsOperator.Domains.Etcd.Spec;

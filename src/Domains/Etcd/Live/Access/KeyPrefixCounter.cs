@@ -1,4 +1,3 @@
-using System.Globalization;
 using Etcdserverpb;
 using GitOpsOperator.Domains.Etcd.Spec;
 using Google.Protobuf;

@@ -1,10 +1,8 @@
-using System.Collections.Immutable;
 using System.Text.Json.Serialization;
 using GitOpsOperator.Domains.Etcd.Spec;
 using GitOpsOperator.Drift.Owners;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Reviews;
-using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Domains.Etcd.Live;
 

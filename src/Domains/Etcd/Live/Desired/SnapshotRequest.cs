@@ -1,7 +1,5 @@
-using System.Globalization;
 using System.Text.RegularExpressions;
 using GitOpsOperator.Drift.Owners;
-using GitOpsOperator.Specs;
 using k8s.Models;
 
 namespace GitOpsOperator.Domains.Etcd.Live;

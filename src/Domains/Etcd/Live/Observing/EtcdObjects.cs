@@ -1,9 +1,6 @@
-using System.Collections.Immutable;
-using System.Globalization;
 using GitOpsOperator.Domains.Etcd.Certificates;
 using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Drift.Owners;
-using GitOpsOperator.Specs;
 using GitOpsOperator.Specs.Kubernetes;
 using k8s;
 using k8s.Models;

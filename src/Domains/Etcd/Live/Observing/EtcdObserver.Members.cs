@@ -1,5 +1,4 @@
 using GitOpsOperator.Drift.Cache;
-using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Domains.Etcd.Live;
 

@@ -4,7 +4,6 @@ using GitOpsOperator.Domains.Etcd.Spec;
 using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Drift.Owners;
 using GitOpsOperator.Reconcile.References;
-using GitOpsOperator.Specs;
 using k8s.Models;
 
 namespace GitOpsOperator.Domains.Etcd.Live;

@@ -1,5 +1,3 @@
-using GitOpsOperator.Specs;
-
 namespace GitOpsOperator.Domains.Etcd.Live;
 
 /// <summary>Options for observing etcd clusters.</summary>

@@ -1,6 +1,3 @@
-using System.Collections.Immutable;
-using System.Globalization;
-
 namespace GitOpsOperator.Domains.Etcd.Live;
 
 /// <summary>

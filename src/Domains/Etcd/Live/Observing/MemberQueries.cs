@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using GitOpsOperator.Domains.Etcd.Live.Access;
 
 namespace GitOpsOperator.Domains.Etcd.Live;

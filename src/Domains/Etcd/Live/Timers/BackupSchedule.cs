@@ -1,5 +1,3 @@
-using System.Globalization;
-
 namespace GitOpsOperator.Domains.Etcd.Live;
 
 /// <summary>Determines whether a scheduled snapshot is due, so that the planner does not need a clock.</summary>

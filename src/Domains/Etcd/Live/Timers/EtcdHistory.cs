@@ -1,5 +1,4 @@
 using GitOpsOperator.Domains.Etcd.Spec;
-using GitOpsOperator.Specs;
 using k8s.Models;
 
 namespace GitOpsOperator.Domains.Etcd.Live;

@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using GitOpsOperator.Reconcile.Deciding;
 
 namespace GitOpsOperator.Domains.Etcd.Planning;

@@ -1,11 +1,9 @@
-using System.Collections.Immutable;
 using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Domains.Etcd.Rendering;
 using GitOpsOperator.Domains.Etcd.Spec;
 using GitOpsOperator.Domains.Etcd.Steps;
 using GitOpsOperator.Drift.Comparison;
 using GitOpsOperator.Reconcile.Deciding;
-using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Domains.Etcd.Planning;
 

@@ -1,5 +1,3 @@
-using System.Collections.Immutable;
-
 namespace GitOpsOperator.Domains.Etcd.Spec;
 
 /// <summary>The etcd flags that manifests must not set, because the operator sets them or depends on their defaults.</summary>

@@ -1,5 +1,3 @@
-using System.Collections.Immutable;
-
 namespace GitOpsOperator.Domains.Etcd.Spec;
 
 /// <summary>The cipher suites that etcd accepts, named as in Go's crypto/tls package.</summary>

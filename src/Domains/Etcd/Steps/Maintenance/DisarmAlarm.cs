@@ -1,4 +1,3 @@
-using System.Globalization;
 using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Reconcile.Steps;
 

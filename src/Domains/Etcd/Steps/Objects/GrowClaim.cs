@@ -1,6 +1,5 @@
 using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Reconcile.Steps;
-using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Domains.Etcd.Steps;
 

@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using static GitOpsOperator.Domains.Prometheus.Configuration.Discovery.DiscoveryBuilders;
 
 namespace GitOpsOperator.Domains.Prometheus.Configuration.Discovery;

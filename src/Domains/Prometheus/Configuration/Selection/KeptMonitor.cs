@@ -1,5 +1,3 @@
-using System.Collections.Immutable;
-
 namespace GitOpsOperator.Domains.Prometheus.Configuration;
 
 /// <summary>The last known good jobs of a monitor whose current manifest cannot be used.</summary>

@@ -1,6 +1,5 @@
 using GitOpsOperator.Domains.Prometheus.Live;
 using GitOpsOperator.Domains.Prometheus.Spec;
-using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Domains.Prometheus.Configuration;
 

@@ -1,8 +1,6 @@
-using System.Collections.Immutable;
 using GitOpsOperator.Domains.Prometheus.Live;
 using GitOpsOperator.Domains.Prometheus.Spec;
 using GitOpsOperator.Monitoring.Selection;
-using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Domains.Prometheus.Configuration;
 

@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using GitOpsOperator.Monitoring.Access;
 
 namespace GitOpsOperator.Domains.Prometheus.Live.Access;
