@@ -22,7 +22,7 @@ internal static class ClusterReviewMarkdown
     public static string RenderDetails(IdenticalChangeGroup clusters, ReviewVerdict overall)
     {
         var review = clusters.First;
-        var othersSuffix = clusters.Others.Length == 0 ? "" : $" and {ReviewMessages.FormatCount(clusters.Others.Length, "other")}";
+        var othersSuffix = clusters.Others.Length == 0 ? "" : $" and {Plural.Format(clusters.Others.Length, "other")}";
         var text = new StringBuilder(
             $"\n<details><summary>{EscapeHtml($"{review.Cluster}{othersSuffix}: {Summarize(review)}")}</summary>\n"
         );
@@ -175,7 +175,7 @@ internal static class ClusterReviewMarkdown
         text.Append("\n**Steps**\n\n");
         if (steps.IsEmpty)
         {
-            text.Append($"{ReviewMessages.FormatCount(minorCount, "bookkeeping step")}.\n");
+            text.Append($"{Plural.Format(minorCount, "bookkeeping step")}.\n");
             return;
         }
 
@@ -201,7 +201,7 @@ internal static class ClusterReviewMarkdown
         );
         StepTable.Write(text, steps);
         text.Append(
-            minorCount > 0 ? $"\nPlus {ReviewMessages.FormatCount(minorCount, "bookkeeping step")}.\n\n</details>\n" : "\n</details>\n"
+            minorCount > 0 ? $"\nPlus {Plural.Format(minorCount, "bookkeeping step")}.\n\n</details>\n" : "\n</details>\n"
         );
     }
 

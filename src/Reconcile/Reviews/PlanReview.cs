@@ -77,17 +77,17 @@ public static class PlanReview
             (reviewed.HasOutage == false && current.HasOutage == true, "clients would have an outage"),
             (
                 current.Tolerates < reviewed.Tolerates,
-                $"the cluster would tolerate {ReviewMessages.FormatCount(current.Tolerates ?? 0, "member failure")} instead of {reviewed.Tolerates}"
+                $"the cluster would tolerate {Plural.Format(current.Tolerates ?? 0, "member failure")} instead of {reviewed.Tolerates}"
             ),
-            (current.Remove > reviewed.Remove, $"{ReviewMessages.FormatCount(current.Remove, "removal")} instead of {reviewed.Remove}"),
+            (current.Remove > reviewed.Remove, $"{Plural.Format(current.Remove, "removal")} instead of {reviewed.Remove}"),
             (
                 current.Replace > reviewed.Replace + uncountedReplacements,
-                $"{ReviewMessages.FormatCount(current.Replace, "replacement")} instead of {reviewed.Replace}"
+                $"{Plural.Format(current.Replace, "replacement")} instead of {reviewed.Replace}"
             ),
-            (current.Restart > reviewed.Restart, $"{ReviewMessages.FormatCount(current.Restart, "restart")} instead of {reviewed.Restart}"),
+            (current.Restart > reviewed.Restart, $"{Plural.Format(current.Restart, "restart")} instead of {reviewed.Restart}"),
             (
                 current.Irreversible > reviewed.Irreversible,
-                $"{ReviewMessages.FormatCount(current.Irreversible, "irreversible step")} instead of {reviewed.Irreversible}"
+                $"{Plural.Format(current.Irreversible, "irreversible step")} instead of {reviewed.Irreversible}"
             ),
         ];
         var regressions = differences.Where(difference => difference.IsWorse).Select(difference => difference.Text).ToArray();

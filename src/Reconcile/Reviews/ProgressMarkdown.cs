@@ -97,7 +97,7 @@ public static class ProgressMarkdown
     {
         var done = progress.Clusters.Count(cluster => cluster.IsFinished);
         var stopped = progress.Clusters.Count(cluster => cluster.Stage == ProgressStage.Stopped);
-        var clusters = ReviewMessages.FormatCount(progress.Clusters.Length, "cluster");
+        var clusters = Plural.Format(progress.Clusters.Length, "cluster");
         if (progress.Done)
         {
             var onOtherShards = progress.Clusters.Count(cluster => cluster.Stage == ProgressStage.OfAnotherShard);
@@ -114,7 +114,7 @@ public static class ProgressMarkdown
 
         if (!progress.Errors.IsEmpty)
         {
-            var errors = ReviewMessages.FormatCount(progress.Errors.Length, "invalid manifest");
+            var errors = Plural.Format(progress.Errors.Length, "invalid manifest");
             return $"Waiting: {errors} must be corrected"
                 + (progress.Clusters.IsEmpty ? "" : $". Other changes continue ({done} of {clusters} done)");
         }
@@ -139,7 +139,7 @@ public static class ProgressMarkdown
     {
         var remainingNote = cluster.Remaining.IsDefaultOrEmpty
             ? ""
-            : $" ({ReviewMessages.FormatCount(cluster.Remaining.Length, "step")} left)";
+            : $" ({Plural.Format(cluster.Remaining.Length, "step")} left)";
         return cluster.Step is { } step ? Escape(step, 300) + remainingNote : "";
     }
 }

@@ -132,7 +132,7 @@ public static class ReviewMarkdown
         if (review.ErrorsBefore > 0)
         {
             text.Append(
-                $"\nThe target branch already has {ReviewMessages.FormatCount(review.ErrorsBefore, "error")}. "
+                $"\nThe target branch already has {Plural.Format(review.ErrorsBefore, "error")}. "
                     + "See the status branch for details.\n"
             );
         }

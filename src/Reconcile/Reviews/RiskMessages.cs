@@ -74,7 +74,7 @@ internal static class RiskMessages
                 + (
                     ApproximateDuration.Describe(riskySteps) is { } time
                         ? $"for {time}"
-                        : $"during {riskySteps.Count()} of {ReviewMessages.FormatCount(figures.Length, "step")}"
+                        : $"during {riskySteps.Count()} of {Plural.Format(figures.Length, "step")}"
                 );
         }
 
@@ -85,7 +85,7 @@ internal static class RiskMessages
     }
 
     private static string DescribeReduction(int before, int after) =>
-        after == 0 ? "no failures" : ReviewMessages.FormatCount(before - after, "fewer failure");
+        after == 0 ? "no failures" : Plural.Format(before - after, "fewer failure");
 
     private static string FormatNames(string[] subjects) =>
         MarkdownText.Escape(string.Join(", ", subjects.Take(MaxNamed)))

@@ -69,7 +69,7 @@ internal sealed class ExpressionCheck : IDocumentCheck
             findings.DrainToImmutable(),
             uncheckedCount == 0
                 ? null
-                : $"The expressions in {ReviewMessages.FormatCount(uncheckedCount, "PrometheusRule")} were not validated. To validate them, set "
+                : $"The expressions in {Plural.Format(uncheckedCount, "PrometheusRule")} were not validated. To validate them, set "
                     + "--promtool to a directory that contains VERSION/promtool for your Prometheus version."
         );
     }

@@ -125,7 +125,7 @@ internal static class CheckCommand
         try
         {
             var status = await shards.ReadStatusAsync(cancellationToken);
-            var clusters = ReviewMessages.FormatCount((status.Clusters ?? []).Count, "cluster");
+            var clusters = Plural.Format((status.Clusters ?? []).Count, "cluster");
             return status.Operator?.Stopped is { } stopReason
                 ? CheckResult.Warning(Check, stopReason, "To resume the operator, run gitops-operator resume")
                 : CheckResult.Ok(Check, $"version {status.Operator?.Version} is running and reports {clusters}");

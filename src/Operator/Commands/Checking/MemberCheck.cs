@@ -68,7 +68,7 @@ internal sealed class MemberCheck(Kubernetes client, OperatorConfiguration confi
             }
         }
 
-        return CreateResult(ReviewMessages.FormatCount(sampledPods.Count, "cluster"), failures);
+        return CreateResult(Plural.Format(sampledPods.Count, "cluster"), failures);
     }
 
     private CheckResult CreateResult(string clusters, List<string> failures)

@@ -110,7 +110,7 @@ internal sealed class ReconcileCommand(string? target, Verdict failedPass, Termi
         foreach (var repository in repositories)
         {
             var skippedErrors = StatusFindings.ListSkippedErrors(status, repository, clusters);
-            var findings = ReviewMessages.FormatCount((repository.Findings ?? []).Count, "validation issue");
+            var findings = Plural.Format((repository.Findings ?? []).Count, "validation issue");
             var skippedSuffix = skippedErrors.Count == 0 ? "" : $", {ClusterReport.DescribeSkipped(skippedErrors.Count)}";
             terminal.Print($"repository {repository.Name}: {repository.Error ?? $"at {repository.Revision}, {findings}{skippedSuffix}"}");
             var errors = StatusFindings.List(status, repository, FindingSeverity.Error).Concat(skippedErrors);

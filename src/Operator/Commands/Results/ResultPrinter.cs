@@ -104,7 +104,7 @@ internal static class ResultPrinter
         ];
         var counts = kinds
             .Where(kind => kind.Count > 0)
-            .Select(kind => $"{ReviewMessages.FormatCount(kind.Count, kind.Noun)} {kind.Words}");
+            .Select(kind => $"{Plural.Format(kind.Count, kind.Noun)} {kind.Words}");
         return string.Join(", ", counts) is { Length: > 0 } summary ? $"Problems found: {summary}." : null;
     }
 }

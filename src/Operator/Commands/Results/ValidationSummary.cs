@@ -26,14 +26,14 @@ internal sealed class ValidationSummary(
     {
         var valid = CountByNoun(_valid)
             .Where(entry => entry.Count > 0 || entry.Noun == DocumentKind.ClusterNoun)
-            .Select(entry => ReviewMessages.FormatCount(entry.Count, entry.Noun))
+            .Select(entry => Plural.Format(entry.Count, entry.Noun))
             .ToArray();
         var invalid = CountByNoun(_errors.Select(error => error.Subject).OfType<ClusterKey>().Except(_valid))
             .Where(entry => entry.Count > 0)
-            .Select(entry => ReviewMessages.FormatCount(entry.Count, $"invalid {entry.Noun}"))
+            .Select(entry => Plural.Format(entry.Count, $"invalid {entry.Noun}"))
             .ToArray();
-        return $"{Join(valid)} in {ReviewMessages.FormatCount(_files, "file")}: "
-            + $"{ReviewMessages.FormatCount(_errors.Length, "error")}, {ReviewMessages.FormatCount(Warnings, "warning")}"
+        return $"{Join(valid)} in {Plural.Format(_files, "file")}: "
+            + $"{Plural.Format(_errors.Length, "error")}, {Plural.Format(Warnings, "warning")}"
             + (invalid.Length == 0 ? "" : $" (not counted: {Join(invalid)})");
     }
 
@@ -42,7 +42,7 @@ internal sealed class ValidationSummary(
             .Split(findings)
             .Where(RenderRules.IsOmission)
             .CountBy(finding => finding.Rule == RenderRules.ManifestOmitted.Id ? "omitted file" : "skipped source")
-            .Select(group => $"Not checked: {ReviewMessages.FormatCount(group.Value, group.Key)}.");
+            .Select(group => $"Not checked: {Plural.Format(group.Value, group.Key)}.");
 
     /// <summary>Returns null if manifests were checked, or if the only findings concern the files of other tools.</summary>
     public string? ExplainNoManifests()

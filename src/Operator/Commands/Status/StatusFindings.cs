@@ -59,7 +59,7 @@ internal static class StatusFindings
     public static string SummarizeWarnings(int count, ClusterKey? cluster)
     {
         var arguments = cluster is null ? "status" : $"status {cluster}";
-        return $"{ReviewMessages.FormatCount(count, "warning")}. For details, run: {ProgramName.Current} {arguments} --warnings";
+        return $"{Plural.Format(count, "warning")}. For details, run: {ProgramName.Current} {arguments} --warnings";
     }
 
     private static string FormatPrefix(OperatorStatusDto status, RepositoryStatusDto repository) =>

@@ -1,0 +1,23 @@
+using System.Text.Json;
+
+namespace GitOpsOperator.Specs;
+
+/// <summary>Reads JSON from Kubernetes objects. Users can edit those objects, so missing or malformed JSON yields null.</summary>
+public static class StoredJson
+{
+    public static T? TryDeserialize<T>(string? json, JsonSerializerOptions? options = null)
+        where T : class => TryDeserialize<T>(Encoding.UTF8.GetBytes(json ?? ""), options);
+
+    public static T? TryDeserialize<T>(ReadOnlySpan<byte> json, JsonSerializerOptions? options = null)
+        where T : class
+    {
+        try
+        {
+            return json.IsEmpty ? null : JsonSerializer.Deserialize<T>(json, options);
+        }
+        catch (JsonException)
+        {
+            return null;
+        }
+    }
+}
