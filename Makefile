@@ -47,7 +47,7 @@ test-long: ## run the long test tier and resume an earlier run (options: AREA=En
 test-storm: ## run the storms (random fault injection) and the largest model checks (same options as test-long)
 	@scripts/test-queue.sh storm
 
-test-cluster: ## install the image with Helm on a real three-node Kubernetes cluster and test it (see docs/testing-on-kubernetes.md)
+test-cluster: ## test the image and chart on a real three-node Kubernetes cluster (see docs/development/testing-on-kubernetes.md)
 	@$(if $(filter command,$(origin KUBECONFIG)),TEST_CLUSTER_KUBECONFIG=$(KUBECONFIG) TEST_CLUSTER_NODE_COMMAND=$(NODE_COMMAND)) \
 		scripts/test-cluster.sh $(PROFILE)
 

@@ -2,7 +2,7 @@ using System.Globalization;
 
 namespace GitOpsOperator.Bench;
 
-/// <summary>The project's performance targets, which form the summary table of a run and of docs/performance.md.</summary>
+/// <summary>The project's performance targets, which form the summary table of a run.</summary>
 internal static class Targets
 {
     public static readonly Target Memory = new("Memory, 1,000 running clusters", 400, "0", "MiB");

@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# Runs the cluster tier, which installs the operator's image with the Helm chart on real Kubernetes. See docs/testing-on-kubernetes.md.
+# Runs the cluster tier, which installs the operator's image with the Helm chart on real Kubernetes.
+# See docs/development/testing-on-kubernetes.md.
 # Usage: test-cluster.sh [standard|hostile|migration]...
 #   TEST_CLUSTER_KUBECONFIG    the kubeconfig of a disposable cluster. By default, the script starts a local cluster and builds the images.
 #   TEST_CLUSTER_NODE_COMMAND  a program that accepts the arguments "stop NODE" and "start NODE". For kind, use docker.

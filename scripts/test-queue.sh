@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# Runs the test classes of the long tier or the storm tier from one queue, longest first, and resumes an earlier run. See docs/testing.md.
+# Runs the test classes of the long tier or the storm tier from one queue, longest first, and resumes an earlier run.
+# See docs/development/testing.md.
 # Usage: test-queue.sh long|storm
 #   AREA=NAME             only this area
 #   SHARD=NUMBER/COUNT    only one of COUNT shards of similar duration

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Builds and runs tests. See docs/testing.md.
+# Builds and runs tests. See docs/development/testing.md.
 # Usage: test.sh [--tier TIER[,TIER...]] [AREA | [AREA/]CLASS[.METHOD]]...
 # Without a selection, runs the linters and all areas. The default tiers are check and test, or all tiers if a class is selected.
 set -uo pipefail

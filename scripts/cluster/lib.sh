@@ -1,4 +1,5 @@
-# Settings and functions for the local Kubernetes cluster. Sourced by the scripts in this folder. See docs/testing-on-kubernetes.md.
+# Settings and functions for the local Kubernetes cluster. Sourced by the scripts in this folder.
+# See docs/development/testing-on-kubernetes.md.
 #   CLUSTER_CACHE  programs and images that are kept between runs (default: .cache/cluster)
 #   CLUSTER_STATE  keys, logs and disks of the running cluster (default: out/cluster)
 # shellcheck shell=bash disable=SC2034,SC2016

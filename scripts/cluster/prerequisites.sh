@@ -4,7 +4,7 @@ set -euo pipefail
 # shellcheck source=scripts/cluster/lib.sh
 . "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
 
-alternative="To use another cluster, such as kind, see docs/testing-on-kubernetes.md"
+alternative="To use another cluster, such as kind, see docs/development/testing-on-kubernetes.md"
 [ "$(id -u)" = 0 ] || fail "the local cluster must run as root, because it starts kubelets and mounts volumes. $alternative"
 [ -d /sys/fs/cgroup/memory ] || fail "the local cluster requires cgroup v1, but /sys/fs/cgroup/memory does not exist. $alternative"
 [ -e /dev/loop-control ] || fail "the local cluster requires loop devices for its volumes. In a container, use --privileged"

@@ -2,7 +2,7 @@ using System.Text.RegularExpressions;
 
 namespace GitOpsOperator.EndToEnd.Tests;
 
-/// <summary>Runs the commands in docs/getting-started.md as they are written.</summary>
+/// <summary>Runs the commands in docs/sandbox.md as they are written.</summary>
 public sealed partial class GettingStartedTests
 {
     /// <summary>The test skips the first code block. That block builds the programs, which were already built with the tests.</summary>
@@ -13,7 +13,7 @@ public sealed partial class GettingStartedTests
     [Fact]
     public async Task Commands_in_the_getting_started_guide_succeed()
     {
-        var commands = Shell().Matches(await File.ReadAllTextAsync(Checkout.File("docs", "getting-started.md"), Token));
+        var commands = Shell().Matches(await File.ReadAllTextAsync(Checkout.File("docs", "sandbox.md"), Token));
         Assert.Equal(9, commands.Count);
 
         // The script ends with a check that the guide has removed its working folder.

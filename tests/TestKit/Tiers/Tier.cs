@@ -1,6 +1,8 @@
 namespace GitOpsOperator.TestKit.Tiers;
 
-/// <summary>The test tiers, which docs/testing.md describes. Every test case has exactly one, as its trait <see cref="Trait"/>.</summary>
+/// <summary>
+/// The test tiers, which docs/development/testing.md describes. Every test case has exactly one, as its trait <see cref="Trait"/>.
+/// </summary>
 public static class Tier
 {
     public const string Trait = "tier";
