@@ -1,8 +1,6 @@
 namespace GitOpsOperator.Specs;
 
-/// <summary>
-/// A retry delay that starts at <paramref name="First"/> and doubles with each consecutive failure, up to <paramref name="Max"/>.
-/// </summary>
+/// <summary>A retry delay that doubles with each consecutive failure.</summary>
 public readonly record struct Backoff(TimeSpan First, TimeSpan Max)
 {
     /// <summary>The delay is doubled at most this many times. Further doubling would exceed any maximum delay and could overflow.</summary>

@@ -14,7 +14,6 @@ public sealed class BackoffTable<TKey, TReason>(Backoff backoff, TimeProvider ti
 
     public int Count => _entries.Count;
 
-    /// <summary>Records a failure, and starts the next delay.</summary>
     public void RecordFailure(TKey key, TReason reason) =>
         _entries.AddOrUpdate(key, _ => CreateEntry(reason, failures: 1), (_, entry) => CreateEntry(reason, entry.Failures + 1));
 

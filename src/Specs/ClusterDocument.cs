@@ -25,9 +25,7 @@ public abstract record ClusterDocument(
     /// </summary>
     public const string RolloutPolicyAnnotation = "gitops-operator.dev/rollout-policy";
 
-    /// <summary>
-    /// The annotation that requests a rolling restart. Its value is a timestamp, and pods that were created before that time are restarted.
-    /// </summary>
+    /// <summary>The value is a timestamp. Pods that were created before that time are restarted.</summary>
     public const string RestartAnnotation = "gitops-operator.dev/restart";
 
     /// <summary>
@@ -46,10 +44,7 @@ public abstract record ClusterDocument(
 
     private static readonly char[] Separators = [',', ' ', '\n', '\t'];
 
-    /// <summary>
-    /// Describes how Kustomize, Flux or Argo CD produced the manifest. Null if the manifest was read directly from the repository's
-    /// configured folder.
-    /// </summary>
+    /// <summary>Null if the manifest was read directly, without Kustomize, Flux or Argo CD.</summary>
     public ManifestOrigin? Origin { get; init; }
 
     /// <summary>The paths of the fields that the operator does not know and therefore ignores.</summary>
@@ -109,10 +104,8 @@ public abstract record ClusterDocument(
             && !AuthorizingAnnotations.Any(annotation => path.EndsWith(annotation, StringComparison.Ordinal))
         );
 
-    /// <summary>The fields that suspend or resume a cluster.</summary>
     private static readonly string[] SuspendFields = ["spec.suspend", "spec.paused"];
 
-    /// <summary>Returns true if the only effect of a field is to suspend or resume the cluster.</summary>
     public static bool IsSuspendField(string path) => SuspendFields.Contains(path);
 
     /// <summary>
@@ -128,19 +121,14 @@ public abstract record ClusterDocument(
     /// </summary>
     public virtual ClusterDocument WithLastKnownGood(ClusterDocument before) => this;
 
-    /// <summary>
-    /// Returns an equal manifest that uses less memory. The result shares its unchanged <see cref="Fields"/> entries with the previous
-    /// version, <c>before</c>.
-    /// </summary>
+    /// <summary>Returns an equal manifest that uses less memory, because it shares the unchanged fields.</summary>
     public virtual ClusterDocument ShareFieldsWith(ClusterDocument before) => this;
 
-    /// <summary>Returns true if the desired state has changed between the previous version, <c>before</c>, and this manifest.</summary>
     public bool DiffersFrom(ClusterDocument before) => !WithLastKnownGood(before).DesiredFields.SequenceEqual(before.DesiredFields);
 
     /// <summary>Every image that the pods would run, including default images, with the field that sets the image.</summary>
     public virtual IEnumerable<(string Field, string Image)> Images => [];
 
-    /// <summary>The elevated privileges that the manifest requests for its pods.</summary>
     public virtual IEnumerable<PodPrivilege> Privileges => [];
 
     /// <summary>The service account of the pods and the field that sets it. Null if the kind has no pods.</summary>
@@ -149,30 +137,20 @@ public abstract record ClusterDocument(
     /// <summary>The URL of the server from which data is imported, and the field that sets it. Null if there is no import.</summary>
     public virtual (string Field, string Url)? ImportedServer => null;
 
-    /// <summary>
-    /// The type of the Service that exposes the cluster outside Kubernetes, and the field that sets the type. Null if the cluster is not
-    /// exposed.
-    /// </summary>
+    /// <summary>The Service that exposes the cluster outside Kubernetes, or null if the cluster is not exposed.</summary>
     public virtual (string Field, string Type)? OpenService => null;
 
     /// <summary>The namespaces from which the manifest selects resources, each with the field that names the namespace.</summary>
     public virtual IEnumerable<(string Field, string Namespace)> SelectedNamespaces => [];
 
-    /// <summary>
-    /// The namespaces in which the manifest discovers scrape targets, each with the field that names the namespace. <c>*</c> means all
-    /// namespaces.
-    /// </summary>
+    /// <summary>The namespace <c>*</c> means all namespaces.</summary>
     public virtual IEnumerable<(string Field, string Namespace)> ScrapedNamespaces => [];
 
-    /// <summary>
-    /// The paths of the files that define resources that the cluster can select, such as the ServiceMonitors of a Prometheus.
-    /// </summary>
     public virtual IEnumerable<string> ResourceFiles => [];
 
     /// <summary>The StatefulSet names that must be checked for collisions with the objects of other clusters.</summary>
     public virtual IEnumerable<string> SetNames => [];
 
-    /// <summary>True if the manifest requests the deletion of data volumes.</summary>
     public virtual bool DeletesVolumes => false;
 
     /// <summary>The name prefix of the cluster's Kubernetes objects. The prefix has no trailing hyphen.</summary>

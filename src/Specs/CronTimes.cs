@@ -11,7 +11,6 @@ public sealed class CronTimes
     /// <summary>The number of fields in a cron expression. Macros such as <c>@daily</c> are an exception.</summary>
     public const int FieldCount = 5;
 
-    /// <summary>The fix to suggest for an invalid schedule.</summary>
     public const string Advice = "use five cron fields (minute, hour, day, month and day of the week), such as \"0 3 * * *\"";
 
     private const string EveryMinute = "* * * * *";
@@ -27,10 +26,9 @@ public sealed class CronTimes
     public CronTimes(string cron)
     {
         var fields = SplitFields(cron);
-        _alternatives =
-            fields.Length > DayOfWeek && IsRestricted(fields[DayOfMonth]) && IsRestricted(fields[DayOfWeek])
-                ? [ParseWithout(DayOfWeek), ParseWithout(DayOfMonth)]
-                : [CronExpression.Parse(IsEverySecond(cron) ? EveryMinute : cron)];
+        var restrictsBothDays = fields.Length > DayOfWeek && IsRestricted(fields[DayOfMonth]) && IsRestricted(fields[DayOfWeek]);
+        var schedule = IsEverySecond(cron) ? EveryMinute : cron;
+        _alternatives = restrictsBothDays ? [ParseWithout(DayOfWeek), ParseWithout(DayOfMonth)] : [CronExpression.Parse(schedule)];
 
         CronExpression ParseWithout(int field) =>
             CronExpression.Parse(string.Join(' ', fields.Select((text, index) => index == field ? "*" : text)));
@@ -53,8 +51,5 @@ public sealed class CronTimes
     /// </summary>
     private static bool IsEverySecond(string cron) => cron.Equals("@every_second", StringComparison.OrdinalIgnoreCase);
 
-    /// <summary>
-    /// Returns true if a cron field does not match every value. For example, <c>*/2</c> is restricted, but <c>*</c> and <c>*/1</c> are not.
-    /// </summary>
     private static bool IsRestricted(string field) => !field.Split(',').Any(part => part is "*" or "?" or "*/1" or "?/1");
 }

@@ -13,7 +13,6 @@ public sealed record DesiredState(ImmutableArray<ClusterDocument> Documents, Imm
     /// <summary>The estimated memory use of the manifests and findings.</summary>
     public long Bytes { get; init; }
 
-    /// <summary>The digests in the approval annotations of all manifests.</summary>
     public ImmutableArray<string> Approvals { get; } = [.. Documents.SelectMany(document => document.Approvals).Distinct()];
 
     /// <summary>

@@ -17,15 +17,9 @@ public abstract class DocumentKind
 
     public virtual string Version => "v1alpha1";
 
-    /// <summary>
-    /// The API group in <c>apiVersion</c>. The default is this operator's group. Kinds from other projects override the default.
-    /// </summary>
     public virtual string ApiGroup => Group;
 
-    /// <summary>
-    /// The custom resource kind through which Kubernetes users can view the clusters of this kind. Null if the operator creates no custom
-    /// resources for these clusters.
-    /// </summary>
+    /// <summary>The kind under which Kubernetes users see these clusters. Null if the operator creates no custom resources.</summary>
     public virtual ProjectedKind? Projected => null;
 
     public string ApiVersion => $"{ApiGroup}/{Version}";
@@ -36,16 +30,12 @@ public abstract class DocumentKind
     /// <summary>The Helm charts that install manifests of this kind and are covered by the migration guide.</summary>
     public virtual ImmutableArray<string> HelmCharts => [];
 
-    /// <summary>The validation settings for <c>metadata</c>.</summary>
     public virtual MetadataStyle MetadataStyle => MetadataStyle.Cluster;
 
     /// <summary>The validation rules that are specific to this kind. The rules in <see cref="DocumentRules"/> also apply.</summary>
     public abstract ImmutableArray<Rule> Rules { get; }
 
-    /// <summary>
-    /// True if a manifest of this kind defines a cluster. False if the manifest defines a resource that clusters use, such as a
-    /// ServiceMonitor.
-    /// </summary>
+    /// <summary>False for a resource that clusters use, such as a ServiceMonitor.</summary>
     public virtual bool DefinesCluster => true;
 
     /// <summary>
@@ -66,7 +56,6 @@ public abstract class DocumentKind
 
     /// <summary>Combines a cluster's manifest with the other manifests that belong to the cluster.</summary>
     /// <param name="manifests">All valid manifests of the revision.</param>
-    /// <param name="invalidKeys">The keys of the invalid manifests.</param>
     /// <param name="unread">The unreadable files, which may contain more manifests.</param>
     public virtual ClusterDocument Assemble(
         ClusterDocument document,
@@ -75,7 +64,6 @@ public abstract class DocumentKind
         UnreadFiles unread
     ) => document;
 
-    /// <summary>Returns the errors and warnings that can be found only by comparing the manifest with other manifests.</summary>
     /// <param name="manifests">All manifests that are valid on their own.</param>
     public virtual IEnumerable<Finding> ValidateAcrossManifests(ClusterDocument document, IReadOnlyCollection<ClusterDocument> manifests) =>
         [];

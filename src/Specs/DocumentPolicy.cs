@@ -57,10 +57,8 @@ public sealed record DocumentPolicy
     /// <summary>True if manifests may request the deletion of volumes. The default is true.</summary>
     public bool VolumeDeletion { get; init; } = true;
 
-    /// <summary>Returns whether the repository may define this kind in this namespace.</summary>
     public bool Allows(string kind, string @namespace) => Matches(Kinds, kind) && AllowsNamespace(@namespace);
 
-    /// <summary>Returns whether manifests may use the objects in a namespace.</summary>
     public bool AllowsNamespace(string @namespace) => Matches(Namespaces, @namespace) && IsWatched(@namespace);
 
     /// <summary>
@@ -77,7 +75,6 @@ public sealed record DocumentPolicy
             : Uri.TryCreate(url, UriKind.Absolute, out var server)
                 && (Matches(patterns, server.IdnHost) || Matches(patterns, $"{server.IdnHost}:{server.Port}"));
 
-    /// <param name="kind">The name of the manifest's kind.</param>
     internal IEnumerable<Finding> FindViolations(ClusterDocument document, string kind)
     {
         if (!Matches(Kinds, kind))
@@ -264,17 +261,13 @@ public sealed record DocumentPolicy
     private bool AllowsImage(string image)
     {
         var name = WithRegistry(image);
-        return Images
-            .Select(registry => registry.TrimEnd('/'))
-            .Any(registry =>
-                registry == "*"
-                || (
-                    name.StartsWith(registry, StringComparison.Ordinal)
-                    && name.AsSpan(registry.Length) is [] or ['/' or ':' or '@', ..]
-                    && !IsPort(name, registry)
-                )
-            );
+        return Images.Select(registry => registry.TrimEnd('/')).Any(registry => registry == "*" || IsInRegistry(name, registry));
     }
+
+    private static bool IsInRegistry(string image, string registry) =>
+        image.StartsWith(registry, StringComparison.Ordinal)
+        && image.AsSpan(registry.Length) is [] or ['/' or ':' or '@', ..]
+        && !IsPort(image, registry);
 
     /// <summary>
     /// Returns true if the allowed host is followed by a port in the image name. Allowing <c>HOST</c> must not allow <c>HOST:PORT</c>.

@@ -30,7 +30,6 @@ public sealed class DocumentReader
 
     public DocumentPolicy Policy => _policy;
 
-    /// <summary>Returns whether the policy allows the kind and the namespace of a cluster.</summary>
     public bool MayDefine(ClusterKey cluster) =>
         _kinds.FirstOrDefault(kind => kind.Domain == cluster.Domain) is { } clusterKind
         && _policy.Allows(clusterKind.Name, cluster.Namespace);
@@ -53,7 +52,7 @@ public sealed class DocumentReader
     /// The files to read. A file without a YAML or JSON extension is skipped, unless the user or a kustomization refers to it explicitly.
     /// </param>
     /// <param name="refusedPaths">The paths of unreadable files and folders. These paths are not in <c>files</c>.</param>
-    /// <param name="skippedPaths">The paths in <c>refusedPaths</c> that do not count as errors, such as a symbolic link to a README.</param>
+    /// <param name="skippedPaths">The paths in <c>refusedPaths</c> that are not errors, such as a symbolic link to a README.</param>
     public DesiredState Read(
         IReadOnlyCollection<SourceFile> files,
         IReadOnlyCollection<string>? refusedPaths = null,
@@ -61,10 +60,7 @@ public sealed class DocumentReader
         IReadingMeter? meter = null
     ) => Read(files, refusedPaths ?? [], skippedPaths ?? [], meter, updatesCache: true);
 
-    /// <summary>
-    /// Reads a revision that is based on the last read revision, such as a pull request. This method uses the file cache but does not
-    /// update the cache.
-    /// </summary>
+    /// <summary>Uses the file cache without updating it, for a revision such as a pull request.</summary>
     /// <returns>The desired state. Its memory estimate covers only the files that were not cached.</returns>
     public DesiredState ReadWithoutCaching(
         IReadOnlyCollection<SourceFile> files,
@@ -161,33 +157,8 @@ public sealed class DocumentReader
     {
         var documents = contents.SelectMany(content => content.Documents).ToArray();
         var findings = contents.SelectMany(content => content.Findings).ToList();
-        var definitions = documents.Where(document => document is { Key: not null, IsRequest: false });
-        foreach (var group in definitions.GroupBy(document => document.Key!.Value))
-        {
-            // An invalid manifest also counts as a duplicate, because the author may have intended it to replace the valid manifest.
-            var locations = group.Select(document => document.Location).ToArray();
-            var descriptions = group.Select(DescribeLocation).ToArray();
-            for (var i = 0; locations.Length > 1 && i < locations.Length; i++)
-            {
-                var others = string.Join(", ", descriptions.Where((_, index) => index != i).Take(3));
-                others += locations.Length > 4 ? ", …" : "";
-                findings.Add(
-                    new(
-                        FindingSeverity.Error,
-                        locations[i],
-                        "metadata.name",
-                        $"{group.Key} is also defined at {others}. All definitions are rejected until you remove the duplicates",
-                        DocumentRules.DefinedTwice.Id,
-                        group.Key
-                    )
-                );
-            }
-        }
-
-        var rejectedKeys = findings
-            .Where(finding => finding.Severity == FindingSeverity.Error)
-            .Select(finding => finding.Subject)
-            .ToHashSet();
+        findings.AddRange(FindDuplicates(documents));
+        var rejectedKeys = ListRejectedKeys(findings).ToHashSet();
         var valid = documents
             .Select(document => document.Manifest)
             .OfType<ClusterDocument>()
@@ -197,30 +168,18 @@ public sealed class DocumentReader
         var bytes = 0L;
         var crossFindings = valid.SelectMany(FindConflicts).Concat(SharedNames.FindConflicts(valid)).ToArray();
         findings.AddRange(crossFindings);
-        rejectedKeys.UnionWith(
-            crossFindings.Where(finding => finding.Severity == FindingSeverity.Error).Select(finding => finding.Subject)
-        );
+        rejectedKeys.UnionWith(ListRejectedKeys(crossFindings));
         valid = [.. valid.Where(document => !rejectedKeys.Contains(document.Key))];
         var invalidKeys = rejectedKeys.OfType<ClusterKey>().ToHashSet();
         var unread = findUnread(findings);
         var resourceDomains = _kinds.Where(kind => !kind.DefinesCluster).Select(kind => kind.Domain).ToHashSet();
-        return new(
-            [.. valid.Where(document => !resourceDomains.Contains(document.Key.Domain)).Select(Assemble)],
-            [
-                .. WarningGroups
-                    .Combine(findings)
-                    .OrderBy(finding => finding.Location.Path, StringComparer.Ordinal)
-                    .ThenBy(finding => finding.Location.Line)
-                    .ThenBy(finding => finding.Location.Column)
-                    .ThenBy(finding => finding.Rule, StringComparer.Ordinal),
-            ]
-        )
+        return new([.. valid.Where(document => !resourceDomains.Contains(document.Key.Domain)).Select(Assemble)], GroupAndSort(findings))
         {
             Resources = [.. valid.Where(document => resourceDomains.Contains(document.Key.Domain))],
             Bytes = bytes,
         };
 
-        // FindBeside and Assemble compare each manifest with every other manifest, so they can use much more memory than parsing does.
+        // These two functions compare each manifest with every other manifest, so they can use much more memory than parsing does.
         Finding[] FindConflicts(ClusterDocument document)
         {
             Finding[] conflicts = [.. GetKind(document).ValidateAcrossManifests(document, valid)];
@@ -250,10 +209,44 @@ public sealed class DocumentReader
         }
     }
 
-    /// <summary>
-    /// Describes where a duplicate manifest is defined and which file includes the manifest. Both facts are needed, because two Kustomize
-    /// overlays can include the same base.
-    /// </summary>
+    /// <summary>An invalid manifest also counts, because the author may have intended it to replace the valid manifest.</summary>
+    private static IEnumerable<Finding> FindDuplicates(ReadDocument[] documents)
+    {
+        var definitions = documents.Where(document => document is { Key: not null, IsRequest: false });
+        foreach (var group in definitions.GroupBy(document => document.Key!.Value).Where(group => group.Count() > 1))
+        {
+            var descriptions = group.Select(DescribeLocation).ToArray();
+            var ellipsis = descriptions.Length > 4 ? ", …" : "";
+            foreach (var (position, duplicate) in group.Index())
+            {
+                var others = string.Join(", ", descriptions.Where((_, index) => index != position).Take(3)) + ellipsis;
+                var message = $"{group.Key} is also defined at {others}. All definitions are rejected until you remove the duplicates";
+                yield return new(
+                    FindingSeverity.Error,
+                    duplicate.Location,
+                    "metadata.name",
+                    message,
+                    DocumentRules.DefinedTwice.Id,
+                    group.Key
+                );
+            }
+        }
+    }
+
+    private static IEnumerable<ClusterKey?> ListRejectedKeys(IEnumerable<Finding> findings) =>
+        findings.Where(finding => finding.Severity == FindingSeverity.Error).Select(finding => finding.Subject);
+
+    private static ImmutableArray<Finding> GroupAndSort(List<Finding> findings) =>
+        [
+            .. WarningGroups
+                .Combine(findings)
+                .OrderBy(finding => finding.Location.Path, StringComparer.Ordinal)
+                .ThenBy(finding => finding.Location.Line)
+                .ThenBy(finding => finding.Location.Column)
+                .ThenBy(finding => finding.Rule, StringComparer.Ordinal),
+        ];
+
+    /// <summary>Also names the including file, because two Kustomize overlays can include the same base.</summary>
     private static string DescribeLocation(ReadDocument document) =>
         document.Manifest?.Origin is { } origin ? $"{document.Location} (included by {origin.Entry.Path})" : $"{document.Location}";
 

@@ -32,7 +32,6 @@ public sealed record Finding(
     /// <summary>The warnings that this warning summarizes. Empty for a single finding.</summary>
     public IReadOnlyList<Finding> Members { get; init; } = [];
 
-    /// <summary>Formats the finding as a log line.</summary>
     public override string ToString() =>
         LogLine.Sanitize(
             $"{Location}: {(Severity == FindingSeverity.Error ? "error" : "warning")}: "

@@ -5,7 +5,6 @@ namespace GitOpsOperator.Specs;
 /// creating pods, and returns the violation that blocks the action. The stored copy can violate the policy if the policy has changed or a
 /// user has edited the copy.
 /// </summary>
-/// <param name="kind">The name of the manifest's kind.</param>
 public sealed class PolicyViolations(DocumentPolicy policy, string kind, ClusterDocument document)
 {
     private readonly ImmutableArray<Finding> _errors =

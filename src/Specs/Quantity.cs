@@ -32,7 +32,6 @@ public readonly partial record struct Quantity : IComparable<Quantity>
     /// <summary>The nearest floating-point value.</summary>
     public double Approximate => (double)_nanos / 1e9;
 
-    /// <summary>Creates a quantity from a number of mebibytes (2^20 bytes).</summary>
     public static Quantity FromMebibytes(long count) =>
         new(string.Create(CultureInfo.InvariantCulture, $"{count}Mi"), count * (BigInteger)(1 << 20) * NanosPerUnit);
 

@@ -39,7 +39,6 @@ public sealed class UnreadFiles(ImmutableSortedSet<string> unread, ImmutableHash
     }
 
     /// <summary>Returns the current manifests, plus the previous version of each manifest that is now invalid or unreadable.</summary>
-    /// <param name="invalidKeys">The keys of the manifests that have errors.</param>
     public ImmutableArray<T> KeepLastKnownGood<T>(
         ImmutableArray<T> current,
         ImmutableArray<T> before,
@@ -60,9 +59,6 @@ public sealed class UnreadFiles(ImmutableSortedSet<string> unread, ImmutableHash
         return [.. current.Concat(retained).OrderBy(manifest => manifest.Key)];
     }
 
-    /// <summary>
-    /// Returns the keys of the invalid manifests, plus the keys of the manifests whose previous version <see cref="KeepLastKnownGood"/> retained.
-    /// </summary>
     public static ImmutableArray<ClusterKey> AddRetainedKeys<T>(
         ImmutableArray<ClusterKey> invalidKeys,
         ImmutableArray<T> current,

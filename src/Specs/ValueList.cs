@@ -42,7 +42,6 @@ public static class ValueList
     public static ValueList<T> Create<T>(ReadOnlySpan<T> items) => new(items.ToArray());
 }
 
-/// <summary>Reads and writes a <see cref="ValueList{T}"/> as a JSON array.</summary>
 internal sealed class ValueListConverter : JsonConverterFactory
 {
     public override bool CanConvert(Type typeToConvert) => typeToConvert.GetGenericTypeDefinition() == typeof(ValueList<>);

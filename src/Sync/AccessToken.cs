@@ -27,7 +27,6 @@ internal static class AccessToken
         };
     }
 
-    /// <summary>Returns the content of a small credential file.</summary>
     /// <exception cref="UnusableTokenException">
     /// The file is unreadable or too large. The message includes the path but never the content.
     /// </exception>
@@ -45,7 +44,8 @@ internal static class AccessToken
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {
             throw new UnusableTokenException(
-                $"Cannot read the token file {file} ({exception.GetType().Name}). Check that the file exists and that the operator can read it.",
+                $"Cannot read the token file {file} ({exception.GetType().Name}). "
+                    + "Check that the file exists and that the operator can read it.",
                 exception
             );
         }

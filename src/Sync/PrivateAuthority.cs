@@ -7,7 +7,6 @@ namespace GitOpsOperator.Sync;
 /// <summary>
 /// Validates server certificates against the CAs in a file. The file is read for each connection, so a renewed CA requires no restart.
 /// </summary>
-/// <param name="trustsSystemCas">True to also trust the system's CAs.</param>
 internal sealed class PrivateAuthority(string file, bool trustsSystemCas)
 {
     /// <summary>Implements <see cref="RemoteCertificateValidationCallback"/>.</summary>

@@ -62,10 +62,7 @@ public static class ProxyChoice
                 + "Specify an http:// URL in the environment variable or in the proxy setting.";
     }
 
-    /// <summary>
-    /// Returns the proxy for a .NET HTTP client. Without an explicit proxy, .NET would interpret the environment variables by its own
-    /// rules.
-    /// </summary>
+    /// <summary>Without an explicit proxy, .NET would interpret the environment variables by its own rules.</summary>
     public static IWebProxy? CreateWebProxy(Uri url, string setting)
     {
         if (FindProxy(url, setting, Environment.GetEnvironmentVariable) is not { } proxy)
@@ -122,7 +119,9 @@ public static class ProxyChoice
     }
 
     /// <summary>Parses a proxy URL. The scheme is optional, as it is in most other programs.</summary>
-    private static bool TryParse(string? text, [System.Diagnostics.CodeAnalysis.NotNullWhen(true)] out Uri? proxy) =>
-        Uri.TryCreate(text?.Contains("://", StringComparison.Ordinal) ?? true ? text : $"http://{text}", UriKind.Absolute, out proxy)
-        && proxy is { Scheme: "http", Host.Length: > 0 };
+    private static bool TryParse(string? text, [System.Diagnostics.CodeAnalysis.NotNullWhen(true)] out Uri? proxy)
+    {
+        var url = text is null || text.Contains("://", StringComparison.Ordinal) ? text : $"http://{text}";
+        return Uri.TryCreate(url, UriKind.Absolute, out proxy) && proxy is { Scheme: "http", Host.Length: > 0 };
+    }
 }

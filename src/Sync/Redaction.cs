@@ -57,10 +57,7 @@ internal sealed partial class Redaction
     // Unicode format characters include the bidirectional controls. A server could use those controls to disguise the content of a message.
     private static bool IsUnsafe(Rune rune) =>
         Rune.IsControl(rune)
-        || Rune.GetUnicodeCategory(rune)
-            is System.Globalization.UnicodeCategory.Format
-                or System.Globalization.UnicodeCategory.LineSeparator
-                or System.Globalization.UnicodeCategory.ParagraphSeparator;
+        || Rune.GetUnicodeCategory(rune) is UnicodeCategory.Format or UnicodeCategory.LineSeparator or UnicodeCategory.ParagraphSeparator;
 
     private static IEnumerable<string> ListEncodings(string username, string token)
     {

@@ -24,7 +24,6 @@ public static class CopiedFields
         return value.IsList ? new ConfigSequence(value.Items.Select(Copy)) : new ConfigScalar(value.ScalarText ?? "null", value.IsText);
     }
 
-    /// <summary>Copies the value if it is present.</summary>
     public static void Copy(this ConfigMapping target, string key, SpecNode value)
     {
         if (value.Exists)
@@ -33,7 +32,6 @@ public static class CopiedFields
         }
     }
 
-    /// <summary>Copies the value unless it is empty.</summary>
     public static void CopyNonEmpty(this ConfigMapping target, string key, SpecNode value)
     {
         if (HasNonEmptyValue(value))

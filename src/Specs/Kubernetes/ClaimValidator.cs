@@ -90,11 +90,8 @@ internal static class ClaimValidator
             }
         }
 
-        foreach (
-            var (key, _) in metadata["annotations"]
-                .GetSetEntries()
-                .Where(entry => !KubernetesText.IsLabelKey(entry.Key.Text.ToLowerInvariant()))
-        )
+        var annotations = metadata["annotations"].GetSetEntries();
+        foreach (var (key, _) in annotations.Where(entry => !KubernetesText.IsLabelKey(entry.Key.Text.ToLowerInvariant())))
         {
             yield return new(
                 "annotations",

@@ -40,9 +40,6 @@ public sealed record FieldDetails
 
     public bool IsOptionalInSchema { get; init; }
 
-    /// <summary>
-    /// Parses one line of a field table, such as <c>range 1..9</c>, and returns a copy of this record with that setting applied.
-    /// </summary>
     internal FieldDetails WithSetting(string line) =>
         line.Split(' ', 2) switch
         {

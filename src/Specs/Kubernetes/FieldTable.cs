@@ -14,7 +14,6 @@ public sealed class FieldTable
 
     private FieldTable(ImmutableDictionary<string, ImmutableArray<FieldDefinition>> types) => _types = types;
 
-    /// <summary>The table of built-in Kubernetes types.</summary>
     public static FieldTable Kubernetes => KubernetesTable.Value;
 
     public ImmutableArray<FieldDefinition> GetFields(string type) => _types[type];
@@ -23,7 +22,6 @@ public sealed class FieldTable
 
     public IEnumerable<string> Names => _types.Keys;
 
-    /// <summary>Loads a table from an embedded resource in the assembly of <paramref name="owner"/>.</summary>
     /// <param name="baseTable">The base table to extend, or null for a standalone table.</param>
     /// <param name="formats">The string formats that the table can use in addition to the Kubernetes formats.</param>
     public static FieldTable LoadEmbedded(

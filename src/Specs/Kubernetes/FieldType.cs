@@ -1,6 +1,5 @@
 namespace GitOpsOperator.Specs.Kubernetes;
 
-/// <summary>The type of a field's value.</summary>
 public abstract record FieldType
 {
     private FieldType() { }
@@ -50,8 +49,6 @@ public enum SimpleType
 }
 
 /// <summary>A string format that field tables can use as a type.</summary>
-/// <param name="Name">The name of the format in field tables.</param>
-/// <param name="IsValid">Returns whether a string has this format.</param>
 /// <param name="Advice">The fix for an invalid value, as an imperative: <c>give a duration such as 30s</c>.</param>
 public sealed record TextFormat(string Name, Func<string, bool> IsValid, string Advice)
 {
@@ -65,7 +62,7 @@ public sealed record TextFormat(string Name, Func<string, bool> IsValid, string 
     public bool AllowsNumbers { get; init; }
 
     /// <summary>
-    /// Builds the error message from the invalid value and the field's suggested fix. If null, <see cref="FieldDetails.ErrorText"/> is used.
+    /// Builds the error message from the invalid value and the suggested fix. If null, <see cref="FieldDetails.ErrorText"/> is used.
     /// </summary>
     public Func<string, string, string>? Explain { get; init; }
 }

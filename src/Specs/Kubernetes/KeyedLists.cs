@@ -21,7 +21,6 @@ internal static class KeyedLists
     };
 
     /// <summary>Returns each entry that repeats the key of an earlier entry, together with the names of the key fields.</summary>
-    /// <param name="path">The field path of the list.</param>
     public static IEnumerable<(int Index, YamlNode Entry, string Key)> FindDuplicates(YamlSequence list, string path)
     {
         if (!Keys.TryGetValue(path[(path.LastIndexOf('.') + 1)..], out var fields))

@@ -1,19 +1,14 @@
 namespace GitOpsOperator.Specs.Kubernetes;
 
-/// <summary>
-/// A Kubernetes label selector. An empty selector matches all objects. The caller decides how to treat an absent selector.
-/// </summary>
+/// <summary>An empty selector matches all objects. The caller decides how to treat an absent selector.</summary>
 public readonly record struct LabelSelector(SpecNode Selector)
 {
-    /// <summary>The label keys that the selector refers to.</summary>
     public IEnumerable<string> Labels =>
         Selector["matchLabels"]
             .SortedFields.Select(entry => entry.Key)
             .Concat(Selector["matchExpressions"].Items.Select(expression => expression["key"].Text ?? ""));
 
-    /// <summary>
-    /// Describes the first selector condition that the labels do not satisfy. Returns null if the labels match the selector.
-    /// </summary>
+    /// <summary>Describes the first unsatisfied condition, or returns null if the labels match.</summary>
     public string? FindMismatch(IReadOnlyDictionary<string, string> labels)
     {
         foreach (var (label, desired) in Selector["matchLabels"].SortedFields)

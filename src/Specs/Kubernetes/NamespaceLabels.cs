@@ -11,10 +11,8 @@ public static class NamespaceLabels
     public static IReadOnlyDictionary<string, string> GetBuiltIn(string @namespace) =>
         new Dictionary<string, string> { [Name] = @namespace };
 
-    /// <summary>Returns true if the name of a namespace is sufficient to evaluate the selector.</summary>
     public static bool UsesOnlyName(LabelSelector selector) => selector.Labels.All(label => label == Name);
 
-    /// <summary>Returns the namespaces that a namespace selector selects by name.</summary>
     public static IEnumerable<string> ListNamed(SpecNode selector) =>
         selector["matchExpressions"]
             .Items.Where(expression => expression["key"].Text == Name && expression["operator"].Text == "In")

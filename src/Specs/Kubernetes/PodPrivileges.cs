@@ -65,7 +65,6 @@ public static class PodPrivileges
     /// <summary>The probe and lifecycle hook handlers that have a <c>host</c> field.</summary>
     private static readonly ImmutableArray<string> Handlers = ["httpGet", "tcpSocket"];
 
-    /// <summary>The probes and lifecycle hooks of a container.</summary>
     private static readonly ImmutableArray<string> Hooks =
     [
         "livenessProbe",
@@ -91,9 +90,7 @@ public static class PodPrivileges
         new("systemPriority", "a system priority class, which lets the pod preempt other pods"),
     ]);
 
-    /// <summary>Returns the privileges that a partial PodSpec requests.</summary>
     /// <param name="pod">A mapping of PodSpec fields. Any field can be absent.</param>
-    /// <param name="path">The path of the mapping in the manifest.</param>
     public static IEnumerable<PodPrivilege> Find(SpecNode pod, string path) =>
         [
             .. HostNamespaces.SelectMany(field => FindIfTrue("hostNamespaces", pod[field], $"{path}.{field}")),
@@ -115,9 +112,7 @@ public static class PodPrivileges
             ),
         ];
 
-    /// <summary>
-    /// Returns the privileges that pod annotations request. Before Kubernetes 1.30, AppArmor was configured with annotations.
-    /// </summary>
+    /// <summary>Before Kubernetes 1.30, AppArmor was configured with annotations.</summary>
     public static IEnumerable<PodPrivilege> FindInAnnotations(SpecNode annotations, string path) =>
         annotations
             .Fields.Where(annotation =>

@@ -8,7 +8,6 @@ public static class PossibleSelection
 {
     /// <param name="selector">The label selector for resources. An absent selector matches no resources.</param>
     /// <param name="namespaces">The label selector for namespaces. An absent selector matches only <paramref name="ownNamespace"/>.</param>
-    /// <param name="ownNamespace">The cluster's own namespace.</param>
     public static bool Includes(SpecNode selector, SpecNode namespaces, string ownNamespace, ClusterDocument document)
     {
         if (!selector.Exists || new LabelSelector(selector).FindMismatch(document.Labels) is not null)

@@ -3,7 +3,6 @@ using GitOpsOperator.Specs.Yaml;
 
 namespace GitOpsOperator.Specs.Kubernetes;
 
-/// <summary>Reads Kubernetes quantities and the <c>resources</c> field of a container.</summary>
 public static class ResourcesReader
 {
     private static readonly string[] StandardResources = ["cpu", "memory", "ephemeral-storage"];
@@ -74,10 +73,6 @@ public static class ResourcesReader
         return quantities.ToImmutable();
     }
 
-    /// <summary>
-    /// Returns true for a valid resource name, including device plugin resources (<c>vendor.example/device</c>) and huge pages
-    /// (<c>hugepages-SIZE</c>).
-    /// </summary>
     private static bool IsResource(string name) =>
         StandardResources.Contains(name)
         || name.Contains('/', StringComparison.Ordinal)

@@ -4,9 +4,7 @@ using GitOpsOperator.Specs.Yaml;
 
 namespace GitOpsOperator.Specs.Kubernetes;
 
-/// <summary>
-/// Validates a scalar value against its <c>FieldDefinition</c>. This class handles only fields that this operator defines.
-/// </summary>
+/// <summary>Handles only the fields that this operator defines.</summary>
 internal static class ScalarValidator
 {
     /// <summary>

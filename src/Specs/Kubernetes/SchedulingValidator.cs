@@ -44,17 +44,15 @@ internal static class SchedulingValidator
 
         var isNodeAffinity = path.Contains("nodeAffinity", StringComparison.Ordinal);
         var values = GetItems(condition["values"]);
-        var operatorError = comparison switch
+        var isFieldSelector = path.Contains("matchFields", StringComparison.Ordinal);
+        StructureError? operatorError = comparison switch
         {
-            _ when path.Contains("matchFields", StringComparison.Ordinal) => comparison is "In" or "NotIn"
-            && values.Count == 1
-            && condition["key"].GetText() == "metadata.name"
-                ? default(StructureError?)
-                : StructureError.ForValue(
-                    condition,
-                    "key",
-                    "matchFields supports only the key metadata.name, with the operator In or NotIn and exactly one value"
-                ),
+            "In" or "NotIn" when isFieldSelector && values.Count == 1 && condition["key"].GetText() == "metadata.name" => null,
+            _ when isFieldSelector => StructureError.ForValue(
+                condition,
+                "key",
+                "matchFields supports only the key metadata.name, with the operator In or NotIn and exactly one value"
+            ),
             "In" or "NotIn" when values.Count == 0 => StructureError.ForValue(
                 condition,
                 "values",
@@ -95,7 +93,6 @@ internal static class SchedulingValidator
         return ValidateLabels("matchLabels", selector["matchLabels"]).Concat(ValidateValues("matchExpressions", values));
     }
 
-    /// <summary>Validates a field that maps label keys to label values.</summary>
     public static IEnumerable<StructureError> ValidateLabels(string field, YamlNode? map)
     {
         var labels = map.GetSetEntries().ToList();
@@ -140,7 +137,6 @@ internal static class SchedulingValidator
             : [];
     }
 
-    /// <summary>Checks that each <c>except</c> range of an IP block is inside the block's CIDR range.</summary>
     private static IEnumerable<StructureError> ValidateExceptRanges(YamlMapping block)
     {
         if (block["cidr"].GetText() is not { } cidr || !KubernetesText.TryParseCidr(cidr, out var address, out var bits))

@@ -102,7 +102,6 @@ public readonly struct SpecNode(JsonElement element) : IEquatable<SpecNode>
         return new(document.RootElement.Clone());
     }
 
-    /// <summary>Returns a copy of the mapping with the given fields replaced.</summary>
     public SpecNode With(JsonObject fields)
     {
         var copy = JsonNode.Parse(ToString())!.AsObject();

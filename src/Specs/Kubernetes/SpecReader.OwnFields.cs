@@ -10,16 +10,13 @@ public sealed partial class SpecReader
     /// <summary>The rules that the field table refers to by ID.</summary>
     public ImmutableArray<Rule> Rules { get; init; } = [];
 
-    /// <summary>
-    /// Returns a hint for an unknown field, or null if no hint is available. The arguments are the type of the enclosing mapping and the
-    /// field's name.
-    /// </summary>
+    /// <summary>Receives the enclosing type and the name of an unknown field. Returns null if it has no hint.</summary>
     public Func<string, string, string?>? FindOwnFieldHint { get; init; }
 
     /// <summary>
     /// Starts reading the spec of a kind that this operator defines. Each field and its children are validated on first access. A
-    /// validation rule can therefore check whether the fields that were already accessed have errors. <see cref="ValidateRemaining"/> validates the
-    /// remaining fields.
+    /// validation rule can therefore check whether the fields that were already accessed have errors. Call
+    /// <see cref="ValidateRemaining"/> for the other fields.
     /// </summary>
     public SpecSection OpenSection(Fields spec, string type)
     {

@@ -9,7 +9,6 @@ namespace GitOpsOperator.Specs.Kubernetes;
 /// Validates a structure against a field table and applies the API server's defaults. Reports wrong types, unknown fields and fields that
 /// have no effect.
 /// </summary>
-/// <param name="table">The definitions of the types to read.</param>
 /// <param name="advise">Returns the finding to report for a field path, or null if the field needs no finding.</param>
 /// <param name="unknownSeverity">The severity for unknown fields. These fields are skipped regardless of the severity.</param>
 /// <param name="isPatch">True if the structure is a patch. In a patch, null removes a field, and defaults are not applied.</param>
@@ -23,10 +22,7 @@ public sealed partial class SpecReader(
 {
     private static readonly string[] ByteSuffixes = [".memory", ".storage", ".ephemeral-storage", ".sizeLimit"];
 
-    /// <summary>
-    /// Returns a hint for an unknown field that belongs to another kind, or null if no hint is available. The hint is appended to the error
-    /// message.
-    /// </summary>
+    /// <summary>Returns a hint for an unknown field that belongs to another kind, or null.</summary>
     public Func<string, string?>? FindFieldHint { get; init; }
 
     /// <summary>The project and release that define the fields, for kinds of other projects.</summary>
@@ -74,6 +70,13 @@ public sealed partial class SpecReader(
             }
         }
 
+        CompleteAbsentFields(json, mapping, fields, path);
+        ReportStructureErrors(mapping, type, path);
+        json.WriteEndObject();
+    }
+
+    private void CompleteAbsentFields(Utf8JsonWriter json, YamlMapping mapping, ImmutableArray<FieldDefinition> fields, string path)
+    {
         foreach (var field in fields.Where(field => IsAbsent(mapping[field.Name])))
         {
             if (field.Default is { } value)
@@ -96,15 +99,16 @@ public sealed partial class SpecReader(
                 );
             }
         }
+    }
 
+    private void ReportStructureErrors(YamlMapping mapping, string type, string path)
+    {
         foreach (var error in StructureValidator.Validate(type, mapping, path))
         {
             var parent = error.Parent is null ? path : $"{path}.{error.Parent}";
             var errorPath = FindingList.JoinPath(parent, error.Field);
             findings.AddRejection(new(ClaimValidator.GetSeverity(errorPath), error.Node.Location, errorPath, error.Message, error.Rule.Id));
         }
-
-        json.WriteEndObject();
     }
 
     /// <summary>
@@ -265,9 +269,6 @@ public sealed partial class SpecReader(
                 or YamlMapping { Entries.Count: 0 }
                 or YamlSequence { Items.Count: 0 };
 
-    /// <summary>
-    /// Returns true if the quantity at this path is measured in bytes. All built-in resources except CPU are measured in bytes.
-    /// </summary>
     private static bool IsByteQuantity(string path) => ByteSuffixes.Any(name => path.EndsWith(name, StringComparison.Ordinal));
 
     private static bool IsAbsent(YamlNode? node) => node is null or YamlScalar { Type: ScalarType.Null };

@@ -42,7 +42,6 @@ public sealed class SpecSection : Fields
     public SpecSection? GetSection(string name) =>
         this[name] is { IsMapping: true } value ? CreateSection(Mapping[name]!, GetPath(name), GetDefinition(name).Type, value) : null;
 
-    /// <summary>Returns the mappings in a list.</summary>
     public IEnumerable<SpecSection> GetSections(string name)
     {
         var type = ((FieldType.ListType)GetDefinition(name).Type).Item;

@@ -5,9 +5,7 @@ namespace GitOpsOperator.Specs.Kubernetes;
 /// <summary>
 /// An error that would cause the API server to reject an object, even though all of the object's fields have the correct types.
 /// </summary>
-/// <param name="Field">The name of the invalid field.</param>
 /// <param name="Node">The invalid value, or the enclosing structure if the field is missing.</param>
-/// <param name="Message">The problem and its fix.</param>
 internal readonly record struct StructureError(string Field, YamlNode Node, string Message, Rule Rule)
 {
     /// <summary>The path from the validated structure to the field's parent, or null if the field is in the structure itself.</summary>

@@ -30,10 +30,7 @@ internal static class StructureValidator
             _ => SchedulingValidator.Validate(type, structure, path) ?? VolumeValidator.Validate(type, structure, path),
         };
 
-    /// <summary>
-    /// Returns the text of a scalar, or null if the node is not a scalar. The result is also null for a YAML null, because
-    /// <c>SpecReader</c> drops null values.
-    /// </summary>
+    /// <summary>Returns null for a non-scalar, and for a YAML null, because <c>SpecReader</c> drops null values.</summary>
     public static string? GetText(this YamlNode? node) => node is YamlScalar { Type: not ScalarType.Null } scalar ? scalar.Text : null;
 
     /// <summary>Returns the entries whose value is not null. Only these entries are sent to Kubernetes.</summary>
@@ -42,7 +39,6 @@ internal static class StructureValidator
 
     public static bool HasItems(this YamlNode? node) => node is YamlSequence { Items.Count: > 0 };
 
-    /// <summary>Reports an error for each of the given integer fields that is out of range.</summary>
     public static IEnumerable<StructureError> ValidateNumbers(YamlMapping structure, long min, long max, params string[] fields) =>
         fields
             .Where(field => IsOutOfRange(structure[field], min, max))
@@ -69,18 +65,13 @@ internal static class StructureValidator
         && CoreSchema.ParseInteger(text) is var number
         && (number < min || number > max);
 
-    /// <summary>
-    /// Reports empty strings in the given optional fields. For these fields, Kubernetes does not treat an empty string as absent.
-    /// </summary>
+    /// <summary>For optional fields in which Kubernetes does not treat an empty string as absent.</summary>
     public static IEnumerable<StructureError> ValidateOptionsNotEmpty(YamlMapping source, params string[] fields) =>
         fields
             .Where(field => source[field].GetText() is "")
             .Select(field => StructureError.ForValue(source, field, "cannot be empty. Set a value, or remove the field"));
 
-    /// <summary>
-    /// Reports required fields that contain an empty string or an empty list. Use this method only for types in which Kubernetes treats an
-    /// empty value as missing.
-    /// </summary>
+    /// <summary>Use only for types in which Kubernetes treats an empty string or list as missing.</summary>
     public static IEnumerable<StructureError> ValidateFieldsNotEmpty(string type, YamlMapping source) =>
         FieldTable
             .Kubernetes.GetFields(type)

@@ -4,7 +4,6 @@ using static GitOpsOperator.Specs.Kubernetes.StructureValidator;
 
 namespace GitOpsOperator.Specs.Kubernetes;
 
-/// <summary>Validates the paths, modes and contents of the files in a volume.</summary>
 internal static partial class VolumeFileValidator
 {
     /// <summary>0777 in octal.</summary>
@@ -38,9 +37,7 @@ internal static partial class VolumeFileValidator
     private static IEnumerable<StructureError> ValidateFile(YamlMapping file) =>
         ValidateFilePath(file).Concat(ValidateNumbers(file, 0, MaxMode, "mode"));
 
-    /// <summary>
-    /// Validates the path of a file in a volume. The kubelet reserves names that start with two dots for its atomic updates.
-    /// </summary>
+    /// <summary>The kubelet reserves names that start with two dots for its atomic updates.</summary>
     private static IEnumerable<StructureError> ValidateFilePath(YamlMapping file) =>
         ValidateText(
             file,

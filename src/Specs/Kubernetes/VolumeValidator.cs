@@ -79,9 +79,7 @@ internal static class VolumeValidator
         }
     }
 
-    /// <summary>
-    /// Reports a volume that has more than one source. A volume without a source is valid, because it defaults to emptyDir.
-    /// </summary>
+    /// <summary>A volume without a source is valid, because it defaults to emptyDir.</summary>
     private static IEnumerable<StructureError> ValidateSingleSource(YamlMapping parent)
     {
         var fieldNames = FieldTable

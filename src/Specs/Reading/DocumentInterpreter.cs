@@ -12,13 +12,8 @@ public sealed class DocumentInterpreter(
     IManifestRendering? rendering = null
 )
 {
-    /// <summary>The maximum number of characters that a finding quotes from an exception message.</summary>
     private const int MaxErrorLength = 200;
 
-    /// <summary>
-    /// Returns the manifest with its errors and warnings. If the document is a Kubernetes list, each item is returned as a separate
-    /// manifest.
-    /// </summary>
     public IEnumerable<(ReadDocument Document, FindingList Findings)> Read(YamlDocument yaml, SourceLocation partStart, string blobId)
     {
         if (yaml.Root is not YamlMapping root)
@@ -38,14 +33,17 @@ public sealed class DocumentInterpreter(
             return [(new(null, yaml.Root?.Location ?? partStart, null), yaml.Findings)];
         }
 
-        if (root.IsComplete && recognizer.IsList(root))
+        if (!recognizer.IsList(root))
         {
-            return ReadItems(root, yaml.Findings, blobId);
+            return [(Read(root, yaml.Findings, blobId), yaml.Findings)];
         }
 
-        return root.IsComplete || !recognizer.IsList(root)
-            ? [(Read(root, yaml.Findings, blobId), yaml.Findings)]
-            : [(new(null, root.Location, null), yaml.Findings)];
+        if (!root.IsComplete)
+        {
+            return [(new(null, root.Location, null), yaml.Findings)];
+        }
+
+        return ReadItems(root, yaml.Findings, blobId);
     }
 
     private List<(ReadDocument, FindingList)> ReadItems(YamlMapping list, FindingList findings, string blobId)
@@ -159,7 +157,8 @@ public sealed class DocumentInterpreter(
             document.Findings.AddError(
                 document.GetLocation("spec"),
                 document.GetPath("spec"),
-                $"internal error while reading the manifest: {exception.GetType().Name}: {DisplayText.Shorten(exception.Message, MaxErrorLength)}. "
+                $"internal error while reading the manifest: {exception.GetType().Name}: "
+                    + $"{DisplayText.Shorten(exception.Message, MaxErrorLength)}. "
                     + "Revert the last change to this manifest, and report this bug to the operator's maintainers",
                 DocumentRules.ReaderFailed
             );
@@ -170,9 +169,9 @@ public sealed class DocumentInterpreter(
     private DocumentKind? FindKind(Fields document, FindingList findings)
     {
         var isComplete = document.Mapping.IsComplete;
-        var kindNames = kinds.Select(kind => kind.Name).Distinct().ToArray();
-        var kindName = (document.Mapping["kind"] as YamlScalar)?.Text;
-        if (document.Mapping["apiVersion"] is null && isComplete && !TargetsOperator(document.Mapping, kindNames, kindName))
+        var allKindNames = kinds.Select(kind => kind.Name).Distinct().ToArray();
+        var rawKindName = (document.Mapping["kind"] as YamlScalar)?.Text;
+        if (document.Mapping["apiVersion"] is null && isComplete && !TargetsOperator(document.Mapping, allKindNames, rawKindName))
         {
             findings.Clear();
             findings.Warn(
@@ -184,39 +183,24 @@ public sealed class DocumentInterpreter(
             return null;
         }
 
-        var versionAdvice = $"Use {(kinds.FirstOrDefault(kind => kind.Name == kindName) ?? kinds[0]).ApiVersion}";
+        var versionAdvice = $"Use {(kinds.FirstOrDefault(kind => kind.Name == rawKindName) ?? kinds[0]).ApiVersion}";
         var apiVersion = document.ReadText("apiVersion", versionAdvice);
         var group = apiVersion is null ? null : DocumentRecognizer.GetGroup(apiVersion);
-        var groupKinds = kinds.Where(kind => kind.ApiGroup == group).ToArray();
-        kindNames = groupKinds.Length == 0 ? kindNames : [.. groupKinds.Select(kind => kind.Name)];
-        kindName = document.ReadText("kind", $"Use one of {string.Join(", ", kindNames)}");
+        var groupKindNames = kinds.Where(kind => kind.ApiGroup == group).Select(kind => kind.Name).ToArray();
+        var kindNames = groupKindNames.Length == 0 ? allKindNames : groupKindNames;
+        var kindName = document.ReadText("kind", $"Use one of {string.Join(", ", kindNames)}");
         if (!isComplete)
         {
-            return apiVersion is not null && kindName is not null
-                ? kinds.FirstOrDefault(kind => kind.ApiVersion == apiVersion && kind.Name == kindName)
-                : null;
+            return kinds.FirstOrDefault(kind => kind.ApiVersion == apiVersion && kind.Name == kindName);
         }
 
         if (apiVersion is null && !document.Has("apiVersion"))
         {
-            document.ReportMissing("apiVersion", versionAdvice);
-            if (FindMisspelling(document.Mapping, "apiVersion") is { } misspelling)
-            {
-                document.Findings.AddError(
-                    misspelling.Key.Location,
-                    document.GetPath(misspelling.Key.Text),
-                    "unknown field. Did you mean \"apiVersion\"?",
-                    DocumentRules.UnknownField
-                );
-            }
-
+            ReportMissingVersion(document, versionAdvice);
             return null;
         }
 
-        if (
-            apiVersion is not null
-            && (DocumentRecognizer.IsMisspelledGroup(apiVersion) || recognizer.IsMisplaced(apiVersion, kindName ?? ""))
-        )
+        if (apiVersion is not null && IsWrongGroup(apiVersion, kindName))
         {
             document.AddError(
                 "apiVersion",
@@ -231,12 +215,30 @@ public sealed class DocumentInterpreter(
             document.ReportMissing("kind", $"Use one of {string.Join(", ", kindNames)}");
         }
 
-        if (apiVersion is null || kindName is null)
-        {
-            return null;
-        }
+        return apiVersion is null || kindName is null ? null : ResolveKind(document, apiVersion, kindName, kindNames);
+    }
 
-        var namedKinds = groupKinds.Where(kind => kind.Name == kindName).ToArray();
+    private bool IsWrongGroup(string apiVersion, string? kindName) =>
+        DocumentRecognizer.IsMisspelledGroup(apiVersion) || recognizer.IsMisplaced(apiVersion, kindName ?? "");
+
+    private static void ReportMissingVersion(Fields document, string versionAdvice)
+    {
+        document.ReportMissing("apiVersion", versionAdvice);
+        if (FindMisspelling(document.Mapping, "apiVersion") is { } misspelling)
+        {
+            document.Findings.AddError(
+                misspelling.Key.Location,
+                document.GetPath(misspelling.Key.Text),
+                "unknown field. Did you mean \"apiVersion\"?",
+                DocumentRules.UnknownField
+            );
+        }
+    }
+
+    private DocumentKind? ResolveKind(Fields document, string apiVersion, string kindName, string[] kindNames)
+    {
+        var group = DocumentRecognizer.GetGroup(apiVersion);
+        var namedKinds = kinds.Where(kind => kind.ApiGroup == group && kind.Name == kindName).ToArray();
         if (namedKinds.Length == 0)
         {
             document.AddError(

@@ -115,10 +115,7 @@ public sealed partial class DocumentRecognizer(ImmutableArray<DocumentKind> kind
     /// <summary>Returns whether the document is a list of objects, such as the output of <c>kubectl get -o yaml</c>.</summary>
     public bool IsList(YamlMapping root) => IsList(GetText(root, "apiVersion"), GetText(root, "kind"));
 
-    /// <summary>
-    /// Returns true if the API group is a likely misspelling of this operator's group. If such manifests were ignored, the operator would
-    /// silently treat the cluster as removed from Git.
-    /// </summary>
+    /// <summary>If such manifests were ignored, the operator would silently treat the cluster as removed from Git.</summary>
     public static bool IsMisspelledGroup(string apiVersion) =>
         GetGroup(apiVersion) is { Length: < 60 } group
         && group != DocumentKind.Group
@@ -132,9 +129,6 @@ public sealed partial class DocumentRecognizer(ImmutableArray<DocumentKind> kind
 
     public static string GetGroup(string apiVersion) => apiVersion.IndexOf('/') is >= 0 and var slash ? apiVersion[..slash] : apiVersion;
 
-    /// <summary>
-    /// Returns true if <c>kind</c> is one of this operator's kinds, but <c>apiVersion</c> names a built-in Kubernetes API group.
-    /// </summary>
     public bool IsMisplaced(string apiVersion, string kind) =>
         _ownNames.Contains(kind)
         && (

@@ -5,7 +5,7 @@ namespace GitOpsOperator.Specs.Reading;
 
 /// <summary>
 /// Reads typed values from one YAML mapping of a manifest and reports invalid fields. Reading a field marks it as known, and
-/// <see cref="ReportUnknownFields"/> reports all other fields as unknown. The fields of each kind's spec are defined in a <c>FieldTable</c>.
+/// <see cref="ReportUnknownFields"/> reports all other fields as unknown. Spec fields are defined in a <c>FieldTable</c>.
 /// </summary>
 public class Fields(YamlMapping mapping, string path, FindingList findings)
 {
@@ -57,16 +57,11 @@ public class Fields(YamlMapping mapping, string path, FindingList findings)
             ? scalar.Text
             : null;
 
-    /// <summary>
-    /// Returns a nested mapping, or null if the field is absent or null. If the field has any other type, reports an error and returns
-    /// null.
-    /// </summary>
+    /// <summary>Returns null if the field is absent, null or of another type. Another type is reported as an error.</summary>
     public Fields? ReadMapping(string name, string advice) =>
         Read<YamlMapping>(name, advice) is { } nested ? new(nested, GetPath(name), findings) : null;
 
-    /// <summary>
-    /// Returns a list, or null if the field is absent or null. If the field has any other type, reports an error and returns null.
-    /// </summary>
+    /// <summary>Returns null if the field is absent, null or of another type. Another type is reported as an error.</summary>
     public YamlSequence? ReadList(string name, string advice) => Read<YamlSequence>(name, advice);
 
     public string? ReadNodeText(YamlNode node, string field, string advice)

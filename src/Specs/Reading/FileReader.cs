@@ -28,9 +28,7 @@ public sealed class FileReader(ImmutableArray<DocumentKind> kinds, ReadingLimits
     /// <summary>The start of a file that git-crypt has encrypted.</summary>
     private static ReadOnlySpan<byte> GitCryptHeader => "\0GITCRYPT\0"u8;
 
-    /// <summary>
-    /// The IDs of the rules that limit a document's size. Violations of these rules are not reported for the documents of other tools.
-    /// </summary>
+    /// <summary>Violations of these rules are not reported for the documents of other tools.</summary>
     private static readonly string[] LimitRuleIds = [DocumentRules.TooDeep.Id, DocumentRules.TooManyNodes.Id];
 
     private readonly DocumentRecognizer _recognizer = new(kinds);
@@ -40,7 +38,10 @@ public sealed class FileReader(ImmutableArray<DocumentKind> kinds, ReadingLimits
     /// A callback that receives the estimated memory use of each parsed document in bytes. The callback can throw an exception to abort the
     /// read.
     /// </param>
-    public FileContent Read(SourceFile file, Action<long>? trackMemory = null)
+    public FileContent Read(SourceFile file, Action<long>? trackMemory = null) => CheckFile(file) ?? DecodeAndRead(file, trackMemory);
+
+    /// <summary>Returns the rejection, or null if the file may be decoded.</summary>
+    private FileContent? CheckFile(SourceFile file)
     {
         if (file.Path.EnumerateRunes().Any(rune => !DisplayText.IsVisible(rune)))
         {
@@ -72,6 +73,12 @@ public sealed class FileReader(ImmutableArray<DocumentKind> kinds, ReadingLimits
             );
         }
 
+        return null;
+    }
+
+    private FileContent DecodeAndRead(SourceFile file, Action<long>? trackMemory)
+    {
+        var start = new SourceLocation(file.Path, 1, 1);
         if (YamlText.Decode(file.Content.Span, out var badOffset) is not { } text)
         {
             var position = badOffset < file.Content.Length ? $"byte 0x{file.Content.Span[badOffset]:X2}" : "the end of the file";
@@ -107,6 +114,11 @@ public sealed class FileReader(ImmutableArray<DocumentKind> kinds, ReadingLimits
             );
         }
 
+        return ReadDocuments(file, text, trackMemory);
+    }
+
+    private FileContent ReadDocuments(SourceFile file, string text, Action<long>? trackMemory)
+    {
         var documents = ImmutableArray.CreateBuilder<ReadDocument>();
         var findings = ImmutableArray.CreateBuilder<Finding>();
         var interpreter = new DocumentInterpreter(kinds, _recognizer, limits.DocumentsPerFile, file.Rendering);

@@ -14,10 +14,7 @@ public static partial class HostName
     /// <summary>Returns a DNS name or IP address in the form that certificates use, or null if the text is neither.</summary>
     public static string? Normalize(string text) => ParseAddress(text) ?? ParseDnsName(text.ToLowerInvariant());
 
-    /// <summary>
-    /// Returns true if a dot-separated label of the name exceeds the DNS length limit (RFC 1035, 2.3.4). A certificate cannot contain such
-    /// a name.
-    /// </summary>
+    /// <summary>A certificate cannot contain a name whose label exceeds the DNS limit (RFC 1035, 2.3.4).</summary>
     public static bool HasLongLabel(string name) => name.Split('.').Any(label => label.Length > MaxLabelLength);
 
     /// <summary>Parses an IP address in any form that .NET accepts, such as <c>10.1</c> or <c>[::1]</c>.</summary>

@@ -30,25 +30,17 @@ public sealed partial class ManifestFilter
         _markers = [.. _groups, .. kinds.Where(kind => kind.ApiGroup == DocumentKind.Group).Select(kind => kind.Name)];
     }
 
-    /// <summary>The Helm charts whose installations can be migrated to this operator.</summary>
     public ImmutableArray<string> MigratableCharts { get; }
 
     public bool IsOwnKind(string kind) => _kinds.Contains(kind);
 
     public bool IsClusterKind(string kind) => _clusterKinds.Contains(kind);
 
-    /// <summary>
-    /// Returns true if the text contains the name of one of this operator's API groups or kinds. The check is a substring search and does
-    /// not parse the text.
-    /// </summary>
     public bool MentionsOwnKind(string text) => _markers.Any(marker => text.Contains(marker, StringComparison.Ordinal));
 
-    /// <summary>
-    /// Returns true if the text contains a manifest that the operator reads or warns about. Malformed manifests also count.
-    /// </summary>
+    /// <summary>Also counts malformed manifests, and manifests that the operator only warns about.</summary>
     public bool ContainsOwnManifest(string text) => MentionsOwnKind(text) && DocumentSplitter.Split(text).Exists(IsOwnManifest);
 
-    /// <summary>Returns true if the file is a Helm template that declares none of the operator's kinds.</summary>
     public bool IsForeignHelmTemplate(string path, string text) =>
         text.Contains("{{", StringComparison.Ordinal)
         && ($"/{path}".Contains("/templates/", StringComparison.Ordinal) || HelmExpressionRegex().IsMatch(text))

@@ -25,10 +25,7 @@ public static class MemoryEstimate
 
     public static long MeasureFinding(Finding finding) => PerEntry + MeasureText(finding.Message.Length + finding.Field.Length);
 
-    /// <summary>
-    /// Returns the estimated memory use of the given field paths. The values of the fields are excluded, because they are shared with other
-    /// manifests.
-    /// </summary>
+    /// <summary>Excludes the values of the fields, because they are shared with other manifests.</summary>
     public static long MeasurePaths(IEnumerable<string> paths) => paths.Sum(path => PerEntry + MeasureText(path.Length));
 
     private static long MeasureNode(YamlNode? node, int pathLength) =>

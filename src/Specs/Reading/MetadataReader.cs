@@ -127,9 +127,6 @@ public static partial class MetadataReader
         return pairs.ToImmutable();
     }
 
-    /// <summary>
-    /// Checks that a label or annotation is valid in Kubernetes and does not use the reserved prefix <c>gitops-operator.dev/</c>.
-    /// </summary>
     public static void CheckPair(Fields pairs, YamlScalar key, string value, bool isLabel)
     {
         if (isLabel)

@@ -2,9 +2,7 @@ using System.Text.RegularExpressions;
 
 namespace GitOpsOperator.Specs.Reading;
 
-/// <summary>The validation settings for the <c>metadata</c> of a kind.</summary>
 /// <param name="Noun">The noun that messages use for a resource of this kind.</param>
-/// <param name="NameAdvice">The text that describes valid names in error messages.</param>
 /// <param name="IgnoredFields">
 /// The <c>metadata</c> fields to ignore. Kubernetes sets these fields, so they appear in exported manifests.
 /// </param>
@@ -22,9 +20,7 @@ public sealed partial record MetadataStyle(
     public ImmutableSortedDictionary<string, ImmutableArray<string>> OwnAnnotations { get; init; } =
         ImmutableSortedDictionary<string, ImmutableArray<string>>.Empty;
 
-    /// <summary>
-    /// The fields that the API server sets. Generated and exported manifests often contain them, but they have no effect in Git.
-    /// </summary>
+    /// <summary>Generated and exported manifests often contain these fields, but they have no effect in Git.</summary>
     public static readonly ImmutableArray<string> ServerSetFields =
     [
         "creationTimestamp",

@@ -2,7 +2,6 @@ using GitOpsOperator.Specs.Yaml;
 
 namespace GitOpsOperator.Specs.Reading;
 
-/// <summary>Validates Kubernetes quantities, such as <c>500m</c> and <c>1Gi</c>.</summary>
 internal static class QuantityValidator
 {
     public const string Advice = "specify a quantity such as 500m, 2, 512Mi or 1.5Gi";
@@ -51,7 +50,6 @@ internal static class QuantityValidator
         return null;
     }
 
-    /// <param name="resource">The name of the resource, such as <c>memory</c>.</param>
     /// <returns>The validation error, or null if the request does not exceed the limit.</returns>
     public static (string Message, Rule Rule)? ValidateRequest(string resource, Quantity request, Quantity limit) =>
         request > limit

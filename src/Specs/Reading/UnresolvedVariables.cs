@@ -15,9 +15,7 @@ internal static partial class UnresolvedVariables
     /// </summary>
     private const int MaxChecked = 30;
 
-    /// <summary>
-    /// The container fields that are not checked, because Kubernetes and shells expand their own variables in these fields.
-    /// </summary>
+    /// <summary>Not checked, because Kubernetes and shells expand their own variables in these fields.</summary>
     private static readonly string[] ContainerFields = ["command", "args", "env"];
 
     public static void Warn(YamlMapping manifest, FindingList findings)

@@ -12,9 +12,7 @@ public enum ScalarType
     Number,
 }
 
-/// <summary>
-/// Resolves the type of a plain scalar according to the YAML 1.2 core schema (https://yaml.org/spec/1.2.2/#1032-tag-resolution).
-/// </summary>
+/// <summary>The YAML 1.2 core schema (https://yaml.org/spec/1.2.2/#1032-tag-resolution).</summary>
 public static partial class CoreSchema
 {
     public static ScalarType ResolveType(string text) =>
@@ -34,7 +32,6 @@ public static partial class CoreSchema
     /// </summary>
     public static bool IsAmbiguous(string text) => text.Length <= 100 && AmbiguousPattern().IsMatch(text);
 
-    /// <summary>Returns the value of a scalar whose type is <see cref="ScalarType.Integer"/>.</summary>
     public static BigInteger ParseInteger(string text) =>
         text switch
         {

@@ -72,7 +72,6 @@ public sealed class FindingList
 
     public void Clear() => _findings.Clear();
 
-    /// <summary>Sets the location of all findings to the given location.</summary>
     public void MoveTo(SourceLocation location)
     {
         for (var index = 0; index < _findings.Count; index++)

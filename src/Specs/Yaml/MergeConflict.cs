@@ -1,6 +1,5 @@
 namespace GitOpsOperator.Specs.Yaml;
 
-/// <summary>Detects Git merge conflict markers that were committed by mistake.</summary>
 internal static class MergeConflict
 {
     private const string StartMarker = "<<<<<<< ";

@@ -14,9 +14,6 @@ internal static class NoBreakSpace
     /// <summary>The maximum number of lines between a no-break space and the parser error that it causes.</summary>
     private const int MaxLineDistance = 2;
 
-    /// <summary>
-    /// Returns whether unquoted text has a no-break space at a position where YAML would require or trim a regular space.
-    /// </summary>
     public static bool IsMisread(ReadOnlySpan<char> plain) => FindMisread(plain) >= 0;
 
     /// <summary>

@@ -9,7 +9,6 @@ namespace GitOpsOperator.Specs.Yaml;
 /// </summary>
 public static partial class Template
 {
-    /// <summary>The maximum number of characters to inspect in a value.</summary>
     private const int MaxLength = 1000;
 
     private const string Explanation = "a template expression, and the operator does not render templates. Commit the rendered manifest";

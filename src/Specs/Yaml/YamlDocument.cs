@@ -78,13 +78,8 @@ public sealed class YamlDocument
         return document;
     }
 
-    /// <summary>Replaces the tree with an edited copy.</summary>
     public void ReplaceRoot(YamlNode root) => Root = root;
 
-    /// <summary>
-    /// Reports a syntax error. If a common mistake is detected, the message describes that mistake. Otherwise, the parser's message is
-    /// used.
-    /// </summary>
     private void ReportSyntaxError(YamlException exception)
     {
         // YamlDotNet reports a tab error at the start of the enclosing mapping, so search for the tab's real position.
@@ -231,9 +226,7 @@ public sealed class YamlDocument
         }
     }
 
-    /// <summary>
-    /// Resolves an alias and counts its expanded size against the limits. Nine lines of aliases can expand to a billion values.
-    /// </summary>
+    /// <summary>Counts the expanded size against the limits. Nine lines of aliases can expand to a billion values.</summary>
     private YamlNode ResolveAlias(string name, int depth, SourceLocation location)
     {
         _hasAliases = true;
@@ -296,7 +289,11 @@ public sealed class YamlDocument
         {
             // The node limit applies separately to each item of a Kubernetes list. If the list uses aliases, all items share one limit, so
             // that the aliases cannot expand too far.
-            _nodes = depth == 1 && _fieldPath is ["items"] && !_hasAliases ? 0 : _nodes;
+            if (depth == 1 && _fieldPath is ["items"] && !_hasAliases)
+            {
+                _nodes = 0;
+            }
+
             _fieldPath.Add($"[{sequence.Items.Count}]");
             sequence.Items.Add(ReadNode(depth + 1, _ => { }));
             PopField();

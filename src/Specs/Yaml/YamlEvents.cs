@@ -52,7 +52,6 @@ public sealed class YamlEvents(string text)
         }
     }
 
-    /// <summary>Skips the mapping or list that starts at the current event.</summary>
     public void SkipStructure()
     {
         var depth = 0;

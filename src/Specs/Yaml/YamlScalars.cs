@@ -1,6 +1,5 @@
 namespace GitOpsOperator.Specs.Yaml;
 
-/// <summary>Searches a YAML tree for scalars.</summary>
 public static class YamlScalars
 {
     /// <summary>Returns the keys and values that match a condition, each with the path of its field.</summary>

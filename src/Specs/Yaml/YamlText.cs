@@ -5,7 +5,6 @@ using YamlDotNet.Core;
 
 namespace GitOpsOperator.Specs.Yaml;
 
-/// <summary>Decodes UTF-8 files and locates invalid bytes and hidden characters.</summary>
 public static class YamlText
 {
     public static string? Decode(ReadOnlySpan<byte> bytes, out int badOffset)

@@ -3,16 +3,11 @@ namespace GitOpsOperator.Sync.Budgets;
 /// <summary>Lets one repository claim bytes from a <see cref="SharedBudget"/>.</summary>
 public sealed class BudgetAccount(SharedBudget budget, string repository)
 {
-    /// <summary>
-    /// The number of bytes that the repository can claim now. This includes the repository's guaranteed share and the unused part of the
-    /// shared pool.
-    /// </summary>
     public long AvailableBytes => budget.GetAvailableBytes(repository, fraction: 1, withTemporary: true);
 
     /// <summary>The number of bytes that will be available to the repository after all temporary claims are released.</summary>
     public long LongTermAvailableBytes => budget.GetAvailableBytes(repository, fraction: 1, withTemporary: false);
 
-    /// <summary>The number of unused bytes in the repository's guaranteed share of the budget.</summary>
     public long AvailableInShare => Math.Max(0, budget.Share - budget.GetUsedBytes(repository));
 
     /// <summary>Creates an empty claim for long-lived data.</summary>
@@ -21,10 +16,7 @@ public sealed class BudgetAccount(SharedBudget budget, string repository)
     /// <summary>Creates an empty temporary claim, which the caller releases when its operation finishes.</summary>
     public BudgetClaim CreateTemporaryClaim() => new(budget, repository, isTemporary: true);
 
-    /// <summary>
-    /// Returns a message that explains why the budget rejected a claim. The message includes the limit and the repository's share. The
-    /// message has no trailing period.
-    /// </summary>
+    /// <summary>The message has no trailing period.</summary>
     /// <param name="availableBytes">The number of bytes that were available to the claim.</param>
     public string DescribeShortage(long availableBytes) => budget.DescribeShortage(repository, availableBytes);
 }

@@ -36,10 +36,7 @@ public sealed class BudgetClaim : IDisposable
         return true;
     }
 
-    /// <summary>
-    /// Grows the claim by the requested number of bytes, or by fewer bytes if the budget has less room. Returns the number of bytes
-    /// granted.
-    /// </summary>
+    /// <summary>Returns the number of bytes granted.</summary>
     /// <param name="fraction">The fraction of the budget that this request may use, from 0 to 1.</param>
     public long GrowUpTo(long desiredBytes, double fraction = 1) => Grow(minBytes: 0, maxBytes: desiredBytes, fraction);
 

@@ -2,6 +2,5 @@ namespace GitOpsOperator.Sync.Budgets;
 
 public static class ByteCount
 {
-    /// <summary>Formats bytes as mebibytes, for messages.</summary>
     public static string Format(long bytes) => string.Create(CultureInfo.InvariantCulture, $"{bytes / (1024.0 * 1024):0.#} MiB");
 }

@@ -1,8 +1,6 @@
 namespace GitOpsOperator.Sync.Budgets;
 
-/// <summary>
-/// Reads the memory usage of processes from <c>/proc</c>. Mapped files are excluded, because the kernel can evict their pages.
-/// </summary>
+/// <summary>Excludes mapped files, because the kernel can evict their pages.</summary>
 internal static class ProcessMemory
 {
     /// <summary>Returns the memory usage of one process in bytes, or 0 if the process has exited.</summary>
@@ -14,10 +12,7 @@ internal static class ProcessMemory
             : 0;
     }
 
-    /// <summary>
-    /// Returns the combined memory usage of a process and its descendants, in bytes. A child process is counted only if the main thread of
-    /// its parent started it.
-    /// </summary>
+    /// <summary>Returns bytes. A child process is counted only if the main thread of its parent started it.</summary>
     public static long MeasureTree(int process) =>
         Measure(process) + ReadNumbers($"/proc/{process}/task/{process}/children").Sum(child => MeasureTree((int)child));
 

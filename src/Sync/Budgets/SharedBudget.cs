@@ -29,9 +29,7 @@ public sealed class SharedBudget(string resource, string option, long bytes, dou
         }
     }
 
-    /// <summary>Returns the number of additional bytes that a repository can claim.</summary>
     /// <param name="fraction">The fraction of the budget to treat as the limit.</param>
-    /// <param name="withTemporary">True to count temporary claims as used bytes.</param>
     internal long GetAvailableBytes(string repository, double fraction, bool withTemporary)
     {
         var share = (long)(Share * fraction);
@@ -45,10 +43,7 @@ public sealed class SharedBudget(string resource, string option, long bytes, dou
         long CountBytes(Usage usage) => withTemporary ? usage.Total : usage.LongTerm;
     }
 
-    /// <summary>
-    /// Grants up to <c>maxBytes</c> bytes and returns the number of bytes granted. Returns 0 if fewer than <paramref name="minBytes"/> bytes are
-    /// available.
-    /// </summary>
+    /// <summary>Returns the number of bytes granted, or 0 if fewer than <paramref name="minBytes"/> bytes are available.</summary>
     internal long Grant(string repository, long minBytes, long maxBytes, double fraction, bool isTemporary)
     {
         lock (_lock)
@@ -76,7 +71,8 @@ public sealed class SharedBudget(string resource, string option, long bytes, dou
     /// <summary>Explains a rejected claim without revealing the names or the usage of other repositories.</summary>
     internal string DescribeShortage(string repository, long availableBytes) =>
         $"only {ByteCount.Format(availableBytes)} of the {resource} budget ({option}) is available. This repository uses "
-        + $"{ByteCount.Format(GetUsedBytes(repository))} and is guaranteed {ByteCount.Format(Share)} of the {ByteCount.Format(Bytes)} total";
+        + $"{ByteCount.Format(GetUsedBytes(repository))} and is guaranteed {ByteCount.Format(Share)} "
+        + $"of the {ByteCount.Format(Bytes)} total";
 
     private sealed class Usage
     {

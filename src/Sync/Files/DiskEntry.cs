@@ -26,7 +26,7 @@ internal sealed class DiskEntry(FileSystemInfo item, bool isRoot = false) : Sour
             ? folder
                 .EnumerateFileSystemInfos()
                 .Where(entry => entry.Name != GitFolder)
-                .OrderBy(entry => entry is DirectoryInfo ? $"{entry.Name}/" : entry.Name, StringComparer.Ordinal)
+                .OrderBy(GetSortKey, StringComparer.Ordinal)
                 .Select(entry => new DiskEntry(entry))
             : [];
 
@@ -51,6 +51,8 @@ internal sealed class DiskEntry(FileSystemInfo item, bool isRoot = false) : Sour
         var content = File.ReadAllBytes(item.FullName);
         return (ComputeBlobId(content), content);
     }
+
+    private static string GetSortKey(FileSystemInfo entry) => entry is DirectoryInfo ? $"{entry.Name}/" : entry.Name;
 
     /// <summary>Computes the Git blob ID, so that a manifest has the same ID before and after it is committed.</summary>
 #pragma warning disable CA5350 // Git object IDs use SHA-1. This code does not rely on the hash for security.

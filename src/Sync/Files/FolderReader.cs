@@ -32,18 +32,10 @@ internal sealed class FolderReader(Repository repository, RepositoryLimits limit
     /// </summary>
     public ManifestFilter? Filter { get; init; }
 
-    /// <summary>
-    /// Returns true if the file at the given path should be read. By default, a JSON file is kept only if it also contains a manifest for
-    /// this operator.
-    /// </summary>
     public Func<string, bool> ReadsFile { get; init; } = DocumentReader.IsDocumentFile;
 
-    /// <summary>Returns true if the subfolder at the given path should be read.</summary>
     public Func<string, bool> ReadsFolder { get; init; } = _ => true;
 
-    /// <summary>
-    /// Receives the text of a JSON file that contains no manifest for this operator. Returns true to keep the file anyway.
-    /// </summary>
     public Func<string, bool> KeepsJson { get; init; } = _ => false;
 
     public Func<ReadOnlySpan<byte>, string> Decode { get; init; } = Encoding.UTF8.GetString;
@@ -78,18 +70,17 @@ internal sealed class FolderReader(Repository repository, RepositoryLimits limit
             return RevisionFiles.TooLarge.Create(name, exception.Message);
         }
 
+        var displayPath = path.Length == 0 ? "/" : path;
         return _files.Count == 0 && _refused.Count == 0
             ? new RevisionFiles.Empty(
-                $"No YAML files were found under '{(path.Length == 0 ? "/" : path)}' in {name}, so no changes are applied. "
+                $"No YAML files were found under '{displayPath}' in {name}, so no changes are applied. "
                     + "If you meant to stop managing the last cluster, add a placeholder YAML file that contains only a comment.",
                 _findings.ToImmutable()
             )
             : new RevisionFiles.Read(_files.ToImmutable(), _findings.ToImmutable(), _refused.ToImmutable());
     }
 
-    /// <summary>
-    /// Loads the ignore files from the parent folders of the path, because their patterns also apply to the files under the path.
-    /// </summary>
+    /// <summary>The patterns of parent folders also apply to the files under the path.</summary>
     private void LoadParentIgnoreFiles(SourceEntry root, string path)
     {
         for (var end = path.Length == 0 ? -1 : 0; end >= 0; end = path.IndexOf('/', end + 1))

@@ -22,9 +22,7 @@ internal sealed class GitEntry(Repository repository, TreeEntry entry) : SourceE
 
     public override IEnumerable<SourceEntry> Entries => Kind == SourceEntryKind.Folder ? List(repository, (Tree)entry.Target) : [];
 
-    /// <summary>
-    /// The size of the blob, read from the Git object's header. The blob itself is not loaded, because it may be several gigabytes long.
-    /// </summary>
+    /// <summary>Reads only the object's header, because the blob may be several gigabytes long.</summary>
     public override long? Size =>
         Kind == SourceEntryKind.File
         && repository.ObjectDatabase.RetrieveObjectMetadata(entry.Target.Id) is { Type: ObjectType.Blob } metadata

@@ -17,7 +17,6 @@ internal sealed class IgnoreFiles(Repository repository)
     /// <summary>The maximum size of an ignore file, in bytes. Typical ignore files are much smaller.</summary>
     public const int MaxBytes = 64 * 1024;
 
-    /// <summary>True if any ignore patterns are loaded. If false, the caller does not need to check paths against the patterns.</summary>
     public bool HasPatterns { get; private set; }
 
     /// <param name="folder">The path from the repository root, without a trailing slash. It is empty for the root.</param>

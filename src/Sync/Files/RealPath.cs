@@ -3,7 +3,6 @@ namespace GitOpsOperator.Sync.Files;
 /// <summary>Resolves symbolic links, so that folder paths can be compared. On macOS, even the temporary folder is behind a link.</summary>
 public static class RealPath
 {
-    /// <summary>Returns the absolute path with all symbolic links to folders resolved.</summary>
     public static string Resolve(string path)
     {
         var folder = new DirectoryInfo(Path.GetFullPath(path));

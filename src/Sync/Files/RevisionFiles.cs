@@ -1,28 +1,24 @@
 namespace GitOpsOperator.Sync.Files;
 
-/// <summary>
-/// The result of reading the manifest files at one revision. Only a <see cref="Read"/> result describes the desired state.
-/// </summary>
+/// <summary>Only a <see cref="Read"/> result describes the desired state.</summary>
 public abstract record RevisionFiles
 {
     public const string LinkRule = "entry-symlink";
 
     private RevisionFiles() { }
 
-    /// <summary>
-    /// Returns a build failure if manifests have disappeared because their source is newly skipped. The source can be a Flux, Argo CD or
-    /// Kustomize source. Otherwise, returns this object.
-    /// </summary>
     /// <param name="exists">Returns true if this revision has a file at the path.</param>
-    public RevisionFiles RejectLostSource(SourceSummary before, Func<string, bool> exists) =>
-        this is Read files
-        && files.Sources.FindLostSource(
-            before,
-            path => exists(path) && !files.Refused.Contains(path) && !files.Files.Any(file => file.Path == path)
-        )
-            is { } error
-            ? new BuildFailed(error)
-            : this;
+    public RevisionFiles RejectLostSource(SourceSummary before, Func<string, bool> exists)
+    {
+        if (this is not Read files)
+        {
+            return this;
+        }
+
+        return files.Sources.FindLostSource(before, IsOmitted) is { } error ? new BuildFailed(error) : this;
+
+        bool IsOmitted(string path) => exists(path) && !files.Refused.Contains(path) && !files.Files.Any(file => file.Path == path);
+    }
 
     /// <param name="Findings">The errors and warnings. A file or folder with an error was not read.</param>
     /// <param name="Refused">The files and folders that were not read. Their last known good content remains in effect.</param>
@@ -43,7 +39,6 @@ public abstract record RevisionFiles
         /// </summary>
         public ImmutableHashSet<string> Entries { get; init; } = [];
 
-        /// <summary>Returns whether a finding is the warning for a skipped symbolic link or submodule.</summary>
         public static bool IsSkipped(Finding finding) =>
             finding is { Severity: FindingSeverity.Warning, Rule: LinkRule or "entry-submodule" };
     }
@@ -52,10 +47,7 @@ public abstract record RevisionFiles
     /// <param name="Message">The cause, the effect and the fix, as complete sentences.</param>
     public abstract record Unusable(string Message) : RevisionFiles;
 
-    /// <summary>
-    /// The configured path does not exist at this revision. The operator makes no changes and does not treat the clusters as removed from
-    /// Git.
-    /// </summary>
+    /// <summary>The operator does not treat the clusters as removed from Git.</summary>
     public sealed record PathMissing(string Message) : Unusable(Message);
 
     /// <summary>

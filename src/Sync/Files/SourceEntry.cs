@@ -13,7 +13,6 @@ internal abstract class SourceEntry
     /// <summary>The size of the file in bytes, determined without reading the file. Null if the content is missing.</summary>
     public abstract long? Size { get; }
 
-    /// <summary>Returns the file's Git blob ID and content.</summary>
     public abstract (string BlobId, byte[] Content) Read();
 
     /// <summary>Returns the entry at a relative path, or null if the path does not exist.</summary>
@@ -22,7 +21,6 @@ internal abstract class SourceEntry
     /// <summary>Looks up a child of this folder by name without listing the folder. Returns null if the child does not exist.</summary>
     public abstract SourceEntry? FindChild(string name);
 
-    /// <summary>Returns the target of a symbolic link.</summary>
     public virtual string ReadLink() => throw new InvalidOperationException($"{Name} is not a symbolic link");
 }
 

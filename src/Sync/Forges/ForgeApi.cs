@@ -22,7 +22,6 @@ internal sealed class ForgeApi
     private readonly ForgeCredentials _credentials;
     private (string? Token, string Name)? _login;
 
-    /// <param name="network">The innermost HTTP handler, which tests can replace.</param>
     public ForgeApi(ForgeOptions options, ForgeApiConventions conventions, TimeProvider time, HttpMessageHandler? network = null)
     {
         _options = options;
@@ -106,7 +105,6 @@ internal sealed class ForgeApi
         }
     }
 
-    /// <summary>Converts an error response to an exception whose message includes the cause and the fix.</summary>
     public ForgeException CreateException(ForgeResponse response)
     {
         var message = response.ErrorMessage;
@@ -203,8 +201,6 @@ internal sealed class ForgeApi
     }
 }
 
-/// <param name="Prefix">The text that precedes the token in the header.</param>
-/// <param name="ReadTokenAsync">Returns the token for one request.</param>
 /// <param name="OnRejected">Returns the error for a rejected token. If null, the error refers to the token file.</param>
 internal sealed record ForgeCredentials(
     string Prefix,
@@ -221,10 +217,6 @@ internal interface IIdentified
     bool IsIdentified { get; }
 }
 
-/// <summary>Describes the HTTP conventions of one Git provider's API.</summary>
-/// <param name="Name">The provider's display name.</param>
-/// <param name="TokenHeader">The name of the header that carries the token.</param>
-/// <param name="TokenPrefix">The text that precedes the token in the header.</param>
 /// <param name="RateLimitHeaders">The prefix of the rate limit headers, which is passed to <see cref="ForgeHttp"/>.</param>
 /// <param name="Permissions">The fix to suggest if the token lacks a permission.</param>
 internal sealed record ForgeApiConventions(string Name, string TokenHeader, string TokenPrefix, string RateLimitHeaders, string Permissions)

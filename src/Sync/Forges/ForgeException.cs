@@ -1,8 +1,6 @@
 namespace GitOpsOperator.Sync.Forges;
 
-/// <summary>
-/// Reports a failed request to a Git provider. The message states the failure, the cause and the fix, and never contains a secret.
-/// </summary>
+/// <summary>The message states the failure, the cause and the fix, and never contains a secret.</summary>
 /// <param name="retryAt">The earliest time for the next request, or null if a retry needs no delay.</param>
 public sealed class ForgeException(ForgeErrorKind kind, string message, DateTimeOffset? retryAt = null, Exception? inner = null)
     : Exception(message, inner)
@@ -30,10 +28,8 @@ public enum ForgeErrorKind
 
     NotFound,
 
-    /// <summary>The provider's rate limit was exceeded.</summary>
     RateLimited,
 
-    /// <summary>The provider returned a server error.</summary>
     Server,
 
     /// <summary>The response is too large, has an unexpected format, or redirects to another host.</summary>

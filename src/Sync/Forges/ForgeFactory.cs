@@ -5,10 +5,7 @@ using GitOpsOperator.Sync.Git;
 
 namespace GitOpsOperator.Sync.Forges;
 
-/// <summary>
-/// Creates clients for the supported Git providers. To add a provider, create a folder next to <c>GitHub/</c> and add the provider to
-/// <c>Kinds</c>.
-/// </summary>
+/// <summary>To add a Git provider, create a folder next to <c>GitHub/</c> and add the provider to <c>Kinds</c>.</summary>
 public static class ForgeFactory
 {
     public static IReadOnlyList<IForgeKind> Kinds { get; } = [new GitHubKind(), new GitLabKind(), new GiteaKind()];

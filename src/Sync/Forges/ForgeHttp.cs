@@ -17,9 +17,7 @@ internal sealed class ForgeHttp(ForgeOptions options, string rateLimitHeaders, T
     private readonly ResponseCache _cache = new();
     private readonly ServerBackoffs _backoffs = options.Backoffs ?? new(time);
 
-    /// <summary>
-    /// Creates the network handler. Automatic redirects are disabled, because they would send the token to the redirect target.
-    /// </summary>
+    /// <summary>Automatic redirects are disabled, because they would send the token to the redirect target.</summary>
     public static HttpMessageHandler CreateNetworkHandler(ForgeOptions options)
     {
         var proxy = ProxyChoice.CreateWebProxy(options.Api, options.Proxy);

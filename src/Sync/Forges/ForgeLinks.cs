@@ -2,7 +2,6 @@ using GitOpsOperator.Sync.Git;
 
 namespace GitOpsOperator.Sync.Forges;
 
-/// <summary>Builds links to a repository's pages on the website of the Git provider.</summary>
 /// <param name="repository">The URL of the repository's home page, without a trailing slash.</param>
 public sealed class ForgeLinks(string repository, ForgePages pages)
 {

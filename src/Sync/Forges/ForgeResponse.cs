@@ -16,14 +16,16 @@ internal sealed partial record ForgeResponse(HttpStatusCode Status, byte[] Body,
             try
             {
                 using var document = JsonDocument.Parse(Body);
-                return
-                    document.RootElement.ValueKind == JsonValueKind.Object
-                    && (
-                        document.RootElement.TryGetProperty("message", out var message)
-                        || document.RootElement.TryGetProperty("error", out message)
-                    )
-                    ? Redaction.Apply(message.ValueKind == JsonValueKind.String ? message.GetString()! : message.GetRawText())
-                    : "";
+                var root = document.RootElement;
+                if (
+                    root.ValueKind == JsonValueKind.Object
+                    && (root.TryGetProperty("message", out var message) || root.TryGetProperty("error", out message))
+                )
+                {
+                    return Redaction.Apply(message.ValueKind == JsonValueKind.String ? message.GetString()! : message.GetRawText());
+                }
+
+                return "";
             }
             catch (JsonException)
             {

@@ -15,16 +15,10 @@ public interface IForge
     /// </summary>
     bool ShowsFindings => false;
 
-    /// <summary>
-    /// Returns the name of the ref in the target repository that points to a pull request's head commit. The ref also exists for pull
-    /// requests from forks.
-    /// </summary>
+    /// <summary>The ref is in the target repository, even for a pull request from a fork.</summary>
     string GetHeadRef(int number);
 
-    /// <summary>
-    /// Lists the open pull requests that target a branch. If the provider cannot filter by branch, the result also includes pull requests
-    /// for other branches.
-    /// </summary>
+    /// <summary>If the provider cannot filter by branch, the result also includes pull requests for other branches.</summary>
     /// <param name="target">The short name of the branch.</param>
     Task<OpenPulls> ListOpenAsync(string target, CancellationToken cancellationToken);
 
@@ -34,10 +28,7 @@ public interface IForge
     /// </summary>
     Task<IReadOnlyList<PullRequest>> ListRecentlyClosedAsync(CancellationToken cancellationToken);
 
-    /// <summary>
-    /// Returns the entries that are waiting for checks in a branch's merge queue. The list is empty if the provider does not expose a merge
-    /// queue.
-    /// </summary>
+    /// <summary>The list is empty if the provider does not expose a merge queue.</summary>
     /// <param name="target">The short name of the branch.</param>
     Task<IReadOnlyList<QueuedMerge>> ListMergeQueueAsync(string target, CancellationToken cancellationToken) =>
         Task.FromResult<IReadOnlyList<QueuedMerge>>([]);
@@ -51,7 +42,6 @@ public interface IForge
     /// </summary>
     Task<ForgeComment?> FindCommentAsync(int number, string prefix, CancellationToken cancellationToken);
 
-    /// <summary>Posts a comment on a pull request and returns the new comment.</summary>
     Task<ForgeComment> PostCommentAsync(int number, string body, CancellationToken cancellationToken);
 
     /// <returns>The current version of the comment, or null if the comment was deleted.</returns>
@@ -78,10 +68,8 @@ public interface IForge
         Task.FromResult<Dictionary<int, string>>([]);
 }
 
-/// <summary>A request to merge one branch into another.</summary>
 /// <param name="Head">The commit to merge.</param>
 /// <param name="Target">The short name of the target branch.</param>
-/// <param name="Author">The username of the user who opened the pull request.</param>
 /// <param name="FromFork">
 /// True if the source branch is in another repository or a deleted repository. In that case, the author might not have write access to the
 /// target repository.
@@ -99,9 +87,7 @@ public sealed record PullRequest(
     bool IsLocked
 )
 {
-    /// <summary>
-    /// The title of the pull request as the author wrote it. The value can be empty if the caller does not need the title.
-    /// </summary>
+    /// <summary>The author's text. It can be empty if the caller does not need the title.</summary>
     public string Title { get; init; } = "";
 
     /// <summary>A commit of the target branch from before the merge, or null if the provider reports none.</summary>

@@ -21,7 +21,6 @@ public interface IForgeKind
     /// <summary>The provider's well-known public hosts, such as <c>github.com</c>.</summary>
     IReadOnlyList<string> PublicHosts { get; }
 
-    /// <summary>The URL paths of a repository's web pages.</summary>
     ForgePages Pages { get; }
 
     /// <summary>Derives the API root and the repository name from a repository URL. Returns null if they cannot be derived.</summary>

@@ -1,6 +1,5 @@
 namespace GitOpsOperator.Sync.Forges;
 
-/// <summary>Collects open pull requests from a Git provider's paginated list.</summary>
 public sealed class OpenPulls
 {
     /// <summary>The maximum number of open pull requests to read. If more are open, the newest are not reviewed.</summary>

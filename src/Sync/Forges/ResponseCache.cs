@@ -10,16 +10,10 @@ namespace GitOpsOperator.Sync.Forges;
 /// </summary>
 internal sealed class ResponseCache
 {
-    /// <summary>
-    /// The maximum number of cached responses. The cache must be large enough for all pages of open pull requests, up to
-    /// <c>OpenPulls.MaxRows</c>, and for some other responses.
-    /// </summary>
+    /// <summary>Must cover all pages of open pull requests, up to <c>OpenPulls.MaxRows</c>, and some other responses.</summary>
     private const int MaxResponses = 256;
 
-    /// <summary>
-    /// The maximum total size of the cached response bodies, in bytes. The bodies are compressed, because list responses are very
-    /// repetitive.
-    /// </summary>
+    /// <summary>The limit for all bodies together. They are compressed, because list responses are very repetitive.</summary>
     private const int MaxBytes = 16 * 1024 * 1024;
 
     private readonly Lock _lock = new();

@@ -9,17 +9,17 @@ internal sealed class CorruptMirrorException(string message, Exception? inner = 
     public SyncErrorKind Kind => kind;
 
     /// <summary>Converts a libgit2 error to an exception that distinguishes a disk problem from a corrupt mirror.</summary>
-    public static IOException FromError(string directory, LibGit2SharpException exception) =>
-        LibGit2.IsResourceError(exception.Message)
+    public static IOException FromError(string directory, LibGit2SharpException exception)
+    {
+        var reason = exception.Message == "no error" ? "writing a file failed" : Redaction.Sanitize(exception.Message).TrimEnd('.');
+        return LibGit2.IsResourceError(exception.Message)
             ? new IOException(
-                $"Cannot use the folder {directory}: "
-                    + $"{(exception.Message == "no error" ? "writing a file failed" : Redaction.Sanitize(exception.Message).TrimEnd('.'))}. "
-                    + "Check that the disk is not full and that stateDirectory is writable.",
+                $"Cannot use the folder {directory}: {reason}. Check that the disk is not full and that stateDirectory is writable.",
                 exception
             )
             : new CorruptMirrorException(
-                $"The local Git mirror in {directory} is corrupt: {Redaction.Sanitize(exception.Message).TrimEnd('.')}. "
-                    + "The operator rebuilds the mirror automatically.",
+                $"The local Git mirror in {directory} is corrupt: {reason}. The operator rebuilds the mirror automatically.",
                 exception
             );
+    }
 }

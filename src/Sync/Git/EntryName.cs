@@ -6,9 +6,7 @@ namespace GitOpsOperator.Sync.Git;
 /// </summary>
 internal static class EntryName
 {
-    /// <summary>
-    /// Returns the validation error, or null if the name is valid. The error is a sentence fragment, such as <c>is empty</c>.
-    /// </summary>
+    /// <summary>Returns a sentence fragment, such as <c>is empty</c>, or null if the name is valid.</summary>
     public static string? FindError(string name) =>
         name switch
         {
@@ -30,11 +28,8 @@ internal static class EntryName
     // and spaces. macOS ignores some invisible Unicode characters.
     private static bool IsDotGit(string name)
     {
-        var normalized = new string([
-            .. name.Where(letter => char.GetUnicodeCategory(letter) != System.Globalization.UnicodeCategory.Format),
-        ])
-            .Split(':')[0]
-            .TrimEnd('.', ' ');
+        var visibleName = string.Concat(name.Where(letter => char.GetUnicodeCategory(letter) != UnicodeCategory.Format));
+        var normalized = visibleName.Split(':')[0].TrimEnd('.', ' ');
         return normalized.Equals(".git", StringComparison.OrdinalIgnoreCase)
             || normalized.Equals("git~1", StringComparison.OrdinalIgnoreCase);
     }

@@ -6,7 +6,6 @@ public interface ITokenSource
     /// <summary>The owner of the tokens, for use in messages. An example is <c>the GitHub App 4711 (installation 1)</c>.</summary>
     string Name { get; }
 
-    /// <summary>The username that the server expects with these tokens.</summary>
     string Username { get; }
 
     /// <summary>The fix to suggest if the server rejects a token. The text has no trailing period.</summary>

@@ -4,10 +4,7 @@ namespace GitOpsOperator.Sync.Git;
 
 internal static class LibGit2
 {
-    /// <summary>
-    /// Message fragments that indicate a resource or permission problem on the host. Fetching the repository again would not fix these
-    /// errors.
-    /// </summary>
+    /// <summary>Fetching the repository again would not fix these problems of the host.</summary>
     private static readonly string[] ResourceErrors =
     [
         "no space left",
@@ -41,7 +38,6 @@ internal static class LibGit2
     /// </summary>
     public static void IgnoreHostConfiguration() => _ = Isolated.Value;
 
-    /// <summary>Returns whether a libgit2 message reports a resource or permission problem rather than corrupt data.</summary>
     public static bool IsResourceError(string message) =>
         Array.Exists(ResourceErrors, text => message.Contains(text, StringComparison.OrdinalIgnoreCase));
 }

@@ -1,6 +1,5 @@
 namespace GitOpsOperator.Sync.Git;
 
-/// <summary>Normalizes the configured path within a repository.</summary>
 public static class RepositoryPath
 {
     /// <summary>

@@ -8,10 +8,7 @@ namespace GitOpsOperator.Sync.Git;
 /// </summary>
 public static partial class RepositoryUrl
 {
-    /// <summary>
-    /// The host of Azure DevOps. Clone URLs on this host include the organization name as a username, but that username has no effect on
-    /// authentication.
-    /// </summary>
+    /// <summary>Azure DevOps clone URLs include the organization as a username, which has no effect on authentication.</summary>
     private const string AzureHost = "dev.azure.com";
 
     /// <summary>
@@ -130,7 +127,6 @@ public static partial class RepositoryUrl
     /// <summary>Returns the host and port, or an empty string for a local folder.</summary>
     internal static string GetServer(string url) => Uri.TryCreate(url, UriKind.Absolute, out var uri) ? uri.Authority : "";
 
-    /// <summary>Returns the file system path of a local repository.</summary>
     internal static string GetFolder(string url) => url.StartsWith('/') ? url : new Uri(url).LocalPath;
 
     private static string TrimPath(string path)
@@ -139,7 +135,6 @@ public static partial class RepositoryUrl
         return path.EndsWith(".git", StringComparison.Ordinal) ? path[..^4] : path;
     }
 
-    /// <summary>Returns whether the URL uses SSH.</summary>
     internal static bool IsSsh(string url) => url.StartsWith("ssh:", StringComparison.OrdinalIgnoreCase);
 
     [GeneratedRegex(
@@ -155,6 +150,5 @@ public static partial class RepositoryUrl
     )]
     private static partial Regex SshFormPattern();
 
-    /// <summary>Returns whether the URL refers to a local folder.</summary>
     internal static bool IsLocal(string url) => url.StartsWith('/') || url.StartsWith("file:", StringComparison.OrdinalIgnoreCase);
 }

@@ -55,8 +55,8 @@ internal static class SyncErrors
             SyncErrorKind.Auth when options.Tokens is { } tokens =>
                 $"{failure}: authentication failed for {tokens.Name}{cause}. {tokens.Remedy}. The operator retries in a few minutes.",
             SyncErrorKind.Auth when RepositoryUrl.IsSsh(options.Url) =>
-                $"{failure}: SSH access was denied{cause}. Check that the key in {options.SshKeyFile} is authorized on the server, and that "
-                    + $"{options.KnownHostsFile} contains the server's host key. Updated files take effect at the next sync.",
+                $"{failure}: SSH access was denied{cause}. Check that the key in {options.SshKeyFile} is authorized on the server, "
+                    + $"and that {options.KnownHostsFile} contains the server's host key. Updated files take effect at the next sync.",
             SyncErrorKind.Auth => options.TokenFile is null
                 ? $"{failure}: the server requires authentication{cause}. Set username and tokenFile."
                 : $"{failure}: authentication failed{cause}. Check the username '{options.Username}' and the token in {options.TokenFile}. "
@@ -64,8 +64,8 @@ internal static class SyncErrors
             SyncErrorKind.NotFound when RepositoryUrl.IsSsh(options.Url) =>
                 $"{failure}: repository not found{cause}. Check that the URL is correct and that the SSH key has access to the repository. "
                     + "The path in an SSH URL is treated as absolute. To use the remote user's home directory, start the path with ~/.",
-            SyncErrorKind.NotFound =>
-                $"{failure}: repository not found{cause}. Check that the URL is correct and that the credentials have access to the repository.",
+            SyncErrorKind.NotFound => $"{failure}: repository not found{cause}. "
+                + "Check that the URL is correct and that the credentials have access to the repository.",
             SyncErrorKind.RefMissing =>
                 $"{failure}: {(RefSelector.IsCommit(reference) ? "commit" : "branch or tag")} '{reference}' does not exist. "
                     + "No changes are applied. Push the missing ref, or correct the ref setting.",

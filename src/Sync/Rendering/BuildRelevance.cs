@@ -25,10 +25,7 @@ internal sealed partial class BuildRelevance(SourceTree tree)
 
     public bool MentionsOwnKind(string file) => Summarize(file).MentionsOwnKind;
 
-    /// <summary>
-    /// Returns true if a file can affect the operator. The names of ConfigMaps and Secrets are matched as substrings, because Kustomize can
-    /// add a prefix or suffix.
-    /// </summary>
+    /// <summary>Names of ConfigMaps and Secrets are matched as substrings, because Kustomize can add a prefix or suffix.</summary>
     private bool IsRelevant(FileSummary summary) =>
         summary.MentionsOwnKind
         || summary.MayContainDelivery

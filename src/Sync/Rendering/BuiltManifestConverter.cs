@@ -7,10 +7,6 @@ using GitOpsOperator.Sync.Rendering.Kustomize;
 
 namespace GitOpsOperator.Sync.Rendering;
 
-/// <summary>
-/// Processes each manifest from a Kustomize build and adds the manifest to the render result. Processing includes substituting Flux
-/// variables and applying the default namespace.
-/// </summary>
 internal sealed class BuiltManifestConverter(SourceTree tree, BuildSources sources, ManifestSource source, RenderedSource rendered)
 {
     private readonly Dictionary<IReadOnlyList<string>, IReadOnlyList<string>> _inputs = [];

@@ -3,9 +3,7 @@ using GitOpsOperator.Sync.Rendering.Inputs;
 
 namespace GitOpsOperator.Sync.Rendering;
 
-/// <summary>
-/// Applies the destination namespace of an Argo CD Application. Argo CD sets this namespace only on manifests that have no namespace.
-/// </summary>
+/// <summary>Argo CD sets an Application's destination namespace only on manifests that have no namespace.</summary>
 internal static class DefaultNamespace
 {
     public static void Apply(YamlDocument document, YamlScalar? @namespace)

@@ -100,17 +100,10 @@ internal sealed class FolderRenderer(
         return source with { Rendered = rendered };
     }
 
-    /// <summary>
-    /// Returns true if a Flux or Argo CD source is ignored or redundant. A source is redundant if it applies the configured folder without
-    /// changing any manifest.
-    /// </summary>
+    /// <summary>A source is redundant if it applies the configured folder without changing any manifest.</summary>
     private bool IsSkipped(ManifestSource source) =>
         scanner.IsIgnored(source.Folder) || (source.Folder == path && source is { IsPlain: true, DefaultNamespace: null, Directory: null });
 
-    /// <summary>
-    /// Returns the top-level Kustomize folders and their input files. Folders that are only Kustomize bases or components are excluded, so
-    /// they are never built on their own.
-    /// </summary>
     private (List<string> Folders, HashSet<string> Inputs) FindTopLevelBuilds(IReadOnlyList<string> folders)
     {
         var candidates = folders.Select(folder => (Folder: folder, Kustomization: sources.TryLoad(folder))).ToList();

@@ -39,9 +39,7 @@ internal sealed class FolderScanner(SourceTree tree, Repository repository, stri
             subfolder => !_ignoredByFlux.IsIgnored(subfolder, isFolder: true)
         );
 
-    /// <summary>
-    /// Lists the files of an Argo CD directory source. Argo CD does not build the kustomizations in the subfolders of such a source.
-    /// </summary>
+    /// <summary>Argo CD does not build the kustomizations in the subfolders of a directory source.</summary>
     public FolderScan ScanForArgo(string folder, DirectorySelection selection) =>
         new(
             Read(folder, file => IsYamlOrJson(file) && selection.Includes(TreePath.GetRelative(folder, file)), _ => selection.IsRecursive),

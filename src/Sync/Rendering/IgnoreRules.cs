@@ -8,7 +8,6 @@ namespace GitOpsOperator.Sync.Rendering;
 /// <param name="gitFolder">
 /// The folder of an arbitrary Git repository. A repository is needed only because libgit2 stores ignore patterns in a repository handle.
 /// </param>
-/// <param name="fileName">The name of the ignore files.</param>
 internal sealed class IgnoreRules(SourceTree tree, string gitFolder, string fileName) : IDisposable
 {
     private readonly HashSet<string> _loaded = new(StringComparer.Ordinal);
@@ -22,7 +21,8 @@ internal sealed class IgnoreRules(SourceTree tree, string gitFolder, string file
             var file = TreePath.GetChild(folder, fileName);
             if (tree.Find(file) is { Kind: SourceEntryKind.File, Size: <= IgnoreFiles.MaxBytes })
             {
-                _patterns ??= new(_handle = new(gitFolder));
+                _handle ??= new(gitFolder);
+                _patterns ??= new(_handle);
                 _patterns.Add(folder, tree.ReadBytes(file));
             }
         }

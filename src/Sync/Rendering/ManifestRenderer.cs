@@ -19,7 +19,6 @@ public sealed class ManifestRenderer(ImmutableArray<DocumentKind> kinds, TimePro
 {
     private readonly BuildCache _cache = new(time);
 
-    /// <summary>The number of Kustomize processes that this instance has started.</summary>
     public int BuildCount => Program.Runs;
 
     internal ManifestFilter Filter { get; } = new(kinds);

@@ -28,10 +28,14 @@ internal sealed class OmittedManifests(SourceTree tree, FolderScanner scanner, F
         foreach (var file in (files ?? []).Except(usedFiles))
         {
             tree.ChargeBytes(0);
-            if (
-                tree.Root.Find(file) is not { Size: <= RepositoryLimits.MaxInspectedFileBytes and { } size } entry
-                || (remainingBytes -= size) < 0
-            )
+            if (tree.Root.Find(file) is not { Size: <= RepositoryLimits.MaxInspectedFileBytes and { } size } entry)
+            {
+                isComplete = false;
+                continue;
+            }
+
+            remainingBytes -= size;
+            if (remainingBytes < 0)
             {
                 isComplete = false;
             }

@@ -50,7 +50,6 @@ internal sealed class GitHubApp(ForgeAppOptions app, string host, ForgeApi api, 
         return true;
     }
 
-    /// <summary>Returns the username under which the GitHub App posts comments.</summary>
     public async Task<string> GetLoginAsync(CancellationToken cancellationToken) =>
         (await AppApi.SendRequestAsync<GitHubIntegration>(HttpMethod.Get, "app", null, cancellationToken)).Login;
 

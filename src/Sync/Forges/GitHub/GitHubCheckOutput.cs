@@ -2,15 +2,9 @@ using GitOpsOperator.Specs.Yaml;
 
 namespace GitOpsOperator.Sync.Forges.GitHub;
 
-/// <summary>
-/// The summary and annotations of a check run. Text from manifests never appears in a field that GitHub renders as Markdown.
-/// </summary>
+/// <summary>Text from manifests never appears in a field that GitHub renders as Markdown.</summary>
 internal sealed record GitHubCheckOutput(string Title, string Summary, ImmutableArray<GitHubAnnotation> Annotations)
 {
-    /// <summary>
-    /// The maximum number of annotations for one check run. If there are more findings, the check run's summary reports how many were
-    /// omitted.
-    /// </summary>
     public const int MaxAnnotations = 200;
 
     private const int MaxMessageLength = 500;
@@ -36,7 +30,6 @@ internal sealed record GitHubCheckOutput(string Title, string Summary, Immutable
                 )),
         ];
 
-    /// <param name="annotations">The annotations to send in this request.</param>
     public static GitHubCheckOutput Create(CommitStatus status, ImmutableArray<GitHubAnnotation> annotations) =>
         new(DisplayText.Shorten(status.TruncateDescription(MaxTitleLength), MaxTitleLength), Summarize(status), annotations);
 
@@ -48,7 +41,8 @@ internal sealed record GitHubCheckOutput(string Title, string Summary, Immutable
         var omitted = status.Findings.Length - MaxAnnotations;
         return omitted <= 0
             ? counts + comment
-            : $"{counts}{comment}\n\nShowing {MaxAnnotations} annotations ({omitted} omitted). Run `gitops-operator validate` for the full list.";
+            : $"{counts}{comment}\n\nShowing {MaxAnnotations} annotations ({omitted} omitted). "
+                + "Run `gitops-operator validate` for the full list.";
     }
 }
 

@@ -7,7 +7,6 @@ internal sealed class GitHubConnection
 {
     private string? _login;
 
-    /// <param name="network">The innermost HTTP handler, which tests can replace.</param>
     public GitHubConnection(ForgeOptions options, TimeProvider time, HttpMessageHandler? network)
     {
         _login = options.Login.Length > 0 ? options.Login : null;
@@ -32,9 +31,6 @@ internal sealed class GitHubConnection
     /// <summary>The GitHub App, or null if a token file is used.</summary>
     public GitHubApp? App { get; }
 
-    /// <summary>
-    /// Returns the username of the account that posts comments. If no username is configured, queries GitHub and caches the result.
-    /// </summary>
     public async Task<string> GetLoginAsync(CancellationToken cancellationToken) =>
         App is null
             ? await Api.ReadLoginAsync<GitHubUser>(user => user.Login!, cancellationToken)

@@ -1,6 +1,5 @@
 namespace GitOpsOperator.Sync.Forges.GitHub;
 
-/// <summary>Accesses a repository on GitHub or GitHub Enterprise Server.</summary>
 internal sealed class GitHubForge : IForge
 {
     private const int PageSize = 100;
@@ -18,7 +17,6 @@ internal sealed class GitHubForge : IForge
     private readonly string _repository;
     private readonly GitHubChecks? _checks;
 
-    /// <param name="network">The innermost HTTP handler, which tests can replace.</param>
     public GitHubForge(ForgeOptions options, TimeProvider time, HttpMessageHandler? network = null)
     {
         if (options.Repository.Split('/') is not [{ Length: > 0 } owner, { Length: > 0 } name])

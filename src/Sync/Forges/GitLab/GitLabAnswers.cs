@@ -24,29 +24,28 @@ internal sealed record GitLabMergeRequest(
 )
 {
     /// <summary>Converts the merge request. Returns null if the head commit or the target branch is missing.</summary>
-    public PullRequest? ToPullRequest() =>
-        RefSelector.IsCommit(Sha ?? "") && TargetBranch is not null
-            ? new(
-                Iid,
-                State switch
-                {
-                    // GitLab reports "locked" while a merge is in progress.
-                    "opened" or "locked" => PullRequestState.Open,
-                    "merged" => PullRequestState.Merged,
-                    _ => PullRequestState.Closed,
-                },
-                Sha!,
-                TargetBranch,
-                Author?.Username ?? "",
-                SourceProjectId is null || SourceProjectId != TargetProjectId,
-                State == "merged" ? MergeCommitSha ?? SquashCommitSha ?? Sha : null,
-                DiscussionLocked ?? false
-            )
-            {
-                Title = Title ?? "",
-                Base = DiffRefs?.BaseSha,
-            }
-            : null;
+    public PullRequest? ToPullRequest()
+    {
+        if (Sha is null || !RefSelector.IsCommit(Sha) || TargetBranch is null)
+        {
+            return null;
+        }
+
+        var state = State switch
+        {
+            // GitLab reports "locked" while a merge is in progress.
+            "opened" or "locked" => PullRequestState.Open,
+            "merged" => PullRequestState.Merged,
+            _ => PullRequestState.Closed,
+        };
+        var isFromFork = SourceProjectId is null || SourceProjectId != TargetProjectId;
+        var mergeCommit = State == "merged" ? MergeCommitSha ?? SquashCommitSha ?? Sha : null;
+        return new(Iid, state, Sha, TargetBranch, Author?.Username ?? "", isFromFork, mergeCommit, DiscussionLocked ?? false)
+        {
+            Title = Title ?? "",
+            Base = DiffRefs?.BaseSha,
+        };
+    }
 }
 
 internal sealed record GitLabDiffRefs(string? BaseSha);

@@ -26,7 +26,6 @@ internal sealed class GitLabForge : IForge
 
     private GitLabProject? _project;
 
-    /// <param name="network">The innermost HTTP handler, which tests can replace.</param>
     public GitLabForge(ForgeOptions options, TimeProvider time, HttpMessageHandler? network = null)
     {
         _api = new(options, ApiConventions, time, network);
@@ -60,15 +59,12 @@ internal sealed class GitLabForge : IForge
         return [.. rows.Select(row => row.ToPullRequest()).OfType<PullRequest>()];
     }
 
-    public async Task<PullRequest?> FindAsync(int number, CancellationToken cancellationToken) =>
-        (
-            await _api.FindAsync<GitLabMergeRequest>(
-                HttpMethod.Get,
-                await GetRequestPathAsync(number, cancellationToken),
-                null,
-                cancellationToken
-            )
-        )?.ToPullRequest();
+    public async Task<PullRequest?> FindAsync(int number, CancellationToken cancellationToken)
+    {
+        var path = await GetRequestPathAsync(number, cancellationToken);
+        var request = await _api.FindAsync<GitLabMergeRequest>(HttpMethod.Get, path, null, cancellationToken);
+        return request?.ToPullRequest();
+    }
 
     public async Task<ForgeComment?> FindCommentAsync(int number, string prefix, CancellationToken cancellationToken)
     {
@@ -106,16 +102,12 @@ internal sealed class GitLabForge : IForge
         return ToComment(number, _api.ReadBody<GitLabNote>(await EnsureUnlockedAsync(number, response, cancellationToken)));
     }
 
-    public async Task<ForgeComment?> ReadCommentAsync(int number, long comment, CancellationToken cancellationToken) =>
-        await _api.FindAsync<GitLabNote>(
-            HttpMethod.Get,
-            $"{await GetNotesPathAsync(number, cancellationToken)}/{comment}",
-            null,
-            cancellationToken
-        )
-            is { } note
-            ? ToComment(number, note)
-            : null;
+    public async Task<ForgeComment?> ReadCommentAsync(int number, long comment, CancellationToken cancellationToken)
+    {
+        var notesPath = await GetNotesPathAsync(number, cancellationToken);
+        var note = await _api.FindAsync<GitLabNote>(HttpMethod.Get, $"{notesPath}/{comment}", null, cancellationToken);
+        return note is null ? null : ToComment(number, note);
+    }
 
     public async Task<ForgeComment?> EditCommentAsync(int number, long comment, string body, CancellationToken cancellationToken)
     {
@@ -152,10 +144,7 @@ internal sealed class GitLabForge : IForge
             pipeline.Sha == pull.Head || pipeline.Ref?.StartsWith($"refs/merge-requests/{pull.Number}/", StringComparison.Ordinal) == true;
     }
 
-    /// <summary>
-    /// Throws an exception if a 403 response was caused by a locked merge request discussion. A separate check is needed, because the
-    /// response does not state the cause.
-    /// </summary>
+    /// <summary>A 403 response does not state its cause, so a separate request checks for a locked discussion.</summary>
     private async Task<ForgeResponse> EnsureUnlockedAsync(int number, ForgeResponse response, CancellationToken cancellationToken)
     {
         if (response.Status == System.Net.HttpStatusCode.Forbidden && await FindAsync(number, cancellationToken) is { IsLocked: true })

@@ -11,10 +11,7 @@ internal sealed class GitLabStatuses(ForgeApi api, TimeProvider time)
 {
     private const int MaxDescriptionLength = 255;
 
-    /// <summary>
-    /// The number of attempts to set a status. GitLab processes the status updates of a commit one at a time, and rejects updates that wait
-    /// too long.
-    /// </summary>
+    /// <summary>GitLab processes the status updates of a commit one at a time, and rejects updates that wait too long.</summary>
     private const int MaxTries = 3;
 
     private static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(1);

@@ -17,27 +17,21 @@ internal sealed record GiteaPull(
     string? MergeBase
 )
 {
-    /// <summary>
-    /// Converts the API response to a <c>PullRequest</c>. Returns null if the head commit or the target branch is missing. For any other
-    /// missing or invalid field, the conversion assumes the safer value.
-    /// </summary>
-    public PullRequest? ToPullRequest() =>
-        RefSelector.IsCommit(Head?.Sha ?? "") && Base?.Ref is not null
-            ? new(
-                Number,
-                GetState(),
-                Head!.Sha!,
-                Base.Ref,
-                User?.Login ?? "",
-                IsFromOutside,
-                RefSelector.IsCommit(MergeCommitSha ?? "") ? MergeCommitSha : null,
-                IsLocked
-            )
-            {
-                Title = Title ?? "",
-                Base = MergeBase,
-            }
-            : null;
+    /// <summary>Returns null without a head commit or target branch. Other missing or invalid fields get the safer value.</summary>
+    public PullRequest? ToPullRequest()
+    {
+        if (Head?.Sha is not { } head || !RefSelector.IsCommit(head) || Base?.Ref is not { } target)
+        {
+            return null;
+        }
+
+        var mergeCommit = RefSelector.IsCommit(MergeCommitSha ?? "") ? MergeCommitSha : null;
+        return new(Number, GetState(), head, target, User?.Login ?? "", IsFromOutside, mergeCommit, IsLocked)
+        {
+            Title = Title ?? "",
+            Base = MergeBase,
+        };
+    }
 
     private PullRequestState GetState()
     {

@@ -19,7 +19,6 @@ internal sealed class GiteaForge : IForge
     private readonly ForgeApi _api;
     private readonly string _repository;
 
-    /// <param name="network">The innermost HTTP handler, which tests can replace.</param>
     public GiteaForge(ForgeOptions options, TimeProvider time, HttpMessageHandler? network = null)
     {
         _api = new(options, ApiConventions, time, network);

@@ -9,9 +9,7 @@ internal sealed class AcceptedRevision(string directory, string source)
 {
     private readonly string _file = Path.Combine(directory, BareFolder.OwnPrefix + "accepted");
 
-    /// <summary>
-    /// Returns the stored revision. Returns null if the file is missing, is invalid, or was written for a different URL or ref.
-    /// </summary>
+    /// <summary>Returns null if the file is missing, is invalid, or was written for a different URL or ref.</summary>
     public string? Read()
     {
         try

@@ -50,17 +50,13 @@ internal sealed class BareFolder : IDisposable
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {
             throw new IOException(
-                $"Cannot use the folder {path}: {exception.Message.TrimEnd('.')}. Check that the disk is not full and that stateDirectory is "
-                    + "writable.",
+                $"Cannot use the folder {path}: {exception.Message.TrimEnd('.')}. "
+                    + "Check that the disk is not full and that stateDirectory is writable.",
                 exception
             );
         }
     }
 
-    /// <summary>
-    /// Initializes a bare repository in the folder if necessary. If the folder already has a repository that mirrors a different URL or
-    /// different refs, removes all refs from that repository.
-    /// </summary>
     /// <param name="refsKey">
     /// A value that identifies the refs to fetch. If this value differs from the value stored in the repository, all refs are removed.
     /// </param>
@@ -74,11 +70,8 @@ internal sealed class BareFolder : IDisposable
             return;
         }
 
-        foreach (
-            var reference in repository
-                .Refs.Where(reference => reference.CanonicalName.StartsWith("refs/", StringComparison.Ordinal))
-                .ToList()
-        )
+        var references = repository.Refs.Where(reference => reference.CanonicalName.StartsWith("refs/", StringComparison.Ordinal));
+        foreach (var reference in references.ToList())
         {
             repository.Refs.Remove(reference);
         }
@@ -89,10 +82,7 @@ internal sealed class BareFolder : IDisposable
     /// <summary>Returns true if the repository's Git configuration still contains the URL and refs that <c>Prepare</c> recorded.</summary>
     public static bool IsPrepared(Repository repository) => repository.Config.Get<string>(SourceKey, ConfigurationLevel.Local) is not null;
 
-    /// <summary>
-    /// Replaces this folder's repository with the repository from another folder. An interrupted replacement leaves a corrupt repository.
-    /// The next operation detects that corruption.
-    /// </summary>
+    /// <summary>An interrupted replacement leaves a corrupt repository, which the next operation detects.</summary>
     public void ReplaceWith(string sourceFolder)
     {
         Clear();
@@ -112,7 +102,6 @@ internal sealed class BareFolder : IDisposable
         Delete(sourceFolder);
     }
 
-    /// <summary>Removes the Git repository but keeps the operator's own files, whose names start with <c>OwnPrefix</c>.</summary>
     public void Clear()
     {
         Directory.CreateDirectory(_path);
@@ -144,34 +133,27 @@ internal sealed class BareFolder : IDisposable
         var packs = Path.Combine(path, "objects", "pack");
         if (Directory.Exists(packs))
         {
-            foreach (
-                var file in Directory
-                    .EnumerateFiles(packs)
-                    .Where(file => !Path.GetFileName(file).StartsWith("pack-", StringComparison.Ordinal))
-            )
+            var packFiles = Directory.EnumerateFiles(packs);
+            foreach (var file in packFiles.Where(file => !Path.GetFileName(file).StartsWith("pack-", StringComparison.Ordinal)))
             {
                 File.Delete(file);
             }
         }
     }
 
-    /// <summary>Returns the total size and the number of the object files on disk.</summary>
     public (long Bytes, int Files) Measure()
     {
         var bytes = 0L;
         var files = 0;
         foreach (var file in new DirectoryInfo(Path.Combine(_path, "objects")).EnumerateFiles("*", SearchOption.AllDirectories))
         {
-            bytes = bytes + file.Length;
-            files = files + 1;
+            bytes += file.Length;
+            files++;
         }
 
         return (bytes, files);
     }
 
-    /// <summary>
-    /// Removes all pack files except the named pack. Also removes all loose objects that were written before the given time.
-    /// </summary>
     public void RemoveAllExceptPack(string name, DateTime cutoff)
     {
         var objects = new DirectoryInfo(Path.Combine(_path, "objects"));

@@ -3,9 +3,7 @@ using GitOpsOperator.Sync.Git.Network;
 
 namespace GitOpsOperator.Sync.Git.Mirror;
 
-/// <summary>
-/// Keeps the mirror within the repository's part of the shared disk budget. Space is reserved before any data is written.
-/// </summary>
+/// <summary>Space in the shared disk budget is reserved before any data is written.</summary>
 internal sealed partial class BareRepository
 {
     /// <summary>
@@ -44,10 +42,7 @@ internal sealed partial class BareRepository
     private bool IsWorthEmptying =>
         _options.Share!.Disk.LongTermAvailableBytes <= _availableAtRefusal && EstimateDispensableBytes() > _availableAtRefusal / 4;
 
-    /// <summary>
-    /// Estimates the number of bytes that clearing the mirror would save. The estimate excludes the history of the configured ref, because
-    /// that history would be fetched again.
-    /// </summary>
+    /// <summary>Excludes the history of the configured ref, because it would be fetched again after the mirror is cleared.</summary>
     private long EstimateDispensableBytes()
     {
         if (_trackedFetch.IsShallow)
@@ -143,7 +138,6 @@ internal sealed partial class BareRepository
         }
     }
 
-    /// <summary>Records the mirror's current size in the disk budget.</summary>
     private void UpdateDiskClaim()
     {
         _diskClaim ??= _options.Share?.Disk.CreateClaim();

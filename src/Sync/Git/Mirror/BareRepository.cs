@@ -41,7 +41,6 @@ internal sealed partial class BareRepository : IDisposable
 
     public TimeProvider Time => _network.Time;
 
-    /// <summary>True if the backoff after the last rebuild has expired, so a corrupt mirror may be rebuilt again.</summary>
     public bool MayRebuild => _rebuildBackoff.IsOver;
 
     /// <summary>
@@ -50,13 +49,10 @@ internal sealed partial class BareRepository : IDisposable
     /// </summary>
     public bool WasJustRebuilt { get; private set; }
 
-    /// <summary>
-    /// Creates a <c>BareRepository</c> without accessing its folder. If the folder is unusable, the first operation reports the error.
-    /// </summary>
+    /// <summary>Does not access the folder. If the folder is unusable, the first operation reports the error.</summary>
     /// <param name="refsKey">
     /// A value that identifies the refs to fetch. If this value differs from the value stored in the mirror, all refs are removed.
     /// </param>
-    /// <param name="trackedFetch">The fetch request that populates the mirror.</param>
     /// <exception cref="ArgumentException">The options are invalid.</exception>
     public static BareRepository Open(
         string directory,
@@ -75,9 +71,7 @@ internal sealed partial class BareRepository : IDisposable
         return new(directory, options, network, refsKey, trackedFetch);
     }
 
-    /// <summary>
-    /// Opens a new repository handle and passes the handle to a function. Git objects are immutable, so a read does not wait for a fetch.
-    /// </summary>
+    /// <summary>Git objects are immutable, so a read does not wait for a fetch.</summary>
     /// <exception cref="IOException">The mirror is corrupt, or the disk is full or not writable.</exception>
     public T Read<T>(Func<Repository, T> read)
     {
@@ -166,7 +160,6 @@ internal sealed partial class BareRepository : IDisposable
         }
     }
 
-    /// <summary>Fetches the ref that this mirror tracks.</summary>
     public async Task<GitNetworkReply> FetchTrackedRefAsync(CancellationToken cancellationToken)
     {
         var reply = await CallRemoteAsync(_trackedFetch, cancellationToken);
@@ -236,7 +229,8 @@ internal sealed partial class BareRepository : IDisposable
             }
 
             throw new CorruptMirrorException(
-                $"{corruption.Message.TrimEnd('.')}. The last rebuild failed: {SyncErrors.CreateReadError(kind, reply.Message, _options).Message}",
+                $"{corruption.Message.TrimEnd('.')}. The last rebuild failed: "
+                    + SyncErrors.CreateReadError(kind, reply.Message, _options).Message,
                 corruption,
                 kind
             );

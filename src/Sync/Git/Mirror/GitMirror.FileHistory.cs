@@ -25,9 +25,6 @@ public sealed partial class GitMirror
     public SourceFile? ReadFileOfTree(string tree, string path) =>
         _repository.Read(repository => ReadEntry(repository, repository.Lookup<Tree>(tree)?[path], path));
 
-    /// <summary>
-    /// Compares the given paths between a revision and the merged tree of a pull request. Returns the paths whose content differs.
-    /// </summary>
     /// <exception cref="IOException">The revision is missing, or the mirror is corrupt.</exception>
     public IReadOnlyList<string> FindChangedFiles(string revision, string tree, IEnumerable<string> paths) =>
         _repository.Read(repository =>

@@ -27,11 +27,7 @@ public sealed partial class GitMirror
 
         var (commit, commitSignature, tagSignature) = _repository.Read(repository =>
             Peel(repository, fetchedId) is Commit target
-                ? (
-                    target.Sha,
-                    GitSignature.FromCommit(repository, target),
-                    FindTrackedTag(repository, target) is { } tag ? GitSignature.FromTag(tag) : null
-                )
+                ? (target.Sha, GitSignature.FromCommit(repository, target), FindTagSignature(repository, target))
                 : default
         );
         if (commit is null || IsTrusted(commit))
@@ -59,10 +55,10 @@ public sealed partial class GitMirror
     }
 
     /// <returns>
-    /// The configured annotated tag, or null if that tag does not point to the commit. A tag object with a different name is ignored,
+    /// The configured tag's signature, or null if it does not sign the commit. A tag object with a different name is ignored,
     /// because its signature was not made for the configured tag.
     /// </returns>
-    private TagAnnotation? FindTrackedTag(Repository repository, Commit commit)
+    private GitSignature? FindTagSignature(Repository repository, Commit commit)
     {
         var name = Options.Ref.StartsWith(TagPrefix, StringComparison.Ordinal) ? Options.Ref[TagPrefix.Length..] : Options.Ref;
         return
@@ -70,7 +66,7 @@ public sealed partial class GitMirror
             && repository.Lookup<TagAnnotation>(fetchedId) is { } tag
             && tag.Name == name
             && tag.Target.Id == commit.Id
-            ? tag
+            ? GitSignature.FromTag(tag)
             : null;
     }
 }

@@ -154,9 +154,7 @@ public sealed partial class GitMirror : IDisposable
     public Task<(long Before, long After)?> PruneAsync(CancellationToken cancellationToken) =>
         _repository.PruneAsync(growth: null, cancellationToken);
 
-    /// <summary>
-    /// Returns whether the mirror contains a commit. A previously fetched commit can be lost when a corrupt mirror is rebuilt.
-    /// </summary>
+    /// <summary>A previously fetched commit can be lost when a corrupt mirror is rebuilt.</summary>
     public bool HasCommit(string commit) => _repository.Read(repository => repository.Lookup<Commit>(commit) is not null);
 
     public void Dispose() => _repository.Dispose();
@@ -240,10 +238,6 @@ public sealed partial class GitMirror : IDisposable
         return new PollResult.Advanced(before, commit.Sha, isForcePush);
     }
 
-    /// <summary>
-    /// Returns true if the new tip confirms that a force push is intended. The commit message must have a <c>Replaces-Revision</c> trailer
-    /// that names the last accepted revision.
-    /// </summary>
     private static bool ConfirmsForcePush(Commit tip, string before) =>
         tip
             .Message.Split('\n')
@@ -262,9 +256,7 @@ public sealed partial class GitMirror : IDisposable
         }
     }
 
-    /// <summary>
-    /// Reads the last accepted revision from <c>AcceptedRef</c>. This is the fallback if the file that stores the revision is missing.
-    /// </summary>
+    /// <summary>The fallback if the file that stores the revision is missing.</summary>
     private string? ReadAcceptedRef()
     {
         try
@@ -278,10 +270,7 @@ public sealed partial class GitMirror : IDisposable
         }
     }
 
-    /// <summary>
-    /// Returns the Git object with the given ID. If the object is an annotated tag, follows the chain of tags and returns the final target.
-    /// Returns null if an object is missing.
-    /// </summary>
+    /// <summary>Follows a chain of annotated tags to its final target. Returns null if an object is missing.</summary>
     private static GitObject? Peel(Repository repository, string id)
     {
         var target = repository.Lookup(id);

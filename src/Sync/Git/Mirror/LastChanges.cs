@@ -26,10 +26,7 @@ internal sealed class LastChanges(int maxCommits)
         return lastChanges.ToImmutableDictionary();
     }
 
-    /// <summary>
-    /// Returns the commit that last changed one file. This method uses the cached results of <see cref="Find"/> but does not update the
-    /// cache.
-    /// </summary>
+    /// <summary>Uses the cached results of <see cref="Find"/> but does not update the cache.</summary>
     /// <returns>The commit ID. Null if the file does not exist, or if no change is found within <c>maxCommits</c> commits.</returns>
     public string? FindForFile(Repository repository, Commit start, string path) =>
         start.Tree[path] is null ? null : WalkHistory(repository, start, [new(path)], _cache).GetValueOrDefault(new ManifestFiles(path));

@@ -1,6 +1,5 @@
 namespace GitOpsOperator.Sync.Git.Mirror;
 
-/// <summary>The result of an in-memory merge.</summary>
 public abstract record MergeOutcome
 {
     /// <param name="Tree">The ID of the merged tree in the mirror's object database.</param>

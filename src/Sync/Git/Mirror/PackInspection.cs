@@ -24,7 +24,6 @@ internal sealed class PackInspection
 
     private HashSet<string> _inspected = [];
 
-    /// <summary>Inspects the packs that were added after the previous call, and removes any pack with an oversized object.</summary>
     /// <returns>The reason that a pack was removed, or null if all packs were kept.</returns>
     /// <exception cref="IOException">The mirror is corrupt.</exception>
     public string? RemoveOversized(string directory)
@@ -67,8 +66,8 @@ internal sealed class PackInspection
         {
             if (repository.ObjectDatabase.RetrieveObjectMetadata(id) is { Type: not ObjectType.Blob, Size: > MaxObjectBytes } metadata)
             {
-                return $"{metadata.Type.ToString().ToLowerInvariant()} {id.Sha[..12]} is {ByteCount.Format(metadata.Size)}, but the limit is "
-                    + ByteCount.Format(MaxObjectBytes);
+                return $"{metadata.Type.ToString().ToLowerInvariant()} {id.Sha[..12]} is {ByteCount.Format(metadata.Size)}, "
+                    + $"but the limit is {ByteCount.Format(MaxObjectBytes)}";
             }
         }
 

@@ -1,6 +1,5 @@
 namespace GitOpsOperator.Sync.Git.Mirror;
 
-/// <summary>The result of one poll of the remote.</summary>
 public abstract record PollResult
 {
     private PollResult() { }

@@ -16,10 +16,6 @@ internal sealed class RebuildBackoff(TimeProvider time)
     public TimeSpan Remaining =>
         _lastRebuild is { } lastRebuild ? Pause.GetDelay(_rebuilds) - time.GetElapsedTime(lastRebuild) : TimeSpan.Zero;
 
-    /// <summary>
-    /// Starts the waiting period before the next rebuild. The period doubles with each consecutive rebuild, and resets after a long time
-    /// without rebuilds.
-    /// </summary>
     public void Begin()
     {
         var isConsecutive = _lastRebuild is { } lastRebuild && time.GetElapsedTime(lastRebuild) <= 4 * Pause.Max;

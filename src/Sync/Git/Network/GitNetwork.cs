@@ -322,7 +322,6 @@ public sealed class GitNetwork(TimeProvider time, string git = "git") : IDisposa
             ? new() { Error = SyncErrorKind.TooLarge, Message = reason }
             : GitNetworkErrors.ToReply(result.Errors, RepositoryUrl.IsSsh(call.Options.Url), call.Options.Limits);
 
-    /// <summary>Returns whether a temporary pack or index file has reached the given size.</summary>
     private static bool HasPackReachedSize(long bytes, string directory) =>
         new DirectoryInfo(directory).EnumerateFiles("objects/pack/tmp_*").Any(file => file.Length >= bytes);
 

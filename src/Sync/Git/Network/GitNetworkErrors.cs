@@ -76,7 +76,6 @@ internal static partial class GitNetworkErrors
     ];
 
     /// <param name="output">The standard error output of the process.</param>
-    /// <param name="limits">The limits that applied to the process.</param>
     public static GitNetworkReply ToReply(string output, bool isSsh, RepositoryLimits limits)
     {
         var trustedText = RemoveUntrustedText(output);
@@ -115,7 +114,6 @@ internal static partial class GitNetworkErrors
         };
     }
 
-    /// <param name="status">The status code of an unsuccessful HTTP response.</param>
     public static SyncErrorKind Classify(int status) =>
         status switch
         {
@@ -135,10 +133,7 @@ internal static partial class GitNetworkErrors
         return !LibGit2.IsResourceError(trustedText) && Array.Exists(CorruptionMessages, text => ContainsText(trustedText, text));
     }
 
-    /// <summary>
-    /// Classifies Git's error output. An unrecognized error is classified as <c>Unreachable</c>, because the remote did not respond like a
-    /// Git server.
-    /// </summary>
+    /// <summary>An unrecognized error counts as <c>Unreachable</c>, because the remote did not respond like a Git server.</summary>
     private static SyncErrorKind Classify(string output)
     {
         if (LibGit2.IsResourceError(output))

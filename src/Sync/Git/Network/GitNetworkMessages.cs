@@ -6,7 +6,6 @@ internal enum GitNetworkOperation
     Push,
 }
 
-/// <summary>Describes one fetch or push operation on a remote repository.</summary>
 internal sealed record GitNetworkRequest
 {
     public required GitNetworkOperation Operation { get; init; }
@@ -20,10 +19,8 @@ internal sealed record GitNetworkRequest
     /// </summary>
     public IReadOnlyList<string> RemoteRefs { get; init; } = [];
 
-    /// <summary>True if it is acceptable for a fetch to find no matching ref on the remote.</summary>
     public bool MayBeMissing { get; init; }
 
-    /// <summary>The local ref that a fetch updates.</summary>
     public string LocalRef { get; init; } = "";
 
     /// <summary>True to fetch only the newest commit, without its history.</summary>
@@ -34,14 +31,12 @@ internal sealed record GitNetworkRequest
     /// <summary>True if the fetch is for a pull request. The content of a pull request is untrusted.</summary>
     public bool IsProposal { get; init; }
 
-    /// <summary>The commit to push to the remote ref.</summary>
     public string Commit { get; init; } = "";
 
     /// <summary>True to allow a push that is not a fast-forward.</summary>
     public bool Force { get; init; }
 }
 
-/// <summary>The result of a fetch or push.</summary>
 internal sealed record GitNetworkReply
 {
     public SyncErrorKind? Error { get; init; }
@@ -60,7 +55,6 @@ internal sealed record GitNetworkReply
     /// <summary>The delay that the server requested before the next call, or null if it specified no delay.</summary>
     public TimeSpan? RetryAfter { get; init; }
 
-    /// <summary>The remote ref that the fetch found.</summary>
     public string RemoteRef { get; init; } = "";
 
     /// <summary>The object ID that the remote ref points to. For an annotated tag, this is the ID of the tag object.</summary>

@@ -21,9 +21,7 @@ internal sealed partial class GitProgram(string file, bool isLinux)
 
     private const int MaxOutputBytes = 64 * 1024;
 
-    /// <summary>
-    /// The maximum length of error output to keep. The end of the output is kept, because Git prints the cause of a failure last.
-    /// </summary>
+    /// <summary>The end of the output is kept, because Git prints the cause of a failure last.</summary>
     private const int MaxErrorLength = 16 * 1024;
 
     private bool _isVersionChecked;
@@ -186,7 +184,6 @@ internal sealed partial class GitProgram(string file, bool isLinux)
     private static partial Regex VersionNumberPattern();
 }
 
-/// <summary>Describes one invocation of <c>git</c>.</summary>
 internal sealed record GitCall
 {
     /// <summary>The bare repository in which the command runs.</summary>
@@ -194,7 +191,6 @@ internal sealed record GitCall
 
     public required IReadOnlyList<string> Arguments { get; init; }
 
-    /// <summary>The text to write to standard input.</summary>
     public string Input { get; init; } = "";
 
     /// <summary>The content of the only configuration file that Git reads. It may contain a token.</summary>

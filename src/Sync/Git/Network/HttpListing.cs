@@ -26,16 +26,12 @@ internal sealed class HttpListing : IDisposable
     /// </summary>
     private readonly ConcurrentDictionary<string, HttpRepositoryLocation> _locations = [];
 
-    /// <summary>
-    /// Returns the repository's location after redirects. Returns null if the repository's refs have not been listed yet, or the last
-    /// attempt failed.
-    /// </summary>
+    /// <summary>Returns null if the repository's refs have not been listed yet, or the last attempt failed.</summary>
     public HttpRepositoryLocation? GetLocation(string url) => _locations.GetValueOrDefault(url);
 
     /// <summary>Returns the first of the given refs that exists, together with its object ID.</summary>
     /// <param name="refs">The refs in order of preference. If the list is empty, the call only checks that the server responds.</param>
     /// <param name="login">The value of the <c>Authorization</c> header, or null if no token is configured.</param>
-    /// <param name="onProgress">A callback that is invoked whenever data arrives.</param>
     public async Task<GitNetworkReply> FindRefAsync(
         RepositoryOptions options,
         IReadOnlyList<string> refs,
@@ -168,9 +164,6 @@ internal sealed class HttpListing : IDisposable
         return SelectRef(refs, await ReadListAsync(lines, firstLine, refs, call.ReportProgress, cancellationToken));
     }
 
-    /// <summary>
-    /// Parses the server's ref list, in which each line has an object ID and a ref name. Returns only the requested refs.
-    /// </summary>
     private static async Task<Dictionary<string, string>> ReadListAsync(
         PacketLines lines,
         string? line,
@@ -212,10 +205,7 @@ internal sealed class HttpListing : IDisposable
             : new() { Error = SyncErrorKind.RefMissing };
     }
 
-    /// <summary>
-    /// Sends a request. Over HTTPS, the first request includes the credentials. Over plain HTTP, they are sent only after the server
-    /// requests authentication.
-    /// </summary>
+    /// <summary>Over plain HTTP, the credentials are sent only after the server requests authentication.</summary>
     /// <param name="path">The path relative to the repository URL.</param>
     /// <param name="query">The body of a POST request, or null for a GET request.</param>
     private async Task<HttpResponseMessage> SendAsync(Call call, string path, string? query, CancellationToken cancellationToken)
@@ -282,10 +272,7 @@ internal sealed class HttpListing : IDisposable
         };
     }
 
-    /// <summary>
-    /// Returns the server's plain-text error message. For example, the message may report that the repository is archived or that the token
-    /// is not authorized for single sign-on.
-    /// </summary>
+    /// <summary>The text may report, for example, an archived repository or a token that is not authorized for single sign-on.</summary>
     private static async Task<string> ReadErrorTextAsync(HttpResponseMessage response, CancellationToken cancellationToken)
     {
         if (response.Content.Headers.ContentType?.MediaType != "text/plain")

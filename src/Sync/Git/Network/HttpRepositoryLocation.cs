@@ -12,6 +12,5 @@ internal sealed record HttpRepositoryLocation(string Url, bool HasProtocol2, boo
     /// </summary>
     public bool MaySendLogin => RequiresLogin || Url.StartsWith("https:", StringComparison.OrdinalIgnoreCase);
 
-    /// <summary>Creates the initial state for a configured URL.</summary>
     public static HttpRepositoryLocation From(string url) => new(url.TrimEnd('/'), HasProtocol2: false, RequiresLogin: false);
 }

@@ -1,7 +1,6 @@
 namespace GitOpsOperator.Sync.Git.Network;
 
 /// <summary>The address of a remote repository in the form that is passed to <c>git</c>.</summary>
-/// <param name="Url">The URL for the command line.</param>
 /// <param name="Protocol">The transport's name in GIT_ALLOW_PROTOCOL.</param>
 internal sealed record RemoteAddress(string Url, string Protocol)
 {

@@ -8,7 +8,6 @@ namespace GitOpsOperator.Sync.Git.Network;
 /// </summary>
 internal static partial class SshCommand
 {
-    /// <summary>Returns the command and its arguments for <see cref="RemoteAddress"/>.</summary>
     public static IReadOnlyList<string> BuildArguments(RepositoryOptions options)
     {
         var seconds = string.Create(CultureInfo.InvariantCulture, $"{Math.Max(1, (int)options.NetworkTimeout.TotalSeconds)}");

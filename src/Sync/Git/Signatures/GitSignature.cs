@@ -2,7 +2,6 @@ using LibGit2Sharp;
 
 namespace GitOpsOperator.Sync.Git.Signatures;
 
-/// <summary>The signature of a commit or tag.</summary>
 /// <param name="Text">The ASCII-armored signature.</param>
 /// <param name="Payload">The signed payload, which is the commit or tag without its signature.</param>
 internal sealed record GitSignature(string Text, string Payload)

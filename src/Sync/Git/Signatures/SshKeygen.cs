@@ -12,7 +12,6 @@ internal static class SshKeygen
     private static readonly TimeSpan Deadline = TimeSpan.FromSeconds(20);
 
     /// <param name="arguments">The arguments that follow <c>-Y</c>.</param>
-    /// <param name="input">The text to sign or verify.</param>
     /// <exception cref="IOException">The program failed to start or timed out.</exception>
     public static async Task<SshKeygenResult> RunAsync(string[] arguments, string input, CancellationToken cancellationToken)
     {

@@ -4,11 +4,8 @@ namespace GitOpsOperator.Sync.Git.Signatures;
 /// Verifies an SSH signature. The key must be valid now, not just at the time of the commit, because the holder of an expired key could
 /// backdate a commit.
 /// </summary>
-/// <param name="file">The file that contains the signature.</param>
-/// <param name="payload">The signed payload.</param>
 internal sealed class SshSignature(string file, string payload)
 {
-    /// <summary>Returns true if the signature was made with one of the keys in the <c>allowed_signers</c> file.</summary>
     /// <exception cref="IOException">ssh-keygen failed to start or timed out.</exception>
     public async Task<bool> IsTrustedAsync(string keysFile, CancellationToken cancellationToken)
     {
@@ -16,11 +13,11 @@ internal sealed class SshSignature(string file, string payload)
         var names = await RunKeygenAsync(["find-principals", "-f", keysFile], cancellationToken);
         foreach (var name in names.Output.Split('\n', StringSplitOptions.RemoveEmptyEntries))
         {
-            if (
-                (
-                    await RunKeygenAsync(["verify", "-n", SshKeygen.SignatureNamespace, "-f", keysFile, "-I", name], cancellationToken)
-                ).Succeeded
-            )
+            var result = await RunKeygenAsync(
+                ["verify", "-n", SshKeygen.SignatureNamespace, "-f", keysFile, "-I", name],
+                cancellationToken
+            );
+            if (result.Succeeded)
             {
                 return true;
             }

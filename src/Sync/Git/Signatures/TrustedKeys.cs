@@ -7,7 +7,6 @@ namespace GitOpsOperator.Sync.Git.Signatures;
 /// <param name="openPgpFile">A file with ASCII-armored public keys, or null if no OpenPGP key is trusted.</param>
 internal sealed class TrustedKeys(string? sshFile, string? openPgpFile, TimeProvider time)
 {
-    /// <summary>The message for a signature that is malformed or does not match the payload.</summary>
     public const string InvalidSignature = "the signature is malformed or does not match the signed content";
 
     /// <returns>The reason to reject the commit or tag, or null if the signature is valid and trusted.</returns>

@@ -2,7 +2,6 @@ using LibGit2Sharp;
 
 namespace GitOpsOperator.Sync.Git.Status;
 
-/// <summary>Reads files from the status branch.</summary>
 public sealed partial class StatusBranch
 {
     /// <summary>
@@ -52,10 +51,7 @@ public sealed partial class StatusBranch
         );
     }
 
-    /// <summary>
-    /// Returns true if the status branch is corrupt on the remote. This is assumed if the branch tip is still unreadable after the local
-    /// copy was rebuilt.
-    /// </summary>
+    /// <summary>The remote is assumed to be corrupt if the tip is still unreadable after the local copy was rebuilt.</summary>
     private bool IsRemoteCorrupt(LibGit2SharpException exception, Repository repository)
     {
         if (LibGit2.IsResourceError(exception.Message))

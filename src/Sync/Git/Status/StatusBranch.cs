@@ -110,9 +110,7 @@ public sealed partial class StatusBranch : IDisposable
         );
     }
 
-    /// <summary>
-    /// Commits and pushes a status. Failures are returned rather than thrown, so that a failed status update does not block other work.
-    /// </summary>
+    /// <summary>Failures are returned rather than thrown, so that a failed status update does not block other work.</summary>
     /// <exception cref="ArgumentException">The status has an invalid file path or source commit.</exception>
     public async Task<StatusWriteResult> WriteAsync(StatusCommit status, CancellationToken cancellationToken)
     {

@@ -48,10 +48,7 @@ internal static class StatusCommitBuilder
     public static string GetRawText(Commit commit) =>
         Commit.CreateBuffer(commit.Author, commit.Committer, commit.Message, commit.Tree, commit.Parents, prettifyMessage: false, null);
 
-    /// <summary>
-    /// Checks whether the status branch belongs to a different Kubernetes cluster than the new status does. Returns the ID of that other
-    /// cluster, or null if there is no conflict.
-    /// </summary>
+    /// <summary>Returns the ID of another Kubernetes cluster that owns the branch, or null if there is no conflict.</summary>
     public static string? FindOtherCluster(Repository repository, Commit? tip, StatusCommit status) =>
         status.KubernetesCluster is { } clusterId
         && tip?[ClusterFile] is { Mode: Mode.NonExecutableFile, Target: Blob blob }
@@ -98,7 +95,7 @@ internal static class StatusCommitBuilder
 
     /// <param name="tipFiles">
     /// The files in the branch tip, or an empty dictionary if those files are unknown. With an empty dictionary, all folders in
-    /// <c>StatusCommit.Owned</c> are rewritten.
+    /// <c>StatusCommit.OwnedFolders</c> are rewritten.
     /// </param>
     private static IEnumerable<string> FindPathsToRemove(StatusCommit status, ImmutableSortedDictionary<string, string> tipFiles)
     {

@@ -22,7 +22,6 @@ internal sealed class StatusFolderReader(Repository repository, Action<long> cha
     private int _entries;
     private long _bytes;
 
-    /// <summary>Returns the file contents, keyed by path.</summary>
     /// <param name="folder">The folder to read, or null if the branch has no such folder.</param>
     public IReadOnlyDictionary<string, string> Read(TreeEntry? folder)
     {

@@ -82,7 +82,8 @@ internal sealed class ApplicationSet(SourceTree tree, SourceMatcher matcher)
 
     private void ChargeCharacters(long characters)
     {
-        if ((_characters += characters) > MaxCharacters)
+        _characters += characters;
+        if (_characters > MaxCharacters)
         {
             throw new RenderLimitException($"has ApplicationSets that generate more than {MaxCharacters} characters");
         }

@@ -94,10 +94,7 @@ internal sealed class ArgoApplication(SourceTree tree, SourceMatcher matcher)
         return HasSettings(source.Find("helm")) ? HelmObstacle : null;
     }
 
-    /// <summary>
-    /// Returns true if an Application's destination is the Kubernetes cluster in which this operator runs. If Argo CD runs in another
-    /// cluster, <c>in-cluster</c> refers to that other cluster and must not match.
-    /// </summary>
+    /// <summary>If Argo CD runs in another cluster, <c>in-cluster</c> refers to that other cluster and must not match.</summary>
     private bool IsThisCluster(string destination) =>
         matcher
             .Identity.ArgoDestinations.DefaultIfEmpty(InCluster)
@@ -108,10 +105,7 @@ internal sealed class ArgoApplication(SourceTree tree, SourceMatcher matcher)
     private static bool IsInCluster(string destination) =>
         destination == InCluster || destination.StartsWith(InClusterServer, StringComparison.Ordinal);
 
-    /// <summary>
-    /// Returns true if a YAML block has any non-default value. Argo CD discards a block that has only default values, such as <c>directory:
-    /// {recurse: false}</c>.
-    /// </summary>
+    /// <summary>Argo CD discards a block that has only default values, such as <c>directory: {recurse: false}</c>.</summary>
     private static bool HasSettings(YamlNode? block) =>
         block.GetItems().Count > 0
         || block.GetText() is not ("" or "false")

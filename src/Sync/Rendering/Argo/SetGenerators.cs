@@ -60,11 +60,7 @@ internal sealed class SetGenerators(SourceTree tree, SourceMatcher matcher, SetP
             inherited.Obstacle
             ?? matcher.ExplainOtherRepository(url)
             ?? matcher.ExplainOtherRevision(git.GetText("revision"))
-            ?? (
-                patterns.SelectMany(group => group).Any(FolderClaims.IsTemplated)
-                    ? "the operator cannot evaluate a directory pattern. Use a literal pattern"
-                    : null
-            );
+            ?? (HasTemplatedPattern() ? "the operator cannot evaluate a directory pattern. Use a literal pattern" : null);
         var folders = obstacle is null ? patterns[false].SelectMany(FindFolders).ToList() : [];
         if (obstacle is not null || (folders is [] && !matcher.Identity.HasUrl(url)))
         {
@@ -80,17 +76,14 @@ internal sealed class SetGenerators(SourceTree tree, SourceMatcher matcher, SetP
         folders.ForEach(matcher.Claim);
         return folders.Except(patterns[true].SelectMany(FindFolders)).Select(folder => inherited.AddFolder(prefix, folder));
 
+        bool HasTemplatedPattern() => patterns.SelectMany(group => group).Any(FolderClaims.IsTemplated);
+
         IEnumerable<SetParameters> GuessParameters(SetParameters parameters, IEnumerable<string> globs) =>
-            globs.Select(glob =>
-                parameters.AddFolder(
-                    prefix,
-                    string.Join(
-                        '/',
-                        glob.Split('/').Select(segment => segment.AsSpan().ContainsAny("*?[") ? FolderClaims.Wildcard : segment)
-                    )
-                )
-            );
+            globs.Select(glob => parameters.AddFolder(prefix, ReplaceWildcards(glob)));
     }
+
+    private static string ReplaceWildcards(string glob) =>
+        string.Join('/', glob.Split('/').Select(segment => segment.AsSpan().ContainsAny("*?[") ? FolderClaims.Wildcard : segment));
 
     /// <summary>Matches like Go's <c>path.Match</c>, in which no wildcard matches a slash. Argo CD ignores hidden folders.</summary>
     private IEnumerable<string> FindFolders(string pattern) =>

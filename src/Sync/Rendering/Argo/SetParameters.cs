@@ -33,17 +33,11 @@ internal sealed partial record SetParameters(bool IsGoTemplate, Action<long> Cha
         };
     }
 
-    /// <summary>Adds the parameters with which the Git generator describes a folder.</summary>
     public SetParameters AddFolder(string prefix, string folder)
     {
         var name = $"{prefix}.path".TrimStart('.');
         var basename = TreePath.GetName(folder);
-        var normalized = FolderClaims.IsTemplated(basename)
-            ? basename
-            : string.Concat(
-                    basename.Select(letter => char.IsAsciiLetterOrDigit(letter) || letter == '.' ? char.ToLowerInvariant(letter) : '-')
-                )
-                .Trim('-', '.');
+        var normalized = FolderClaims.IsTemplated(basename) ? basename : string.Concat(basename.Select(NormalizeLetter)).Trim('-', '.');
         var withNames = Add(IsGoTemplate ? $"{name}.path" : name, folder)
             .Add($"{name}.basename", basename)
             .Add($"{name}.basenameNormalized", normalized);
@@ -88,6 +82,9 @@ internal sealed partial record SetParameters(bool IsGoTemplate, Action<long> Cha
         Charge(NodeSize);
         return Values.ContainsKey(name) ? this : this with { Values = Values.Add(name, value) };
     }
+
+    private static char NormalizeLetter(char letter) =>
+        char.IsAsciiLetterOrDigit(letter) || letter == '.' ? char.ToLowerInvariant(letter) : '-';
 
     private string ToName(string expression) =>
         expression.Split(' ', StringSplitOptions.RemoveEmptyEntries) switch

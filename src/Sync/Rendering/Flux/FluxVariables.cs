@@ -87,10 +87,6 @@ internal static class FluxVariables
         }
     }
 
-    /// <summary>
-    /// Returns true if a substitution problem is an error, because the operator's result may differ from the manifest that Flux would
-    /// apply.
-    /// </summary>
     public static bool IsError(VariableProblem problem, VariableSet variables) =>
         ExplainProblem(problem, variables) is (FindingSeverity.Error, _);
 
@@ -134,10 +130,7 @@ internal static class FluxVariables
         };
     }
 
-    /// <summary>
-    /// Returns the variables that a ConfigMap or Secret defines. The values of a Secret are never used, because manifests are shown in
-    /// plans and pull request comments.
-    /// </summary>
+    /// <summary>The values of a Secret are never used, because manifests are shown in plans and pull request comments.</summary>
     private static IEnumerable<(string Name, string? Value)> ReadData(DeliveryManifest source) =>
         source
             .Manifest.GetEntries("data")

@@ -30,8 +30,4 @@ internal sealed class SubstitutionLimits
     }
 }
 
-/// <summary>
-/// Thrown when a substitution exceeds a limit. <see cref="VariableSubstitution.Apply"/> catches the exception and returns it as a
-/// <c>VariableProblem</c>.
-/// </summary>
 internal sealed class SubstitutionLimitException : Exception;

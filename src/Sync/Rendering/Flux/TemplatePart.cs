@@ -1,8 +1,5 @@
 namespace GitOpsOperator.Sync.Rendering.Flux;
 
-/// <summary>
-/// A piece of literal text or a <c>${…}</c> expression. It is either part of a manifest or an argument of another expression.
-/// </summary>
 internal abstract record TemplatePart;
 
 /// <summary>Text whose escape sequences are already resolved.</summary>
@@ -20,9 +17,7 @@ internal sealed record VariablePart(string Name, string Operator, ImmutableArray
     /// </summary>
     public const string LengthOperator = "length";
 
-    /// <summary>
-    /// The operators that specify a default value. Unlike Bash, Flux also treats <c>:+</c> and <c>:?</c> as default value operators.
-    /// </summary>
+    /// <summary>Unlike Bash, Flux also treats <c>:+</c> and <c>:?</c> as default value operators.</summary>
     public static readonly string[] DefaultOperators = ["=", ":=", ":-", ":+", ":?"];
 
     public bool HasDefault => DefaultOperators.Contains(Operator);

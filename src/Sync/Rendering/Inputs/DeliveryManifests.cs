@@ -4,9 +4,6 @@ using GitOpsOperator.Specs.Yaml;
 
 namespace GitOpsOperator.Sync.Rendering.Inputs;
 
-/// <summary>
-/// Recognizes the Flux and Argo CD manifests that specify which folders to apply, such as Kustomizations and Applications.
-/// </summary>
 internal static partial class DeliveryManifests
 {
     public const string FluxKustomizeGroup = "kustomize.toolkit.fluxcd.io";
@@ -14,10 +11,7 @@ internal static partial class DeliveryManifests
     public const string FluxOperatorGroup = "fluxcd.controlplane.io";
     public const string ArgoGroup = "argoproj.io";
 
-    /// <summary>
-    /// Checks whether the text may contain a Flux or Argo CD manifest, without parsing the text. The check has false positives but no false
-    /// negatives.
-    /// </summary>
+    /// <summary>Does not parse the text. The check has false positives but no false negatives.</summary>
     public static bool MayContain(string text, ManifestFilter filter) =>
         Contains(text, $"{FluxKustomizeGroup}/v")
         || (Contains(text, $"{FluxSourceGroup}/v") && Contains(text, "GitRepository"))
@@ -55,17 +49,15 @@ internal static partial class DeliveryManifests
     }
 
     public static bool IsDelivery(YamlMapping manifest) =>
-        (manifest.GetGroup(), manifest.GetText("kind"))
-            is
-                (FluxKustomizeGroup, "Kustomization")
-                or
-                (FluxSourceGroup, "GitRepository")
-                or
-                ("helm.toolkit.fluxcd.io", "HelmRelease")
-                or
-                (ArgoGroup, "Application" or "ApplicationSet")
-                or
-                (FluxOperatorGroup, "ResourceSet" or "FluxInstance");
+        (manifest.GetGroup(), manifest.GetText("kind")) switch
+        {
+            (FluxKustomizeGroup, "Kustomization") => true,
+            (FluxSourceGroup, "GitRepository") => true,
+            ("helm.toolkit.fluxcd.io", "HelmRelease") => true,
+            (ArgoGroup, "Application" or "ApplicationSet") => true,
+            (FluxOperatorGroup, "ResourceSet" or "FluxInstance") => true,
+            _ => false,
+        };
 
     private static bool Contains(string text, string marker) => text.Contains(marker, StringComparison.Ordinal);
 

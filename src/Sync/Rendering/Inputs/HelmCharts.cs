@@ -3,7 +3,6 @@ using GitOpsOperator.Specs.Yaml;
 
 namespace GitOpsOperator.Sync.Rendering.Inputs;
 
-/// <summary>Reports Helm charts, which the operator does not render.</summary>
 internal static class HelmCharts
 {
     public static Finding CreateWarning(SourceLocation location, string chart, ManifestFilter filter) =>
@@ -14,10 +13,6 @@ internal static class HelmCharts
             $"skipped the Helm chart {DisplayText.Quote(chart)}: the operator does not run Helm, so the chart's manifests are not read"
         );
 
-    /// <summary>
-    /// Returns a warning with migration advice if a Flux HelmRelease or an Argo CD Application installs a chart that the operator can
-    /// replace.
-    /// </summary>
     public static Finding? AdviseMigration(YamlMapping manifest, ManifestFilter filter)
     {
         var sources = manifest.GetItems("spec", "sources").Append(manifest.Find("spec", "source"));

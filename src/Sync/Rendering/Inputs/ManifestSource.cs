@@ -24,24 +24,18 @@ internal sealed record ManifestSource(string Folder, SourceLocation Location)
     /// <inheritdoc cref="IManifestRendering.ArgoSource"/>
     public (int Application, int Index)? ArgoSource { get; init; }
 
-    /// <summary>
-    /// True if the source has no Kustomize overrides and no variables, so the folder's files can be read without modification.
-    /// </summary>
     public bool IsPlain => Overrides is not { Entries.Count: > 0 } && Variables is null;
 
     /// <summary>Two sources with the same key render the same manifests.</summary>
     public string Key => string.Join('\0', Folder, FlowYaml.Write(Overrides), Variables?.Key, DefaultNamespace?.Text, Directory?.Key);
 
-    /// <summary>Creates <see cref="Overrides"/> from the fields that are not empty.</summary>
     public static YamlMapping CreateOverrides(SourceLocation location, params IEnumerable<(string Key, YamlNode? Value)> fields) =>
         YamlTrees.ToMapping(
             location,
             fields.Where(field => field.Value.GetText().Length + field.Value.GetItems().Count + field.Value.GetEntries().Count > 0)
         );
 
-    /// <summary>
-    /// Reads the <c>components</c> and <c>ignoreMissingComponents</c> fields. These fields have the same meaning in Flux and Argo CD.
-    /// </summary>
+    /// <summary>These fields have the same meaning in Flux and Argo CD.</summary>
     public static YamlSequence? ReadComponents(SourceTree tree, string folder, YamlNode? options)
     {
         var components = options
@@ -56,7 +50,6 @@ internal sealed record ManifestSource(string Folder, SourceLocation Location)
 /// <param name="Key">The settings behind <paramref name="Includes"/>, as a string. The key is used to compare two selections.</param>
 internal sealed record DirectorySelection(bool IsRecursive, Func<string, bool> Includes, string Key);
 
-/// <summary>The values of a Flux Kustomization's variables.</summary>
 /// <param name="Values">A null value marks a variable that is defined, but whose value the operator cannot or must not read.</param>
 /// <param name="MissingSources">The ConfigMaps and Secrets in <c>substituteFrom</c> that are not in the repository.</param>
 /// <param name="Inputs">The files that define the values.</param>

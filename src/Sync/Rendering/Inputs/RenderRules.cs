@@ -1,6 +1,5 @@
 namespace GitOpsOperator.Sync.Rendering.Inputs;
 
-/// <summary>The rule IDs of findings about Kustomize, Flux and Argo CD.</summary>
 public static class RenderRules
 {
     public static readonly Rule BuildFailed = new("build-failed", "A Kustomize build failed, so no changes are applied.");

@@ -12,10 +12,7 @@ public sealed record RepositoryIdentity(ImmutableArray<string> Urls, string? Ref
     /// <summary>The names and server URLs of this Kubernetes cluster in Argo CD. An empty list means <c>in-cluster</c>.</summary>
     public IReadOnlyList<string> ArgoDestinations { get; init; } = [];
 
-    /// <summary>
-    /// True if the repository has a remote URL. A local path cannot be compared with the URL that Flux or Argo CD uses for the same
-    /// repository.
-    /// </summary>
+    /// <summary>A local path cannot be compared with the URL that Flux or Argo CD uses for the same repository.</summary>
     internal bool HasRemoteUrl => Urls.Any(url => !RepositoryUrl.GetIdentity(url).StartsWith('/'));
 
     internal bool HasUrl(string url) => Urls.Any(ownUrl => RepositoryUrl.GetIdentity(ownUrl) == RepositoryUrl.GetIdentity(url));

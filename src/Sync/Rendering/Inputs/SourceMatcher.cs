@@ -18,10 +18,7 @@ internal sealed partial class SourceMatcher(SourceTree tree, RepositoryIdentity 
 
     public RepositoryIdentity Identity => identity;
 
-    /// <summary>
-    /// Returns the folder that a Flux Kustomization or Argo CD Application applies, or null if the operator skips the Kustomization or
-    /// Application.
-    /// </summary>
+    /// <summary>Returns null if the operator skips the Kustomization or Application.</summary>
     /// <param name="url">The source's URL, or null if the source is not defined in the repository.</param>
     /// <param name="obstacle">A reason to skip the manifest even if it refers to this repository, or null if no such reason exists.</param>
     /// <param name="isBootstrapSource">
@@ -120,7 +117,6 @@ internal sealed partial class SourceMatcher(SourceTree tree, RepositoryIdentity 
     private string? FindSubfolder(string path) =>
         ResolveFromRoot(path) is { } folder && TreePath.Join("", path.TrimStart('/')) != "" && tree.IsFolder(folder) ? folder : null;
 
-    /// <summary>Returns the folder in this repository that a Flux Kustomization or Argo CD Application applies.</summary>
     /// <exception cref="BuildException">The path is outside the repository.</exception>
     private string FindOwnFolder(YamlMapping manifest, string path) =>
         ResolveFromRoot(path)
@@ -140,7 +136,6 @@ internal sealed partial class SourceMatcher(SourceTree tree, RepositoryIdentity 
         return candidates.Find(folder => folder is not null && tree.IsFolder(folder)) ?? candidates.FirstOrDefault();
     }
 
-    /// <summary>Warns that the operator skips a Flux or Argo CD manifest.</summary>
     /// <returns>Always null.</returns>
     public string? Skip(YamlMapping manifest, string path, string reason, string? cause = null)
     {

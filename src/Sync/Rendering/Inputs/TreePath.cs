@@ -31,7 +31,6 @@ public static class TreePath
         return string.Join('/', names);
     }
 
-    /// <summary>Returns true if the path is the folder itself or is inside the folder.</summary>
     public static bool IsWithin(string path, string folder) =>
         folder.Length == 0 || path == folder || path.StartsWith($"{folder}/", StringComparison.Ordinal);
 
@@ -41,7 +40,6 @@ public static class TreePath
 
     internal static string GetName(string path) => path[(path.LastIndexOf('/') + 1)..];
 
-    /// <summary>Returns the relative path from a folder to another path.</summary>
     internal static string GetRelative(string folder, string path)
     {
         var folderParts = Split(folder);
@@ -51,7 +49,6 @@ public static class TreePath
         return relative.Length == 0 ? "." : relative;
     }
 
-    /// <summary>Returns each folder on the path from the root to the given folder.</summary>
     internal static IEnumerable<string> ListFromRoot(string folder) =>
         Enumerable.Range(0, Split(folder).Length + 1).Select(count => string.Join('/', Split(folder)[..count]));
 

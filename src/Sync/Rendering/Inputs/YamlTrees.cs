@@ -18,7 +18,6 @@ internal static class YamlTrees
         Parse("", new(text, 1), root => root["kind"] is not null && root["metadata"] is not null).Root;
 
     /// <summary>Returns the manifests in a text. A Kubernetes list is replaced by its items.</summary>
-    /// <param name="shouldParse">Receives the text of each YAML document and returns true if the document must be parsed.</param>
     public static IEnumerable<YamlMapping> ParseManifests(string path, string text, Func<string, bool> shouldParse) =>
         DocumentSplitter.Split(text).Where(part => shouldParse(part.Text)).SelectMany(part => Flatten(Parse(path, part).Root));
 

@@ -1,6 +1,5 @@
 namespace GitOpsOperator.Sync.Rendering.Kustomize;
 
-/// <summary>The outcome of one build.</summary>
 /// <param name="Error">The error message, or null if the build succeeded. It never contains a value of a generated Secret.</param>
 internal sealed record BuildResult(ImmutableArray<BuiltManifest> Manifests, string? Error)
 {
@@ -44,7 +43,6 @@ internal sealed class BuildCache(TimeProvider time)
         }
     }
 
-    /// <summary>Stores the build results that were used to render one revision.</summary>
     public void Store(Dictionary<string, BuildResult> results, bool isPullRequest)
     {
         lock (_lock)
@@ -63,19 +61,18 @@ internal sealed class BuildCache(TimeProvider time)
 
     private void StoreForPullRequest(Dictionary<string, BuildResult> results)
     {
-        foreach (
-            var (key, result) in results.Where(entry =>
-                !_revisions.Exists(revision => revision.GetValueOrDefault(entry.Key) == entry.Value)
-            )
-        )
+        var newResults = results.Where(entry => !_revisions.Exists(revision => revision.GetValueOrDefault(entry.Key) == entry.Value));
+        foreach (var (key, result) in newResults)
         {
             _pullRequests.Remove(key);
             _pullRequests.Add(key, result);
         }
 
-        for (var bytes = _pullRequests.Values.Sum(result => result.Bytes); bytes > MaxPullRequestBytes; _pullRequests.RemoveAt(0))
+        var bytes = _pullRequests.Values.Sum(result => result.Bytes);
+        while (bytes > MaxPullRequestBytes)
         {
             bytes -= _pullRequests.GetAt(0).Value.Bytes;
+            _pullRequests.RemoveAt(0);
         }
     }
 

@@ -4,9 +4,7 @@ using GitOpsOperator.Sync.Rendering.Inputs;
 
 namespace GitOpsOperator.Sync.Rendering.Kustomize;
 
-/// <summary>
-/// Converts Kustomize's error output to a finding. Kustomize reports no file position, so this class infers the most likely position.
-/// </summary>
+/// <summary>Kustomize reports no file position, so this class infers the most likely position.</summary>
 internal static partial class BuildErrors
 {
     private const int MaxLength = 450;
@@ -57,15 +55,12 @@ internal static partial class BuildErrors
             Mentions(error, "patch") && Mentions(error, patch.GetText("kind")) && Mentions(error, $"/{patch.GetText("metadata", "name")}.");
     }
 
-    private static SourceLocation? FindResource(SourceTree tree, Kustomization root, string error) =>
-        root
-            .All.SelectMany(kustomization => kustomization.Resources)
-            .Where(file => Mentions(error, $"/{TreePath.GetName(file)}"))
-            .Distinct()
-            .ToList()
-            is [var resource]
-            ? tree.GetStart(resource)
-            : null;
+    private static SourceLocation? FindResource(SourceTree tree, Kustomization root, string error)
+    {
+        var resources = root.All.SelectMany(kustomization => kustomization.Resources);
+        var mentionedFiles = resources.Where(file => Mentions(error, $"/{TreePath.GetName(file)}")).Distinct().ToList();
+        return mentionedFiles is [var resource] ? tree.GetStart(resource) : null;
+    }
 
     private static bool Mentions(string error, string text) => text.Length > 0 && error.Contains(text, StringComparison.Ordinal);
 

@@ -6,9 +6,6 @@ using GitOpsOperator.Sync.Rendering.Inputs;
 
 namespace GitOpsOperator.Sync.Rendering.Kustomize;
 
-/// <summary>
-/// The input files for one Kustomize build. They consist of the validated kustomizations and the files that those kustomizations refer to.
-/// </summary>
 internal sealed class BuildInput
 {
     private readonly SourceTree _tree;
@@ -84,10 +81,6 @@ internal sealed class BuildInput
         }
     }
 
-    /// <summary>
-    /// Reads a file and annotates each manifest with the file's path. If the file is also used as a patch or a generator input, no
-    /// annotations are added.
-    /// </summary>
     private byte[] ReadAnnotated(string file, HashSet<string> settings)
     {
         var content = _tree.ReadBytes(file);

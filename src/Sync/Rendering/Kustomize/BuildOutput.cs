@@ -27,9 +27,7 @@ internal static partial class BuildOutput
 {
     private const string SubstitutionSwitch = "kustomize.toolkit.fluxcd.io/substitute";
 
-    /// <summary>
-    /// The minimum length of a Secret value to search for in manifests. Shorter values, such as a port number, could match by coincidence.
-    /// </summary>
+    /// <summary>Shorter values, such as a port number, could match by coincidence.</summary>
     private const int MinSecretLength = 8;
 
     public static ImmutableArray<BuiltManifest> Read(string file, ManifestFilter filter, Action checkBudget)

@@ -137,13 +137,13 @@ internal sealed class BuildSources(SourceTree tree, BuildInput input)
         {
             var (path, text) = (tree.ToDisplay(file), tree.RetainText(file));
             _files[file] = manifests = new(() =>
-                YamlTrees.ParseManifests(path, text, IsNoCrd).ToLookup(manifest => manifest.GetText("kind"))
+                YamlTrees.ParseManifests(path, text, IsNotCrd).ToLookup(manifest => manifest.GetText("kind"))
             );
         }
 
         return manifests;
 
-        static bool IsNoCrd(string text) => !text.Contains("\nkind: CustomResourceDefinition", StringComparison.Ordinal);
+        static bool IsNotCrd(string text) => !text.Contains("\nkind: CustomResourceDefinition", StringComparison.Ordinal);
     }
 
     /// <summary>

@@ -24,7 +24,6 @@ internal sealed class Kustomization(string path, YamlMapping fields)
     /// <summary>Maps each path in the build folder to the repository file that provides its content.</summary>
     public Dictionary<string, string> StagedFiles { get; } = new(StringComparer.Ordinal);
 
-    /// <summary>The files that are listed as resources.</summary>
     public HashSet<string> Resources { get; } = new(StringComparer.Ordinal);
 
     /// <summary>The other files that affect the result: the kustomization itself, patches, generator inputs and symbolic links.</summary>

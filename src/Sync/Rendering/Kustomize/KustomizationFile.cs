@@ -98,9 +98,7 @@ internal static class KustomizationFile
         return fields;
     }
 
-    /// <summary>
-    /// Normalizes the case of the known keys. Kustomize ignores case in field names, so <c>Path</c> needs the same checks as <c>path</c>.
-    /// </summary>
+    /// <summary>Kustomize ignores case in field names, so <c>Path</c> needs the same checks as <c>path</c>.</summary>
     public static YamlMapping NormalizeKeys(YamlMapping mapping, string[] knownKeys)
     {
         var normalized = new YamlMapping(mapping.Location) { IsComplete = true };
@@ -122,10 +120,7 @@ internal static class KustomizationFile
         return normalized;
     }
 
-    /// <summary>
-    /// Applies the settings of a Flux Kustomization or an Argo CD Application. Flux and Argo CD both write these settings into the
-    /// top-level kustomization.
-    /// </summary>
+    /// <summary>Flux and Argo CD both write their settings into the top-level kustomization.</summary>
     public static YamlMapping Override(YamlMapping fields, YamlMapping? overrides) =>
         overrides.GetEntries().Aggregate(fields, (edited, entry) => edited.With(entry.Key.Text, Merge(edited, entry)));
 

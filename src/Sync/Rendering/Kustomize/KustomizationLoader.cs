@@ -56,7 +56,6 @@ internal sealed class KustomizationLoader(SourceTree tree)
     }
 
     /// <summary>Creates a kustomization for a folder that has no kustomization file, in the same way as Flux.</summary>
-    /// <param name="resources">The paths of the files and Kustomize folders to list as resources.</param>
     public Kustomization Generate(ManifestSource source, IEnumerable<string> resources)
     {
         var entries = resources.Select(path => YamlTrees.ToScalar(source.Location, TreePath.GetRelative(source.Folder, path)));

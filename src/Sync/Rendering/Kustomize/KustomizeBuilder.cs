@@ -3,7 +3,6 @@ using GitOpsOperator.Sync.Rendering.Inputs;
 
 namespace GitOpsOperator.Sync.Rendering.Kustomize;
 
-/// <summary>Runs the Kustomize builds for one revision, using cached results where possible.</summary>
 internal sealed class KustomizeBuilder(SourceTree tree, KustomizeProgram program, BuildCache cache, BuildBudget budget, TimeProvider time)
 {
     /// <summary>The delay before a failed build is retried. Without this delay, every poll would repeat the build.</summary>
@@ -30,9 +29,7 @@ internal sealed class KustomizeBuilder(SourceTree tree, KustomizeProgram program
             : new BuildException(input.Root.Fields.Location, $"cannot build: {result.Error}");
     }
 
-    /// <summary>
-    /// Stores the results in the cache. Call this method even after a failed render, so that the next attempt can reuse completed builds.
-    /// </summary>
+    /// <summary>Call this method even after a failed render, so that the next attempt can reuse completed builds.</summary>
     public void CacheResults() => cache.Store(_results, budget.IsPullRequest);
 
     /// <summary>

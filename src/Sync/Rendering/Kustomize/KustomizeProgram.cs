@@ -28,11 +28,9 @@ internal sealed class KustomizeProgram(params string[] candidates)
 
     public static KustomizeProgram FromPath() => new("kustomize", "kubectl");
 
-    /// <summary>The number of Kustomize processes that this instance has started.</summary>
     public int Runs => _runs;
 
     /// <param name="folder">The folder with the top-level kustomization.</param>
-    /// <param name="output">The file that receives the manifests.</param>
     public KustomizeExit Run(string folder, string output, BuildBudget budget)
     {
         if (budget.RemainingTime <= TimeSpan.Zero)
@@ -123,10 +121,7 @@ internal sealed class KustomizeProgram(params string[] candidates)
         }
     }
 
-    /// <summary>
-    /// Classifies the result of a build. Kustomize exits with code 1 for invalid input. Any other nonzero code indicates a crash or a
-    /// signal.
-    /// </summary>
+    /// <summary>Kustomize exits with code 1 for invalid input. Any other nonzero code indicates a crash or a signal.</summary>
     private static KustomizeExit Classify(int exitCode, string errors, string? killReason, RepositoryLimits limits)
     {
         var isOutOfMemory =

@@ -67,7 +67,8 @@ internal sealed record Patch(string Field, YamlNode Entry, string Text, YamlNode
 
         // The content of a block scalar starts on the line after its indicator.
         var text = inline.GetText();
-        return inline is null ? [] : Parse(inline.Location.Path, text, inline.Location.Line + (text.Contains('\n') ? 1 : 0));
+        var lineOffset = text.Contains('\n') ? 1 : 0;
+        return inline is null ? [] : Parse(inline.Location.Path, text, inline.Location.Line + lineOffset);
 
         IEnumerable<Patch> Parse(string path, string text, int firstLine) =>
             from part in DocumentSplitter.Split(text)

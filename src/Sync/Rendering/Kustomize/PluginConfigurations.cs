@@ -28,12 +28,8 @@ internal static class PluginConfigurations
             ];
         }
 
-        if (
-            folder
-                ?.All.SelectMany(kustomization => kustomization.Fields.Entries)
-                .FirstOrDefault(field => !FolderFields.Contains(field.Key.Text)) is
-            { } edit
-        )
+        var folderFields = folder?.All.SelectMany(kustomization => kustomization.Fields.Entries);
+        if (folderFields?.FirstOrDefault(field => !FolderFields.Contains(field.Key.Text)) is { } edit)
         {
             throw new BuildException(
                 edit.Key.Location,
@@ -54,7 +50,6 @@ internal static class PluginConfigurations
             .GetEntries("metadata", "annotations")
             .Exists(annotation => annotation.Key.Text.EndsWith("/function", StringComparison.Ordinal));
 
-    /// <summary>Returns the paths of the files that a built-in plugin loads.</summary>
     public static IEnumerable<YamlNode> FindFiles(YamlMapping plugin) =>
         from owner in plugin.GetItems("replacements").OfType<YamlMapping>().Prepend(plugin)
         from field in KustomizationFile.NormalizeKeys(owner, FileKeys).Entries

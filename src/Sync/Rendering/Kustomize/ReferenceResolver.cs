@@ -8,7 +8,6 @@ namespace GitOpsOperator.Sync.Rendering.Kustomize;
 /// Rewrites every reference in one kustomization to a validated path inside the repository. This is necessary because Kustomize has no
 /// offline mode. Kustomize would download any URL and accept any folder on the host as a base.
 /// </summary>
-/// <param name="load">Loads the kustomization of a referenced folder.</param>
 internal sealed partial class ReferenceResolver(SourceTree tree, Kustomization target, Func<string, SourceLocation, Kustomization> load)
 {
     /// <summary>
@@ -184,10 +183,7 @@ internal sealed partial class ReferenceResolver(SourceTree tree, Kustomization t
         return CreateReference(entry, folder.Folder);
     }
 
-    /// <summary>
-    /// Adds a file to the build at its original path. The operator does not rewrite plugin configurations, so the files that they refer to
-    /// cannot be moved.
-    /// </summary>
+    /// <summary>The operator does not rewrite plugin configurations, so the files that they refer to cannot be moved.</summary>
     private void StageInPlace(YamlNode entry)
     {
         var path = LocateFile(entry);

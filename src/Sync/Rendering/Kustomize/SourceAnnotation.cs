@@ -18,7 +18,6 @@ internal static partial class SourceAnnotation
     /// Inserts the source annotation by editing the text instead of rewriting the YAML. Kustomize therefore sees the rest of the file
     /// exactly as written.
     /// </summary>
-    /// <param name="shouldAnnotate">Receives the text of each YAML document and returns true if the document must be annotated.</param>
     public static string Add(string text, string file, Func<string, bool> shouldAnnotate)
     {
         var output = new StringBuilder(text.Length);

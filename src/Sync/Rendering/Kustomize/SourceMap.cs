@@ -49,11 +49,7 @@ internal static class SourceMap
 
         // Kustomize sorts keys. Restore the order from the source file, so that a manifest produces the same configuration with and without
         // Kustomize.
-        foreach (
-            var (key, value) in built.Entries.OrderBy(entry =>
-                sources[entry.Key.Text].Select(source => (int?)source.Index).Min() ?? int.MaxValue
-            )
-        )
+        foreach (var (key, value) in built.Entries.OrderBy(GetSourcePosition))
         {
             var entries = sources[key.Text].Select(source => source.Item).ToList();
             var node = Apply(value, entries.ConvertAll(entry => entry.Value), mapped.Location);
@@ -62,6 +58,8 @@ internal static class SourceMap
         }
 
         return mapped;
+
+        int GetSourcePosition(YamlEntry entry) => sources[entry.Key.Text].Select(source => (int?)source.Index).Min() ?? int.MaxValue;
     }
 
     private static YamlSequence MapSequence(YamlSequence built, IReadOnlyList<YamlNode> layers, SourceLocation fallback)
@@ -87,7 +85,8 @@ internal static class SourceMap
             foreach (var candidate in FindCandidates(layer, index, position))
             {
                 var score = CountMatches(item, candidate);
-                if (score > bestScore || (score == bestScore && (score == maxScore || (layer is YamlSequence && layerIndex > bestLayer))))
+                var winsTie = score == maxScore || (layer is YamlSequence && layerIndex > bestLayer);
+                if (score > bestScore || (score == bestScore && winsTie))
                 {
                     (best, bestLayer, bestScore) = (candidate, layerIndex, score);
                 }
