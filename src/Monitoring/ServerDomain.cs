@@ -3,13 +3,6 @@ using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Drift.Comparison;
 using GitOpsOperator.Drift.Ledger;
 using GitOpsOperator.Drift.Owners;
-using GitOpsOperator.Reconcile.Deciding;
-using GitOpsOperator.Reconcile.Health;
-using GitOpsOperator.Reconcile.Modules;
-using GitOpsOperator.Reconcile.References;
-using GitOpsOperator.Reconcile.Reporting;
-using GitOpsOperator.Reconcile.Steps;
-using GitOpsOperator.Reconcile.Writing;
 using GitOpsOperator.Monitoring.Argo;
 using GitOpsOperator.Monitoring.Drifts;
 using GitOpsOperator.Monitoring.Health;
@@ -20,15 +13,19 @@ using GitOpsOperator.Monitoring.Rendering;
 using GitOpsOperator.Monitoring.Reporting;
 using GitOpsOperator.Monitoring.Steps;
 using GitOpsOperator.Monitoring.Upstream;
+using GitOpsOperator.Reconcile.Deciding;
+using GitOpsOperator.Reconcile.Health;
+using GitOpsOperator.Reconcile.Modules;
+using GitOpsOperator.Reconcile.References;
+using GitOpsOperator.Reconcile.Reporting;
+using GitOpsOperator.Reconcile.Steps;
+using GitOpsOperator.Reconcile.Writing;
 using k8s;
 using k8s.Models;
 
 namespace GitOpsOperator.Monitoring;
 
 /// <summary>The base class for Prometheus, Alertmanager and any other workload whose servers load configuration files.</summary>
-/// <typeparam name="TDesired">The desired state of a cluster, built from its manifest.</typeparam>
-/// <typeparam name="TLive">The observed state of a cluster.</typeparam>
-/// <typeparam name="TContext">The comparison of the desired and the observed state.</typeparam>
 /// <param name="selectable">The kinds of Kubernetes resources that manifests can select, with their plural names.</param>
 public abstract class ServerDomain<TDesired, TLive, TContext>(
     DomainServices services,
@@ -48,16 +45,13 @@ public abstract class ServerDomain<TDesired, TLive, TContext>(
     private ArgoAnnotator? _annotator;
     private ServerExecutor? _executor;
 
-    /// <inheritdoc/>
     public sealed override ViewAge? Stale => base.Stale ?? Selectable.Stale;
 
-    /// <inheritdoc/>
     public override ImmutableArray<Func<CancellationToken, Task>> BackgroundTasks => [Annotator.RunAsync];
 
     /// <summary>The Kubernetes resources that manifests can select, such as monitors.</summary>
     protected ClusterObjects Selectable { get; } = new(services.Cache, selectable, view.NotifyAll);
 
-    /// <summary>The Secrets and ConfigMaps that manifests reference.</summary>
     protected ReferencedObjects Referenced { get; } = new(services.Kubernetes, services.Time);
 
     protected abstract ServerObserver<TLive> Observer { get; }
@@ -76,15 +70,17 @@ public abstract class ServerDomain<TDesired, TLive, TContext>(
     /// Returns true if the spec differs from the spec that the operator last applied. Selected resources, such as monitors, are not
     /// compared, because the operator does not store their previous manifests. Changing them also does not restart pods.
     /// </summary>
-    public sealed override bool IsChange(ClusterDocument document) =>
-        !(
+    public sealed override bool IsChange(ClusterDocument document)
+    {
+        var alreadyFollowsCluster =
             document.AwaitsSpec
-            && ReadStoredManifest(document.Key)?.Annotations.GetValueOrDefault(ClusterDocument.SpecFromAnnotation) == "Cluster"
-        )
-        && FindLastApplied(document.Key) is { } lastApplied
-        && Ownership.IsOwned(lastApplied.Metadata, Services.Owner)
-        && lastApplied.GetAnnotation(ObjectLabels.DesiredHashAnnotation) is { } hash
-        && hash != ServerObjects.ComputeDesiredHash(CreateDesired(document, new("", "")));
+            && ReadStoredManifest(document.Key)?.Annotations.GetValueOrDefault(ClusterDocument.SpecFromAnnotation) == "Cluster";
+        return !alreadyFollowsCluster
+            && FindLastApplied(document.Key) is { } lastApplied
+            && Ownership.IsOwned(lastApplied.Metadata, Services.Owner)
+            && lastApplied.GetAnnotation(ObjectLabels.DesiredHashAnnotation) is { } hash
+            && hash != ServerObjects.ComputeDesiredHash(CreateDesired(document, new("", "")));
+    }
 
     protected abstract ServerNames GetNames(ClusterKey cluster);
 
@@ -96,7 +92,6 @@ public abstract class ServerDomain<TDesired, TLive, TContext>(
     /// <summary>Returns whether the manifest selects resources from Kubernetes, or null if the manifest does not configure this.</summary>
     protected virtual bool? SelectsFromCluster(TDesired desired) => null;
 
-    /// <summary>Returns the observation together with the files that are rendered for it.</summary>
     protected abstract Task<TLive> RenderAsync(TDesired desired, TLive live, CancellationToken cancellationToken);
 
     /// <summary>Adds the results of the health checks to an observation that already has its rendered files.</summary>
@@ -138,10 +133,8 @@ public abstract class ServerDomain<TDesired, TLive, TContext>(
 
     protected sealed override void ResetCluster(ClusterKey cluster) => _statuses.RemoveCluster(cluster);
 
-    /// <summary>Watches the resources that the manifest can select for as long as the operator manages the cluster.</summary>
     protected sealed override IDisposable WatchReferences(TDesired desired) => Selectable.Watch(SelectsFromCluster(desired));
 
-    /// <inheritdoc/>
     protected sealed override async Task<TLive> ObserveAsync(TDesired desired, CancellationToken cancellationToken)
     {
         using var watch = WatchReferences(desired);
@@ -199,7 +192,6 @@ public abstract class ServerDomain<TDesired, TLive, TContext>(
     /// </summary>
     protected abstract ClusterDocument RestoreManifest(ClusterKey cluster, FollowedDocument storedManifest);
 
-    /// <inheritdoc/>
     protected sealed override TDesired? LoadAccepted(ClusterKey cluster, DocumentSource source)
     {
         if (ReadStoredManifest(cluster) is not { } accepted)
@@ -217,21 +209,16 @@ public abstract class ServerDomain<TDesired, TLive, TContext>(
         };
     }
 
-    /// <inheritdoc/>
     protected sealed override Finding? FindViolation(DocumentPolicy policy, TDesired accepted, TLive live, ServerStep step) =>
         ValidateStoredManifest(policy, accepted, live) is { } violations ? ServerPolicy.FindViolation(violations, step) : null;
 
-    /// <inheritdoc/>
     protected sealed override ImmutableArray<DriftFact> GetDrifts(TLive live) => live.Drifts;
 
-    /// <inheritdoc/>
     protected sealed override TLive WithDrifts(TLive live, ImmutableArray<DriftFact> drifts) => live with { Drifts = drifts };
 
-    /// <inheritdoc/>
     protected sealed override (bool Urgent, bool? HasStarted) ClassifyForAdmission(TLive live, ServerStep step) =>
         ServerAdmission.Classify(live, step);
 
-    /// <inheritdoc/>
     protected sealed override (Decision<ServerStep> Decision, string Rule)? DecideWhilePostponed(
         TDesired desired,
         TLive live,
@@ -245,7 +232,6 @@ public abstract class ServerDomain<TDesired, TLive, TContext>(
     /// <inheritdoc cref="ServerPlanner{TContext}.DecideInstead"/>
     protected abstract Decision<ServerStep>? DecideInstead(TContext context, ServerStep postponed, Func<ServerStep, bool> mayRun);
 
-    /// <inheritdoc/>
     protected sealed override Task<StepOutcome> ExecuteAsync(
         TDesired desired,
         TLive live,
@@ -268,7 +254,6 @@ public abstract class ServerDomain<TDesired, TLive, TContext>(
         return Executor.ExecuteAsync(context, CreateRendering(context), step, cancellationToken);
     }
 
-    /// <inheritdoc/>
     protected sealed override ClusterReport Report(TDesired desired, TLive live, Decision<ServerStep> decision, string? note)
     {
         if (!desired.Paused && live is { OtherOperator: null, ForeignObjects.IsEmpty: true })
@@ -279,11 +264,9 @@ public abstract class ServerDomain<TDesired, TLive, TContext>(
         return CreateReport(desired, live, decision, note);
     }
 
-    /// <summary>Builds the status of a reconcile pass.</summary>
     /// <param name="note">The reason why the chosen step is incomplete, or null if there is no incomplete step.</param>
     protected abstract ClusterReport CreateReport(TDesired desired, TLive live, Decision<ServerStep> decision, string? note);
 
-    /// <summary>Explains whether each resource from Git and the Kubernetes cluster is selected, and then shows the plan.</summary>
     protected sealed override string Explain(TDesired desired, TLive live) =>
         string.Join(
             '\n',
@@ -299,11 +282,9 @@ public abstract class ServerDomain<TDesired, TLive, TContext>(
     /// <summary>Returns the lines that <c>explain</c> shows between the selected resources and the plan.</summary>
     protected virtual IEnumerable<string> ExplainConfiguration(TDesired desired, TLive live) => [];
 
-    /// <inheritdoc/>
     protected sealed override ImmutableArray<DriftEntry> ExplainDrift(TDesired desired, ImmutableArray<DriftEntry> entries) =>
         ClusterReport.ExplainDrift(entries, desired.RepositoryMode, desired.Paused ? "no action while spec.paused is true" : null);
 
-    /// <inheritdoc/>
     protected sealed override IEnumerable<string> ListUnresponsive(TLive live) =>
         from shard in live.Shards
         from replica in shard.Replicas

@@ -55,35 +55,27 @@ public sealed class AlertmanagerDomain : ServerDomain<AlertmanagerDesired, Alert
         Output = new(View, ConfigurationFiles.ConfigurationKey, SensitiveConfigValues.MaskIn);
     }
 
-    /// <inheritdoc/>
     public override string Domain => AlertmanagerKind.Instance.Domain;
 
-    /// <inheritdoc/>
     protected override ServerObserver<AlertmanagerLive> Observer { get; }
 
-    /// <inheritdoc/>
     protected override ProcessOutput Output { get; }
 
-    /// <inheritdoc/>
     protected override IKubernetesObject<V1ObjectMeta>? FindLastApplied(ClusterKey cluster) =>
         View.StatefulSets.Find(cluster.Namespace, GetNames(cluster).GetShardName(0));
 
-    /// <inheritdoc/>
     protected override IEnumerable<string> ExplainConfiguration(AlertmanagerDesired desired, AlertmanagerLive live) =>
         RouteText.Write(LiveRoutes.ReadProposed(live), desired.Document);
 
-    /// <inheritdoc/>
     public async Task<AlertRouterState> ReadRoutesAsync(ClusterDocument document, CancellationToken cancellationToken)
     {
         var (desired, live) = await ObserveProposalAsync(document, cancellationToken);
         return _routes.Read(_amtool.FindToolVersion(desired.WithLiveState(live).Version), live);
     }
 
-    /// <inheritdoc/>
     public Task<bool> ReceivesAsync(ClusterDocument document, AlertDestination destination, CancellationToken cancellationToken) =>
         _routes.ReceivesAsync((AlertmanagerDocument)document, destination, cancellationToken);
 
-    /// <inheritdoc/>
     public override ValueTask DisposeAsync()
     {
         _endpoints.Dispose();
@@ -91,18 +83,14 @@ public sealed class AlertmanagerDomain : ServerDomain<AlertmanagerDesired, Alert
         return base.DisposeAsync();
     }
 
-    /// <inheritdoc/>
     protected override AlertmanagerDesired CreateDesired(ClusterDocument document, DocumentSource source) =>
         new(document.Key, Services.Owner, source.Repository, source.Commit, (AlertmanagerDocument)document, source.Mode);
 
-    /// <inheritdoc/>
     protected override ServerNames GetNames(ClusterKey cluster) => new AlertmanagerNames(cluster);
 
-    /// <inheritdoc/>
     protected override ClusterDocument RestoreManifest(ClusterKey cluster, FollowedDocument storedManifest) =>
         RestoreDocument(cluster, storedManifest);
 
-    /// <inheritdoc/>
     protected override PolicyViolations ValidateStoredManifest(
         DocumentPolicy policy,
         AlertmanagerDesired accepted,
@@ -123,43 +111,35 @@ public sealed class AlertmanagerDomain : ServerDomain<AlertmanagerDesired, Alert
             Unread = UnreadFiles.All,
         };
 
-    /// <inheritdoc/>
     protected override async Task<AlertmanagerLive> RenderAsync(
         AlertmanagerDesired desired,
         AlertmanagerLive live,
         CancellationToken cancellationToken
     ) => live with { Rendered = await _assembly.RenderAsync(desired.WithLiveState(live).Document, live, cancellationToken) };
 
-    /// <inheritdoc/>
     protected override Task<AlertmanagerLive> ObserveHealthAsync(
         AlertmanagerDesired desired,
         AlertmanagerLive live,
         CancellationToken cancellationToken
     ) => _health.ObserveAsync(live, cancellationToken);
 
-    /// <inheritdoc/>
     protected override AlertmanagerComparison Compare(AlertmanagerDesired desired, AlertmanagerLive live) =>
         new(desired.WithLiveState(live), live, AlertmanagerHashes.Rendered);
 
-    /// <inheritdoc/>
     protected override ServerRendering CreateRendering(AlertmanagerComparison context) => new AlertmanagerObjects(context, Output);
 
-    /// <inheritdoc/>
     protected override ServerDrift CreateDriftDetection(AlertmanagerComparison context) =>
         new AlertmanagerDrift(context, CreateRendering(context), View);
 
-    /// <inheritdoc/>
     protected override (Decision<ServerStep> Decision, string Rule) Decide(AlertmanagerDesired desired, AlertmanagerLive live) =>
         AlertmanagerPlanner.Decide(desired.WithLiveState(live), live);
 
-    /// <inheritdoc/>
     protected override Decision<ServerStep>? DecideInstead(
         AlertmanagerComparison context,
         ServerStep postponed,
         Func<ServerStep, bool> mayRun
     ) => AlertmanagerPlanner.DecideInstead(context, postponed, mayRun);
 
-    /// <inheritdoc/>
     protected override ClusterReport CreateReport(
         AlertmanagerDesired desired,
         AlertmanagerLive live,
@@ -167,11 +147,9 @@ public sealed class AlertmanagerDomain : ServerDomain<AlertmanagerDesired, Alert
         string? note
     ) => AlertmanagerReport.Create(desired.WithLiveState(live), live, decision, note);
 
-    /// <inheritdoc/>
     protected override PlanForecast Plan(AlertmanagerDesired desired, AlertmanagerLive live) =>
         AlertmanagerForecast.ForecastPlan(desired.WithLiveState(live), live);
 
-    /// <inheritdoc/>
     protected override object GetDecisionFacts(AlertmanagerDesired desired, AlertmanagerLive live, Decision<ServerStep> decision) =>
         AlertmanagerForecast.CaptureFacts(desired.WithLiveState(live), live, decision);
 }

@@ -11,6 +11,5 @@ public enum Availability
     /// </summary>
     Unresponsive,
 
-    /// <summary>The process responds to the operator and serves clients.</summary>
     Serving,
 }

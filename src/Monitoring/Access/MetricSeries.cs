@@ -2,7 +2,6 @@ using System.Text.RegularExpressions;
 
 namespace GitOpsOperator.Monitoring.Access;
 
-/// <summary>One series of a metric with labels.</summary>
 public sealed partial record MetricSeries(IReadOnlyDictionary<string, string> Labels, double Value)
 {
     /// <summary>Returns a label's value, which is empty if the series lacks the label.</summary>

@@ -3,7 +3,6 @@ using System.Text.RegularExpressions;
 namespace GitOpsOperator.Monitoring.Access;
 
 /// <summary>An entry of a Secret or ConfigMap that is mounted as a file, at the path that prometheus-operator uses.</summary>
-/// <param name="IsSecret">Whether the entry belongs to a Secret. Otherwise it belongs to a ConfigMap.</param>
 public sealed partial record MountedEntry(bool IsSecret, string Name, string Key)
 {
     /// <summary>The <c>role</c> argument for a file that contains the server's certificate.</summary>
@@ -21,7 +20,6 @@ public sealed partial record MountedEntry(bool IsSecret, string Name, string Key
     /// <param name="role">The file's purpose: certificate, private key or CA. One entry can be mounted for several purposes.</param>
     public string GetPath(string role) => $"{(IsSecret ? "secret" : "configmap")}/{Name}-{role}/{Key}";
 
-    /// <summary>Describes the entry for use in messages.</summary>
     public string Describe(string @namespace) => $"{(IsSecret ? "Secret" : "ConfigMap")} {@namespace}/{Name}, key {Key}";
 
     /// <summary>

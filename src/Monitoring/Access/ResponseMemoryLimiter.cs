@@ -164,7 +164,6 @@ internal sealed class ResponseMemoryLimiter(TimeProvider time)
         _changed = new(TaskCreationOptions.RunContinuationsAsynchronously);
     }
 
-    /// <summary>The memory reservation of one session.</summary>
     /// <param name="session">
     /// The token source that cancels the session. Dispose of the token source only after releasing the reservation.
     /// </param>

@@ -2,7 +2,6 @@ using System.Text;
 
 namespace GitOpsOperator.Monitoring.Access;
 
-/// <summary>The values of some of a server's metrics, by metric name.</summary>
 public sealed class ScrapedValues
 {
     /// <summary>The maximum length of a line that is parsed. The metrics that the operator reads have only a few short labels.</summary>
@@ -28,7 +27,6 @@ public sealed class ScrapedValues
         _series.Where(series => series.Name == name).Select(series => MetricSeries.Parse(series.Text)).OfType<MetricSeries>();
 
     /// <summary>Parses the Prometheus text format and keeps only the requested metrics.</summary>
-    /// <param name="maxBytes">The number of bytes after which reading stops.</param>
     /// <exception cref="IOException">The requested metrics have too many series.</exception>
     public static async Task<ScrapedValues> ReadAsync(
         Stream text,
@@ -91,11 +89,12 @@ public sealed class ScrapedValues
             if (line[nameEnd] == (byte)'{')
             {
                 _seriesBytes += line.Length;
-                _series.Add(
-                    _seriesBytes <= MaxSeriesBytes
-                        ? (name, Encoding.UTF8.GetString(line[nameEnd..]))
-                        : throw new IOException($"{name} has too many series")
-                );
+                if (_seriesBytes > MaxSeriesBytes)
+                {
+                    throw new IOException($"{name} has too many series");
+                }
+
+                _series.Add((name, Encoding.UTF8.GetString(line[nameEnd..])));
             }
             else if (
                 double.TryParse(line[(nameEnd + 1)..].TrimEnd((byte)'\r'), NumberStyles.Float, CultureInfo.InvariantCulture, out var value)

@@ -2,7 +2,6 @@ using GitOpsOperator.Drift.Cache;
 
 namespace GitOpsOperator.Monitoring.Access;
 
-/// <summary>The address of a server process.</summary>
 /// <param name="Root">The base URL including the route prefix, such as <c>http://10.1.2.3:9090/</c>.</param>
 /// <param name="CertificateFile">The path of the server's certificate in its container, or null if the server does not use TLS.</param>
 public sealed record ServerAddress(Uri Root, string? CertificateFile)
@@ -13,7 +12,6 @@ public sealed record ServerAddress(Uri Root, string? CertificateFile)
     /// <summary>The service mesh that intercepts connections to the pod, or null if no mesh was detected.</summary>
     public ServiceMesh? Mesh { get; init; }
 
-    /// <summary>The certificates that the server may present.</summary>
     public ServerTrust Trust { get; init; } = ServerTrust.Any;
 
     /// <summary>

@@ -17,8 +17,6 @@ public sealed class ServerCertificates(ReadEntry readEntry)
                 referenced.ReadAsync(new(entry.IsSecret, @namespace, entry.Name), entry.Key, cancellationToken)
         );
 
-    /// <summary>Adds the expected certificates to an address.</summary>
-    /// <param name="namespace">The pod's namespace.</param>
     public async Task<ServerAddress> WithTrustAsync(string @namespace, ServerAddress address, CancellationToken cancellationToken)
     {
         if (address.CertificateFile is not { } file || MountedEntry.FindCertificateEntry(file) is not { } entry)

@@ -37,7 +37,6 @@ public sealed class ServerClient : IDisposable
 
     private const int MaxErrorLength = 2000;
 
-    /// <summary>The expected certificates by address.</summary>
     private readonly ConcurrentDictionary<string, ServerTrust> _trusted = [];
 
     private readonly ResponseMemoryLimiter _memory;
@@ -70,7 +69,6 @@ public sealed class ServerClient : IDisposable
     }
 
     /// <summary>Runs a series of requests with the default timeout. Returns null if a request fails.</summary>
-    /// <param name="query">Sends the requests and extracts the result from the responses.</param>
     public Task<T?> QueryAsync<T>(
         ServerAddress server,
         Func<ServerSession, CancellationToken, Task<T?>> query,
@@ -198,7 +196,6 @@ public sealed class ServerClient : IDisposable
         || (exception is OperationCanceledException && !cancellationToken.IsCancellationRequested);
 }
 
-/// <summary>Thrown when a request to a server process fails.</summary>
 public class ServerCallException(string message) : Exception(message);
 
 /// <summary>Thrown when a server, or a proxy in front of it, rejects a request as unauthenticated or unauthorized.</summary>

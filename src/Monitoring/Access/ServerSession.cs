@@ -74,7 +74,6 @@ public sealed class ServerSession
         return response.IsSuccessStatusCode;
     }
 
-    /// <summary>Reads the specified metrics from the server.</summary>
     public async Task<ScrapedValues> ReadMetricsAsync(IReadOnlyCollection<string> names, CancellationToken cancellationToken)
     {
         using var response = await GetAsync("metrics", cancellationToken);

@@ -2,10 +2,10 @@ using System.Text;
 using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Drift.Comparison;
 using GitOpsOperator.Drift.Owners;
-using GitOpsOperator.Reconcile.Approvals;
 using GitOpsOperator.Monitoring.Live;
 using GitOpsOperator.Monitoring.Planning;
 using GitOpsOperator.Monitoring.Steps;
+using GitOpsOperator.Reconcile.Approvals;
 using k8s;
 using k8s.Models;
 
@@ -58,7 +58,6 @@ public abstract class ServerDrift(ServerComparison context, ServerRendering rend
         ];
     }
 
-    /// <summary>Lists the Secrets and ConfigMaps that the pods mount.</summary>
     protected virtual IEnumerable<MountedFiles> ListFiles() =>
         from shard in ListShards()
         let isRequired = shard.Set is not null || (IsExpected(shard) && (context.Pods.IsRolledOut || !shard.Replicas.IsEmpty))
@@ -109,7 +108,6 @@ public abstract class ServerDrift(ServerComparison context, ServerRendering rend
     private DriftFact CreateNotCheckedFact(ShardLive shard, ReplicaLive replica, string reason) =>
         DriftFact.CreateNotChecked(ProcessTarget, context.GetPodName(shard, replica), reason);
 
-    /// <summary>Returns a drift entry for a change in Git that has not been rolled out to the servers yet.</summary>
     private IEnumerable<DriftFact> FindDesiredChange()
     {
         var target = $"{context.Desired.Kind}/{context.Desired.Cluster.Name}";
@@ -135,7 +133,6 @@ public abstract class ServerDrift(ServerComparison context, ServerRendering rend
             : ObjectDrift.DetectDrift(rendering.GoverningService, view.Services, "reapplied", _ => isKept);
     }
 
-    /// <summary>Lists the desired shards, followed by the removed shards that still have objects.</summary>
     private IEnumerable<ShardLive> ListShards() =>
         context
             .Pods.ActiveShards.Select(index => context.Live.FindShard(index) ?? new(index))
@@ -281,11 +278,8 @@ public abstract class ServerDrift(ServerComparison context, ServerRendering rend
         }
 
         var editor = new FieldOwners(live.Metadata).FindOtherManager(FieldPath.Root.WithField("data"));
-        var (target, before, after) = (
-            $"{written.Kind}/{written.Metadata.Name}",
-            ContentDigest.Compute(expected),
-            ContentDigest.Compute(actual)
-        );
+        var target = $"{written.Kind}/{written.Metadata.Name}";
+        var (before, after) = (ContentDigest.Compute(expected), ContentDigest.Compute(actual));
         return facts.Append(new(target, "data", DriftClass.Drift, before, after, editor, Reverts: true, "reverted"));
 
         List<string> Flatten(T item) =>
@@ -304,7 +298,6 @@ public abstract class ServerDrift(ServerComparison context, ServerRendering rend
     private static V1ConfigMap WithoutData(V1ConfigMap map) => new V1ConfigMap { Metadata = map.Metadata }.Initialize();
 }
 
-/// <summary>A Secret or ConfigMap with configuration files.</summary>
 /// <param name="Digest">The digest that the operator recorded on the object, or null if the object is missing or incomplete.</param>
 /// <param name="IsRequired">True if the object must exist.</param>
 public sealed record MountedFiles(string Kind, string Name, string? Digest, bool IsRequired = true);

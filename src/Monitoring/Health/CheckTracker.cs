@@ -16,7 +16,6 @@ internal sealed class CheckTracker(HealthCheck check)
 
     /// <param name="sample">A sample from <see cref="GroupCounters"/>, whose delivery counters are increases.</param>
     /// <param name="loadedAt">The time at which the server was first observed with its current configuration.</param>
-    /// <param name="settleTime">See <see cref="IHealthProbe.SettleTime"/>.</param>
     public HealthResult Update(CheckSample sample, TimeSpan now, TimeSpan loadedAt, TimeSpan settleTime)
     {
         if (!sample.IsObserved)
@@ -40,7 +39,6 @@ internal sealed class CheckTracker(HealthCheck check)
         return _lastResult = result with { HasVerdict = _hasVerdict, IsSettling = awaitsEvidence || now - loadedAt < settleTime };
     }
 
-    /// <summary>Keeps the most certain problem for each key, and sorts the result by key.</summary>
     public static ImmutableArray<HealthProblem> MergeProblems(IEnumerable<HealthProblem> problems) =>
         [
             .. problems

@@ -1,7 +1,7 @@
-using GitOpsOperator.Reconcile.Health;
-using GitOpsOperator.Reconcile.Reporting;
 using GitOpsOperator.Monitoring.Live;
 using GitOpsOperator.Monitoring.Steps;
+using GitOpsOperator.Reconcile.Health;
+using GitOpsOperator.Reconcile.Reporting;
 
 namespace GitOpsOperator.Monitoring.Health;
 
@@ -13,7 +13,6 @@ public sealed class ClusterHealth
     /// <summary>The running replicas, in groups that do the same work.</summary>
     private readonly List<List<ReplicaLive>> _groups;
 
-    /// <param name="checks">The checks that apply to the manifest.</param>
     public ClusterHealth(ServersDesired desired, ServersLive live, IEnumerable<HealthCheck> checks)
     {
         _desired = desired;
@@ -79,19 +78,20 @@ public sealed class ClusterHealth
     /// </summary>
     private static IEnumerable<HealthProblem> FindCommonProblems(List<List<HealthResult>> groups) =>
         groups
-            .SelectMany(group =>
-                group
-                    .SelectMany(result => result.Problems)
-                    .GroupBy(problem => problem.Key)
-                    .Where(matches => matches.Count() == group.Count)
-                    .Select(matches => matches.MaxBy(problem => problem.State)!)
-            )
+            .SelectMany(FindGroupProblems)
             .GroupBy(problem => problem.Key)
             .Where(matches =>
                 matches.Count()
                 == groups.Count(group => group.Count == 0 || group.Exists(result => CanDetectProblem(result, matches.First())))
             )
             .Select(matches => matches.MinBy(problem => problem.State)!);
+
+    private static IEnumerable<HealthProblem> FindGroupProblems(List<HealthResult> group) =>
+        group
+            .SelectMany(result => result.Problems)
+            .GroupBy(problem => problem.Key)
+            .Where(matches => matches.Count() == group.Count)
+            .Select(matches => matches.MaxBy(problem => problem.State)!);
 
     /// <summary>A shard that has no targets of a job shows nothing about the job's scrapes.</summary>
     private static bool CanDetectProblem(HealthResult result, HealthProblem problem) =>

@@ -41,7 +41,6 @@ internal sealed class DeliveryTracker(TimeSpan grace)
         (State, _expiresAt, _defersSuccess) = (ProblemState.Dormant, now + Expiry, totals.IsShared);
     }
 
-    /// <param name="hasReloaded">True if a server has reloaded its configuration since the previous sample.</param>
     public void Update(DeliveryCounters increase, TimeSpan now, bool hasReloaded)
     {
         if (increase.Lost > 0 || (increase.Failures > 0 && increase.Failures >= increase.Attempts))

@@ -35,7 +35,6 @@ internal sealed class GroupTracker(IHealthProbe probe, TimeProvider time)
     private bool _hasSample;
     private long _requestCount;
 
-    /// <summary>The time since the last request for a sample.</summary>
     public TimeSpan IdleTime
     {
         get

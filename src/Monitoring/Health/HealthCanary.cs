@@ -1,9 +1,9 @@
-using GitOpsOperator.Reconcile.Approvals;
-using GitOpsOperator.Reconcile.Deciding;
-using GitOpsOperator.Reconcile.Health;
 using GitOpsOperator.Monitoring.Access;
 using GitOpsOperator.Monitoring.Live;
 using GitOpsOperator.Monitoring.Steps;
+using GitOpsOperator.Reconcile.Approvals;
+using GitOpsOperator.Reconcile.Deciding;
+using GitOpsOperator.Reconcile.Health;
 using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Monitoring.Steps.ServerStep>;
 
 namespace GitOpsOperator.Monitoring.Health;
@@ -45,27 +45,10 @@ public static class HealthCanary
             return null;
         }
 
-        var comparisons = (
-            from canary in canaries
-            from result in canary.Server?.Health ?? []
-            where !(result.Check.IsAdvisory && context.Desired.OnEachNode)
-            let before = previous
-                .Select(peer => peer.FindHealth(result.Check))
-                .OfType<HealthResult>()
-                .Where(peer => peer.IsObserved)
-                .ToList()
-            where before.Count > 0
-            select (
-                Name: context.GetPodName(shard, canary),
-                Result: result with
-                {
-                    Problems = [.. ListNewProblems(result, before)],
-                },
-                Before: before
-            )
-        ).ToList();
+        var comparisons = CompareCanaries(context, shard, canaries, previous).ToList();
+
         // A problem of another check may explain why work has stopped, so it takes precedence.
-        if (!comparisons.Exists(comparison => comparison.Result.IsPending || comparison.Result.Blocking.Any()))
+        if (!comparisons.Exists(HoldsRollout))
         {
             comparisons = comparisons.ConvertAll(comparison =>
                 comparison with
@@ -75,28 +58,47 @@ public static class HealthCanary
             );
         }
 
-        if (
-            !comparisons.Exists(comparison => comparison.Result.IsPending || comparison.Result.Blocking.Any())
-            || HealthApproval.IsApproved(context.Desired.Source)
-        )
+        if (!comparisons.Exists(HoldsRollout) || HealthApproval.IsApproved(context.Desired.Source))
         {
             return null;
         }
 
-        if (comparisons.Find(comparison => comparison.Result.Blocking.Any()) is ({ } name, var worseResult, _))
+        if (comparisons.Find(comparison => comparison.Result.Blocking.Any()) is { Name: var name, Result: var worseResult })
         {
             return new Blocked(
                 ServerBlockers.CanaryWorse,
-                $"the restarted replica {name} has a problem that the other replicas do not have: {HealthText.FormatProblems(worseResult.Blocking)}. "
-                    + "The operator has paused the rollout",
+                $"the restarted replica {name} has a problem that the other replicas do not have: "
+                    + $"{HealthText.FormatProblems(worseResult.Blocking)}. The operator has paused the rollout",
                 $"Revert the change or commit a fix. {HealthApproval.Describe(context.Desired.Source, worseResult.Check)}"
             );
         }
 
         return new Progress(
-            $"the health checks of {comparisons.Find(comparison => comparison.Result.IsPending).Name} before restarting more replicas"
+            $"the health checks of {comparisons.First(comparison => comparison.Result.IsPending).Name} before restarting more replicas"
         );
     }
+
+    private static IEnumerable<CanaryComparison> CompareCanaries(
+        ServerComparison context,
+        ShardLive shard,
+        List<ReplicaLive> canaries,
+        List<ReplicaLive> previous
+    ) =>
+        from canary in canaries
+        from result in canary.Server?.Health ?? []
+        where !(result.Check.IsAdvisory && context.Desired.OnEachNode)
+        let before = previous.Select(peer => peer.FindHealth(result.Check)).OfType<HealthResult>().Where(peer => peer.IsObserved).ToList()
+        where before.Count > 0
+        select new CanaryComparison(
+            context.GetPodName(shard, canary),
+            result with
+            {
+                Problems = [.. ListNewProblems(result, before)],
+            },
+            before
+        );
+
+    private static bool HoldsRollout(CanaryComparison comparison) => comparison.Result.IsPending || comparison.Result.Blocking.Any();
 
     /// <summary>
     /// A pod that is older than an outdated pod has kept the template to which the cluster returns. The pods of a withdrawn change must
@@ -113,16 +115,12 @@ public static class HealthCanary
         );
 
     /// <summary>Agents on different nodes have different work. A canary lacks a verdict only while it confirms a known problem.</summary>
-    private static HealthResult AddStoppedWork(HealthResult result, List<HealthResult> before, ServersDesired desired) =>
-        (result with { HasVerdict = true }).FindUnreportedLoss(
-            !desired.OnEachNode && before.Exists(baseline => baseline.KindsOfWork > result.KindsOfWork)
-        )
-            is { } loss
-            ? result with
-            {
-                Problems = [new("", "WorkStopped", loss) { State = ProblemState.Confirmed }],
-            }
-            : result;
+    private static HealthResult AddStoppedWork(HealthResult result, List<HealthResult> before, ServersDesired desired)
+    {
+        var hasLessWork = !desired.OnEachNode && before.Exists(baseline => baseline.KindsOfWork > result.KindsOfWork);
+        var loss = (result with { HasVerdict = true }).FindUnreportedLoss(hasLessWork);
+        return loss is null ? result : result with { Problems = [new("", "WorkStopped", loss) { State = ProblemState.Confirmed }] };
+    }
 
     private static IEnumerable<HealthProblem> ListNewProblems(HealthResult result, List<HealthResult> before)
     {
@@ -133,4 +131,6 @@ public static class HealthCanary
             && (!result.Check.IsAdvisory || before.Exists(baseline => problem.HasWorked(baseline.Working.Contains)))
         );
     }
+
+    private sealed record CanaryComparison(string Name, HealthResult Result, List<HealthResult> Before);
 }

@@ -7,7 +7,6 @@ namespace GitOpsOperator.Monitoring.Health;
 /// <summary>Reads the health of one kind of server. <see cref="HealthObserver"/> decides when to sample and what to report.</summary>
 public interface IHealthProbe
 {
-    /// <summary>The checks that a sample can contain.</summary>
     ImmutableArray<HealthCheck> Checks { get; }
 
     /// <summary>The time that a server needs to apply a configuration that it has loaded.</summary>
@@ -27,7 +26,6 @@ public interface IHealthProbe
 }
 
 /// <summary>The unfiltered observations of one server at one time.</summary>
-/// <param name="Checks">The checks that apply to the loaded configuration.</param>
 /// <param name="LoadedAt">The Unix time of the last successful reload, or null if the server does not report it.</param>
 public sealed record HealthSample(ImmutableArray<CheckSample> Checks, double? LoadedAt);
 
@@ -36,7 +34,6 @@ public sealed record CheckSample(HealthCheck Check)
     /// <summary>False if the request for this check has failed.</summary>
     public bool IsObserved { get; init; } = true;
 
-    /// <summary>The problems that exist at this moment.</summary>
     public ImmutableArray<HealthProblem> Problems { get; init; } = [];
 
     /// <summary>The keys of the items that have neither passed nor failed since the last reload.</summary>
@@ -45,7 +42,6 @@ public sealed record CheckSample(HealthCheck Check)
     /// <inheritdoc cref="HealthResult.Working"/>
     public ImmutableHashSet<string> Working { get; init; } = [];
 
-    /// <summary>The counters of each destination to which the server sends.</summary>
     public ImmutableArray<DeliveryCounters> Deliveries { get; init; } = [];
 
     /// <summary>The problem to report if all destinations fail, or null to report each destination's own problem.</summary>
@@ -57,7 +53,6 @@ public sealed record CheckSample(HealthCheck Check)
 
 /// <summary>The counters of one destination. A probe reports totals, which the observer turns into increases.</summary>
 /// <param name="Id">Identifies the destination in one process. Never shown, because it may be a URL.</param>
-/// <param name="Problem">The problem to report if the destination fails.</param>
 /// <param name="Attempts">The number of attempts, in the same unit as the failures.</param>
 /// <param name="Failures">The number of failed attempts, which the server may have retried.</param>
 /// <param name="Lost">The number of deliveries that the server has given up on.</param>

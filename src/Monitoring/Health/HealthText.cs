@@ -3,7 +3,6 @@ using GitOpsOperator.Reconcile.Plans;
 
 namespace GitOpsOperator.Monitoring.Health;
 
-/// <summary>Formats names and problems for statuses and events.</summary>
 public static class HealthText
 {
     private const int MaxNameLength = 100;

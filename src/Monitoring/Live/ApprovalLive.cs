@@ -21,22 +21,8 @@ public sealed record ApprovalLive(
     public bool IsActive => !Effects.IsEmpty;
 
     /// <summary>Parses the annotation. A missing or invalid value means that no change is approved.</summary>
-    public static ApprovalLive Parse(string? text)
-    {
-        try
-        {
-            if (text is null)
-            {
-                return None;
-            }
-
-            return JsonSerializer.Deserialize<ApprovalLive>(text) is { Effects.IsDefault: false } approval ? approval : None;
-        }
-        catch (JsonException)
-        {
-            return None;
-        }
-    }
+    public static ApprovalLive Parse(string? text) =>
+        StoredJson.TryDeserialize<ApprovalLive>(text) is { Effects.IsDefault: false } approval ? approval : None;
 
     public string Serialize() => JsonSerializer.Serialize(this);
 

@@ -18,7 +18,6 @@ public sealed partial record ConfiguredItem(ConfiguredKind Kind, string Name)
     /// <summary>The PrometheusRule of a rule group, as <c>NAMESPACE-NAME</c>. Empty for kinds whose names are unique.</summary>
     public string Source { get; init; } = "";
 
-    /// <summary>The names of the rules in a rule group.</summary>
     public ImmutableArray<string> Rules { get; init; } = [];
 
     /// <summary>

@@ -27,8 +27,6 @@ public static class FailingPods
     /// <summary>The limit for mounting volumes. Kubernetes waits six minutes before it detaches a volume from a lost node.</summary>
     private static readonly TimeSpan CreationLimit = TimeSpan.FromMinutes(10);
 
-    /// <summary>Returns whether the pod's server keeps crashing or cannot be started.</summary>
-    /// <param name="container">The name of the server container.</param>
     public static bool IsFailing(V1Pod pod, string container, DateTime now)
     {
         var server = pod.Status?.ContainerStatuses?.FirstOrDefault(status => status.Name == container);

@@ -30,22 +30,8 @@ public sealed record HeldChange(
         Change.Split('/')[0] == desiredHash && (Commit is null || Commit == commit);
 
     /// <summary>Parses the annotation. Returns null if the value is missing or invalid.</summary>
-    public static HeldChange? Parse(string? text)
-    {
-        try
-        {
-            if (text is null)
-            {
-                return null;
-            }
-
-            return JsonSerializer.Deserialize<HeldChange>(text) is { Change: not null, Reviewed: not null } change ? change : null;
-        }
-        catch (JsonException)
-        {
-            return null;
-        }
-    }
+    public static HeldChange? Parse(string? text) =>
+        StoredJson.TryDeserialize<HeldChange>(text) is { Change: not null, Reviewed: not null } change ? change : null;
 
     public string Serialize() => JsonSerializer.Serialize(this);
 }

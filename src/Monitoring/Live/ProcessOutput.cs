@@ -19,22 +19,16 @@ public sealed class ProcessOutput(KubernetesView view, string configurationKey, 
         return mountedTexts.Concat(live.ListKnownTexts(shard)).DefaultIfEmpty("").Distinct().Aggregate(message, maskSecrets);
     }
 
-    /// <summary>Masks secrets in the readiness and startup errors of all replicas.</summary>
     public TLive Mask<TLive>(TLive live)
         where TLive : ServersLive
     {
-        return live with
-        {
-            Shards =
-            [
-                .. live.Shards.Select(shard =>
-                    shard with
-                    {
-                        Replicas = [.. shard.Replicas.Select(replica => MaskReplica(replica, shard.Index))],
-                    }
-                ),
-            ],
-        };
+        return live with { Shards = [.. live.Shards.Select(MaskShard)] };
+
+        ShardLive MaskShard(ShardLive shard) =>
+            shard with
+            {
+                Replicas = [.. shard.Replicas.Select(replica => MaskReplica(replica, shard.Index))],
+            };
 
         ReplicaLive MaskReplica(ReplicaLive replica, int shard) =>
             replica with

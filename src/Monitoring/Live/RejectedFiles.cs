@@ -4,7 +4,6 @@ namespace GitOpsOperator.Monitoring.Live;
 
 /// <summary>A configuration that a running server rejected. This record is stored in Kubernetes.</summary>
 /// <param name="Digest">The combined digest of all configuration files.</param>
-/// <param name="Error">The server's error message.</param>
 public sealed record RejectedFiles([property: JsonPropertyName("Digest")] string Digest, [property: JsonPropertyName("Error")] string Error)
 {
     /// <summary>
@@ -50,5 +49,4 @@ public sealed record RejectedFiles([property: JsonPropertyName("Digest")] string
     private static readonly Backoff RetryBackoff = new(TimeSpan.FromMinutes(5), TimeSpan.FromMinutes(160));
 }
 
-/// <param name="Digest">The digest of the configuration that the server failed to load.</param>
 public sealed record ReloadError(string Digest, string Error);

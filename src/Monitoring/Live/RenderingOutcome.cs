@@ -5,18 +5,14 @@ namespace GitOpsOperator.Monitoring.Live;
 
 /// <summary>The result of rendering a cluster's manifests. Prometheus and Alertmanager each add their files in a subtype.</summary>
 /// <param name="Refusal">The reason why rendering failed, or null if it succeeded.</param>
-/// <param name="Selection">Whether each resource is included, and why.</param>
-/// <param name="Notes">Warnings for the authors of the manifests.</param>
 public abstract record RenderingOutcome(string? Refusal, ImmutableArray<SelectedObject> Selection, ImmutableArray<string> Notes)
 {
     /// <summary>The result of promtool or amtool for the rendered configuration, or null if rendering has failed.</summary>
     public ToolResult? Validation { get; init; }
 
-    /// <summary>The notes, preceded by the reason for a skipped validation.</summary>
     public ImmutableArray<string> Warnings =>
         Validation is ToolResult.NotChecked skipped ? [$"the configuration was not validated: {skipped.Reason}", .. Notes] : Notes;
 
-    /// <summary>The selected resources that have an error.</summary>
     public ImmutableArray<SkippedResource> SkippedResources => [.. Selection.Select(item => item.Skipped).OfType<SkippedResource>()];
 }
 

@@ -6,7 +6,6 @@ using GitOpsOperator.Reconcile.Pods;
 
 namespace GitOpsOperator.Monitoring.Live;
 
-/// <summary>One replica of a shard.</summary>
 /// <param name="TemplateHash">The hash of the pod's template, or null if the template did not come from this operator.</param>
 /// <param name="Ready">Whether the kubelet reports the server container as ready. Other containers are ignored.</param>
 /// <param name="Address">The server's API address. Null if the pod has no IP address or the server listens only on localhost.</param>
@@ -36,7 +35,6 @@ public sealed record ReplicaLive(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsRestartDue { get; init; }
 
-    /// <summary>Whether the server keeps crashing or cannot be started, as determined by <see cref="FailingPods"/>.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsFailing { get; init; }
 

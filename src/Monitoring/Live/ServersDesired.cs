@@ -7,9 +7,7 @@ using k8s.Models;
 
 namespace GitOpsOperator.Monitoring.Live;
 
-/// <summary>The desired state of the servers that one manifest defines.</summary>
 /// <param name="Commit">The last commit that changed the manifest.</param>
-/// <param name="RepositoryMode">The repository's policy for handling drift.</param>
 public abstract record ServersDesired(ClusterKey Cluster, OwnerId Owner, string Repository, string Commit, DriftMode RepositoryMode)
     : IDesired
 {
@@ -26,7 +24,6 @@ public abstract record ServersDesired(ClusterKey Cluster, OwnerId Owner, string 
     /// <summary>The Kubernetes object that provides the spec. Null if the spec comes from Git.</summary>
     public SpecOrigin? SpecOrigin { get; init; }
 
-    /// <inheritdoc/>
     public Blocker? SpecRejection { get; init; }
 
     public abstract ServersDesired WithManifest(ClusterDocument manifest);
@@ -42,7 +39,6 @@ public abstract record ServersDesired(ClusterKey Cluster, OwnerId Owner, string 
     /// <summary>The number of shards, which is at least 1.</summary>
     public virtual int Shards => 1;
 
-    /// <summary>Whether the manifest's kind can have more than one shard.</summary>
     public virtual bool SupportsShards => false;
 
     /// <summary>The number of replicas of each shard.</summary>
@@ -90,5 +86,4 @@ public abstract record ServersDesired(ClusterKey Cluster, OwnerId Owner, string 
 }
 
 /// <param name="Chart">The name and version of the chart that rendered the object, if its labels state them.</param>
-/// <param name="Warnings">The validation warnings of the object's spec.</param>
 public sealed record SpecOrigin(string? Chart, long? Generation, ImmutableArray<string> Warnings);

@@ -16,7 +16,6 @@ public abstract record ServersLive
 
     public abstract ServerNames Names { get; }
 
-    /// <summary>The result of rendering the manifests for this observation.</summary>
     public abstract RenderingOutcome Outcome { get; }
 
     /// <summary>The objects that use this cluster's names but have another owner, formatted as <c>Kind/name</c>.</summary>
@@ -72,7 +71,6 @@ public abstract record ServersLive
     /// </summary>
     public SuspectResources Suspects { get; init; } = SuspectResources.None;
 
-    /// <summary>The approved data losses, and the number of approvals that the cluster has already used.</summary>
     public ApprovalLive Approval { get; init; } = ApprovalLive.None;
 
     /// <summary>
@@ -87,36 +85,24 @@ public abstract record ServersLive
     /// <summary>The result of the dry run for a pending pod template. Null if the template is unchanged or was accepted.</summary>
     public PodCheck? PodCheck { get; init; }
 
-    /// <summary>Returns the shards with <c>IsRestartDue</c> set on each replica that has a restart request or a manual edit.</summary>
     public ImmutableArray<ShardLive> WithRestarts(ServersDesired desired, RestartRequests requests) =>
         MarkForRestart(fact => !fact.AwaitsRevert, replica => requests.IsDue(Cluster, desired.Source.RestartBefore, replica.CreatedAt));
 
-    internal ImmutableArray<ShardLive> MarkForRestart(Func<DriftFact, bool> applies, Func<ReplicaLive, bool> isRequested) =>
-        [
-            .. Shards.Select(shard =>
-                shard with
-                {
-                    Replicas =
-                    [
-                        .. shard.Replicas.Select(replica =>
-                            replica with
-                            {
-                                IsRestartDue =
-                                    isRequested(replica)
-                                    || Drifts.Any(fact =>
-                                        fact.PodToRestart is { } pod && applies(fact) && pod == GetPodName(shard.Index, replica.Ordinal)
-                                    ),
-                            }
-                        ),
-                    ],
-                }
-            ),
-        ];
+    internal ImmutableArray<ShardLive> MarkForRestart(Func<DriftFact, bool> applies, Func<ReplicaLive, bool> isRequested)
+    {
+        return [.. Shards.Select(MarkShard)];
 
-    /// <summary>
-    /// True if a replica currently reports a configuration error. Also true if the operator has recorded that a server rejected a
-    /// configuration.
-    /// </summary>
+        ShardLive MarkShard(ShardLive shard)
+        {
+            var replicas = shard.Replicas.Select(replica => replica with { IsRestartDue = IsDue(shard, replica) });
+            return shard with { Replicas = [.. replicas] };
+        }
+
+        bool IsDue(ShardLive shard, ReplicaLive replica) =>
+            isRequested(replica)
+            || Drifts.Any(fact => fact.PodToRestart is { } pod && applies(fact) && pod == GetPodName(shard.Index, replica.Ordinal));
+    }
+
     public bool HasRefusal =>
         Rejected is not null
         || Shards.SelectMany(shard => shard.Replicas).Any(replica => replica.Refusal is not null || replica.StartError is not null);
@@ -171,7 +157,6 @@ public abstract record ServersLive
         FindShard(shard)?.Replicas.FirstOrDefault(replica => replica.Ordinal == ordinal)?.PodName ?? Names.GetPodName(shard, ordinal);
 }
 
-/// <param name="Kind">The workload kind: StatefulSet or DaemonSet.</param>
 public sealed record OtherModeLive(string Kind, string Name, string Uid)
 {
     /// <summary>True if prometheus-operator created the workload.</summary>

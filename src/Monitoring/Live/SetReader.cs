@@ -17,7 +17,6 @@ public static class SetReader
     /// <summary>The version label, which prometheus-operator also sets on its templates.</summary>
     private const string VersionLabel = "app.kubernetes.io/version";
 
-    /// <param name="container">The name of the server container.</param>
     /// <param name="isUpstream">Whether prometheus-operator created the StatefulSet.</param>
     public static ShardSetLive Read(V1StatefulSet set, string container, bool isUpstream)
     {

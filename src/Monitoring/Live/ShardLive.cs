@@ -38,7 +38,6 @@ public sealed record ShardLive(int Index)
     public string? DisruptionBudgetHash { get; init; }
 }
 
-/// <summary>An additional Secret that contains configuration files.</summary>
 /// <param name="Digest">The digest that the operator recorded when it wrote the Secret.</param>
 /// <param name="Generation">An identifier of the operator's last write to the Secret. Null for the initial configuration.</param>
 public sealed record AdditionalFilesLive(string Digest, string? Generation);
@@ -55,7 +54,6 @@ public sealed record ReplicaClaimLive(int Ordinal, string Uid, Quantity Size)
 
 /// <summary>The StatefulSet of a shard, or a DaemonSet that is represented as a StatefulSet.</summary>
 /// <param name="Hash">The hash of the rendered object that the operator last applied.</param>
-/// <param name="Replicas">The replica count in the spec.</param>
 public sealed record ShardSetLive(string Uid, string? Hash, int Replicas, bool Terminating)
 {
     /// <summary>
@@ -72,7 +70,6 @@ public sealed record ShardSetLive(string Uid, string? Hash, int Replicas, bool T
     /// <summary>Whether prometheus-operator created this workload and this operator has not taken it over yet.</summary>
     public bool IsUpstream { get; init; }
 
-    /// <summary>The number of ConfigMaps and Secrets that the pods mount.</summary>
     public FileLayout Layout { get; init; } = new(0, 0);
 
     public string? ServiceName { get; init; }

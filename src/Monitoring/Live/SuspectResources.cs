@@ -10,7 +10,6 @@ namespace GitOpsOperator.Monitoring.Live;
 /// </summary>
 public sealed record SuspectResources(ImmutableSortedDictionary<string, SuspectResource> ByName)
 {
-    /// <summary>The Secret key under which the operator stores the list of suspected resources.</summary>
     public const string SecretKey = "suspects.json";
 
     /// <summary>The key for the portion of the configuration that comes from the Prometheus or Alertmanager manifest itself.</summary>
@@ -24,12 +23,8 @@ public sealed record SuspectResources(ImmutableSortedDictionary<string, SuspectR
     /// </summary>
     private static readonly TimeSpan RetryDelay = TimeSpan.FromMinutes(30);
 
-    /// <summary>
-    /// True if the operator held back several resources at once to isolate an error, and has not retried all of them yet.
-    /// </summary>
     public bool IsAnyUntried => ByName.Values.Any(suspect => suspect.IsUntried);
 
-    /// <summary>Returns a copy in which the given suspected resources are added or replaced.</summary>
     public SuspectResources With(IEnumerable<KeyValuePair<string, SuspectResource>> suspects) => new(ByName.SetItems(suspects));
 
     /// <summary>
@@ -43,24 +38,12 @@ public sealed record SuspectResources(ImmutableSortedDictionary<string, SuspectR
                 .Select(suspect => KeyValuePair.Create(suspect.Key, suspect.Value with { IsReleased = true }))
         );
 
-    /// <summary>Returns a copy without the resources whose retry delay has elapsed at the given time.</summary>
     public SuspectResources WithoutExpired(DateTimeOffset now) =>
         new(ByName.RemoveRange(ByName.Where(suspect => now - suspect.Value.RejectedAt >= RetryDelay).Select(suspect => suspect.Key)));
 
     /// <summary>Parses the Secret entry. Returns an empty collection if the entry is missing or invalid.</summary>
-    public static SuspectResources Parse(byte[]? content)
-    {
-        try
-        {
-            return content is not null && JsonSerializer.Deserialize<Dictionary<string, SuspectResource>>(content) is { } suspects
-                ? None.With(suspects)
-                : None;
-        }
-        catch (JsonException)
-        {
-            return None;
-        }
-    }
+    public static SuspectResources Parse(byte[]? content) =>
+        StoredJson.TryDeserialize<Dictionary<string, SuspectResource>>(content) is { } suspects ? None.With(suspects) : None;
 
     /// <summary>Serializes the suspected resources. Returns null if there are no such resources.</summary>
     public byte[]? Serialize() => ByName.IsEmpty ? null : JsonSerializer.SerializeToUtf8Bytes(ByName);

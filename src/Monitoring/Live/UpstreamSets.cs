@@ -24,7 +24,6 @@ public sealed class UpstreamSets(IKubernetes client)
         );
 
     /// <summary>Reads a workload and its pods from the API server. Returns null if prometheus-operator no longer owns it.</summary>
-    /// <param name="kind">The workload kind: StatefulSet or DaemonSet.</param>
     public Task<OperatedSet?> ReadAsync(ServerNames names, string kind, string name, CancellationToken cancellationToken)
     {
         var namespaceName = names.Cluster.Namespace;

@@ -23,12 +23,8 @@ public sealed class ChartOutput
         }
 
         var (key, kind) = (manifest.Key, _kinds.First(kind => kind.Domain == manifest.Key.Domain));
-        if (
-            _objects.FirstOrDefault(item =>
-                item.IsServer && (item.Kind, item.Namespace, item.Name) == (kind.Name, key.Namespace, key.Name)
-            ) is
-            { } server
-        )
+        var identity = (kind.Name, key.Namespace, key.Name);
+        if (_objects.FirstOrDefault(item => item.IsServer && (item.Kind, item.Namespace, item.Name) == identity) is { } server)
         {
             var spec = ObjectSpec.Read(kind, manifest, server.Spec.Exists ? server.Spec.ToString() : null);
             return new(spec.Manifest is null ? [] : [spec.Manifest], spec.Findings);

@@ -3,7 +3,6 @@ using GitOpsOperator.Specs.Kubernetes;
 
 namespace GitOpsOperator.Monitoring.Migration;
 
-/// <summary>The values for this operator's Helm chart.</summary>
 internal sealed class OperatorValues(StackRelease release)
 {
     /// <summary>The pod privileges that the repository must allow.</summary>
@@ -59,11 +58,8 @@ internal sealed class OperatorValues(StackRelease release)
             ["ref"] = repository.Ref,
             ["path"] = repository.Folder,
         };
-        foreach (
-            var (setting, names) in new[] { ("namespaces", Namespaces), ("privileges", Privileges) }.Where(allowList =>
-                !allowList.Item2.IsEmpty
-            )
-        )
+        (string Setting, ImmutableArray<string> Names)[] allowLists = [("namespaces", Namespaces), ("privileges", Privileges)];
+        foreach (var (setting, names) in allowLists.Where(allowList => !allowList.Names.IsEmpty))
         {
             var allow = entry["allow"] ??= new JsonObject();
             allow[setting] = new JsonArray([.. names.Select(name => JsonValue.Create(name))]);

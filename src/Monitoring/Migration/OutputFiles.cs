@@ -4,7 +4,6 @@ namespace GitOpsOperator.Monitoring.Migration;
 
 internal sealed record OutputFile(string Path, string Text);
 
-/// <summary>Writes the results of a conversion.</summary>
 internal static class OutputFiles
 {
     /// <summary>Checks every path before it writes the first file. A file that already has the same content is not a conflict.</summary>

@@ -2,7 +2,6 @@ using System.Text.RegularExpressions;
 
 namespace GitOpsOperator.Monitoring.Migration;
 
-/// <summary>Identifies a Helm release.</summary>
 internal sealed partial record ReleaseName(string Namespace, string Name)
 {
     /// <returns>The release, or null if the text is not in the format <c>NAMESPACE/NAME</c>.</returns>

@@ -4,7 +4,6 @@ using GitOpsOperator.Specs.Kubernetes;
 
 namespace GitOpsOperator.Monitoring.Migration;
 
-/// <summary>Turns one of the chart's servers into a manifest for Git.</summary>
 internal static class ServerManifest
 {
     /// <summary>The labels that describe the Helm release. They would be wrong on a manifest that Helm does not manage.</summary>

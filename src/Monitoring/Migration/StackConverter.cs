@@ -5,7 +5,6 @@ using GitOpsOperator.Reconcile.Commands;
 namespace GitOpsOperator.Monitoring.Migration;
 
 /// <summary>Writes the files that migrate a kube-prometheus-stack release, and prints the remaining commands.</summary>
-/// <param name="kinds">The manifest kinds with which to validate the result.</param>
 public sealed class StackConverter(ImmutableArray<DocumentKind> kinds, ISilenceApproval silences) : IManifestConverter
 {
     private readonly StackOptions _options = new();
@@ -101,12 +100,8 @@ public sealed class StackConverter(ImmutableArray<DocumentKind> kinds, ISilenceA
         using var connection = request.Connect();
         var live = new LiveRelease(connection.Client, name);
         var release = StackRelease.Find(await live.ListObjectsAsync(cancellationToken), name, isLive: true);
-        return await live.ReadManifestAsync(cancellationToken) is { } manifest
-            ? release with
-            {
-                ChartPath = HelmOutput.FindChartPath(manifest),
-            }
-            : release;
+        var manifest = await live.ReadManifestAsync(cancellationToken);
+        return manifest is null ? release : release with { ChartPath = HelmOutput.FindChartPath(manifest) };
     }
 
     private async Task<ConvertedServer> ConvertServerAsync(

@@ -6,7 +6,6 @@ namespace GitOpsOperator.Monitoring.Migration;
 /// <summary>The parts of one kube-prometheus-stack release that a migration depends on.</summary>
 /// <param name="Servers">The release's Prometheus or PrometheusAgent, and its Alertmanager.</param>
 /// <param name="RemainingServers">The servers that are not migrated and still need prometheus-operator.</param>
-/// <param name="Objects">All objects of the release that were read.</param>
 internal sealed partial record StackRelease(
     ReleaseName Name,
     ImmutableArray<ReleaseObject> Servers,
@@ -30,7 +29,6 @@ internal sealed partial record StackRelease(
     /// <summary>The keys under which a parent chart nests the values of kube-prometheus-stack.</summary>
     public ImmutableArray<string> ValuesPrefix => [.. (ChartPath ?? []).Skip(1)];
 
-    /// <summary>The name of the chart that the release was installed from.</summary>
     public string Chart => ValuesPrefix.IsEmpty ? MatchChart(Servers[0]).Groups["name"].Value : ChartPath!.Value[0];
 
     /// <summary>The chart's version, or null for a parent chart. The label has an underscore in place of a plus sign.</summary>
@@ -66,14 +64,8 @@ internal sealed partial record StackRelease(
         if (servers.IsEmpty)
         {
             var otherReleases = releases.Where(other => other != name).ToList();
-            throw new CommandException(
-                $"cannot find a Prometheus or Alertmanager of the release {name}. "
-                    + (
-                        otherReleases.Count > 0
-                            ? $"Set --release to one of these releases: {string.Join(", ", otherReleases)}"
-                            : ManualSteps
-                    )
-            );
+            var fix = otherReleases.Count > 0 ? $"Set --release to one of these releases: {string.Join(", ", otherReleases)}" : ManualSteps;
+            throw new CommandException($"cannot find a Prometheus or Alertmanager of the release {name}. {fix}");
         }
 
         ThrowIfUnusable(name, servers);

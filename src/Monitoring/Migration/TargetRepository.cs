@@ -9,7 +9,6 @@ internal sealed record TargetRepository(string Url, string Ref, string Folder)
     private const string SymbolicRef = "ref: ";
     private const string LinkedCheckout = "gitdir: ";
 
-    /// <summary>Determines the branch and the folder from the Git checkout that contains the manifest folder.</summary>
     /// <exception cref="CommandException">The URL contains credentials, or the folder is not on a branch of a Git checkout.</exception>
     public static TargetRepository Locate(string url, string manifests)
     {

@@ -26,7 +26,6 @@ public sealed class OtherBudgets(IKubernetes client, KubernetesView view)
     /// Returns true if a PodDisruptionBudget that this operator does not own selects any of the pods. Also returns true if such a budget
     /// has a name that the operator needs.
     /// </summary>
-    /// <param name="names">The names of the operator's budgets.</param>
     public async Task<bool> HasConflictAsync(
         ServersDesired desired,
         IEnumerable<string> names,

@@ -23,7 +23,6 @@ public sealed class OwnObjects(KubernetesView view, ServersDesired desired)
     /// <summary>The Secret that stores the last known good state, or null if it does not exist.</summary>
     public V1Secret? ConfirmedSecret => Secrets.GetValueOrDefault(desired.Names.ConfirmedSecret);
 
-    /// <summary>Returns true if this operator owns the object for this cluster.</summary>
     public bool IsOwned(IKubernetesObject<V1ObjectMeta> item) =>
         item.Metadata.NamespaceProperty == desired.Cluster.Namespace
         && Ownership.IsOwned(item.Metadata, desired.Owner)

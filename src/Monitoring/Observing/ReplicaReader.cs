@@ -2,16 +2,15 @@ using System.Collections.Concurrent;
 using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Drift.Owners;
 using GitOpsOperator.Monitoring.Access;
-using GitOpsOperator.Monitoring.Pods;
-using GitOpsOperator.Reconcile.Pods;
 using GitOpsOperator.Monitoring.Live;
+using GitOpsOperator.Monitoring.Pods;
 using GitOpsOperator.Monitoring.Steps;
+using GitOpsOperator.Reconcile.Pods;
 using k8s.Models;
 
 namespace GitOpsOperator.Monitoring.Observing;
 
 /// <summary>Observes replicas by combining each pod's status with the status that its server reports.</summary>
-/// <param name="dataFolder">The data directory in the server container.</param>
 public abstract class ReplicaReader(
     KubernetesView view,
     ServingContainer container,
@@ -43,13 +42,10 @@ public abstract class ReplicaReader(
 
     protected TimeProvider Time => time;
 
-    /// <inheritdoc/>
     public abstract Task<ServerLive?> GetStatusAsync(ServerAddress server, CancellationToken cancellationToken);
 
-    /// <inheritdoc/>
     public abstract Task<string?> ReloadAsync(ServerAddress server, CancellationToken cancellationToken);
 
-    /// <inheritdoc/>
     public void RecordReloadResult(string podUid, ReloadError? refusal)
     {
         if (refusal is null)
@@ -64,7 +60,6 @@ public abstract class ReplicaReader(
 
     /// <summary>Observes the replicas of one shard in parallel, and returns them in the order of the pods.</summary>
     /// <param name="filesWrittenAt">The time at which the configuration was last written, or null if no configuration exists.</param>
-    /// <param name="inferStatus">A function that infers the status of a server that cannot be queried.</param>
     public virtual Task<ReplicaLive[]> ReadAsync(
         ServersDesired desired,
         IEnumerable<(V1Pod Pod, int Ordinal)> pods,
@@ -125,16 +120,9 @@ public abstract class ReplicaReader(
             replica = replica with { DenialStatus = exception.Status };
         }
 
-        return WithTimeReady(
-            desired,
-            replica with
-            {
-                IsUnreachable = _unresponsive.RecordAndCheckUnreachable(
-                    replica.PodUid,
-                    isUnresponsive: replica is { Ready: true, Server: null }
-                ),
-            }
-        );
+        var isUnresponsive = replica is { Ready: true, Server: null };
+        var isUnreachable = _unresponsive.RecordAndCheckUnreachable(replica.PodUid, isUnresponsive);
+        return WithTimeReady(desired, replica with { IsUnreachable = isUnreachable });
     }
 
     private ReplicaLive ReadPodStatus(ServersDesired desired, V1Pod pod, int ordinal, DateTime? filesWrittenAt)
@@ -201,7 +189,6 @@ public abstract class ReplicaReader(
             HasBeenReady = (replica.Ready || replica.Server is { Ready: true }) && HasBeenReady(desired, replica.PodUid),
         };
 
-    /// <summary>Returns whether the pod has been ready for at least <c>minReadySeconds</c>.</summary>
     private bool HasBeenReady(ServersDesired desired, string podUid)
     {
         if (!_readySince.ContainsKey(podUid))
@@ -223,10 +210,10 @@ public abstract class ReplicaReader(
         }
     }
 
-    private bool HasDataInPod(V1Pod pod) =>
-        pod
-            .Spec?.Containers?.FirstOrDefault(candidate => candidate.Name == container.Name)
-            ?.VolumeMounts?.FirstOrDefault(mount => mount.MountPath == dataFolder)
-            is { } dataMount
-        && pod.Spec.Volumes?.FirstOrDefault(volume => volume.Name == dataMount.Name) is { PersistentVolumeClaim: null };
+    private bool HasDataInPod(V1Pod pod)
+    {
+        var server = pod.Spec?.Containers?.FirstOrDefault(candidate => candidate.Name == container.Name);
+        return server?.VolumeMounts?.FirstOrDefault(mount => mount.MountPath == dataFolder) is { } dataMount
+            && pod.Spec?.Volumes?.FirstOrDefault(volume => volume.Name == dataMount.Name) is { PersistentVolumeClaim: null };
+    }
 }

@@ -1,7 +1,7 @@
 using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Drift.Owners;
-using GitOpsOperator.Reconcile.References;
 using GitOpsOperator.Monitoring.Live;
+using GitOpsOperator.Reconcile.References;
 using k8s;
 using k8s.Models;
 
@@ -88,7 +88,6 @@ public sealed class ServerObserver<TLive>(
         };
     }
 
-    /// <summary>Finds the workloads of one kind that are named like the cluster's shards.</summary>
     private async Task<List<FoundSet>> FindSetsAsync(
         ServersDesired desired,
         OwnObjects objects,
@@ -110,7 +109,7 @@ public sealed class ServerObserver<TLive>(
         return sets;
     }
 
-    /// <summary>Decides <see cref="ServerNames.UsesSeparateFileNames"/>. Once a cluster uses the alternative names, it keeps them.</summary>
+    /// <summary>Once a cluster uses the alternative names, it keeps them.</summary>
     private async Task<bool> NeedsSeparateNamesAsync(
         ServersDesired desired,
         OwnObjects objects,
@@ -119,25 +118,21 @@ public sealed class ServerObserver<TLive>(
         CancellationToken cancellationToken
     )
     {
-        var (defaultNames, separateNames) = (
-            desired.Names with
-            {
-                UsesSeparateFileNames = false,
-            },
-            desired.Names with
-            {
-                UsesSeparateFileNames = true,
-            }
-        );
+        var defaultNames = desired.Names with { UsesSeparateFileNames = false };
+        var separateNames = desired.Names with { UsesSeparateFileNames = true };
         var mountedSecrets = sets.SelectMany(set => set.Set.Spec?.Template.Spec?.Volumes ?? []).Select(volume => volume.Secret?.SecretName);
-        return sets.Any(set => set.Upstream is not null)
+        if (
+            sets.Any(set => set.Upstream is not null)
             || objects
                 .Secrets.Keys.Concat(mountedSecrets.OfType<string>())
                 .Any(secret => separateNames.ParseSecretIndex(secret) is not null)
-            || (
-                !objects.Secrets.ContainsKey(defaultNames.GetSecretName(0))
-                && await codec.HasUpstreamFilesAsync(desired, isServiceUpstream, cancellationToken)
-            );
+        )
+        {
+            return true;
+        }
+
+        return !objects.Secrets.ContainsKey(defaultNames.GetSecretName(0))
+            && await codec.HasUpstreamFilesAsync(desired, isServiceUpstream, cancellationToken);
     }
 
     /// <summary>

@@ -10,20 +10,16 @@ namespace GitOpsOperator.Monitoring.Observing;
 public abstract class StateCodec<TLive>
     where TLive : ServersLive
 {
-    /// <summary>Returns a live state with the last known good files, the last rejection and any other state of this format.</summary>
     public abstract TLive ReadState(OwnObjects objects, ServerNames names);
 
-    /// <summary>Returns a shard with the digests of its published files.</summary>
     public abstract ShardLive ReadShard(OwnObjects objects, TLive live, ServersDesired desired, int index);
 
-    /// <summary>Returns the number of ConfigMaps and Secrets that a pod or pod template mounts.</summary>
     public virtual FileLayout ReadLayout(V1PodSpec? pod, TLive live) => new(0, 0) { UsesSeparateFileNames = live.UsesSeparateFileNames };
 
     /// <summary>Returns the time at which the operator last wrote any file that a shard mounts, or null if no file exists.</summary>
     public virtual DateTime? FindLastWrite(OwnObjects objects, TLive live, int shard) =>
         SetReader.GetLastApplyTime(objects.Secrets.GetValueOrDefault(live.Names.GetSecretName(shard)));
 
-    /// <summary>Returns the status that a server presumably would report.</summary>
     public abstract ServerLive InferStatus(AssumedServer server, OwnObjects objects, TLive live, ShardLive shard, IEnumerable<V1Pod> pods);
 
     /// <summary>Returns true if prometheus-operator has left Secrets or ConfigMaps with the names that this operator would use.</summary>

@@ -15,7 +15,6 @@ internal static class DriftRules
 
     public static Act? RevertDrift(ServerComparison context) => RevertDrift(context, fact => !IsFile(fact));
 
-    /// <summary>Returns whether the repository is in <c>report</c> mode and the desired state has already been fully applied.</summary>
     public static bool IsReportOnly(ServerComparison context) =>
         context.Desired.RepositoryMode == DriftMode.Report
         && context.Pods.IsRolledOut

@@ -50,7 +50,6 @@ internal static class FileRules
         return context.FilePlan.IsRejected || isReplaced ? CreatePublishAction(context, confirmed, PublishReason.RollBack) : null;
     }
 
-    /// <summary>Records that a server rejected the configuration, which triggers a rollback on all servers.</summary>
     public static Act? RecordRejection(ServerComparison context)
     {
         if (
@@ -73,7 +72,8 @@ internal static class FileRules
             ? new(
                 context.Messages.RefusedByServer,
                 rejected.Error,
-                $"Correct {context.Messages.FixTarget}, or change the version, image or arguments. No earlier configuration exists to roll back to"
+                $"Correct {context.Messages.FixTarget}, or change the version, image or arguments. "
+                    + "No earlier configuration exists to roll back to"
             )
             : null;
 
@@ -183,10 +183,6 @@ internal static class FileRules
         return replica.CreatedAfterFiles && (!replica.Running || context.Live.Confirmed is null) ? replica.StartError : null;
     }
 
-    /// <summary>
-    /// Returns whether at least one replica of the shard runs the published configuration, and no other responsive replica still needs a
-    /// reload.
-    /// </summary>
     private static bool HasLoaded(ServerComparison context, ShardLive shard)
     {
         var staleReplicas = shard.Replicas.Where(replica =>

@@ -1,7 +1,7 @@
-using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Monitoring.Access;
 using GitOpsOperator.Monitoring.Live;
 using GitOpsOperator.Monitoring.Steps;
+using GitOpsOperator.Reconcile.Deciding;
 using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Monitoring.Steps.ServerStep>;
 
 namespace GitOpsOperator.Monitoring.Planning;
@@ -28,7 +28,8 @@ internal static class RepairRules
         return blockedShards.FirstOrDefault() is { } firstShard
             ? new(
                 ReconcileBlockers.Waiting,
-                $"the operator cannot repair {context.Names.GetShardName(firstShard.Index)} now, because a repair never changes the version",
+                $"the operator cannot repair {context.Names.GetShardName(firstShard.Index)} now, "
+                    + "because a repair never changes the version",
                 "To apply the rest of the change to the failing replicas immediately, set spec.version and spec.image to version "
                     + $"{(firstShard.Set ?? context.Pods.Active.First().Set!).Version}. If the pending version is the fix, add a "
                     + "maintenance window that is open now"

@@ -136,7 +136,6 @@ public static class ReplicaRules
             : new Progress($"{context.GetPodName(shard, replica)} to respond{FormatReason(replica.DescribeDenial())} {delayedAction}");
     }
 
-    /// <summary>Returns a blocker that explains how to restore access to a ready but unresponsive replica.</summary>
     internal static Blocked BlockUnreachable(ServerComparison context, ShardLive shard, ReplicaLive replica) =>
         new(UnreachableBlocker.Create(context.GetPodName(shard, replica), replica, context.Messages.Port));
 

@@ -9,7 +9,6 @@ namespace GitOpsOperator.Monitoring.Planning;
 /// <summary>Rules that start a reviewed change only if its current plan is no worse than the reviewed plan.</summary>
 internal static class ReviewRules
 {
-    /// <param name="computePlan">A function that computes the plan for the change.</param>
     public static Decision<ServerStep>? HoldIfWorseThanReviewed(ServerComparison context, Func<PlanForecast> computePlan)
     {
         if (HasStarted(context) || IsApplied(context))

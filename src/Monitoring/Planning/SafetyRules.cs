@@ -1,5 +1,5 @@
-using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Monitoring.Steps;
+using GitOpsOperator.Reconcile.Deciding;
 using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Monitoring.Steps.ServerStep>;
 
 namespace GitOpsOperator.Monitoring.Planning;
@@ -16,7 +16,8 @@ internal static class SafetyRules
 
         return new(
             ReconcileBlockers.ForeignObjects,
-            $"this {context.Messages.Name} conflicts with objects that the operator does not own: {string.Join(", ", context.Live.ForeignObjects)}",
+            $"this {context.Messages.Name} conflicts with objects that the operator does not own: "
+                + string.Join(", ", context.Live.ForeignObjects),
             ReconcileBlockers.ForeignObjectsRemediation
         );
     }

@@ -16,7 +16,6 @@ namespace GitOpsOperator.Monitoring.Planning;
 /// The states that each item can have in the next observation. These include the current state and the state after the planned step. They
 /// also include any state that the item can reach without operator action.
 /// </param>
-/// <param name="Plan">The plan that was computed from this observation.</param>
 public sealed record ServerFacts(
     ImmutableSortedDictionary<string, string> Seen,
     ImmutableSortedDictionary<string, ImmutableSortedSet<string>> Possible,

@@ -1,14 +1,13 @@
+using GitOpsOperator.Monitoring.Live;
+using GitOpsOperator.Monitoring.Steps;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Reconcile.References;
 using GitOpsOperator.Reconcile.Writing;
-using GitOpsOperator.Monitoring.Live;
-using GitOpsOperator.Monitoring.Steps;
 
 namespace GitOpsOperator.Monitoring.Planning;
 
 /// <summary>Computes a plan by applying the planner's decisions to a simulated Prometheus or Alertmanager until no steps remain.</summary>
-/// <param name="start">The observed state.</param>
 public sealed class ServerForecast<TLive>(ServerModel<TLive> model, TLive start, Func<TLive, Decision<ServerStep>> decide)
     where TLive : ServersLive
 {
@@ -25,9 +24,7 @@ public sealed class ServerForecast<TLive>(ServerModel<TLive> model, TLive start,
     /// <summary>The blocker that applies until prometheus-operator has released the workloads, otherwise null.</summary>
     private Blocker? ReleaseBlocker => start.ForeignObjects.IsEmpty ? _context.OtherOperatorBlocker : null;
 
-    /// <param name="kind">The kind of the manifest.</param>
     /// <param name="listChanges">Lists the differences between the last known good files and the desired files.</param>
-    /// <param name="listWarnings">Returns the domain's warnings about the planned steps.</param>
     public PlanForecast ComputePlan(
         string kind,
         Func<ImmutableArray<string>> listChanges,
@@ -72,7 +69,7 @@ public sealed class ServerForecast<TLive>(ServerModel<TLive> model, TLive start,
                 .. listWarnings(forecast.Actions),
                 .. WebAdvice.ListWarnings(_context),
                 .. extraRestarts > 0
-                    ? new[] { $"the operator also restarts {extraRestarts} more {(extraRestarts == 1 ? "agent" : "agents")} in sequence" }
+                    ? new[] { $"the operator also restarts {Plural.Format(extraRestarts, "more agent")} in sequence" }
                     : [],
                 .. Desired.SpecOrigin?.Warnings ?? [],
                 .. start.Outcome.Warnings,
@@ -80,7 +77,6 @@ public sealed class ServerForecast<TLive>(ServerModel<TLive> model, TLive start,
         };
     }
 
-    /// <summary>Captures the observed state and the plan of a reconcile pass for recording.</summary>
     /// <param name="describeLoaded">Identifies the configuration that a responsive replica has loaded.</param>
     /// <param name="describeRules">Identifies the published rule files, or returns null if there are none.</param>
     public ServerFacts CaptureFacts(

@@ -1,6 +1,6 @@
+using GitOpsOperator.Monitoring.Steps;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Plans;
-using GitOpsOperator.Monitoring.Steps;
 
 namespace GitOpsOperator.Monitoring.Planning;
 
@@ -85,8 +85,8 @@ public sealed class ServerPlanner<TContext>
         PostponedRules.Decide(context, postponed, mayRun, () => _domainRules.RestartOutdated(context));
 
     /// <summary>
-    /// Stores the loaded configuration as last known good. This step is skipped if <see cref="FileRules.ConfirmRollout"/> would run next, because
-    /// that rule also stores the configuration.
+    /// Stores the loaded configuration as last known good. This step is skipped if <see cref="FileRules.ConfirmRollout"/> would run
+    /// next, because that rule also stores the configuration.
     /// </summary>
     private Decision<ServerStep>? ConfirmLoadedFiles(TContext context)
     {

@@ -1,12 +1,11 @@
-using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Monitoring.Access;
 using GitOpsOperator.Monitoring.Live;
 using GitOpsOperator.Monitoring.Steps;
+using GitOpsOperator.Reconcile.Deciding;
 using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Monitoring.Steps.ServerStep>;
 
 namespace GitOpsOperator.Monitoring.Planning;
 
-/// <summary>Rules that apply the governing Service and each shard's StatefulSet or DaemonSet.</summary>
 internal static class SetRules
 {
     public static Refused? RefuseInvalidPod(ServerComparison context) =>
@@ -30,9 +29,10 @@ internal static class SetRules
             return null;
         }
 
-        return
-            shard.Replicas.FirstOrDefault(replica => ProcessComparison.GetAvailability(replica) == Availability.Unresponsive)
-                is { } unresponsive
+        var unresponsive = shard.Replicas.FirstOrDefault(replica =>
+            ProcessComparison.GetAvailability(replica) == Availability.Unresponsive
+        );
+        return unresponsive is not null
             ? ReplicaRules.BlockUnreachable(context, shard, unresponsive)
             : new Act(new ServerStep.TakeOver(shard.Index, shard.Set!.Uid) { OnEachNode = context.Desired.OnEachNode });
     }
@@ -155,7 +155,8 @@ internal static class SetRules
 
         return ReplicaRules.WaitForResponse(context, retained.Select(replica => (shard, replica)), "before scaling down")
             ?? new Progress(
-                $"the remaining replicas in {context.Names.GetShardName(shard.Index)} {ReplicaRules.DescribeCatchUp(context, shard, retained)} "
+                $"the remaining replicas in {context.Names.GetShardName(shard.Index)} "
+                    + $"{ReplicaRules.DescribeCatchUp(context, shard, retained)} "
                     + "before scaling down"
             );
 

@@ -1,7 +1,7 @@
-using GitOpsOperator.Reconcile.Deciding;
-using GitOpsOperator.Reconcile.Rendering;
 using GitOpsOperator.Monitoring.Live;
 using GitOpsOperator.Monitoring.Steps;
+using GitOpsOperator.Reconcile.Deciding;
+using GitOpsOperator.Reconcile.Rendering;
 using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Monitoring.Steps.ServerStep>;
 
 namespace GitOpsOperator.Monitoring.Planning;
@@ -24,7 +24,8 @@ internal static class StorageRules
                 return CreateRefusal(
                     context,
                     shard,
-                    $"from {DescribeClaim(liveClaim)} to {DescribeClaim(desired)}: every volume in {context.Names.GetShardName(shard.Index)} would have to be replaced"
+                    $"from {DescribeClaim(liveClaim)} to {DescribeClaim(desired)}: "
+                        + $"every volume in {context.Names.GetShardName(shard.Index)} would have to be replaced"
                 );
             }
 

@@ -57,8 +57,7 @@ internal static class SuspectRules
             new ServerStep.Suspect(
                 knownSuspects.With(suspects),
                 error is null
-                    ? $"hold back {toHoldBack.Count} changed {(toHoldBack.Count == 1 ? "resource" : "resources")} to find the cause of this error: "
-                        + rejected.Error
+                    ? $"hold back {Plural.Format(toHoldBack.Count, "changed resource")} to find the cause of this error: {rejected.Error}"
                     : $"record that {toHoldBack[0].Key} was rejected: {error}"
             )
         );

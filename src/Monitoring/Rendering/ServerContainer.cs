@@ -30,7 +30,6 @@ public sealed class ServerContainer(ServersDesired desired, ServingContainer ser
             Protocol = protocol,
         };
 
-    /// <summary>Renders an environment variable that contains a field of the pod.</summary>
     public static V1EnvVar RenderPodVariable(string name, string fieldPath) =>
         new()
         {
@@ -59,7 +58,6 @@ public sealed class ServerContainer(ServersDesired desired, ServingContainer ser
             TerminationMessagePolicy = "FallbackToLogsOnError",
         };
 
-    /// <summary>Renders a probe that runs every 5 seconds.</summary>
     public V1Probe RenderProbe(string path, int failures, int? delay = null) =>
         new()
         {
@@ -79,7 +77,6 @@ public sealed class ServerContainer(ServersDesired desired, ServingContainer ser
             SuccessThreshold = 1,
         };
 
-    /// <summary>Returns the URL path of an endpoint, including the route prefix.</summary>
     public string GetUrlPath(string path) => desired.RoutePrefix.Length == 0 ? $"/{path}" : $"/{desired.RoutePrefix}/{path}";
 
     /// <summary>Renders the mount of the data volume. As in prometheus-operator, a PVC stores the data in a subdirectory.</summary>

@@ -20,7 +20,6 @@ public abstract record ServerHashes
 
     public Func<ServersDesired, int, string> StatefulSet { get; init; }
 
-    /// <summary>Hashes all settings of a shard whose change requires a pod restart.</summary>
     public Func<ServersDesired, int, string> Template { get; init; }
 
     public Func<ServersDesired, int, string> DisruptionBudget { get; init; }

@@ -1,8 +1,8 @@
 using System.Text.Json;
 using GitOpsOperator.Drift.Owners;
+using GitOpsOperator.Monitoring.Live;
 using GitOpsOperator.Reconcile.Rendering;
 using GitOpsOperator.Reconcile.Writing;
-using GitOpsOperator.Monitoring.Live;
 using k8s.Models;
 
 namespace GitOpsOperator.Monitoring.Rendering;
@@ -72,7 +72,6 @@ public static class ServerObjects
             Data = data,
         };
 
-    /// <summary>Renders the Secret in which the operator persists its state, such as the last known good configuration.</summary>
     /// <param name="annotations">Further annotations. An annotation whose value is null is omitted.</param>
     public static V1Secret RenderStateSecret(
         ServersDesired desired,
@@ -82,11 +81,10 @@ public static class ServerObjects
     )
     {
         var metadata = RenderMetadata(desired, desired.Names.ConfirmedSecret, live.Confirmed?.Digest ?? "none");
-        foreach (
-            var (key, value) in annotations
-                .Append((HeldChange.Annotation, live.HeldChange?.Serialize()))
-                .Append((ObjectLabels.DesiredHashAnnotation, live.ReachedHash))
-        )
+        var allAnnotations = annotations
+            .Append((HeldChange.Annotation, live.HeldChange?.Serialize()))
+            .Append((ObjectLabels.DesiredHashAnnotation, live.ReachedHash));
+        foreach (var (key, value) in allAnnotations)
         {
             if (value is not null)
             {

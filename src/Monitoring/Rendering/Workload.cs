@@ -1,7 +1,7 @@
 using GitOpsOperator.Drift.Owners;
-using GitOpsOperator.Reconcile.Rendering;
-using GitOpsOperator.Monitoring.Pods;
 using GitOpsOperator.Monitoring.Live;
+using GitOpsOperator.Monitoring.Pods;
+using GitOpsOperator.Reconcile.Rendering;
 using k8s;
 using k8s.Models;
 using static GitOpsOperator.Reconcile.Rendering.KubernetesFields;
@@ -12,7 +12,6 @@ namespace GitOpsOperator.Monitoring.Rendering;
 /// Renders the StatefulSet and PodDisruptionBudget of one shard, without side effects. Each domain supplies the selector and the pod.
 /// Names, selectors and the PVC template match those of prometheus-operator.
 /// </summary>
-/// <param name="selector">The labels that select the shard's pods.</param>
 /// <param name="renderPod">Renders the pod. The function is not called for the PodDisruptionBudget, which needs only the selector.</param>
 public sealed class Workload(ServersDesired desired, int shard, Dictionary<string, string> selector, Func<ServerPod> renderPod)
 {
@@ -21,7 +20,6 @@ public sealed class Workload(ServersDesired desired, int shard, Dictionary<strin
     /// <summary>True if a change to the StatefulSet's <c>serviceName</c> alone restarts the pods.</summary>
     public bool RestartsForServiceName { get; init; }
 
-    /// <summary>True if an annotation on the StatefulSet records the hash of the manifest.</summary>
     public bool RecordsDesiredHash { get; init; }
 
     /// <summary>
@@ -70,7 +68,7 @@ public sealed class Workload(ServersDesired desired, int shard, Dictionary<strin
     {
         var hashedSpec = new V1StatefulSetSpec { ServiceName = RestartsForServiceName ? spec.ServiceName : null, Template = spec.Template };
 
-        // HashOf skips annotations, but the pod's annotations contain files that the server reads at startup.
+        // ComputeHash skips annotations, but the pod's annotations contain files that the server reads at startup.
         var annotations = spec.Template.Metadata.Annotations.OrderBy(entry => entry.Key, StringComparer.Ordinal).ToDictionary();
         return RenderedHash.Hash(
             $"{RenderedHash.ComputeHash(new V1StatefulSet { Spec = hashedSpec })} {KubernetesJson.Serialize(annotations)}"
@@ -128,7 +126,6 @@ public sealed class Workload(ServersDesired desired, int shard, Dictionary<strin
     }
 }
 
-/// <summary>The pod that a domain renders for a <see cref="Workload"/>.</summary>
 /// <param name="Spec">The pod spec. The server must be the first container.</param>
 /// <param name="Files">The startup files, whose content is stored in the pod's annotations.</param>
 public sealed record ServerPod(V1PodSpec Spec, string Version, IEnumerable<PodFile> Files);

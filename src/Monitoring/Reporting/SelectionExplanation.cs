@@ -8,7 +8,8 @@ public static class SelectionExplanation
     public static ImmutableArray<string> FormatLines(RenderingOutcome outcome) =>
         [
             .. outcome.Selection.Select(item =>
-                $"{(item.IsIncluded ? "+" : "-")} {item.Name} ({item.Location}): {(item.IsIncluded ? "selected" : "not selected")}: {item.Reason}"
+                $"{(item.IsIncluded ? "+" : "-")} {item.Name} ({item.Location}): "
+                + $"{(item.IsIncluded ? "selected" : "not selected")}: {item.Reason}"
             ),
             .. outcome.Notes.Select(note => $"! {note}"),
             .. outcome.Refusal is { } refusal ? new[] { $"! rejected: {refusal}" } : [],

@@ -1,15 +1,14 @@
-using GitOpsOperator.Reconcile.Deciding;
-using GitOpsOperator.Reconcile.Reporting;
 using GitOpsOperator.Monitoring.Access;
 using GitOpsOperator.Monitoring.Live;
 using GitOpsOperator.Monitoring.Steps;
+using GitOpsOperator.Reconcile.Deciding;
+using GitOpsOperator.Reconcile.Reporting;
 
 namespace GitOpsOperator.Monitoring.Reporting;
 
 /// <summary>Builds the status conditions that Prometheus and Alertmanager share.</summary>
 public static class ServerConditions
 {
-    /// <summary>The maximum number of items that a message lists. The rest are reported as a count.</summary>
     private const int MaxListed = 3;
 
     private const string Unreachable = "ReplicasUnreachable";
@@ -44,7 +43,8 @@ public static class ServerConditions
     {
         // The pods keep their listen address until they restart, so the manifest decides only if no replica serves.
         var serving = context.Live.Shards.SelectMany(shard => shard.Replicas).Where(ProcessComparison.IsServing).ToList();
-        if (serving.Count == 0 ? context.Desired.ListensLocally : serving.Exists(replica => replica.Server!.IsAssumed))
+        var listensLocally = serving.Count == 0 ? context.Desired.ListensLocally : serving.Exists(replica => replica.Server!.IsAssumed);
+        if (listensLocally)
         {
             return new(
                 "Confirmed",
@@ -83,10 +83,10 @@ public static class ServerConditions
             .ToList();
         return loadStates.Count > 0 && !loadStates.Contains(false) && !ListUnverifiedReplicas(context).Any()
             ? "Every replica has loaded the configuration from Git"
-            : $"The configuration from Git is the last known good configuration. Replicas serving with it: {loadStates.Count(isLoaded => isLoaded)}";
+            : $"The configuration from Git is the last known good configuration. "
+                + $"Replicas serving with it: {loadStates.Count(isLoaded => isLoaded)}";
     }
 
-    /// <summary>Lists the expected replicas that are missing, down or unreachable.</summary>
     private static IEnumerable<(Availability State, string Text)> ListUnverifiedReplicas(ServerComparison context) =>
         from shard in context.Pods.ActiveShards
         let replicas = (context.Live.FindShard(shard)?.Replicas ?? []).ToLookup(replica => replica.Ordinal)

@@ -1,9 +1,9 @@
 using System.Text.Json.Nodes;
-using GitOpsOperator.Reconcile.Deciding;
-using GitOpsOperator.Reconcile.Reporting;
 using GitOpsOperator.Monitoring.Health;
 using GitOpsOperator.Monitoring.Live;
 using GitOpsOperator.Monitoring.Steps;
+using GitOpsOperator.Reconcile.Deciding;
+using GitOpsOperator.Reconcile.Reporting;
 
 namespace GitOpsOperator.Monitoring.Reporting;
 
@@ -16,7 +16,7 @@ public sealed class ServerReport(ServerComparison context)
     /// <summary>The most important fields of the spec. The full spec can have thousands of fields and is available in Git.</summary>
     public required JsonObject Spec { get; init; }
 
-    /// <summary>The conditions in display order. The report appends the health checks and <c>CreateAccepted</c>.</summary>
+    /// <summary>The conditions in display order. The report appends the health checks and <c>Accepted</c>.</summary>
     public required ImmutableArray<Condition> Conditions { get; init; }
 
     public required ClusterHealth Health { get; init; }

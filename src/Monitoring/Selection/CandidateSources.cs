@@ -7,7 +7,6 @@ namespace GitOpsOperator.Monitoring.Selection;
 /// Collects the resources that a server may select from its Git repository and from the Kubernetes cluster. If a resource exists in Git,
 /// its copy in the cluster is ignored, even if the manifest or file in Git is invalid.
 /// </summary>
-/// <param name="server">The Prometheus or Alertmanager manifest.</param>
 /// <param name="cluster">The resources in the cluster, or null if no cluster is available.</param>
 public sealed class CandidateSources(ClusterDocument server, ISelectableObjects? cluster)
 {
@@ -18,7 +17,6 @@ public sealed class CandidateSources(ClusterDocument server, ISelectableObjects?
     /// <summary>The valid manifests in Git, and the previous versions of invalid manifests that are still in memory.</summary>
     public required IReadOnlyList<ClusterDocument> GitManifests { get; init; }
 
-    /// <summary>The resources whose manifests in Git are invalid.</summary>
     public required IReadOnlyList<ClusterKey> InvalidKeys { get; init; }
 
     public required UnreadFiles Unread { get; init; }
@@ -34,7 +32,6 @@ public sealed class CandidateSources(ClusterDocument server, ISelectableObjects?
 
     public bool KnowsNamespaces => cluster is not { KnowsNamespaces: false };
 
-    /// <summary>The validation errors and warnings of the resources in the cluster.</summary>
     public IEnumerable<Finding> ClusterFindings => _live.Findings;
 
     /// <summary>Returns the labels of a namespace, or null if the operator cannot read namespaces.</summary>
@@ -73,7 +70,6 @@ public sealed class CandidateSources(ClusterDocument server, ISelectableObjects?
     internal static string DescribeFinding(Finding finding) =>
         finding.Field.Length == 0 ? finding.Message : $"{finding.Field}: {finding.Message}";
 
-    /// <summary>Returns the loaded resources whose manifests are invalid, or may be in an unreadable file.</summary>
     private IEnumerable<Candidate> ListUnreadable(HashSet<ClusterKey> invalidKeys)
     {
         if (invalidKeys.Count == 0 && Unread.IsEmpty)

@@ -1,9 +1,8 @@
-using GitOpsOperator.Reconcile.References;
 using GitOpsOperator.Monitoring.Live;
+using GitOpsOperator.Reconcile.References;
 
 namespace GitOpsOperator.Monitoring.Selection;
 
-/// <summary>The form in which a resource is part of a configuration.</summary>
 public enum ResourceForm
 {
     NotSelected,
@@ -29,7 +28,6 @@ public abstract class ResourceLedger(ClusterKey server, IncompleteResources inco
 
     public ImmutableArray<SelectedObject> Selection => [.. _entries.Values.Select(entry => entry.ToSelectedObject())];
 
-    /// <summary>The errors of the selected resources, followed by the warnings.</summary>
     public ImmutableArray<string> Notes => [.. Selection.Select(item => item.Skipped?.Message).OfType<string>(), .. _warnings];
 
     /// <summary>Lists the resources that have one of the given forms. The result is a snapshot.</summary>
@@ -60,17 +58,14 @@ public abstract class ResourceLedger(ClusterKey server, IncompleteResources inco
             return false;
         }
 
-        _entries[name] =
-            entry.Form == ResourceForm.LastKnownGood
-                ? entry with
-                {
-                    Form = ResourceForm.Skipped,
-                }
-                : entry with
-                {
-                    Form = HasLastKnownGood(entry.Candidate) ? ResourceForm.LastKnownGood : ResourceForm.Skipped,
-                    Error = error,
-                };
+        if (entry.Form == ResourceForm.LastKnownGood)
+        {
+            _entries[name] = entry with { Form = ResourceForm.Skipped };
+            return true;
+        }
+
+        var nextForm = HasLastKnownGood(entry.Candidate) ? ResourceForm.LastKnownGood : ResourceForm.Skipped;
+        _entries[name] = entry with { Form = nextForm, Error = error };
         return true;
     }
 
@@ -104,7 +99,6 @@ public abstract class ResourceLedger(ClusterKey server, IncompleteResources inco
 
     protected abstract bool HasLastKnownGood(Candidate resource);
 
-    /// <summary>Adds candidates, and the warnings about their selectors and about the selected resources from the cluster.</summary>
     /// <param name="select">Evaluates the selectors for a candidate whose labels are known.</param>
     protected void AddCandidates(
         CandidateSources sources,

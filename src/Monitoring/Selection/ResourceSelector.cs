@@ -2,7 +2,6 @@ using GitOpsOperator.Specs.Kubernetes;
 
 namespace GitOpsOperator.Monitoring.Selection;
 
-/// <summary>Whether a Prometheus or Alertmanager selects a resource, and why.</summary>
 /// <param name="Reason">A message for users. The message names the matching selector or the failed condition.</param>
 public sealed record SelectionResult(bool IsSelected, string Reason);
 
@@ -11,7 +10,6 @@ public sealed record SelectionResult(bool IsSelected, string Reason);
 /// missing label selector matches no resources, and an empty one matches all resources. A missing namespace selector matches only the
 /// server's namespace, and an empty one matches all namespaces.
 /// </summary>
-/// <param name="spec">The spec of the Prometheus or Alertmanager.</param>
 /// <param name="prefix">The prefix of the two selector fields, such as <c>rule</c> for <c>ruleSelector</c>.</param>
 public sealed class ResourceSelector(SpecNode spec, string serverNamespace, string prefix)
 {

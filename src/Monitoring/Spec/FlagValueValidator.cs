@@ -7,8 +7,6 @@ namespace GitOpsOperator.Monitoring.Spec;
 
 /// <summary>Validates free-text fields that become flag values, because the server exits during startup if a value is invalid.</summary>
 /// <param name="values">The spec with the API server's defaults.</param>
-/// <param name="container">The name of the server container.</param>
-/// <param name="rule">The rule under which errors are reported.</param>
 public sealed partial class FlagValueValidator(Fields spec, SpecNode values, string container, Rule rule)
 {
     /// <summary>
@@ -24,7 +22,6 @@ public sealed partial class FlagValueValidator(Fields spec, SpecNode values, str
 
     /// <summary>Reports an error for each value of a string or list field that would prevent the server from starting.</summary>
     /// <param name="path">The dot-separated path of the field below <c>spec</c>.</param>
-    /// <param name="remedy">A message that describes a valid value.</param>
     public void ValidateField(string path, Func<string, bool> isValid, string remedy)
     {
         var node = path.Split('.').Aggregate((YamlNode?)spec.Mapping, (parent, name) => (parent as YamlMapping)?[name]);

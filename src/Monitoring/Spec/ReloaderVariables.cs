@@ -7,7 +7,6 @@ namespace GitOpsOperator.Monitoring.Spec;
 /// <summary>The Secret or ConfigMap key that holds the value of a variable. The object is in the server's namespace.</summary>
 public sealed record VariableSource(bool IsSecret, string Name, string Key);
 
-/// <summary>A value in a manifest, with its field path and location.</summary>
 public sealed record LocatedValue(string Field, SourceLocation Location, string Text);
 
 /// <summary>
@@ -17,13 +16,11 @@ public sealed record LocatedValue(string Field, SourceLocation Location, string 
 /// </summary>
 public sealed partial class ReloaderVariables
 {
-    /// <summary>The maximum number of references that are reported for one manifest.</summary>
     private const int MaxReferences = 30;
 
     private readonly Dictionary<string, SpecNode> _definitions = new(StringComparer.Ordinal);
     private readonly string _namespace;
 
-    /// <param name="spec">The spec of a Prometheus, PrometheusAgent or Alertmanager.</param>
     /// <param name="reservedNames">The variables that the operator expands separately. Their definitions are ignored.</param>
     public ReloaderVariables(SpecNode spec, string @namespace, params IReadOnlyCollection<string> reservedNames)
     {
@@ -42,7 +39,6 @@ public sealed partial class ReloaderVariables
 
     public bool IsEmpty => _definitions.Count == 0;
 
-    /// <summary>The Secret and ConfigMap keys that the variables refer to.</summary>
     public IEnumerable<VariableSource> Sources => _definitions.Keys.Select(FindSource).OfType<VariableSource>().Distinct();
 
     /// <summary>
@@ -59,7 +55,6 @@ public sealed partial class ReloaderVariables
                 .Take(MaxReferences),
         ];
 
-    /// <summary>Returns a warning for a reference that is not expanded.</summary>
     /// <param name="problem">The cause and the fix.</param>
     public static Finding CreateWarning(LocatedValue reference, string problem, ClusterKey? subject = null) =>
         new(
@@ -107,7 +102,6 @@ public sealed partial class ReloaderVariables
     /// <summary>Returns the pod field that a variable refers to, such as <c>metadata.name</c>, or null if there is no such field.</summary>
     public string? FindPodField(string name) => _definitions.GetValueOrDefault(name)["valueFrom"]["fieldRef"]["fieldPath"].Text;
 
-    /// <summary>Returns the value of a variable if the manifest alone determines the value.</summary>
     internal string? FindLiteral(string name)
     {
         if (!_definitions.TryGetValue(name, out var definition))

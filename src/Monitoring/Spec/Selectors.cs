@@ -3,7 +3,6 @@ using GitOpsOperator.Specs.Kubernetes;
 
 namespace GitOpsOperator.Monitoring.Spec;
 
-/// <summary>The fields of a spec that select monitors, rules or receivers.</summary>
 public static class Selectors
 {
     /// <summary>

@@ -7,16 +7,14 @@ namespace GitOpsOperator.Monitoring.Spec;
 /// <summary>Warns about settings of a Prometheus or Alertmanager that are valid separately, but do not work together.</summary>
 public static class ServerConflicts
 {
-    /// <param name="container">The name of the server's container.</param>
     /// <param name="selectorPrefixes">The prefix of each pair of selectors, such as <c>rule</c> for <c>ruleSelector</c>.</param>
     public static void Check(Fields spec, SpecNode values, string container, IEnumerable<string> selectorPrefixes)
     {
         CheckWebConfigFile(spec, values);
         CheckReplacedArguments(spec, container);
         CheckShell(spec, values, container);
-        foreach (
-            var prefix in selectorPrefixes.Where(name => !values[$"{name}NamespaceSelector"].IsBlank && !values[$"{name}Selector"].Exists)
-        )
+        var incomplete = selectorPrefixes.Where(name => !values[$"{name}NamespaceSelector"].IsBlank && !values[$"{name}Selector"].Exists);
+        foreach (var prefix in incomplete)
         {
             spec.Warn(
                 $"{prefix}NamespaceSelector",
@@ -27,7 +25,6 @@ public static class ServerConflicts
         }
     }
 
-    /// <summary>Returns the entries of a list that have the given name, each with its field path.</summary>
     public static IEnumerable<(string Path, YamlMapping Entry)> FindEntries(Fields spec, string list, string name) =>
         from item in ((spec.Mapping[list] as YamlSequence)?.Items ?? []).Index()
         let entry = item.Item as YamlMapping

@@ -8,7 +8,6 @@ namespace GitOpsOperator.Monitoring.Spec;
 /// quotes or line breaks cannot change the structure of the configuration.
 /// </summary>
 /// <param name="readValue">Returns the value of a Secret or ConfigMap key, or null if the key is missing.</param>
-/// <param name="allowSecrets">See <see cref="ReloaderVariables.FindProblem"/>.</param>
 public sealed partial class VariableExpansion(ReloaderVariables variables, Func<VariableSource, string?> readValue, bool allowSecrets)
 {
     /// <summary>The maximum number of inserted characters. Many references to a long value could otherwise exhaust the memory.</summary>

@@ -5,7 +5,6 @@ namespace GitOpsOperator.Monitoring.Steps;
 
 public abstract partial record ServerStep
 {
-    /// <summary>Creates or updates the headless Service that governs the StatefulSets.</summary>
     public sealed record ApplyService : ServerStep
     {
         public override StepDescription Describe(ServersLive before) =>

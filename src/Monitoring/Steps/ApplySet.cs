@@ -1,5 +1,5 @@
-using GitOpsOperator.Reconcile.Steps;
 using GitOpsOperator.Monitoring.Live;
+using GitOpsOperator.Reconcile.Steps;
 
 namespace GitOpsOperator.Monitoring.Steps;
 
@@ -48,7 +48,6 @@ public abstract partial record ServerStep
         /// </summary>
         protected abstract string WorkloadNoun { get; }
 
-        /// <summary>Describes the effect of this step on clients.</summary>
         protected abstract ClientImpact DescribeImpact(ServersLive before);
 
         protected bool HasPods(ServersLive before) => before.FindShard(Shard) is { Replicas.IsEmpty: false };
@@ -67,6 +66,6 @@ public abstract partial record ServerStep
                 : $"create {name} with {DescribeSize()}";
         }
 
-        private string DescribeSize() => OnEachNode ? "an agent on each node" : $"{Replicas} {(Replicas == 1 ? "replica" : "replicas")}";
+        private string DescribeSize() => OnEachNode ? "an agent on each node" : Plural.Format(Replicas, "replica");
     }
 }

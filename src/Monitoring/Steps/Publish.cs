@@ -6,7 +6,6 @@ namespace GitOpsOperator.Monitoring.Steps;
 public abstract partial record ServerStep
 {
     /// <summary>Writes the configuration files to Kubernetes for the pods to mount. This step does not reload the servers.</summary>
-    /// <param name="Shards">The shards whose configuration is written.</param>
     public sealed record Publish(ServerFiles Files, ImmutableArray<int> Shards, PublishReason Reason) : ServerStep
     {
         /// <summary>

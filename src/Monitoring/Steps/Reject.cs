@@ -5,7 +5,6 @@ namespace GitOpsOperator.Monitoring.Steps;
 
 public abstract partial record ServerStep
 {
-    /// <summary>Records that a running server rejected a configuration.</summary>
     public sealed record Reject(RejectedFiles Rejected) : ServerStep
     {
         public override StepDescription Describe(ServersLive before) =>

@@ -27,7 +27,6 @@ public abstract partial record ServerStep
         /// <summary>Whether the reload must wait until even a slow kubelet has replaced the pod's earlier files.</summary>
         public bool MayMountUnsafeFiles { get; init; }
 
-        /// <inheritdoc/>
         protected override TimeSpan? Limit => MaxReloadTime;
 
         public override StepDescription Describe(ServersLive before) =>

@@ -41,7 +41,6 @@ public abstract partial record ServerStep
                 shard => shard with { Replicas = shard.Replicas.RemoveAll(replica => replica.PodUid == PodUid) }
             );
 
-        /// <summary>Describes the effect of this step on clients.</summary>
         protected abstract string DescribeImpact(ServersLive before);
 
         protected abstract RiskClass GetRisk(ServersLive before);

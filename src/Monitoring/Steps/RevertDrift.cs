@@ -6,7 +6,6 @@ namespace GitOpsOperator.Monitoring.Steps;
 
 public abstract partial record ServerStep
 {
-    /// <summary>Reverts a manual change to an object.</summary>
     /// <param name="Target">The object's kind and name, such as <c>StatefulSet/prometheus-main</c>.</param>
     public sealed record RevertDrift(string Target) : ServerStep, IRevertStep
     {

@@ -22,10 +22,8 @@ public sealed record ServerMessages(string Name, int Port)
     /// <summary>Advice on how to keep those items during a takeover, without a final period.</summary>
     public required string KeepItemsAdvice { get; init; }
 
-    /// <summary>The blocker for a manifest that sets <c>spec.paused: true</c>.</summary>
     public required BlockerRule Paused { get; init; }
 
-    /// <summary>The blocker for manifests that cannot be rendered into a configuration.</summary>
     public required BlockerRule RenderingRefused { get; init; }
 
     /// <summary>

@@ -13,13 +13,10 @@ public abstract class ServerModel
 
     public abstract ServerComparison Compare(ServersLive live);
 
-    /// <summary>Returns the state after the configuration is published.</summary>
     public abstract ServersLive SimulatePublish(ServersLive live, ServerStep.Publish step);
 
-    /// <summary>Returns the state after the files in a Secret or ConfigMap are rewritten with a new generation ID.</summary>
     public virtual ServersLive WithNextGeneration(ServersLive live, string target) => live;
 
-    /// <summary>Returns the simulated status of a server that runs its shard's published configuration.</summary>
     protected abstract ServerLive SimulateStatus(ServersLive live, ShardLive shard, ReplicaLive replica);
 
     /// <summary>Returns the simulated status of a server after a reload, which does not change the server's version.</summary>
@@ -57,11 +54,9 @@ public abstract class ServerModel
         return live;
     }
 
-    /// <summary>Returns the simulated replica after it has started serving with its shard's published configuration.</summary>
     public ReplicaLive SimulateServing(ServersLive live, ShardLive shard, ReplicaLive replica) =>
         ToServing(replica with { PodIp = replica.PodIp ?? $"pod-{shard.Index}-{replica.Ordinal}" }, SimulateStatus(live, shard, replica));
 
-    /// <summary>Returns the simulated replica after it has reloaded the published configuration.</summary>
     public ReplicaLive SimulateReload(ServersLive live, ShardLive shard, ReplicaLive replica) =>
         ToServing(replica, replica.Server is null ? SimulateStatus(live, shard, replica) : SimulateStatusAfterReload(live, shard, replica));
 

@@ -16,7 +16,6 @@ public abstract partial record ServerStep : IStep<ServersLive>
     /// <summary>Whether the step replaces a postponed step, and runs regardless of maintenance windows and planned changes.</summary>
     public bool IsUrgent { get; init; }
 
-    /// <inheritdoc/>
     public abstract StepDescription Describe(ServersLive before);
 
     TimeSpan? IStep<ServersLive>.TimeLimit => Limit;
@@ -29,7 +28,6 @@ public abstract partial record ServerStep : IStep<ServersLive>
     /// <summary>Returns the expected state immediately after the step succeeds. This method has no side effects.</summary>
     public abstract ServersLive ApplyTo(ServersLive live, ServerModel model);
 
-    /// <summary>Returns the client impact of a disruptive step, with a note if the step is a repair.</summary>
     protected ClientImpact WithRepairNote(ClientImpact impact)
     {
         if (Purpose != StepPurpose.Repair)

@@ -6,7 +6,6 @@ namespace GitOpsOperator.Monitoring.Steps;
 public abstract partial record ServerStep
 {
     /// <summary>Records which selected resources keep their last known good version after a server rejected the configuration.</summary>
-    /// <param name="Description">The description that is shown to users.</param>
     public sealed record Suspect(SuspectResources Resources, string Description) : ServerStep
     {
         public override StepDescription Describe(ServersLive before) => DescribeMinorStep(before, Description);

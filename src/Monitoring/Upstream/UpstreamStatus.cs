@@ -1,8 +1,8 @@
 using System.Text.Json.Nodes;
 using GitOpsOperator.Drift.Cache;
-using GitOpsOperator.Reconcile.Reporting;
 using GitOpsOperator.Monitoring.Live;
 using GitOpsOperator.Monitoring.Steps;
+using GitOpsOperator.Reconcile.Reporting;
 using k8s.Models;
 
 namespace GitOpsOperator.Monitoring.Upstream;
@@ -52,13 +52,19 @@ internal sealed class UpstreamStatus(DocumentKind kind, ServersDesired desired, 
             context.Live.FindShard(index)?.Replicas.Count(ProcessComparison.IsReady) ?? 0
         );
         var isUnknown = context is null || report.Conditions.Any(condition => condition is { Type: "Ready", Status: null });
-        return fewestReady switch
+        if (isUnknown)
         {
-            _ when isUnknown => RenderCondition("Available", "Unknown", "NotObserved", "The operator cannot observe the replicas"),
-            _ when fewestReady >= context!.Desired.Replicas => RenderCondition("Available", "True", "AllPodsReady", report.Summary),
-            0 => RenderCondition("Available", "False", "NoPodReady", report.Summary),
-            _ => RenderCondition("Available", "Degraded", "SomePodsNotReady", report.Summary),
-        };
+            return RenderCondition("Available", "Unknown", "NotObserved", "The operator cannot observe the replicas");
+        }
+
+        if (fewestReady >= context!.Desired.Replicas)
+        {
+            return RenderCondition("Available", "True", "AllPodsReady", report.Summary);
+        }
+
+        return fewestReady == 0
+            ? RenderCondition("Available", "False", "NoPodReady", report.Summary)
+            : RenderCondition("Available", "Degraded", "SomePodsNotReady", report.Summary);
     }
 
     private JsonObject RenderReconciled(ClusterReport report)

@@ -2,12 +2,12 @@ using System.Collections.Concurrent;
 using System.Text.Json.Nodes;
 using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Drift.Owners;
+using GitOpsOperator.Monitoring.Live;
+using GitOpsOperator.Monitoring.Steps;
 using GitOpsOperator.Reconcile.Modules;
 using GitOpsOperator.Reconcile.References;
 using GitOpsOperator.Reconcile.Reporting;
 using GitOpsOperator.Reconcile.Writing;
-using GitOpsOperator.Monitoring.Live;
-using GitOpsOperator.Monitoring.Steps;
 using k8s;
 using k8s.Autorest;
 using k8s.Models;
@@ -23,7 +23,6 @@ internal sealed partial class UpstreamStatusWriter(DomainServices services, Docu
 
     private readonly ILogger _logger = services.Loggers.CreateLogger<UpstreamStatusWriter>();
 
-    /// <summary>The response to the last write for each cluster.</summary>
     private readonly ConcurrentDictionary<ClusterKey, CustomObject> _lastWrites = [];
 
     private readonly ConcurrentDictionary<ClusterKey, string> _loggedErrors = [];
@@ -77,7 +76,8 @@ internal sealed partial class UpstreamStatusWriter(DomainServices services, Docu
             var cause = (exception as HttpOperationException)?.Response.Content ?? exception.Message;
             if (_loggedErrors.GetValueOrDefault(cluster) != cause)
             {
-                LogFailed(cluster, kind.Name, _loggedErrors[cluster] = cause);
+                _loggedErrors[cluster] = cause;
+                LogFailed(cluster, kind.Name, cause);
             }
         }
     }

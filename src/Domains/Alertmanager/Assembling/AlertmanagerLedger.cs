@@ -5,7 +5,6 @@ using GitOpsOperator.Monitoring.Selection;
 
 namespace GitOpsOperator.Domains.Alertmanager.Assembling;
 
-/// <summary>The ledger of the AlertmanagerConfigs of one Alertmanager.</summary>
 /// <param name="confirmed">The last known good configuration, or null if no configuration has been loaded yet.</param>
 internal sealed class AlertmanagerLedger(AlertmanagerDocument document, ConfigurationFiles? confirmed, IncompleteResources incomplete)
     : ResourceLedger(document.Key, incomplete)
@@ -16,7 +15,6 @@ internal sealed class AlertmanagerLedger(AlertmanagerDocument document, Configur
     /// <summary>The AlertmanagerConfig that <c>spec.alertmanagerConfiguration</c> references, or null if there is none.</summary>
     public Candidate? Base => ListResources(Enum.GetValues<ResourceForm>()).FirstOrDefault(IsBase);
 
-    /// <summary>Returns the name under which the ledger lists an AlertmanagerConfig.</summary>
     public static string GetName(ConfigRendering config) => $"{AlertmanagerConfigKind.KindName} {config.Config.Name}";
 
     /// <summary>Adds every AlertmanagerConfig that the Alertmanager can select, and renders the selected ones.</summary>
@@ -70,7 +68,6 @@ internal sealed class AlertmanagerLedger(AlertmanagerDocument document, Configur
     public ConfigRendering? FindLastKnownGood(ConfigRendering config, BaseConfiguration @base) =>
         _recovered.Paths.ContainsKey(config.Config.Key) ? _recovered.Read([config.Config.Key], @base, [])[0] : null;
 
-    /// <summary>Returns the value of <see cref="ConfigurationFiles.Sources"/> for the merged AlertmanagerConfigs.</summary>
     public ImmutableSortedDictionary<string, ConfigSource> ListSources(IEnumerable<ConfigRendering> merged) =>
         (
             from config in merged

@@ -3,7 +3,6 @@ using GitOpsOperator.Monitoring.Selection;
 
 namespace GitOpsOperator.Domains.Alertmanager.Assembling;
 
-/// <summary>Evaluates the selectors of an Alertmanager for its AlertmanagerConfigs.</summary>
 internal static class ConfigSelection
 {
     public static ResourceSelector CreateSelector(AlertmanagerDocument alertmanager) =>

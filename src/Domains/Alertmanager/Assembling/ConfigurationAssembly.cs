@@ -2,9 +2,9 @@ using GitOpsOperator.Domains.Alertmanager.Checking;
 using GitOpsOperator.Domains.Alertmanager.Configuration;
 using GitOpsOperator.Domains.Alertmanager.Live;
 using GitOpsOperator.Domains.Alertmanager.Spec;
+using GitOpsOperator.Monitoring.Spec;
 using GitOpsOperator.Reconcile.Checking;
 using GitOpsOperator.Reconcile.References;
-using GitOpsOperator.Monitoring.Spec;
 
 namespace GitOpsOperator.Domains.Alertmanager.Assembling;
 
@@ -54,25 +54,21 @@ internal sealed class ConfigurationAssembly(
             rendered = rendered with { ForRunningPods = rendered.Files.Equals(olderFiles) ? null : olderFiles };
         }
 
-        if (
-            !IsBaseSuspect(rendered, live)
-            || await RenderFallbackAsync(document, live, cancellationToken) is not { Files: { } files } fallback
-        )
+        var fallback = IsBaseSuspect(rendered, live) ? await RenderFallbackAsync(document, live, cancellationToken) : null;
+        if (fallback is not { Files: { } files })
         {
             return rendered;
         }
 
-        return rendered.Files is null
-            ? fallback with
-            {
-                Files = null,
-                Refusal = rendered.Refusal,
-                Fallback = files,
-            }
-            : rendered with
-            {
-                Fallback = files,
-            };
+        if (rendered.Files is null)
+        {
+            return fallback with { Files = null, Refusal = rendered.Refusal, Fallback = files };
+        }
+
+        return rendered with
+        {
+            Fallback = files,
+        };
     }
 
     private static AlertmanagerVersion FindOldestVersion(AlertmanagerDocument document, AlertmanagerLive live) =>
@@ -136,11 +132,11 @@ internal sealed class ConfigurationAssembly(
             return new(null, exception.Message, ledger.Selection, ledger.Notes);
         }
 
-        async Task<BaseConfiguration> RenderBaseAsync() =>
-            await ServingFileValidator.FindErrorAsync(document, objects => contents.RequireAsync(objects, cancellationToken))
-                is { } servingError
-                ? throw new InvalidDataException(servingError)
-                : await rendering.RenderBaseAsync(ledger.Base, cancellationToken);
+        async Task<BaseConfiguration> RenderBaseAsync()
+        {
+            var error = await ServingFileValidator.FindErrorAsync(document, objects => contents.RequireAsync(objects, cancellationToken));
+            return error is null ? await rendering.RenderBaseAsync(ledger.Base, cancellationToken) : throw new InvalidDataException(error);
+        }
 
         // The last text that the merge validates is the text that it returns.
         async Task<string?> ValidateAsync(string text)

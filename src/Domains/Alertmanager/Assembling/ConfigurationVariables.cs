@@ -57,7 +57,6 @@ internal sealed class ConfigurationVariables(AlertmanagerDocument document, Refe
         return expansion.SizeError is { } error ? config with { Notes = [.. config.Notes, error] } : expanded;
     }
 
-    /// <summary>Reads the Secrets and ConfigMaps of the variables that the sections use.</summary>
     private async Task<(VariableExpansion Expansion, ReferencedObject[] Needed, string[] Missing)> PrepareExpansionAsync(
         ConfigMapping[] sections,
         bool allowSecrets,

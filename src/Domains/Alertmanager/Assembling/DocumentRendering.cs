@@ -27,7 +27,6 @@ internal sealed class DocumentRendering(AlertmanagerDocument document, Alertmana
             : ConfigRendering.Render(config, version, await contents.ReadAsync(unresolved.References, cancellationToken), contents.Files);
     }
 
-    /// <summary>Renders the base configuration into which AlertmanagerConfigs are merged.</summary>
     /// <param name="baseResource">The AlertmanagerConfig that <c>spec.alertmanagerConfiguration</c> references, if it exists.</param>
     /// <exception cref="InvalidDataException">The base configuration is missing or invalid.</exception>
     public async Task<BaseConfiguration> RenderBaseAsync(Candidate? baseResource, CancellationToken cancellationToken)

@@ -14,7 +14,6 @@ namespace GitOpsOperator.Domains.Alertmanager.Assembling;
 /// </summary>
 internal static class MountedTemplates
 {
-    /// <summary>Returns the base configuration with its mounted templates.</summary>
     public static async Task<BaseConfiguration> AddToAsync(
         BaseConfiguration @base,
         AlertmanagerDocument document,
@@ -28,10 +27,8 @@ internal static class MountedTemplates
             .ToList();
         var templates = new List<MountedTemplate>();
         var notes = new List<string>();
-        foreach (
-            var (source, folder, items) in ListMounts(document)
-                .Where(mount => patterns.Exists(pattern => pattern.CanMatchBelow(mount.Folder)))
-        )
+        var mounts = ListMounts(document).Where(mount => patterns.Exists(pattern => pattern.CanMatchBelow(mount.Folder)));
+        foreach (var (source, folder, items) in mounts)
         {
             var entries = (await contents.ReadAsync([source], cancellationToken))[source];
             if (entries is null)
@@ -79,7 +76,8 @@ internal static class MountedTemplates
             if (GoTemplateSyntax.FindError(template.Text) is { } syntaxError)
             {
                 // The message can quote the template, so it is omitted for a Secret.
-                return $"invalid {template}, line {syntaxError.Line + 1}: {(template.Source.IsSecret ? "syntax error" : syntaxError.Message)}";
+                return $"invalid {template}, line {syntaxError.Line + 1}: "
+                    + $"{(template.Source.IsSecret ? "syntax error" : syntaxError.Message)}";
             }
 
             // Only Alertmanager knows its template functions. Go starts a parse error with the file name, without the folder.

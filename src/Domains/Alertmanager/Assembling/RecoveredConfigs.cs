@@ -28,7 +28,6 @@ internal sealed class RecoveredConfigs(AlertmanagerDocument document, Configurat
             .ToLookup(entry => entry.Owner, entry => entry.Route);
 
     /// <param name="keys">The AlertmanagerConfigs to recover, which must be in <see cref="Paths"/>.</param>
-    /// <param name="current">The other AlertmanagerConfigs that are merged into the base configuration.</param>
     public ImmutableArray<ConfigRendering> Read(IEnumerable<ClusterKey> keys, BaseConfiguration @base, IEnumerable<ConfigRendering> current)
     {
         var merger = MergedConfiguration.Create(document);

@@ -14,7 +14,6 @@ internal sealed class ReferencedContents(IReferencedObjects referencedObjects)
     private readonly Dictionary<ReferencedObject, IReadOnlyDictionary<string, string>?> _cache = [];
     private readonly Dictionary<ReferencedObject, string> _readErrors = [];
 
-    /// <summary>The names of the files that store referenced values.</summary>
     public SharedFiles Files { get; } = new();
 
     /// <summary>

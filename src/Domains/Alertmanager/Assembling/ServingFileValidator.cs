@@ -1,9 +1,9 @@
 using GitOpsOperator.Domains.Alertmanager.Configuration;
 using GitOpsOperator.Domains.Alertmanager.Live.Access;
 using GitOpsOperator.Domains.Alertmanager.Spec;
-using GitOpsOperator.Reconcile.References;
 using GitOpsOperator.Monitoring.Access;
 using GitOpsOperator.Monitoring.Pods;
+using GitOpsOperator.Reconcile.References;
 
 namespace GitOpsOperator.Domains.Alertmanager.Assembling;
 
@@ -13,7 +13,7 @@ namespace GitOpsOperator.Domains.Alertmanager.Assembling;
 /// </summary>
 internal static class ServingFileValidator
 {
-    /// <param name="readObjects">A function that returns the data of each object, or null for an object that is missing or unreadable.</param>
+    /// <param name="readObjects">Returns the data of each object, or null for an object that is missing or unreadable.</param>
     public static async Task<string?> FindErrorAsync(
         AlertmanagerDocument document,
         Func<IEnumerable<ReferencedObject>, Task<Dictionary<ReferencedObject, IReadOnlyDictionary<string, string>?>>> readObjects

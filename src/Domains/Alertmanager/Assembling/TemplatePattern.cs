@@ -10,7 +10,6 @@ internal sealed partial class TemplatePattern(string text)
 
     public bool Matches(string file) => SplitPath(file) is var path && _segments.Count == path.Count && StartsWith(path);
 
-    /// <summary>Returns true if the pattern can match a file below the folder.</summary>
     public bool CanMatchBelow(string folder) => SplitPath(folder) is var path && _segments.Count > path.Count && StartsWith(path);
 
     private bool StartsWith(List<string> path) => _segments.Zip(path, MatchesSegment).All(isMatch => isMatch);

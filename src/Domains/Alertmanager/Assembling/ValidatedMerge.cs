@@ -38,7 +38,8 @@ internal sealed class ValidatedMerge(
             }
 
             var files = CreateFiles(merged);
-            if (ConfigurationSize.ComputeExcessBytes(files) is > 0 and var excess)
+            var excess = ConfigurationSize.ComputeExcessBytes(files);
+            if (excess > 0)
             {
                 RejectLargest(merged, excess);
             }
@@ -58,9 +59,8 @@ internal sealed class ValidatedMerge(
             if (await ValidateAsync([config]) is { } error)
             {
                 var lastKnownGood = ledger.FindLastKnownGood(config, @base);
-                invalid.Add(
-                    (config, error, lastKnownGood is not null, lastKnownGood is null ? null : await ValidateAsync([lastKnownGood]))
-                );
+                var lastKnownGoodError = lastKnownGood is null ? null : await ValidateAsync([lastKnownGood]);
+                invalid.Add((config, error, WasLoaded: lastKnownGood is not null, lastKnownGoodError));
             }
         }
 
@@ -98,7 +98,12 @@ internal sealed class ValidatedMerge(
         foreach (var (config, hasGrown) in heldBackConfigs)
         {
             var error = $"adding this resource would push the configuration and its files over {SizeLimit}";
-            ledger.Reject(AlertmanagerLedger.GetName(config), hasGrown ? error : throw CreateBaseError(config, error));
+            if (!hasGrown)
+            {
+                throw CreateBaseError(config, error);
+            }
+
+            ledger.Reject(AlertmanagerLedger.GetName(config), error);
         }
     }
 

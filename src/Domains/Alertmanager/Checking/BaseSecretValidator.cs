@@ -52,9 +52,8 @@ internal static class BaseSecretValidator
         }
 
         // The operator reports a base configuration that it cannot parse when it reads the Secret from the cluster.
-        if (
-            YamlDocument.Read(text.Location.Path, new(text.Text, 1), Limits, _ => false) is not { IsComplete: true, Root: YamlMapping root }
-        )
+        var configuration = YamlDocument.Read(text.Location.Path, new(text.Text, 1), Limits, _ => false);
+        if (configuration is not { IsComplete: true, Root: YamlMapping root })
         {
             return [];
         }

@@ -9,7 +9,6 @@ namespace GitOpsOperator.Domains.Alertmanager.Configuration;
 /// AlertmanagerConfig that <c>spec.alertmanagerConfiguration</c> references.
 /// </summary>
 /// <param name="Text">The original text, which is used unchanged if no AlertmanagerConfig is merged.</param>
-/// <param name="Files">The accompanying templates and certificates.</param>
 /// <param name="Missing">
 /// A message that reports a missing Secret or configuration key, or null if both exist. If either is missing, the operator uses a default
 /// base configuration that sends no notifications.
@@ -41,7 +40,6 @@ internal sealed record BaseConfiguration(ConfigMapping Root, string Text, IReadO
     /// <summary>Warnings about variables that were not expanded and about mounted templates that cannot be read.</summary>
     public IReadOnlyList<string> Warnings { get; init; } = [];
 
-    /// <summary>The templates that the configuration loads from mounted ConfigMaps and Secrets.</summary>
     public ImmutableArray<MountedTemplate> Templates { get; init; } = [];
 
     /// <summary>
@@ -56,7 +54,6 @@ internal sealed record BaseConfiguration(ConfigMapping Root, string Text, IReadO
         && ListNames(route["routes"], "receiver").All(IsMerged)
         && ListNames(root["receivers"], "name").Where(name => name != NullReceiverName).All(IsMerged);
 
-    /// <summary>Returns the configuration with AlertmanagerConfigs merged into it.</summary>
     public string RenderMergedText(AlertmanagerDocument document, IReadOnlyCollection<ConfigRendering> merged) =>
         merged.Count == 0 ? Text : ConfigWriter.Write(MergedConfiguration.Create(document).Merge(Root, merged));
 
@@ -100,7 +97,6 @@ internal sealed record BaseConfiguration(ConfigMapping Root, string Text, IReadO
         }
     }
 
-    /// <summary>Builds the base configuration from <c>spec.alertmanagerConfiguration</c>.</summary>
     /// <exception cref="InvalidDataException">The top-level receiver has no supported integration.</exception>
     public static BaseConfiguration FromConfig(
         ConfigRendering config,

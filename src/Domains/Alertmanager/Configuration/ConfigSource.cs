@@ -2,7 +2,6 @@ using System.Text.Json.Serialization;
 
 namespace GitOpsOperator.Domains.Alertmanager.Configuration;
 
-/// <summary>The source of an AlertmanagerConfig that is included in a configuration.</summary>
 /// <param name="Path">The file in Git, or an empty string for a resource that exists only in the cluster.</param>
 /// <param name="Inhibitions">
 /// The number of inhibition rules that the resource added. The number is recorded because an inhibition rule has no name that identifies

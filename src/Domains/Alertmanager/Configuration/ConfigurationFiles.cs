@@ -21,10 +21,8 @@ public sealed record ConfigurationFiles(string Text, ImmutableSortedDictionary<s
     /// </summary>
     public const string Folder = "/etc/alertmanager/config";
 
-    /// <summary>The name of the main configuration file.</summary>
     public const string ConfigurationKey = "alertmanager.yaml";
 
-    /// <summary>All files keyed by name, including the main configuration file.</summary>
     public IEnumerable<KeyValuePair<string, string>> All => Others.Append(new(ConfigurationKey, Text));
 
     /// <summary>
@@ -69,7 +67,6 @@ public sealed record ConfigurationFiles(string Text, ImmutableSortedDictionary<s
 
     public static string ComputeDigest(string text) => ContentDigest.Compute([text]);
 
-    /// <summary>Returns the names of the receivers.</summary>
     public ImmutableSortedSet<string> ListReceivers() =>
         ConfigParser.Parse(Text) is ConfigMapping root && root["receivers"] is ConfigSequence receivers
             ? receivers
@@ -84,7 +81,6 @@ public sealed record ConfigurationFiles(string Text, ImmutableSortedDictionary<s
 
     public override string ToString() => Digest;
 
-    /// <summary>Computes the <see cref="LoadedHash"/> of a configuration file.</summary>
     public static long ComputeLoadedHash(byte[] text)
     {
 #pragma warning disable CA5351 // Alertmanager uses MD5 for this metric. The hash has no security purpose.

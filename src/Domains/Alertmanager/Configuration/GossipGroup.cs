@@ -16,7 +16,6 @@ public sealed record GossipGroup(string Label, bool IsEncrypted, bool IsAlone)
     /// </summary>
     private const string DisableGossipArgument = "--cluster.listen-address=";
 
-    /// <param name="arguments">An Alertmanager's command line.</param>
     public static GossipGroup FromArguments(IEnumerable<string> arguments)
     {
         var argumentList = arguments.ToList();

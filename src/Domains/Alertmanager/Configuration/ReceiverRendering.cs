@@ -51,13 +51,12 @@ internal sealed partial class ReceiverRendering(ReferencedEntries entries, Alert
         foreach (var field in AlertmanagerFieldTable.Table.GetFields(type))
         {
             var value = spec[field.Name];
-            if (
-                value.Exists
-                && value.Text is not ""
-                && !(OverruledBy.TryGetValue(field.Name, out var overridingField) && !spec[overridingField].IsBlank)
-                && CheckFieldSupport(type, field.Name)
-                && RenderValue(value, field.Type, type, field.Name) is { } node
-            )
+            if (!value.Exists || value.Text is "" || IsOverruled(spec, field.Name))
+            {
+                continue;
+            }
+
+            if (CheckFieldSupport(type, field.Name) && RenderValue(value, field.Type, type, field.Name) is { } node)
             {
                 rendered.Add(GetNativeName(type, field.Name), node);
             }
@@ -120,6 +119,9 @@ internal sealed partial class ReceiverRendering(ReferencedEntries entries, Alert
             _ when value.WholeNumber is { } number => number,
             _ => value.ScalarText is { } text ? (ConfigNode)text : null,
         };
+
+    private static bool IsOverruled(SpecNode spec, string field) =>
+        OverruledBy.TryGetValue(field, out var overridingField) && !spec[overridingField].IsBlank;
 
     private static bool IsUrl(string type, string field) => GetNativeName(type, field).EndsWith("url", StringComparison.Ordinal);
 

@@ -8,8 +8,6 @@ namespace GitOpsOperator.Domains.Alertmanager.Configuration;
 /// the objects to read, and the second pass inserts their values.
 /// </summary>
 /// <param name="contents">The data of each object that was read. The value is null for a missing or unreadable object.</param>
-/// <param name="namespace">The namespace in which references are resolved.</param>
-/// <param name="files">The file names that all resources of the configuration share.</param>
 internal sealed class ReferencedEntries(
     IReadOnlyDictionary<ReferencedObject, IReadOnlyDictionary<string, string>?> contents,
     string @namespace,
@@ -25,13 +23,11 @@ internal sealed class ReferencedEntries(
 
     public IReadOnlySet<ReferencedObject> References => _references;
 
-    /// <summary>A human-readable description of each missing entry.</summary>
     public IReadOnlyList<string> Missing => _missing;
 
     /// <summary>Returns the value of a Secret key, or an empty string if the key is missing.</summary>
     public string ResolveSecret(SpecNode selector) => ResolveEntry(isSecret: true, selector).Value;
 
-    /// <summary>Returns the value that a <c>{secret: …}</c> or <c>{configMap: …}</c> reference selects.</summary>
     public string ResolveSecretOrConfigMap(SpecNode choice) => ResolveChoice(choice).Value;
 
     /// <summary>Stores a Secret or ConfigMap value in a file and returns the file's path.</summary>

@@ -1,10 +1,7 @@
 namespace GitOpsOperator.Domains.Alertmanager.Configuration;
 
-/// <summary>The result of rendering an Alertmanager's manifests.</summary>
 /// <param name="Files">The configuration, or null if rendering failed.</param>
 /// <param name="Refusal">The reason why rendering failed, or null if it succeeded.</param>
-/// <param name="Selection">The selection result and its reason for each AlertmanagerConfig.</param>
-/// <param name="Notes">The warnings for the authors of the manifests.</param>
 public sealed record RenderedConfiguration(
     ConfigurationFiles? Files,
     string? Refusal,

@@ -18,23 +18,16 @@ internal static class ResourceDigests
 
         foreach (var section in GetItems(route, "routes"))
         {
-            AddSection(
-                ListReceivers(section)
-                    .Select(GetOwner)
-                    .FirstOrDefault(owner => owner != SuspectResources.ManifestKey, SuspectResources.ManifestKey),
-                section
-            );
+            var owners = ListReceivers(section).Select(GetOwner);
+            AddSection(owners.FirstOrDefault(owner => owner != SuspectResources.ManifestKey, SuspectResources.ManifestKey), section);
         }
 
         // Inhibition rules have no names, so their position determines which resource they belong to. The rules of the base configuration
         // come first, followed by the rules of each AlertmanagerConfig in name order.
         var inhibitions = new Queue<ConfigMapping>(GetItems(root, "inhibit_rules"));
         var sources = files.Sources ?? ImmutableSortedDictionary<string, ConfigSource>.Empty;
-        foreach (
-            var (owner, count) in sources
-                .Select(source => (source.Key, source.Value.Inhibitions))
-                .Prepend((SuspectResources.ManifestKey, CountBaseInhibitions()))
-        )
+        var ruleCounts = sources.Select(source => (source.Key, source.Value.Inhibitions));
+        foreach (var (owner, count) in ruleCounts.Prepend((SuspectResources.ManifestKey, CountBaseInhibitions())))
         {
             for (var i = 0; i < count && inhibitions.Count > 0; i++)
             {

@@ -10,8 +10,6 @@ namespace GitOpsOperator.Domains.Alertmanager.Configuration;
 /// </summary>
 internal static partial class SensitiveConfigValues
 {
-    /// <summary>Masks a configuration's sensitive values wherever they appear in a message.</summary>
-    /// <param name="configuration">The original text of the configuration.</param>
     public static string MaskIn(string message, string configuration)
     {
         var secrets = new HashSet<string>(StringComparer.Ordinal);

@@ -7,8 +7,6 @@ internal sealed class SharedFiles
 {
     private readonly Dictionary<string, string> _names = new(StringComparer.Ordinal);
 
-    /// <summary>Returns the name of the file that stores the given content.</summary>
-    /// <param name="defaultName">The name to use if no existing file has this content.</param>
     public string GetOrAddName(string content, string defaultName)
     {
         _names.TryAdd(content, defaultName);

@@ -3,7 +3,6 @@ using GitOpsOperator.Monitoring.Drifts;
 
 namespace GitOpsOperator.Domains.Alertmanager.Drifts;
 
-/// <summary>Describes Alertmanager processes for the drift detection.</summary>
 internal sealed class AlertmanagerDrift(ServerComparison context, ServerRendering rendering, KubernetesView view)
     : ServerDrift(context, rendering, view)
 {

@@ -4,9 +4,7 @@ using GitOpsOperator.Specs.Kubernetes;
 
 namespace GitOpsOperator.Domains.Alertmanager.Live;
 
-/// <summary>The desired state of one Alertmanager.</summary>
 /// <param name="Commit">The last commit that changed the manifest.</param>
-/// <param name="RepositoryMode">The repository's policy for handling drift.</param>
 public sealed record AlertmanagerDesired(
     ClusterKey Cluster,
     OwnerId Owner,
@@ -16,7 +14,6 @@ public sealed record AlertmanagerDesired(
     DriftMode RepositoryMode
 ) : ServersDesired(Cluster, Owner, Repository, Commit, RepositoryMode)
 {
-    /// <inheritdoc/>
     public override FileLayout Layout { get; init; } = new(0, 0);
 
     public override AlertmanagerNames Names => new(Cluster) { UsesSeparateFileNames = Layout.UsesSeparateFileNames };
@@ -33,7 +30,6 @@ public sealed record AlertmanagerDesired(
             Document = Document with { Running = live.KeptVersion ?? live.Version },
         };
 
-    /// <inheritdoc/>
     public override ClusterDocument Source => Document;
 
     public override ServersDesired WithManifest(ClusterDocument manifest) => this with { Document = (AlertmanagerDocument)manifest };
@@ -42,7 +38,6 @@ public sealed record AlertmanagerDesired(
 
     public override SpecNode Spec => Document.Spec;
 
-    /// <inheritdoc/>
     public override int Replicas => (int)Math.Clamp(Spec["replicas"].WholeNumber ?? 1, 0, 100);
 
     public AlertmanagerVersion Version => Document.Version;

@@ -15,7 +15,6 @@ public sealed record AlertmanagerLive : ServersLive
         init => base.Confirmed = value;
     }
 
-    /// <inheritdoc/>
     public override string? PublishedDigest => FindShard(0)?.ConfigurationDigest;
 
     /// <summary>The StatefulSet. Null if it does not exist.</summary>
@@ -45,18 +44,14 @@ public sealed record AlertmanagerLive : ServersLive
     /// <summary>The configuration rendered from Git. <c>AlertmanagerDomain</c> sets this property after the observer has run.</summary>
     public RenderedConfiguration Rendered { get; init; } = RenderedConfiguration.None;
 
-    /// <inheritdoc/>
     public override RenderingOutcome Outcome => Rendered;
 
-    /// <inheritdoc/>
     public override IEnumerable<string> ListKnownTexts(int shard) =>
         new[] { Confirmed, Rendered.Files, Rendered.ForRunningPods, Rendered.Fallback }
             .OfType<ConfigurationFiles>()
             .Select(files => files.Text);
 }
 
-/// <summary>The status of one Alertmanager process.</summary>
-/// <param name="LoadedHash">The hash of the loaded configuration (see <see cref="ConfigurationFiles.LoadedHash"/>).</param>
 /// <param name="Peers">The addresses of the connected replicas, including this replica.</param>
 public sealed record AlertmanagerProcess(string Version, long LoadedHash, bool ReloadSucceeded, ImmutableSortedSet<string> Peers)
     : ServerLive(Version, Ready: true, ReloadSucceeded)
@@ -73,7 +68,6 @@ public sealed record AlertmanagerProcess(string Version, long LoadedHash, bool R
     /// </summary>
     public long? AlertCount { get; init; }
 
-    /// <summary>True if the query for <see cref="AlertCount"/> has failed.</summary>
     public bool HasCountFailed { get; init; }
 
     /// <summary>True if the process is so new that Prometheus may not have resent all firing alerts to it.</summary>
@@ -89,6 +83,5 @@ public static class AlertmanagerReplicas
     /// <summary>Returns the status that the replica's Alertmanager reports, or null if it does not respond.</summary>
     public static AlertmanagerProcess? GetProcess(this ReplicaLive replica) => (AlertmanagerProcess?)replica.Server;
 
-    /// <summary>Returns the gossip settings that determine which other replicas this replica can communicate with.</summary>
     public static GossipGroup GetGossipGroup(this ReplicaLive replica) => GossipGroup.FromArguments(replica.Arguments);
 }

@@ -10,7 +10,6 @@ public sealed record AlertmanagerNames(ClusterKey Cluster) : ServerNames(Cluster
     /// <summary>The governing Service that all Alertmanagers in a namespace share.</summary>
     public const string SharedService = "alertmanager-operated";
 
-    /// <summary>The Secret annotation that stores the digest of the configuration that the operator wrote.</summary>
     public const string DigestAnnotation = ServerObjects.DigestAnnotation;
 
     /// <summary>
@@ -29,22 +28,17 @@ public sealed record AlertmanagerNames(ClusterKey Cluster) : ServerNames(Cluster
 
     private const string ClaimSuffix = "-db";
 
-    /// <inheritdoc/>
     public override string GoverningService => SharedService;
 
-    /// <summary>The name of the StatefulSet.</summary>
     public string Set => AlertmanagerDocument.GetStatefulSetName(Cluster);
 
-    /// <inheritdoc/>
     public override string GetShardName(int index) => Set;
 
     [JsonIgnore]
     public override OtherOperator Upstream => UpstreamSets.DescribeOperator("v1", "Alertmanager", "alertmanagers");
 
-    /// <inheritdoc/>
     public override string GetSecretName(int shard) => UsesSeparateFileNames ? $"{Set}-configuration" : $"{Set}-generated";
 
-    /// <inheritdoc/>
     public override string ConfirmedSecret => $"{Set}-confirmed";
 
     /// <summary>The Secret that holds the silences while a takeover restarts the only replica. It is empty afterward.</summary>
@@ -56,6 +50,5 @@ public sealed record AlertmanagerNames(ClusterKey Cluster) : ServerNames(Cluster
 
     public string GetPodName(int ordinal) => GetPodName(0, ordinal);
 
-    /// <summary>Returns true if the name of a PVC could belong to an Alertmanager replica.</summary>
     public static bool MayBeClaim(V1ObjectMeta claim) => claim.Name.Contains("-alertmanager-", StringComparison.Ordinal);
 }

@@ -83,20 +83,6 @@ public static class ConfirmedConfiguration
         AlertmanagerVersion.TryParse(secret?.GetAnnotation(AlertmanagerNames.KeptVersionAnnotation), out var version) ? version : null;
 
     private static T? Read<T>(V1Secret secret, string key)
-        where T : class
-    {
-        if (secret.Data is null || !secret.Data.TryGetValue(key, out var bytes))
-        {
-            return null;
-        }
-
-        try
-        {
-            return JsonSerializer.Deserialize<T>(bytes);
-        }
-        catch (JsonException)
-        {
-            return null;
-        }
-    }
+        where T : class =>
+        secret.Data is not null && secret.Data.TryGetValue(key, out var bytes) ? StoredJson.TryDeserialize<T>(bytes) : null;
 }

@@ -6,7 +6,6 @@ using k8s.Models;
 
 namespace GitOpsOperator.Domains.Alertmanager.Live;
 
-/// <summary>Observes the replicas of an Alertmanager by reading each pod and querying its process.</summary>
 internal sealed class ReplicaObserver(
     KubernetesView view,
     AlertmanagerEndpoints endpoints,
@@ -26,13 +25,11 @@ internal sealed class ReplicaObserver(
     )
     {
         var replicas = await base.ReadAsync(desired, pods, filesWrittenAt, inferStatus, cancellationToken);
-        return
-            replicas.Length > 1
-            && replicas.Any(replica =>
-                replica.GetProcess() is { HasStartedRecently: true } || replica.TemplateHash != replicas[0].TemplateHash
-            )
-            ? await Task.WhenAll(replicas.Select(CountAlertsAsync))
-            : replicas;
+        var needsAlertCounts = replicas.Length > 1 && replicas.Any(IsNewOrDifferent);
+        return needsAlertCounts ? await Task.WhenAll(replicas.Select(CountAlertsAsync)) : replicas;
+
+        bool IsNewOrDifferent(ReplicaLive replica) =>
+            replica.GetProcess() is { HasStartedRecently: true } || replica.TemplateHash != replicas[0].TemplateHash;
 
         async Task<ReplicaLive> CountAlertsAsync(ReplicaLive replica)
         {

@@ -16,7 +16,6 @@ public static class AlertmanagerPlanner
     /// <summary>The rule IDs in evaluation order.</summary>
     public static ImmutableArray<string> RuleIds => Planner.RuleIds;
 
-    /// <summary>Returns the decision and the ID of the rule that made it.</summary>
     public static (Decision<ServerStep> Decision, string Rule) Decide(AlertmanagerDesired desired, AlertmanagerLive live) =>
         Decide(desired, live, AlertmanagerHashes.Rendered);
 
@@ -38,12 +37,14 @@ public static class AlertmanagerPlanner
     /// Does not wait for readiness, so that the silences are in place before the first notifications. A rollout takes precedence, because
     /// it may raise a limit that the silences exceed.
     /// </summary>
-    private static Decision<ServerStep>.Act? RestoreSilences(AlertmanagerComparison context) =>
-        context.Live.HasSavedSilences
-        && context.Pods.RunningShards.All(context.Pods.IsAsDesired)
-        && !context.Pods.Outdated.Any()
-        && context.Pods.ManagedReplicas.Select(entry => entry.Replica).FirstOrDefault(replica => replica.Server is { IsAssumed: false })
-            is { } target
-            ? new(new AlertmanagerStep.RestoreSilences(target.Ordinal))
-            : null;
+    private static Decision<ServerStep>.Act? RestoreSilences(AlertmanagerComparison context)
+    {
+        if (!context.Live.HasSavedSilences || !context.Pods.RunningShards.All(context.Pods.IsAsDesired) || context.Pods.Outdated.Any())
+        {
+            return null;
+        }
+
+        var (_, target) = context.Pods.ManagedReplicas.FirstOrDefault(entry => entry.Replica.Server is { IsAssumed: false });
+        return target is null ? null : new(new AlertmanagerStep.RestoreSilences(target.Ordinal));
+    }
 }

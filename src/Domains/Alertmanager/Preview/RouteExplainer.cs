@@ -15,7 +15,6 @@ namespace GitOpsOperator.Domains.Alertmanager.Preview;
 /// Implements <c>explain alertmanager/NAME PATH</c>, which shows the selected AlertmanagerConfigs and the merged routes. The command needs
 /// no cluster, because routes do not depend on the Secrets that receivers reference.
 /// </summary>
-/// <param name="defaultAmtool">The default of <c>--amtool</c>.</param>
 internal sealed class RouteExplainer(string defaultAmtool) : IDocumentExplainer, IOfflineAlertRouter
 {
     /// <summary>Replaces an unknown base configuration. It has an integration, because the real one may deliver alerts.</summary>

@@ -15,7 +15,6 @@ internal sealed record RouteNode(
     /// <summary>The values that Alertmanager's YAML 1.1 parser reads as true.</summary>
     private static readonly HashSet<string> TrueValues = new(["true", "yes", "on", "y"], StringComparer.OrdinalIgnoreCase);
 
-    /// <summary>This route and all routes below it.</summary>
     public IEnumerable<RouteNode> All => Routes.SelectMany(route => route.All).Prepend(this);
 
     /// <summary>Returns the root route of a configuration, or null if the configuration has no route.</summary>

@@ -7,7 +7,6 @@ namespace GitOpsOperator.Domains.Alertmanager.Preview;
 /// Finds the receivers that an alert can reach if some of its labels are unknown. The walk follows <c>Route.Match</c> in Alertmanager's
 /// dispatch/route.go, and assumes that each matcher on an unknown label can either hold or fail.
 /// </summary>
-/// <param name="satisfiedMatchers">The matchers that hold for the known labels.</param>
 internal sealed class RouteWalk(AlertLabels labels, IReadOnlySet<RouteMatcher> satisfiedMatchers)
 {
     private readonly List<AlertReceiver> _possibleReceivers = [];

@@ -8,7 +8,6 @@ using k8s.Models;
 
 namespace GitOpsOperator.Domains.Alertmanager.Rendering;
 
-/// <summary>Renders the containers and volumes of an Alertmanager pod.</summary>
 internal sealed class AlertmanagerPod(AlertmanagerDesired desired)
 {
     private const string ConfigurationVolume = "config-volume";
@@ -44,7 +43,6 @@ internal sealed class AlertmanagerPod(AlertmanagerDesired desired)
         return new(pod, desired.Version.ToString(), files.Select(entry => entry.File));
     }
 
-    /// <summary>Returns the configuration files that Alertmanager reads at startup, each with the name of its volume.</summary>
     private IEnumerable<(string Volume, PodFile File)> ListStartupFiles()
     {
         if (AlertmanagerServer.RenderWebConfig(desired.Spec) is { } web)

@@ -50,14 +50,12 @@ public static class AlertmanagerRendering
         return portNames.WithHash(service);
     }
 
-    /// <summary>Renders the Secret that contains the uncompressed configuration and the files that it references.</summary>
     public static V1Secret RenderConfigSecret(AlertmanagerDesired desired, ConfigurationFiles files) =>
         ServerObjects.RenderSecret(
             ServerObjects.RenderMetadata(desired, desired.Names.GetSecretName(0), files.Digest),
             files.All.ToDictionary(file => file.Key, file => Encoding.UTF8.GetBytes(file.Value))
         );
 
-    /// <summary>Renders the Secret that persists the state in <paramref name="live"/>, such as the last known good configuration.</summary>
     public static V1Secret RenderConfirmedSecret(AlertmanagerDesired desired, AlertmanagerLive live)
     {
         var document = FollowedDocument.Create(AlertmanagerKind.Instance.Name, desired.Document, desired.Spec, desired.Commit);

@@ -9,7 +9,6 @@ using GitOpsOperator.Monitoring.Reporting;
 
 namespace GitOpsOperator.Domains.Alertmanager.Reporting;
 
-/// <summary>Adds the details of an Alertmanager to the shared status report.</summary>
 public static class AlertmanagerReport
 {
     public static ClusterReport Create(AlertmanagerDesired desired, AlertmanagerLive live, Decision<ServerStep> decision, string? note)

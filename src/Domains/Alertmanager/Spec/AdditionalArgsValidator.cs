@@ -4,7 +4,6 @@ using GitOpsOperator.Specs.Reading;
 
 namespace GitOpsOperator.Domains.Alertmanager.Spec;
 
-/// <summary>Validates the <c>additionalArgs</c> of an Alertmanager.</summary>
 internal static class AdditionalArgsValidator
 {
     public static readonly ProgramFlags Flags = new("Alertmanager", typeof(AdditionalArgsValidator), "alertmanager-flags.txt");
@@ -44,7 +43,6 @@ internal static class AdditionalArgsValidator
         AlertmanagerValidationRules.RefusedByAlertmanager
     );
 
-    /// <summary>The names of the flags that the operator may set.</summary>
     public static IReadOnlyCollection<string> Names => ManagedFlags.Keys;
 
     /// <param name="parsedSpec">The spec with the API server's defaults.</param>

@@ -12,7 +12,6 @@ public sealed class AlertmanagerConfigKind : DocumentKind
 {
     public const string DomainName = "alertmanagerconfig";
 
-    /// <summary>The value of the manifest's <c>kind</c> field.</summary>
     public const string KindName = "AlertmanagerConfig";
 
     /// <summary>The resource name in Kubernetes API URLs.</summary>
@@ -82,7 +81,6 @@ public sealed class AlertmanagerConfigKind : DocumentKind
             };
     }
 
-    /// <inheritdoc/>
     public override IEnumerable<Finding> ValidateAcrossManifests(
         ClusterDocument document,
         IReadOnlyCollection<ClusterDocument> manifests

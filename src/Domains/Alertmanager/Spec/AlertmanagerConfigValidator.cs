@@ -50,6 +50,18 @@ internal sealed class AlertmanagerConfigValidator(FindingList findings)
             AddError(node, $"{path}.receiver", $"unknown receiver {DisplayText.Quote(name)}. {DescribeChoices(receivers, "receivers")}");
         }
 
+        CheckIntervalNames(route, path, intervals);
+        CheckGroupBy(route, path);
+        CheckDurations(route, path);
+        CheckMatchers(route, "matchers", path);
+        foreach (var (index, child) in GetItems(route["routes"]).Index())
+        {
+            CheckRoute(child, $"{path}.routes[{index}]", receivers, intervals);
+        }
+    }
+
+    private void CheckIntervalNames(YamlMapping route, string path, HashSet<string> intervals)
+    {
         foreach (var field in (string[])["muteTimeIntervals", "activeTimeIntervals"])
         {
             foreach (var (index, item) in ((route[field] as YamlSequence)?.Items ?? []).Index())
@@ -64,7 +76,10 @@ internal sealed class AlertmanagerConfigValidator(FindingList findings)
                 }
             }
         }
+    }
 
+    private void CheckGroupBy(YamlMapping route, string path)
+    {
         if (
             route["groupBy"] is YamlSequence { Items: { Count: > 1 } labels }
             && labels.Any(label => label is YamlScalar { Text: AllLabels })
@@ -81,7 +96,10 @@ internal sealed class AlertmanagerConfigValidator(FindingList findings)
                 AddError(label, $"{path}.groupBy[{index}]", $"duplicate label {DisplayText.Quote(labelName)}. Remove the duplicate");
             }
         }
+    }
 
+    private void CheckDurations(YamlMapping route, string path)
+    {
         foreach (var field in (string[])["groupInterval", "repeatInterval"])
         {
             if (
@@ -91,12 +109,6 @@ internal sealed class AlertmanagerConfigValidator(FindingList findings)
             {
                 AddError(intervalNode, $"{path}.{field}", "must be greater than zero. Specify a longer interval or remove the field");
             }
-        }
-
-        CheckMatchers(route, "matchers", path);
-        foreach (var (index, child) in GetItems(route["routes"]).Index())
-        {
-            CheckRoute(child, $"{path}.routes[{index}]", receivers, intervals);
         }
     }
 
@@ -157,11 +169,8 @@ internal sealed class AlertmanagerConfigValidator(FindingList findings)
     {
         foreach (var (index, matcher) in GetItems(parent[field]).Index())
         {
-            if (
-                (matcher["matchType"] is YamlScalar { Text: "=~" or "!~" } || matcher["regex"] is YamlScalar { Text: "true" })
-                && matcher["value"] is YamlScalar { Text: var regex } node
-                && UnclosedGroup.ExistsIn(regex)
-            )
+            var isRegex = matcher["matchType"] is YamlScalar { Text: "=~" or "!~" } || matcher["regex"] is YamlScalar { Text: "true" };
+            if (isRegex && matcher["value"] is YamlScalar { Text: var regex } node && UnclosedGroup.ExistsIn(regex))
             {
                 AddError(
                     node,
@@ -174,7 +183,6 @@ internal sealed class AlertmanagerConfigValidator(FindingList findings)
 
     private static bool IsTemplate(string text) => text.Contains("{{", StringComparison.Ordinal);
 
-    /// <summary>Returns the names of a list's entries and reports an error for each duplicate.</summary>
     private HashSet<string> CollectUniqueNames(YamlNode? list, string path)
     {
         var names = new HashSet<string>(StringComparer.Ordinal);

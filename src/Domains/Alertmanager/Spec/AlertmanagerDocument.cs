@@ -94,7 +94,6 @@ public sealed record AlertmanagerDocument(
     /// <summary>Returns the StatefulSet name, which follows the naming scheme of prometheus-operator.</summary>
     public static string GetStatefulSetName(ClusterKey cluster) => $"alertmanager-{cluster.Name}";
 
-    /// <inheritdoc/>
     public override ClusterDocument WithLastKnownGood(ClusterDocument before)
     {
         var configs = Unread.KeepLastKnownGood(Configs, ((AlertmanagerDocument)before).Configs, BrokenConfigs);
@@ -120,10 +119,8 @@ public sealed record AlertmanagerDocument(
 
     public override int GetHashCode() => HashCode.Combine(base.GetHashCode(), Configs.Length);
 
-    /// <summary>Returns the variables that <c>$(NAME)</c> can refer to in the configuration.</summary>
     internal ReloaderVariables ReadVariables() => new(Spec, Key.Namespace);
 
-    /// <summary>Returns true if the matcher strategy restricts an AlertmanagerConfig to alerts from its own namespace.</summary>
     internal bool RestrictsToNamespace(AlertmanagerConfigDocument config) => RestrictsToNamespace(config.Key.Namespace);
 
     /// <summary>Returns true if the matcher strategy restricts the AlertmanagerConfigs in a namespace to alerts from there.</summary>

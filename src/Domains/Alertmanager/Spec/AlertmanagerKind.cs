@@ -29,7 +29,6 @@ public sealed class AlertmanagerKind : DocumentKind
 
     public override MetadataStyle MetadataStyle => Style;
 
-    /// <inheritdoc/>
     public override ImmutableArray<string> KindsOfGroup => UpstreamKinds.PrometheusOperator;
 
     public override ImmutableArray<Rule> Rules => AlertmanagerValidationRules.All;

@@ -166,9 +166,7 @@ internal sealed partial class GoTemplateSyntax
     [GeneratedRegex(@"\G(?:[ \t\r\n]-)?\}\}", RegexOptions.CultureInvariant)]
     private static partial Regex RightDelimiterRegex();
 
-    /// <summary>
-    /// Matches a string, a Flux variable that may be substituted later, a word, or any single character.
-    /// </summary>
+    /// <summary>Matches a string, a Flux variable that may be substituted later, a word, or any single character.</summary>
     [GeneratedRegex(
         """\G(?:"(?>[^"\\\n]+|\\.)*"|'(?>[^'\\\n]+|\\.)*'|`[^`]*`|\$\{\w+(?::?[=-][^{}]*)?\}|:=|[$.]?\w+|(?s:.))""",
         RegexOptions.CultureInvariant

@@ -73,7 +73,8 @@ internal sealed class RoutingValidator(FindingList findings)
                 WarnUnreachable(
                     route,
                     path,
-                    $"label {DisplayText.Quote(matcher.Label)} would have to be both {DisplayText.Quote(requiredLabels[matcher.Label])} and "
+                    $"label {DisplayText.Quote(matcher.Label)} would have to be both "
+                        + $"{DisplayText.Quote(requiredLabels[matcher.Label])} and "
                         + $"{DisplayText.Quote(matcher.Value)}. An alert must satisfy all matchers of a route and of its parents. "
                         + "Remove one of the matchers, or use one =~ matcher that accepts both values"
                 );

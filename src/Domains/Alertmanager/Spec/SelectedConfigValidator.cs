@@ -6,7 +6,6 @@ namespace GitOpsOperator.Domains.Alertmanager.Spec;
 /// <summary>Finds the problems of an AlertmanagerConfig that depend on the Alertmanagers that select it.</summary>
 internal static class SelectedConfigValidator
 {
-    /// <summary>Returns the matchers of the top-level route that require a value for the <c>namespace</c> label.</summary>
     public static ValueList<LocatedValue> FindNamespaceMatchers(YamlMapping spec) =>
         [
             .. from item in (((spec["route"] as YamlMapping)?["matchers"] as YamlSequence)?.Items ?? []).Index()

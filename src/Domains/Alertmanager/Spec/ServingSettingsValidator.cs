@@ -13,10 +13,8 @@ internal static class ServingSettingsValidator
     /// <summary>The longest duration that Go can represent.</summary>
     private const long MaxTimeoutSeconds = long.MaxValue / 1_000_000_000;
 
-    /// <summary>The first version that supports <c>--cluster.tls-config</c>.</summary>
     private static readonly AlertmanagerVersion FirstWithClusterTls = new(0, 24, 0);
 
-    /// <summary>The first version that accepts HTTP headers in the web configuration.</summary>
     private static readonly AlertmanagerVersion FirstWithHeaders = new(0, 25, 0);
 
     /// <summary>

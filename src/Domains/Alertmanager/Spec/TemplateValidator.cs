@@ -38,7 +38,6 @@ internal static class TemplateValidator
         }
     }
 
-    /// <param name="consequence">The effect of an error, as it appears in the message.</param>
     public static void CheckText(FindingList findings, YamlScalar template, string path, string consequence)
     {
         if (GoTemplateSyntax.FindError(template.Text) is not var (line, message))

@@ -5,8 +5,6 @@ using GitOpsOperator.Reconcile.Deciding;
 
 namespace GitOpsOperator.Domains.Alertmanager.Steps;
 
-/// <summary>Compares the desired and live states of one Alertmanager. This class has no side effects.</summary>
-/// <param name="hashes">The functions that hash the rendered objects.</param>
 public sealed class AlertmanagerComparison(AlertmanagerDesired desired, AlertmanagerLive live, AlertmanagerHashes hashes) : ServerComparison
 {
     public override AlertmanagerDesired Desired { get; } = desired.WithLiveState(live);

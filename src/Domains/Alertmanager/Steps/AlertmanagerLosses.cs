@@ -36,7 +36,6 @@ internal static class AlertmanagerLosses
         FindPodLosses(context).Any(loss => context.Live.Approval.Effects.Contains(loss.Name))
         || context.Desired.Source.Approvals.Contains(ComputeSilenceApproval(context));
 
-    /// <summary>Returns a blocker that explains how to save the silences or approve their loss.</summary>
     public static Blocker CreateApprovalBlocker(AlertmanagerComparison context, ImmutableArray<DataEffect> losses, string digest)
     {
         var approval = ApprovalRules.CreateBlocker(context.Desired.Document, losses, digest);
@@ -57,10 +56,15 @@ internal static class AlertmanagerLosses
         };
     }
 
-    private static ImmutableArray<DataEffect> FindSilenceLosses(AlertmanagerComparison context) =>
-        context.Live.Set is not { } set || CarriesSilencesOver(context)
-            ? []
-            : [.. set.Claim is null ? FindPodLosses(context) : [], .. FindFirstVolumeLosses(context, set)];
+    private static ImmutableArray<DataEffect> FindSilenceLosses(AlertmanagerComparison context)
+    {
+        if (context.Live.Set is not { } set || CarriesSilencesOver(context))
+        {
+            return [];
+        }
+
+        return [.. set.Claim is null ? FindPodLosses(context) : [], .. FindFirstVolumeLosses(context, set)];
+    }
 
     private static IEnumerable<DataEffect> FindPodLosses(AlertmanagerComparison context)
     {
@@ -88,7 +92,6 @@ internal static class AlertmanagerLosses
         return liveGossip is null ? [] : [CreateGossipLoss(desiredGossip, DescribeGossipChange(context, liveGossip, desiredGossip))];
     }
 
-    /// <summary>Returns the loss that occurs when replicas without a volume switch to other gossip settings.</summary>
     public static DataEffect CreateGossipLoss(GossipGroup desiredGossip, string reason) =>
         CreateSilenceLoss(FormatDigestKey(desiredGossip.Label, desiredGossip.IsEncrypted), reason);
 
@@ -109,12 +112,14 @@ internal static class AlertmanagerLosses
     {
         if (liveGossip.IsAlone)
         {
-            return $"silences and the notification log would be lost, because {context.Names.GetPodName(0)} has no persistent volume and no peers";
+            return $"silences and the notification log would be lost, because {context.Names.GetPodName(0)} "
+                + "has no persistent volume and no peers";
         }
 
+        var tlsChange = desiredGossip.IsEncrypted ? "enabled" : "disabled";
         var reason =
             liveGossip.IsEncrypted != desiredGossip.IsEncrypted
-                ? $"spec.clusterTLS is being {(desiredGossip.IsEncrypted ? "enabled" : "disabled")}"
+                ? $"spec.clusterTLS is being {tlsChange}"
                 : $"the replicas are switching from {DescribeLabel(liveGossip.Label)} to {DescribeLabel(desiredGossip.Label)}";
         return $"{reason}, so restarted replicas cannot synchronize with the old replicas. The replicas have no persistent volumes, "
             + "so silences and the notification log would be lost";
@@ -139,8 +144,8 @@ internal static class AlertmanagerLosses
         [
             CreateSilenceLoss(
                 "first volume",
-                $"adding a persistent volume restarts the only replica, {context.Names.GetPodName(0)}, so silences and the notification log "
-                    + "would be lost. To keep them, first set replicas: 2 in a separate commit"
+                $"adding a persistent volume restarts the only replica, {context.Names.GetPodName(0)}, so silences and the "
+                    + "notification log would be lost. To keep them, first set replicas: 2 in a separate commit"
             ),
         ];
     }

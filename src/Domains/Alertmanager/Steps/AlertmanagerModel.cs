@@ -6,10 +6,8 @@ namespace GitOpsOperator.Domains.Alertmanager.Steps;
 /// <summary>Simulates how an Alertmanager changes when every step succeeds.</summary>
 public sealed class AlertmanagerModel(AlertmanagerDesired desired, AlertmanagerHashes hashes) : ServerModel<AlertmanagerLive>
 {
-    /// <inheritdoc/>
     public override AlertmanagerComparison Compare(ServersLive live) => new(desired, (AlertmanagerLive)live, hashes);
 
-    /// <inheritdoc/>
     public override ServersLive SimulatePublish(ServersLive live, ServerStep.Publish step) =>
         WithShard(
             live,
@@ -22,7 +20,6 @@ public sealed class AlertmanagerModel(AlertmanagerDesired desired, AlertmanagerH
                 }
         );
 
-    /// <inheritdoc/>
     protected override AlertmanagerProcess SimulateStatus(ServersLive live, ShardLive shard, ReplicaLive replica) =>
         new(
             desired.Version.ToString(),
@@ -36,14 +33,12 @@ public sealed class AlertmanagerModel(AlertmanagerDesired desired, AlertmanagerH
             IsAssumed = replica.Server?.IsAssumed ?? desired.ListensLocally,
         };
 
-    /// <inheritdoc/>
     protected override AlertmanagerProcess SimulateStatusAfterReload(ServersLive live, ShardLive shard, ReplicaLive replica) =>
         SimulateStatus(live, shard, replica) with
         {
             Version = replica.Server!.Version,
         };
 
-    /// <inheritdoc/>
     protected override IEnumerable<ReplicaLive> SimulatePeers(ImmutableArray<ReplicaLive> replicas)
     {
         ImmutableSortedSet<string> podIps = [.. replicas.Select(replica => replica.PodIp).OfType<string>()];

@@ -6,18 +6,14 @@ using k8s.Models;
 
 namespace GitOpsOperator.Domains.Alertmanager.Steps;
 
-/// <summary>Provides the Kubernetes objects that the steps of a plan write for one Alertmanager.</summary>
 internal sealed class AlertmanagerObjects(AlertmanagerComparison context, ProcessOutput output) : ServerRendering
 {
     private AlertmanagerDesired Desired => context.Desired;
 
-    /// <inheritdoc/>
     public override V1Service GoverningService => AlertmanagerRendering.RenderGoverningService(Desired, context.Live.ServiceHash);
 
-    /// <inheritdoc/>
     public override Workload CreateWorkload(int shard) => AlertmanagerRendering.CreateWorkload(Desired);
 
-    /// <inheritdoc/>
     public override IEnumerable<V1Secret> RenderStateSecrets(ServersLive live, Func<string, V1Secret?> findSecret) =>
         [AlertmanagerRendering.RenderConfirmedSecret(Desired, (AlertmanagerLive)live)];
 
@@ -26,10 +22,8 @@ internal sealed class AlertmanagerObjects(AlertmanagerComparison context, Proces
             ["/bin/amtool", "check-config", $"{ConfigurationFiles.Folder}/{ConfigurationFiles.ConfigurationKey}"],
         ];
 
-    /// <inheritdoc/>
     public override string MaskSecrets(string message, int shard) => output.Mask(message, context.Live, shard);
 
-    /// <inheritdoc/>
     public override Task PublishAsync(ServerExecution execution, ServerStep.Publish step, CancellationToken cancellationToken) =>
         execution.ApplyAsync(
             execution.Objects.Kinds.Secrets,
@@ -37,7 +31,6 @@ internal sealed class AlertmanagerObjects(AlertmanagerComparison context, Proces
             cancellationToken
         );
 
-    /// <inheritdoc/>
     protected override IKubernetesObject<V1ObjectMeta>? RenderOriginalFiles(string target, string? generation) =>
         target == $"Secret/{context.Names.GetSecretName(0)}" && context.Files.Published is { } published
             ? AlertmanagerRendering.RenderConfigSecret(Desired, published)

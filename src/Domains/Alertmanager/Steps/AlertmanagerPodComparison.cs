@@ -10,7 +10,6 @@ public sealed class AlertmanagerPodComparison(AlertmanagerComparison context, Al
 
     public override string? ConfirmedVersion => context.Live.KeptVersion?.ToString();
 
-    /// <summary>The command-line arguments of the Alertmanager container.</summary>
     public ImmutableArray<string> Arguments => [.. AlertmanagerArguments.Render(context.Desired)];
 
     public override ShardSetLive PredictSet(int shard, int replicas, string uid) =>

@@ -13,9 +13,6 @@ public sealed class AlertmanagerProcessComparison(AlertmanagerComparison context
     public override string? DescribeLag(ReplicaLive replica) =>
         IsOperational(replica) && AwaitsAlerts(replica) ? "to receive the firing alerts from Prometheus" : null;
 
-    /// <summary>
-    /// Returns true if a replica is serving, has synchronized its state, and is connected to all replicas with the same gossip settings.
-    /// </summary>
     public override bool IsOperational(ReplicaLive replica)
     {
         if (!base.HasCaughtUp(replica))
@@ -37,7 +34,6 @@ public sealed class AlertmanagerProcessComparison(AlertmanagerComparison context
         replica.GetProcess() is { HasStartedRecently: true } process
         && context.Live.Replicas.Any(other => other.GetProcess() is { } peer && !(process.AlertCount >= peer.AlertCount));
 
-    /// <summary>Returns true if a replica has not started and its ordinal is outside the desired replica count.</summary>
     private bool IsAbandoned(ReplicaLive replica) =>
         replica.Ordinal >= context.Desired.Replicas && (replica.CannotStart || replica.HasNeverStarted);
 }

@@ -5,13 +5,10 @@ namespace GitOpsOperator.Domains.Alertmanager.Steps;
 /// <summary>The plan steps that Alertmanager shares with Prometheus but describes with its own wording.</summary>
 public static partial class AlertmanagerStep
 {
-    /// <summary>Applies the StatefulSet.</summary>
     public sealed record ApplyStatefulSet(int Shard, int Replicas, bool IsNew) : ServerStep.ApplySet(Shard, Replicas, IsNew)
     {
-        /// <inheritdoc/>
         protected override string WorkloadNoun => "the Alertmanager";
 
-        /// <inheritdoc/>
         protected override ClientImpact DescribeImpact(ServersLive before)
         {
             if (!HasPods(before))

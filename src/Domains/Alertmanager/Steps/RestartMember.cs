@@ -9,17 +9,17 @@ public static partial class AlertmanagerStep
     /// <summary>Deletes a replica's pod so that the StatefulSet recreates it.</summary>
     public sealed record RestartMember(int Shard, int Ordinal, string PodUid) : ServerStep.Restart(Shard, Ordinal, PodUid)
     {
-        /// <summary>True if the operator saves the replica's silences for <see cref="RestoreSilences"/>.</summary>
         public bool SavesSilences { get; init; }
 
-        public override async Task<StepOutcome> ExecuteAsync(ServerExecution execution, CancellationToken cancellationToken) =>
-            (SavesSilences ? await RestoreSilences.SaveAsync(execution, Ordinal, cancellationToken) : null)
-            ?? await base.ExecuteAsync(execution, cancellationToken);
+        public override async Task<StepOutcome> ExecuteAsync(ServerExecution execution, CancellationToken cancellationToken)
+        {
+            var saveFailure = SavesSilences ? await RestoreSilences.SaveAsync(execution, Ordinal, cancellationToken) : null;
+            return saveFailure ?? await base.ExecuteAsync(execution, cancellationToken);
+        }
 
         public override ServersLive ApplyTo(ServersLive live, ServerModel model) =>
             base.ApplyTo(SavesSilences ? (AlertmanagerLive)live with { HasSavedSilences = true } : live, model);
 
-        /// <inheritdoc/>
         protected override string DescribeImpact(ServersLive before) =>
             GetPeerAvailability(before) switch
             {
@@ -34,7 +34,6 @@ public static partial class AlertmanagerStep
                 _ => "no notifications are sent while the only replica restarts",
             };
 
-        /// <inheritdoc/>
         protected override RiskClass GetRisk(ServersLive before)
         {
             if (LosesSilences(before))

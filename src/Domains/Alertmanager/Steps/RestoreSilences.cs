@@ -21,10 +21,8 @@ public static partial class AlertmanagerStep
         public override async Task<StepOutcome> ExecuteAsync(ServerExecution execution, CancellationToken cancellationToken)
         {
             var live = (AlertmanagerLive)execution.Live;
-            if (
-                AlertmanagerCodec.ReadSilences(execution.View.Secrets?.Find(live.Cluster.Namespace, live.Names.Silences))
-                is not { } silences
-            )
+            var secret = execution.View.Secrets?.Find(live.Cluster.Namespace, live.Names.Silences);
+            if (AlertmanagerCodec.ReadSilences(secret) is not { } silences)
             {
                 return Done;
             }
@@ -52,7 +50,6 @@ public static partial class AlertmanagerStep
                 HasSavedSilences = false,
             };
 
-        /// <summary>Stores the silences of a replica that is about to stop.</summary>
         /// <returns>Null on success, or otherwise the reason to wait.</returns>
         internal static async Task<StepOutcome?> SaveAsync(ServerExecution execution, int ordinal, CancellationToken cancellationToken)
         {

@@ -5,7 +5,6 @@ namespace GitOpsOperator.Monitoring.Steps;
 /// <summary>Compares the configuration that is rendered from Git with the configuration that is stored in Kubernetes.</summary>
 public abstract class FileComparison
 {
-    /// <summary>The variants of the configuration from which <see cref="FilePlan"/> chooses.</summary>
     public abstract FileVariants Variants { get; }
 
     /// <summary>The reason why the manifests in Git cannot be applied, and the remediation. Null if there is no error.</summary>
@@ -23,7 +22,6 @@ public abstract class FileComparison
     /// </summary>
     public abstract bool HasPublishedOtherThan(ServerFiles files);
 
-    /// <summary>Returns the shards whose published configuration differs from the given files.</summary>
     public abstract ImmutableArray<int> ListChangedShards(ServerFiles files, IEnumerable<int> shards);
 
     /// <summary>
@@ -37,11 +35,9 @@ public abstract class FileComparison
     /// </summary>
     public abstract ImmutableSortedDictionary<string, string> GetResourceDigests(ServerFiles files);
 
-    /// <summary>Returns the scrape jobs, rule groups or receivers in the files.</summary>
     public abstract ImmutableArray<ConfiguredItem> ListItems(ServerFiles files);
 }
 
-/// <summary>The variants of the configuration in Git.</summary>
 /// <param name="Desired">The files for the desired pods, or null if the manifests cannot be rendered.</param>
 /// <param name="ForRunningPods">The files for the version, shard count and retention in use, or null if they equal Desired.</param>
 /// <param name="Preferred">The variant that suits the existing pods, or null if they can load neither variant.</param>

@@ -36,7 +36,6 @@ public sealed class FilePlan
     /// <summary>The files for the desired pods and for the running pods. A server may have rejected either variant.</summary>
     public ImmutableArray<ServerFiles> Candidates { get; }
 
-    /// <summary>Whether a server has rejected any candidate.</summary>
     public bool IsRejected { get; }
 
     /// <summary>The files to publish, or null if no configuration is left to try or a new pod cannot start with it safely.</summary>
@@ -66,7 +65,6 @@ public sealed class FilePlan
             )
             .OrderByDescending(entry => entry.Replica.Ready);
 
-    /// <summary>Creates the step that reloads a replica of <see cref="ToReload"/>.</summary>
     public ServerStep.Reload CreateReloadStep(ShardLive shard, ReplicaLive replica) =>
         new(shard.Index, replica.Ordinal, replica.PodUid, ToLoad!.Digest)
         {

@@ -26,7 +26,6 @@ public abstract class PodComparison(ServersDesired desired, ServersLive live, Se
 
     public string GetBudgetHash(int shard) => hashes.DisruptionBudget(desired, shard);
 
-    /// <summary>The hash of the rendered governing Service.</summary>
     public string ServiceHash => hashes.Service(desired, live.ServiceHash);
 
     /// <summary>
@@ -51,13 +50,10 @@ public abstract class PodComparison(ServersDesired desired, ServersLive live, Se
     /// <summary>Returns the number of replicas that a shard should have now.</summary>
     public virtual int GetReplicaCount(ShardLive shard) => desired.GetReplicaCount(shard);
 
-    /// <summary>Creates the Prometheus or Alertmanager step that restarts a replica.</summary>
     public abstract ServerStep.Restart CreateRestartStep(ShardLive shard, ReplicaLive replica);
 
-    /// <summary>Creates the Prometheus or Alertmanager step that applies a shard's workload.</summary>
     public abstract ServerStep.ApplySet CreateApplyStep(int shard, int replicas, bool isNew);
 
-    /// <summary>Returns the state that a shard's workload is expected to have after the operator applies it.</summary>
     public virtual ShardSetLive PredictSet(int shard, int replicas, string uid) =>
         new(uid, GetSetHash(shard), replicas, Terminating: false)
         {

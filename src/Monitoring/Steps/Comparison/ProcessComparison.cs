@@ -6,7 +6,6 @@ namespace GitOpsOperator.Monitoring.Steps;
 /// <summary>Interprets the status that the server processes of a cluster report.</summary>
 public abstract class ProcessComparison
 {
-    /// <summary>Returns whether a server runs the configuration that is published for its shard.</summary>
     public abstract bool RunsPublished(ShardLive shard, ReplicaLive replica);
 
     /// <summary>Returns whether a server has read the published configuration but has not fully activated it yet.</summary>
@@ -15,7 +14,6 @@ public abstract class ProcessComparison
     /// <summary>Returns true if a running server can load the files without losing data.</summary>
     public virtual bool CanLoadSafely(ReplicaLive replica, ServerFiles files) => true;
 
-    /// <summary>Returns true if a pod may still mount earlier files that its server cannot load safely.</summary>
     public virtual bool MayMountUnsafeFiles(ReplicaLive replica) => false;
 
     /// <summary>Returns true if a replica that loads the files drops no scrape target that only this replica scrapes.</summary>
@@ -45,6 +43,5 @@ public abstract class ProcessComparison
     /// <summary>Returns whether a replica is serving, regardless of its pod's readiness.</summary>
     public static bool IsServing(ReplicaLive replica) => replica is { Terminating: false, Server.Ready: true };
 
-    /// <summary>Returns whether a replica is serving and its pod is ready to receive Service traffic.</summary>
     public static bool IsReady(ReplicaLive replica) => IsServing(replica) && replica is { Ready: true, IsPodReady: true };
 }

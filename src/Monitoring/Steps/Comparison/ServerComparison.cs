@@ -1,6 +1,6 @@
+using GitOpsOperator.Monitoring.Live;
 using GitOpsOperator.Reconcile.Approvals;
 using GitOpsOperator.Reconcile.Deciding;
-using GitOpsOperator.Monitoring.Live;
 
 namespace GitOpsOperator.Monitoring.Steps;
 
@@ -37,7 +37,6 @@ public abstract class ServerComparison
     public string ComputeApproval(ImmutableArray<DataEffect> losses) =>
         ApprovalDigest.Compute(Desired.Cluster, Pods.RunningShards.Select(shard => shard.Set!.Uid), losses, Live.Approval.UsedCount);
 
-    /// <summary>Returns a blocker that describes the data losses and explains how to approve them.</summary>
     public virtual Blocker CreateApprovalBlocker(ImmutableArray<DataEffect> losses, string digest) =>
         ApprovalRules.CreateBlocker(Desired.Source, losses, digest);
 
@@ -52,7 +51,6 @@ public abstract class ServerComparison
     /// </summary>
     protected virtual bool HasUnstoredState => false;
 
-    /// <summary>Returns the state to store after the replicas have loaded a configuration.</summary>
     /// <param name="isFullyRolledOut">Whether every replica is responsive and the desired state is fully applied.</param>
     public virtual ServersLive BuildConfirmedState(ServerFiles files, bool isFullyRolledOut, DateTimeOffset now)
     {
@@ -63,7 +61,7 @@ public abstract class ServerComparison
     /// <summary>Summarizes the desired state, for example as <c>2 shards with 2 replicas each, version 3.5.0</c>.</summary>
     public string DescribeDesired()
     {
-        var replicas = Desired.Replicas == 1 ? "1 replica" : $"{Desired.Replicas} replicas";
+        var replicas = Plural.Format(Desired.Replicas, "replica");
         var size = Desired.Shards == 1 ? replicas : $"{Desired.Shards} shards with {replicas} each";
         return $"{(Desired.OnEachNode ? "one agent per node" : size)}, version {Pods.DesiredVersion}";
     }

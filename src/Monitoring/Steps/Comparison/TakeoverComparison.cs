@@ -1,7 +1,7 @@
-using GitOpsOperator.Reconcile.Approvals;
-using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Monitoring.Access;
 using GitOpsOperator.Monitoring.Live;
+using GitOpsOperator.Reconcile.Approvals;
+using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Specs.Yaml;
 
 namespace GitOpsOperator.Monitoring.Steps;
@@ -82,7 +82,6 @@ public sealed class TakeoverComparison
                 select new DataEffect($"lose {ContentDigest.Compute([$"{item.Kind:D}", item.Source, item.Name])}", "running", loss),
             ];
 
-    /// <summary>The lines that list the lost items in a plan.</summary>
     public IEnumerable<string> Changes => Lost.Select(item => $"{GetNoun(item.Kind)} removed: {DescribeItem(item)}");
 
     public IEnumerable<string> Warnings => IsUnverified ? [DescribeUnverified()] : [];
@@ -103,7 +102,6 @@ public sealed class TakeoverComparison
         && !_oldReplicas.All(entry => entry.Replica.IsFailing)
         && !_oldReplicas.Any(entry => ProcessComparison.GetAvailability(entry.Replica) == Availability.Unresponsive);
 
-    /// <summary>Adds the ways to avoid the losses to a blocker that requests their approval.</summary>
     public Blocker AddAdvice(Blocker blocker)
     {
         if (NeedsUnverifiedApproval)
@@ -153,7 +151,7 @@ public sealed class TakeoverComparison
     {
         var names = string.Join(", ", items.Take(MaxNamesInMessage).Select(DescribeItem));
         var suffix = items.Count > MaxNamesInMessage ? $" and {items.Count - MaxNamesInMessage} more" : "";
-        return $"the takeover removes {items.Count} active {GetNoun(items[0].Kind)}{(items.Count == 1 ? "" : "s")}: {names}{suffix}";
+        return $"the takeover removes {Plural.Format(items.Count, $"active {GetNoun(items[0].Kind)}")}: {names}{suffix}";
     }
 
     private static string DescribeItem(ConfiguredItem item) =>

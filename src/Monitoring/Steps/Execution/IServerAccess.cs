@@ -3,7 +3,6 @@ using GitOpsOperator.Monitoring.Live;
 
 namespace GitOpsOperator.Monitoring.Steps;
 
-/// <summary>Sends requests to running servers.</summary>
 public interface IServerAccess
 {
     /// <summary>Returns the status that a server reports, or null if the server does not respond.</summary>

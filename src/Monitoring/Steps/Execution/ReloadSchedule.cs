@@ -32,7 +32,6 @@ public sealed class ReloadSchedule(TimeProvider time)
     internal void StartDelivery(ClusterKey cluster, string podUid, string digest, string? syncError) =>
         _deliveries[(cluster, podUid)] = new(digest, syncError, time);
 
-    /// <summary>The delivery of one configuration to one pod.</summary>
     internal sealed class Delivery(string digest, string? syncError, TimeProvider time)
     {
         private readonly long _startedAt = time.GetTimestamp();

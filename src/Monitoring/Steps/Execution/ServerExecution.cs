@@ -9,7 +9,6 @@ using k8s.Models;
 namespace GitOpsOperator.Monitoring.Steps;
 
 /// <summary>The desired state, observed state and clients that a step needs during execution.</summary>
-/// <param name="Context">The desired and live states from which the planner chose the step.</param>
 /// <param name="Generation">An identifier for the files that the step writes. Each step has a unique identifier.</param>
 public sealed record ServerExecution(
     ServerComparison Context,

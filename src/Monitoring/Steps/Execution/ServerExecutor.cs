@@ -23,7 +23,6 @@ public sealed class ServerExecutor(
 
     internal ConfigurationChecks Checks { get; } = new();
 
-    /// <param name="context">The desired and live states from which the planner chose the step.</param>
     public async Task<StepOutcome> ExecuteAsync(
         ServerComparison context,
         ServerRendering rendering,

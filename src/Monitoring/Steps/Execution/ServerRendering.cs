@@ -51,13 +51,11 @@ public abstract class ServerRendering
         V1StatefulSet RenderSet(ShardLive shard) => RenderStatefulSet(shard.Index, context.Pods.GetReplicaCount(shard));
     }
 
-    /// <summary>Writes the configuration files to the objects that the pods mount.</summary>
     public abstract Task PublishAsync(ServerExecution execution, ServerStep.Publish step, CancellationToken cancellationToken);
 
     /// <summary>Returns the commands that validate the published files inside the server's container.</summary>
     public abstract IEnumerable<string[]> ListCheckCommands(ServerFiles files, int shard);
 
-    /// <summary>Masks any secrets that a server's error message quotes from the configuration.</summary>
     public abstract string MaskSecrets(string message, int shard);
 
     /// <summary>Renders a drifted Secret or ConfigMap as the operator wrote it. Returns null if the original content is unknown.</summary>

@@ -6,7 +6,6 @@ using GitOpsOperator.Monitoring.Access;
 namespace GitOpsOperator.Domains.Alertmanager.Live.Access;
 
 /// <summary>Queries the status of Alertmanager processes and triggers configuration reloads.</summary>
-/// <param name="connections">See <see cref="ServerClient(TimeProvider, PodConnections)"/>.</param>
 public sealed class AlertmanagerEndpoints(TimeProvider time, PodConnections? connections = null) : IDisposable
 {
     private const string LoadedHash = "alertmanager_config_hash";
@@ -85,7 +84,6 @@ public sealed class AlertmanagerEndpoints(TimeProvider time, PodConnections? con
 
     private static string? ReadName(JsonElement member) => member.TryGetProperty("name", out var name) ? name.GetString() : null;
 
-    /// <summary>Returns the host of an address, without the port or IPv6 brackets.</summary>
     private static string ParseHost(string address) =>
         IPEndPoint.TryParse(address, out var endpoint) ? endpoint.Address.ToString() : address;
 }

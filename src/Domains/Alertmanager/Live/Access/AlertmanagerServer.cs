@@ -3,7 +3,6 @@ using GitOpsOperator.Specs.Kubernetes;
 
 namespace GitOpsOperator.Domains.Alertmanager.Live.Access;
 
-/// <summary>Describes the HTTP server of an Alertmanager pod.</summary>
 internal static class AlertmanagerServer
 {
     public static readonly ServingContainer Container = new("alertmanager", AlertmanagerNames.WebPort);
