@@ -1,6 +1,5 @@
 namespace GitOpsOperator.Drift.Cache;
 
-/// <summary>The scope and maximum age of the cache.</summary>
 public sealed record CacheOptions
 {
     /// <summary>

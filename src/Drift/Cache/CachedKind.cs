@@ -50,7 +50,6 @@ public sealed class CachedKind<T> : ICachedKind
 
     public ViewAge? Age => _sources?.Select(source => source.Age).MaxBy(age => age.Age);
 
-    /// <summary>An immutable snapshot of all objects.</summary>
     public ObjectsByName<T> Objects => _objects;
 
     public T? Find(string @namespace, string name) => _objects.GetValueOrDefault(new(@namespace, name));

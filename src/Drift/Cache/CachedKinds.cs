@@ -1,7 +1,6 @@
 namespace GitOpsOperator.Drift.Cache;
 
 /// <summary>A group of Kubernetes kinds whose caches must all be up to date before the operator makes a decision.</summary>
-/// <param name="maxAge">The maximum age of each kind's cache.</param>
 public sealed class CachedKinds(IReadOnlyList<ICachedKind> kinds, TimeSpan maxAge, TimeProvider time)
 {
     /// <summary>The cache age of the kind that is most out of date, or null if no kind is being watched.</summary>

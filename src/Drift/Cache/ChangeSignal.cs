@@ -13,7 +13,6 @@ public sealed class ChangeSignal
 
     public long Count => Interlocked.Read(ref _count);
 
-    /// <summary>Counts a change and wakes all waiters.</summary>
     public void Notify()
     {
         TaskCompletionSource[] waiters;

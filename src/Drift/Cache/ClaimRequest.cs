@@ -2,7 +2,6 @@ using k8s.Models;
 
 namespace GitOpsOperator.Drift.Cache;
 
-/// <summary>Reads the requested size and the resize status of a PVC or PVC template.</summary>
 public static class ClaimRequest
 {
     private const string Storage = "storage";
@@ -19,12 +18,10 @@ public static class ClaimRequest
     /// </summary>
     public static string? FindExpansionError(V1PersistentVolumeClaim claim)
     {
-        if (
-            claim.Status?.Conditions?.FirstOrDefault(condition =>
-                condition is { Type: "ControllerResizeError" or "NodeResizeError", Status: "True" }
-            ) is
-            { } error
-        )
+        var error = claim.Status?.Conditions?.FirstOrDefault(condition =>
+            condition is { Type: "ControllerResizeError" or "NodeResizeError", Status: "True" }
+        );
+        if (error is not null)
         {
             return error.Message ?? error.Reason ?? error.Type;
         }

@@ -31,16 +31,13 @@ public sealed class KubernetesCache
 
     public OwnerId Owner { get; }
 
-    /// <summary>True if the cache is restricted to specific namespaces and must not make cluster-wide requests.</summary>
     public bool IsNamespaced => _options.IsNamespaced;
 
-    /// <summary>The maximum age of cached data that the operator may use for decisions.</summary>
     public TimeSpan MaxAge => _options.MaxAge;
 
     public IEnumerable<ICachedKind> Kinds => _kinds.Values;
 
     /// <summary>Registers a kind to cache. The kind is watched for as long as the cache runs.</summary>
-    /// <param name="content">Specifies which objects are cached, and in how much detail.</param>
     /// <param name="onChanged">Called on any thread for each added, changed or deleted object.</param>
     public CachedKind<T> Request<T>(ApiResource resource, CacheContent content, Action<T> onChanged)
         where T : class, IKubernetesObject<V1ObjectMeta>, new()
@@ -90,7 +87,6 @@ public sealed class KubernetesCache
             (collection, publish) => new CollectionSource<T>(_reflectors, collection with { MetadataOnly = metadataOnly }, prune, publish)
         );
 
-    /// <summary>Groups kinds whose caches must all be up to date before the operator makes a decision.</summary>
     public CachedKinds GroupKinds(IReadOnlyList<ICachedKind> kinds) => new(kinds, MaxAge, _reflectors.Time);
 
     /// <summary>Watches one ConfigMap, regardless of its owner.</summary>

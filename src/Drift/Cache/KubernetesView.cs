@@ -51,7 +51,6 @@ public sealed class KubernetesView
         _kinds = cache.GroupKinds([.. kinds.OfType<ICachedKind>()]);
     }
 
-    /// <summary>Creates a view from existing <c>CachedKind</c> instances, without registering them in a <c>KubernetesCache</c>.</summary>
     internal KubernetesView(
         OwnerId owner,
         CachedKinds kinds,
@@ -119,10 +118,8 @@ public sealed class KubernetesView
 
     public Task WaitSyncedAsync(CancellationToken cancellationToken) => _kinds.WaitSyncedAsync(cancellationToken);
 
-    /// <summary>Returns the signal that is notified when an object of the cluster has changed.</summary>
     public ChangeSignal GetChangeSignal(string @namespace, string cluster) => _changes.GetOrAdd(new(@namespace, cluster), _ => new());
 
-    /// <summary>The number of clusters that have a change signal.</summary>
     internal int SignalCount => _changes.Count;
 
     /// <summary>The StatefulSets and DaemonSets that this operator owns.</summary>
@@ -141,7 +138,6 @@ public sealed class KubernetesView
             .Concat(ConfigMaps.Objects.Values)
             .Where(item => Ownership.IsOwned(item.Metadata, _owner));
 
-    /// <summary>Triggers the change signal of every cluster. Use this method for a change that may affect any cluster.</summary>
     public void NotifyAll()
     {
         foreach (var signal in _changes.Values)

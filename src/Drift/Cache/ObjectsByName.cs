@@ -49,7 +49,6 @@ public sealed class ObjectsByName<T>
         }
     }
 
-    /// <summary>Returns a copy in which an object is added or replaced.</summary>
     internal ObjectsByName<T> With(ObjectKey key, T item) => new(_entries.Remove(new(key, null)).Add(new(key, item)));
 
     internal ObjectsByName<T> Without(ObjectKey key) => new(_entries.Remove(new(key, null)));
@@ -59,9 +58,10 @@ public sealed class ObjectsByName<T>
 
     private sealed class KeyComparer : IComparer<Entry>
     {
-        public int Compare(Entry x, Entry y) =>
-            string.CompareOrdinal(x.Key.Namespace, y.Key.Namespace) is var order and not 0
-                ? order
-                : string.CompareOrdinal(x.Key.Name, y.Key.Name);
+        public int Compare(Entry x, Entry y)
+        {
+            var namespaceOrder = string.CompareOrdinal(x.Key.Namespace, y.Key.Namespace);
+            return namespaceOrder == 0 ? string.CompareOrdinal(x.Key.Name, y.Key.Name) : namespaceOrder;
+        }
     }
 }

@@ -27,7 +27,6 @@ public static class Pruning
         return item;
     }
 
-    /// <summary>Keeps the full object if it belongs to the given owner. Otherwise, keeps only its name and owner.</summary>
     public static T PruneUnlessOwned<T>(T item, OwnerId owner)
         where T : class, IKubernetesObject<V1ObjectMeta>, new() =>
         Ownership.IsOwned(item.Metadata, owner) ? KeepFullObject(item) : KeepNameAndOwner(item);
@@ -63,12 +62,11 @@ public static class Pruning
         Dictionary<string, string>? operatorLabels = null;
         foreach (var (label, value) in labels ?? new Dictionary<string, string>())
         {
-            if (
-                label.StartsWith(OwnPrefix, StringComparison.Ordinal)
-                || label is ObjectLabels.Instance or ObjectLabels.Application or ObjectLabels.ManagedBy
-            )
+            var isRecommendedLabel = label is ObjectLabels.Instance or ObjectLabels.Application or ObjectLabels.ManagedBy;
+            if (isRecommendedLabel || label.StartsWith(OwnPrefix, StringComparison.Ordinal))
             {
-                (operatorLabels ??= new(StringComparer.Ordinal))[label] = value;
+                operatorLabels ??= new(StringComparer.Ordinal);
+                operatorLabels[label] = value;
             }
         }
 

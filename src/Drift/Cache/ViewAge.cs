@@ -1,6 +1,5 @@
 namespace GitOpsOperator.Drift.Cache;
 
-/// <summary>The age of the cached objects of one kind, and any error that prevents the cache from being updated.</summary>
 /// <param name="Reason">The last error, or null if the watches are open and the server is responding.</param>
 public sealed record ViewAge(string Kind, TimeSpan Age, string? Reason)
 {

@@ -156,16 +156,6 @@ public sealed class AdmissionChanges
             _ => value?.DeepClone(),
         };
 
-    private static Dictionary<string, string> Parse(string text)
-    {
-        try
-        {
-            return JsonSerializer.Deserialize<Dictionary<string, string>>(text) ?? [];
-        }
-        catch (JsonException)
-        {
-            // An unreadable annotation explains no difference. The differences count as drift, and the revert replaces the annotation.
-            return [];
-        }
-    }
+    // An unreadable annotation explains no difference. The differences count as drift, and the revert replaces the annotation.
+    private static Dictionary<string, string> Parse(string text) => StoredJson.TryDeserialize<Dictionary<string, string>>(text) ?? [];
 }

@@ -57,7 +57,6 @@ public sealed record DriftFact(
     /// <summary>True for one of the <see cref="AddedSettings"/>, which only a user can remove.</summary>
     public bool IsAddition { get; init; }
 
-    /// <summary>Identifies the field that differs, regardless of the field's values.</summary>
     public (string Target, string Path) FieldKey => (Target, Path);
 
     /// <summary>The maximum length of a displayed value. Lists and ConfigMap entries can be very long.</summary>

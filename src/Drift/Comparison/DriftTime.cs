@@ -7,7 +7,6 @@ public static class DriftTime
 
     public static string ToText(DateTimeOffset time) => time.ToUniversalTime().ToString(Pattern, CultureInfo.InvariantCulture);
 
-    /// <summary>Formats a time. Returns null if the time is null.</summary>
     public static string? ToText(DateTimeOffset? time) => time is { } value ? ToText(value) : null;
 
     /// <summary>Parses a time that <see cref="ToText(DateTimeOffset)"/> has formatted. Returns null for any other text.</summary>

@@ -30,7 +30,6 @@ public sealed class FieldOwners
                 ),
         ];
 
-    /// <summary>True if a field manager other than this operator owns any field.</summary>
     public bool HasOtherManagers => _entries.Any(entry => entry.Actor.Manager != ObjectLabels.FieldManager);
 
     /// <summary>Returns whether this operator's field manager owns a field.</summary>

@@ -7,7 +7,6 @@ public sealed record FieldPath(ImmutableArray<FieldPath.Segment> Segments)
 {
     public static readonly FieldPath Root = new([]);
 
-    /// <summary>A path segment, which is either a field name or a list item.</summary>
     /// <param name="Item">
     /// The list item, or null if the segment is a field name. The item is matched against the <c>k:{…}</c> entries in <c>managedFields</c>.
     /// </param>
@@ -28,13 +27,9 @@ public sealed record FieldPath(ImmutableArray<FieldPath.Segment> Segments)
         var text = "";
         foreach (var segment in Segments)
         {
-            text += segment switch
-            {
-                { Item: not null } => $"[{segment.Name}]",
-                _ when segment.Name.AsSpan().ContainsAny("./") => $"[{segment.Name}]",
-                _ when text.Length == 0 => segment.Name,
-                _ => $".{segment.Name}",
-            };
+            var needsBrackets = segment.Item is not null || segment.Name.AsSpan().ContainsAny("./");
+            var separator = text.Length == 0 ? "" : ".";
+            text += needsBrackets ? $"[{segment.Name}]" : separator + segment.Name;
         }
 
         return text;

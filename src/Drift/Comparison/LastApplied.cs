@@ -88,7 +88,6 @@ public static class LastApplied
             ? JsonNode.DeepEquals(JsonNode.Parse(field[2..]), item)
             : FieldOwners.MatchesKey(field, item);
 
-    /// <summary>Sets or removes a field or list item.</summary>
     /// <param name="value">The new value, or null to remove the field or item.</param>
     /// <returns>False if the path leads through a list item that the object does not have.</returns>
     internal static bool TrySet(JsonObject root, FieldPath path, JsonNode? value)

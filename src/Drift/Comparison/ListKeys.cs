@@ -43,7 +43,6 @@ public static class ListKeys
 
     public static bool IsKeyed(string field) => KeysByField.ContainsKey(field);
 
-    /// <summary>Returns the key of an item, or null if the item has no key.</summary>
     public static string? FindKey(string field, JsonNode? item) =>
         (KeysByField.GetValueOrDefault(field) ?? []).Select(key => GetKeyValue(item, key)).FirstOrDefault(value => value is not null);
 

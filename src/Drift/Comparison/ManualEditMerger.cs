@@ -11,7 +11,6 @@ namespace GitOpsOperator.Drift.Comparison;
 public static class ManualEditMerger
 {
     /// <summary>Returns a copy of the rendered object that includes the manual edits from the live object's spec.</summary>
-    /// <param name="lastApplied">The rendered object that the operator last applied.</param>
     public static T MergeEdits<T>(T rendered, T lastApplied, T live)
         where T : IKubernetesObject<V1ObjectMeta>
     {

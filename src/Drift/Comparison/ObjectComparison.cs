@@ -67,18 +67,14 @@ public sealed class ObjectComparison
             case JsonObject fields when live is null or JsonObject:
                 CompareFields(path, fields, live as JsonObject);
                 break;
-            case JsonArray items
-                when live is JsonArray liveItems
-                    && ListKeys.IsKeyed(path.Field)
-                    && items.All(item => ListKeys.FindKey(path.Field, item) is not null):
+            case JsonArray items when live is JsonArray liveItems && HasItemKeys(path.Field, items):
                 foreach (var item in items)
                 {
                     CompareItem(path, item!, liveItems);
                 }
 
                 break;
-            case JsonArray
-                when live is JsonArray && AreEquivalent(path, git, live) && !(_isForeignAtomic(path) && HasAdditions(path, git, live)):
+            case JsonArray when live is JsonArray && AreEquivalent(path, git, live) && !HasForeignAdditions(path, git, live):
                 break;
             case JsonValue value when live is null or JsonValue && FieldValues.AreEquivalent(path, value, live as JsonValue):
                 break;
@@ -87,6 +83,12 @@ public sealed class ObjectComparison
                 break;
         }
     }
+
+    private static bool HasItemKeys(string field, JsonArray items) =>
+        ListKeys.IsKeyed(field) && items.All(item => ListKeys.FindKey(field, item) is not null);
+
+    private bool HasForeignAdditions(FieldPath path, JsonNode? git, JsonNode? live) =>
+        _isForeignAtomic(path) && HasAdditions(path, git, live);
 
     private void CompareFields(FieldPath path, JsonObject git, JsonObject? live)
     {
@@ -140,16 +142,18 @@ public sealed class ObjectComparison
             return comparison._differences.Count == 0;
         }
 
-        return items.Count == liveItems.Count
-            && (
-                ListKeys.IsSet(path.Field)
-                    ? items
-                        .Select(item => item?.ToString())
-                        .Order(StringComparer.Ordinal)
-                        .SequenceEqual(liveItems.Select(item => item?.ToString()).Order(StringComparer.Ordinal))
-                    : items.Zip(liveItems).All(pair => AreEquivalent(path, pair.First, pair.Second))
-            );
+        if (items.Count != liveItems.Count)
+        {
+            return false;
+        }
+
+        return ListKeys.IsSet(path.Field)
+            ? SortAsText(items).SequenceEqual(SortAsText(liveItems))
+            : items.Zip(liveItems).All(pair => AreEquivalent(path, pair.First, pair.Second));
     }
+
+    private static IOrderedEnumerable<string?> SortAsText(JsonArray items) =>
+        items.Select(item => item?.ToString()).Order(StringComparer.Ordinal);
 
     /// <summary>
     /// Returns true if a live value has extra items or non-default fields that Git does not declare. The API server does not add such items

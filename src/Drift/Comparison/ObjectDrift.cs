@@ -58,11 +58,7 @@ public static class ObjectDrift
     /// The hash annotations that change with every update of the object. They are not reported during an update, because the changed fields
     /// are already reported.
     /// </summary>
-    private static readonly FrozenSet<string> HashPaths = new[]
-    {
-        GetAnnotationPath(ObjectLabels.SpecHashAnnotation),
-        GetAnnotationPath(ObjectLabels.SpecHashAnnotation, Template),
-    }
+    private static readonly FrozenSet<string> HashPaths = new[] { HashPath, TemplateHashPath }
         .Select(path => path.ToString())
         .ToFrozenSet(StringComparer.Ordinal);
 
@@ -94,14 +90,7 @@ public static class ObjectDrift
         var git = ToJson(rendered);
         var liveJson = ToJson(live);
         var differences = ListDifferences(rendered, live, git, liveJson)
-            .Select(pair =>
-                pair.Fact.Class == DriftClass.Intent && sameDesired
-                    ? pair with
-                    {
-                        Fact = pair.Fact with { IsOlderRendering = true, Action = OlderRenderingAction },
-                    }
-                    : pair
-            )
+            .Select(pair => (pair.Difference, Fact: sameDesired ? MarkIfOlderRendering(pair.Fact) : pair.Fact))
             .ToList();
 
         // Do not apply the whole object to revert drift if that would also apply a pending Git change or modify an immutable field.
@@ -111,7 +100,7 @@ public static class ObjectDrift
         return
         [
             .. differences
-                .Where(pair => !(pair.Fact is { IsInProgress: true, Live: not null } && HashPaths.Contains(pair.Fact.Path)))
+                .Where(pair => !IsPendingHashUpdate(pair.Fact))
                 .Select(pair => pair.Fact.Class == DriftClass.Drift ? PlanRevert(pair, canApplyAll) : pair.Fact),
             .. admission.FindInjectedItems(git, liveJson).Select(item => DescribeAdmission(target, item)),
             .. owners
@@ -124,15 +113,18 @@ public static class ObjectDrift
         ];
     }
 
+    private static DriftFact MarkIfOlderRendering(DriftFact fact) =>
+        fact.Class == DriftClass.Intent ? fact with { IsOlderRendering = true, Action = OlderRenderingAction } : fact;
+
+    private static bool IsPendingHashUpdate(DriftFact fact) =>
+        fact is { IsInProgress: true, Live: not null } && HashPaths.Contains(fact.Path);
+
     private static DriftFact DescribeForeign(string target, string path, FieldActor actor)
     {
         var action = path.Contains(KubectlRestart, StringComparison.Ordinal) ? RestartAction : "ignored: Git does not declare this field";
         return new(target, path, DriftClass.Foreign, null, "set", actor, Reverts: false, action);
     }
 
-    /// <summary>
-    /// Returns each difference in the fields that Git declares, together with the <c>DriftFact</c> that reports the difference.
-    /// </summary>
     internal static IEnumerable<(FieldDifference Difference, DriftFact Fact)> ListDifferences<T>(
         T rendered,
         T live,
@@ -161,7 +153,6 @@ public static class ObjectDrift
             );
     }
 
-    /// <summary>Compares a rendered object with the cached live object.</summary>
     /// <param name="whenMissing">The action to report if the object does not exist.</param>
     public static ImmutableArray<DriftFact> DetectDrift<T>(
         T rendered,
@@ -241,7 +232,6 @@ public static class ObjectDrift
             AdmissionAction
         );
 
-    /// <param name="canApplyAll">True if the operator may revert the drift by applying the whole object.</param>
     private static DriftFact PlanRevert((FieldDifference Difference, DriftFact Fact) drift, bool canApplyAll)
     {
         if (canApplyAll)

@@ -48,12 +48,13 @@ public sealed class PodDrift(
             _ when pod.GetLabel(RevisionLabel) is null => false,
             V1StatefulSet { Status: { } status } when status.ObservedGeneration == workload.Generation() => status.UpdateRevision
                 != pod.GetLabel(RevisionLabel),
-            V1DaemonSet { Status: { } status } when status.ObservedGeneration == workload.Generation() => (
-                status.UpdatedNumberScheduled ?? 0
-            ) < status.CurrentNumberScheduled
-                && pod.GetLabel("pod-template-generation") != workload.GetAnnotation("deprecated.daemonset.template.generation"),
+            V1DaemonSet { Status: { } status } when status.ObservedGeneration == workload.Generation() => HasOutdatedGeneration(status),
             _ => null,
         };
+
+    private bool HasOutdatedGeneration(V1DaemonSetStatus status) =>
+        (status.UpdatedNumberScheduled ?? 0) < status.CurrentNumberScheduled
+        && pod.GetLabel("pod-template-generation") != workload.GetAnnotation("deprecated.daemonset.template.generation");
 
     /// <summary>Returns whether the pod was created, its image was edited or its template was applied since the given time.</summary>
     private bool HasChangedSince(DateTimeOffset time) =>
@@ -84,10 +85,10 @@ public sealed class PodDrift(
 
     private IEnumerable<DriftFact> FindEdits(bool mayRestart)
     {
-        if (
+        var awaitsRestart =
             pod.GetAnnotation(ObjectLabels.SpecHashAnnotation) is { } hash
-            && Template.Metadata.Annotations?.Contains(new(ObjectLabels.SpecHashAnnotation, hash)) != true
-        )
+            && Template.Metadata.Annotations?.Contains(new(ObjectLabels.SpecHashAnnotation, hash)) != true;
+        if (awaitsRestart)
         {
             return [DriftFact.CreateNotChecked(Target, "spec", "the pod is waiting for its restart with a new template")];
         }

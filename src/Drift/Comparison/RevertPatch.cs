@@ -12,9 +12,8 @@ public static class RevertPatch
         where T : IKubernetesObject<V1ObjectMeta>
     {
         var patch = new JsonObject();
-        foreach (
-            var (difference, fact) in ObjectDrift.ListDifferences(rendered, live, ObjectDrift.ToJson(rendered), ObjectDrift.ToJson(live))
-        )
+        var differences = ObjectDrift.ListDifferences(rendered, live, ObjectDrift.ToJson(rendered), ObjectDrift.ToJson(live));
+        foreach (var (difference, fact) in differences)
         {
             if (paths.Contains(fact.Path))
             {

@@ -2,8 +2,6 @@ using GitOpsOperator.Drift.Comparison;
 
 namespace GitOpsOperator.Drift.Ledger;
 
-/// <summary>One entry of a drift report.</summary>
-/// <param name="FirstSeen">The time when the difference was first observed.</param>
 /// <param name="ResolvedAt">
 /// The time when the operator observed that the difference was resolved, or null if the difference still exists.
 /// </param>

@@ -39,10 +39,6 @@ public sealed class DriftLedger(DriftOptions options, TimeProvider time)
         foreach (var key in currentKeys)
         {
             _firstSeen.TryAdd(key, now);
-        }
-
-        foreach (var key in currentKeys)
-        {
             _resolvedSince.Remove(key);
         }
 
@@ -52,7 +48,6 @@ public sealed class DriftLedger(DriftOptions options, TimeProvider time)
         return [.. openEntries.Select(entry => entry.Fact)];
     }
 
-    /// <summary>Records that an object was reverted.</summary>
     public void RecordRevert(string target) =>
         _attempts.RecordRevert(
             target,

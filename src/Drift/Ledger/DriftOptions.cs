@@ -1,6 +1,5 @@
 namespace GitOpsOperator.Drift.Ledger;
 
-/// <summary>The options that limit how often drift is reverted and how long resolved drift is reported.</summary>
 public sealed record DriftOptions
 {
     /// <summary>

@@ -9,8 +9,8 @@ namespace GitOpsOperator.Drift.Ledger;
 internal sealed class RevertAttempts(DriftOptions options, TimeProvider time)
 {
     /// <summary>
-    /// The times at which each field was reverted within the last <see cref="DriftOptions.ConflictWindow"/>. The times come from the monotonic
-    /// clock.
+    /// The times at which each field was reverted within the last <see cref="DriftOptions.ConflictWindow"/>. The times come from the
+    /// monotonic clock.
     /// </summary>
     private readonly Dictionary<(string Target, string Path), List<long>> _reverts = [];
     private readonly BackoffTable<string, string> _failures = new(options.RevertRetry, time);
@@ -53,7 +53,6 @@ internal sealed class RevertAttempts(DriftOptions options, TimeProvider time)
             : null;
     }
 
-    /// <summary>Records that an object was reverted.</summary>
     /// <param name="fields">The fields of the object that differed.</param>
     public void RecordRevert(string target, IEnumerable<(string Target, string Path)> fields)
     {
@@ -75,7 +74,6 @@ internal sealed class RevertAttempts(DriftOptions options, TimeProvider time)
         }
     }
 
-    /// <summary>Records a failed revert.</summary>
     /// <param name="reason">The cause of the failure. The text has no trailing period.</param>
     public void RecordFailure(string target, string reason) => _failures.RecordFailure(target, reason);
 
@@ -115,7 +113,6 @@ internal sealed class RevertAttempts(DriftOptions options, TimeProvider time)
     }
 }
 
-/// <summary>A postponed revert.</summary>
 /// <param name="Action">The reason for the delay, as shown in the status.</param>
 /// <param name="When">The time of the next attempt, as shown in the status.</param>
 internal sealed record PostponedRevert(string Action, string When);

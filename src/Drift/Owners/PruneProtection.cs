@@ -18,7 +18,6 @@ public static class PruneProtection
         (CompareOptions, ["IgnoreExtraneous"]),
     ];
 
-    /// <summary>Returns a copy of the annotations that includes the protection.</summary>
     public static Dictionary<string, string> AddTo(IEnumerable<KeyValuePair<string, string>> annotations)
     {
         var result = new Dictionary<string, string>(annotations);

@@ -4,7 +4,6 @@ namespace GitOpsOperator.Reconcile.Approvals;
 
 /// <summary>An irreversible effect that a change has on data.</summary>
 /// <param name="Name">The name of the effect, such as <c>retention 5d</c>.</param>
-/// <param name="Before">The state before the change.</param>
 /// <param name="Loss">
 /// A description of the lost data, as a sentence without a period. The digest excludes this text, so it may contain times and amounts that
 /// vary. Related effects can share one description, which is shown once.
@@ -32,7 +31,6 @@ public static class ApprovalDigest
         ]);
 }
 
-/// <summary>Blocks changes that need an approval.</summary>
 public static class ApprovalRules
 {
     /// <summary>Returns a blocker that describes the data loss and explains how to approve it.</summary>

@@ -57,7 +57,6 @@ public static partial class ConfigurationTool
     /// <summary>Exit codes of this value or higher mean that a signal terminated the process before it produced a result.</summary>
     private const int MinSignalExitCode = 128;
 
-    /// <summary>Lists the version subfolders that contain the program.</summary>
     internal static IEnumerable<string> ListVersionFolders(string folder, string program) =>
         Directory.Exists(folder)
             ? Directory
@@ -66,7 +65,6 @@ public static partial class ConfigurationTool
                 .Select(path => Path.GetFileName(path))
             : [];
 
-    /// <param name="program">The path of the program.</param>
     /// <param name="texts">The configurations to validate. Each one is passed to the program as a file.</param>
     /// <param name="command">The arguments that precede the file paths.</param>
     /// <returns>
@@ -157,43 +155,52 @@ public static partial class ConfigurationTool
                         Environment = { ["GOMEMLIMIT"] = $"{limits.Memory * 3 / 4}" },
                     }
                 ) ?? throw new InvalidOperationException($"{name} did not start");
-            using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-            deadline.CancelAfter(Deadline);
-            try
-            {
-                var output = process.StandardOutput.ReadToEndAsync(deadline.Token);
-                var errors = process.StandardError.ReadToEndAsync(deadline.Token);
-                var exitTask = process.WaitForExitAsync(deadline.Token);
-                while (await Task.WhenAny(exitTask, Task.Delay(PollInterval, deadline.Token)) != exitTask)
-                {
-                    deadline.Token.ThrowIfCancellationRequested();
-                    if (FindExceededLimit(process, limits) is { } limitError)
-                    {
-                        process.Kill();
-                        return new(true, limitError);
-                    }
-                }
-
-                await exitTask;
-                if (process.ExitCode >= MinSignalExitCode)
-                {
-                    return new(false, $"{name} was terminated by a signal, possibly because its container ran out of memory");
-                }
-
-                return process.ExitCode == 0
-                    ? new(true, null, await output)
-                    : new(true, FormatErrorLine(await errors + await output, files));
-            }
-            catch (OperationCanceledException)
-            {
-                process.Kill();
-                cancellationToken.ThrowIfCancellationRequested();
-                return new(false, $"{name} timed out after {Deadline.TotalMinutes} minutes because the machine is overloaded");
-            }
+            return await WaitForResultAsync(process, name, files, limits, cancellationToken);
         }
         finally
         {
             Directory.Delete(folder, recursive: true);
+        }
+    }
+
+    private static async Task<RunResult> WaitForResultAsync(
+        Process process,
+        string name,
+        string[] files,
+        ParsingLimits limits,
+        CancellationToken cancellationToken
+    )
+    {
+        using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        deadline.CancelAfter(Deadline);
+        try
+        {
+            var output = process.StandardOutput.ReadToEndAsync(deadline.Token);
+            var errors = process.StandardError.ReadToEndAsync(deadline.Token);
+            var exitTask = process.WaitForExitAsync(deadline.Token);
+            while (await Task.WhenAny(exitTask, Task.Delay(PollInterval, deadline.Token)) != exitTask)
+            {
+                deadline.Token.ThrowIfCancellationRequested();
+                if (FindExceededLimit(process, limits) is { } limitError)
+                {
+                    process.Kill();
+                    return new(true, limitError);
+                }
+            }
+
+            await exitTask;
+            if (process.ExitCode >= MinSignalExitCode)
+            {
+                return new(false, $"{name} was terminated by a signal, possibly because its container ran out of memory");
+            }
+
+            return process.ExitCode == 0 ? new(true, null, await output) : new(true, FormatErrorLine(await errors + await output, files));
+        }
+        catch (OperationCanceledException)
+        {
+            process.Kill();
+            cancellationToken.ThrowIfCancellationRequested();
+            return new(false, $"{name} timed out after {Deadline.TotalMinutes} minutes because the machine is overloaded");
         }
     }
 

@@ -18,7 +18,6 @@ public static partial class SecretMask
     /// </summary>
     private const int MinLength = 3;
 
-    /// <summary>The character that marks a truncated message.</summary>
     private const char Ellipsis = '…';
 
     /// <param name="message">The message, which <see cref="Shorten"/> may have truncated.</param>
@@ -88,9 +87,6 @@ public static partial class SecretMask
         return start < 0 ? message.Length : start;
     }
 
-    /// <summary>
-    /// Returns the forms in which a secret can appear: plain, escaped once or twice for a log, JSON-encoded and URL-encoded.
-    /// </summary>
     private static IEnumerable<string> ListEncodedForms(string secret)
     {
         foreach (var plain in new[] { secret, secret.Trim() })

@@ -10,21 +10,26 @@ public abstract partial record ToolResult
     /// <summary>Interprets the result of <see cref="ConfigurationTool.ValidateAsync"/>.</summary>
     /// <param name="tool">The tool's name and version.</param>
     /// <param name="versionOrder">The comparison of the tool's minor release with the server's. Negative if the tool is older.</param>
-    public static ToolResult Interpret(string tool, int versionOrder, bool isDone, string? error) =>
-        error switch
+    public static ToolResult Interpret(string tool, int versionOrder, bool isDone, string? error)
+    {
+        if (error is null)
         {
-            null => new Valid(tool, IsSameRelease: versionOrder == 0),
-            _ when !isDone => new NotChecked(error),
-            _ when UnknownDiscoveryRegex().IsMatch(error) || (versionOrder < 0 && UnknownNameRegex().IsMatch(error)) => new NotChecked(
-                $"{tool} does not recognize a setting that the server may support: {error}"
-            ),
-            _ => new Invalid(error),
-        };
+            return new Valid(tool, IsSameRelease: versionOrder == 0);
+        }
 
-    /// <summary>Returns the result for two files together.</summary>
+        if (!isDone)
+        {
+            return new NotChecked(error);
+        }
+
+        var isUnknownToTool = UnknownDiscoveryRegex().IsMatch(error) || (versionOrder < 0 && UnknownNameRegex().IsMatch(error));
+        return isUnknownToTool
+            ? new NotChecked($"{tool} does not recognize a setting that the server may support: {error}")
+            : new Invalid(error);
+    }
+
     public ToolResult Combine(ToolResult other) => this is Valid || (this is NotChecked && other is Invalid) ? other : this;
 
-    /// <summary>Removes secrets from the tool's message.</summary>
     public ToolResult MaskSecrets(Func<string, string> mask) =>
         this switch
         {

@@ -19,7 +19,6 @@ public interface IManifestConverter
     Task<Verdict?> ConvertAsync(ConversionRequest request, CancellationToken cancellationToken);
 }
 
-/// <summary>One run of the <c>convert</c> command.</summary>
 /// <param name="File">The input, or null if the user specified no file.</param>
 /// <param name="Kubeconfig">The value of <c>--kubeconfig</c>, or null if the option is not set.</param>
 /// <param name="Context">The value of <c>--context</c>, or null if the option is not set.</param>

@@ -18,10 +18,8 @@ public sealed partial class Terminal(InvocationConfiguration streams)
     /// <summary>Writes each item to standard error as exactly one line. Null items are skipped.</summary>
     public void Warn(params IEnumerable<string?> lines) => WriteLines(streams.Error, lines);
 
-    /// <summary>Writes text with several lines to standard output.</summary>
     public void PrintText(string text) => Print(SplitLines(text));
 
-    /// <summary>Writes text with several lines to standard error.</summary>
     public void WarnText(string text) => Warn(SplitLines(text));
 
     /// <summary>Writes JSON to standard output. A JSON escape disables markers such as <c>##vso[</c> without changing any value.</summary>

@@ -9,7 +9,6 @@ namespace GitOpsOperator.Reconcile.Connecting;
 
 internal readonly record struct PodPort(ObjectKey Pod, int Port);
 
-/// <summary>Resolves an in-cluster network address to a pod.</summary>
 internal sealed class PodAddresses(IKubernetes client)
 {
     private readonly ConcurrentDictionary<string, ObjectKey> _byHost = new(StringComparer.Ordinal);

@@ -152,11 +152,16 @@ public sealed class PodConnections
     /// Returns a message that names the members that did not respond through port forwarding. Returns null if <c>members</c> is empty or
     /// the connections were direct.
     /// </summary>
-    public string? DescribeUnresponsive(IReadOnlyCollection<string> members) =>
-        members.Count == 0 || !IsForwarding
-            ? null
-            : $"{string.Join(", ", members)} {(members.Count == 1 ? "is" : "are")} not responding to requests forwarded through "
-                + "the API server";
+    public string? DescribeUnresponsive(IReadOnlyCollection<string> members)
+    {
+        if (members.Count == 0 || !IsForwarding)
+        {
+            return null;
+        }
+
+        var verb = members.Count == 1 ? "is" : "are";
+        return $"{string.Join(", ", members)} {verb} not responding to requests forwarded through the API server";
+    }
 
     /// <summary>
     /// Each connection checks its own pod until the route is known. An inconclusive check therefore affects no other pod.

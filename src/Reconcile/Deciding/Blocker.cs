@@ -3,7 +3,6 @@ using System.Text.Json.Serialization;
 namespace GitOpsOperator.Reconcile.Deciding;
 
 /// <summary>The reason why the operator cannot proceed with a change. Planners, plans, statuses and reviews all use this type.</summary>
-/// <param name="Kind">The rule that blocks the change.</param>
 /// <param name="Reason">The cause, as a sentence without a period.</param>
 /// <param name="Remediation">The fix, as one or more sentences without the final period.</param>
 [method: JsonConstructor]
@@ -55,6 +54,5 @@ public sealed record Blocker(BlockerRule Kind, string Reason, string Remediation
         && (Kind, Reason, Remediation, Approval) == (other.Kind, other.Reason, other.Remediation, other.Approval)
         && SupersedesManifest == other.SupersedesManifest;
 
-    /// <inheritdoc/>
     public override int GetHashCode() => HashCode.Combine(Kind, Reason, Remediation, Approval);
 }

@@ -6,10 +6,8 @@ namespace GitOpsOperator.Reconcile.Deciding;
 /// </summary>
 public abstract record BlockerFix
 {
-    /// <summary>The text that the user copies.</summary>
     public abstract string Text { get; }
 
-    /// <inheritdoc/>
     public sealed override string ToString() => Text;
 
     /// <summary>A manifest annotation that approves a change that loses data.</summary>
@@ -19,7 +17,6 @@ public abstract record BlockerFix
         /// <summary>The members that would lose their data. Empty if the data loss is not limited to specific members.</summary>
         public ImmutableArray<string> Members { get; init; } = [];
 
-        /// <inheritdoc/>
         public override string Text => $"{ClusterDocument.ApprovalAnnotation}: \"{Digest}\"";
     }
 
@@ -27,18 +24,14 @@ public abstract record BlockerFix
     /// A manifest annotation that makes the operator delete the cluster with a specific UID. The annotation does not apply to a recreated
     /// cluster with the same name.
     /// </summary>
-    /// <param name="Uid">The UID of the cluster.</param>
     public sealed record DeleteCluster(string Uid) : BlockerFix
     {
-        /// <inheritdoc/>
         public override string Text => $"{ClusterDocument.TombstoneAnnotation}: \"{Uid}\"";
     }
 
-    /// <summary>A command that deletes a pod.</summary>
     /// <param name="IsForced">Whether to delete the pod without waiting for the kubelet, because the node is permanently lost.</param>
     public sealed record DeletePod(string Namespace, string Name, bool IsForced = false) : BlockerFix
     {
-        /// <inheritdoc/>
         public override string Text => $"kubectl --namespace {Namespace} delete pod {Name}{(IsForced ? " --force --grace-period=0" : "")}";
     }
 }

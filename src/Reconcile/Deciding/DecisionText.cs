@@ -14,9 +14,6 @@ public static class DecisionText
             _ => "no action: the live state matches the desired state",
         };
 
-    /// <summary>
-    /// Formats a decision like <see cref="Format{TStep}(Decision{TStep}, Func{TStep, string})"/>, prefixed with the rule ID.
-    /// </summary>
     public static string Format<TStep>(Decision<TStep> decision, string rule, Func<TStep, string> describeStep) =>
         $"{rule}: {Format(decision, describeStep)}";
 }

@@ -150,10 +150,6 @@ public static class ReconcileBlockers
         };
     }
 
-    /// <summary>
-    /// Returns the blocker for a step or object that the repository's policy forbids while the cluster uses its last accepted manifest.
-    /// </summary>
-    /// <param name="description">A description of the step or object.</param>
     public static Blocker CreateNotAllowed(string description, Finding violation) =>
         new(
             AcceptedNotAllowed,

@@ -10,7 +10,6 @@ namespace GitOpsOperator.Reconcile.Deciding;
 [InterpolatedStringHandler]
 public sealed class Remedy
 {
-    /// <summary>An empty remediation.</summary>
     public static readonly Remedy None = $"";
 
     private readonly StringBuilder _text;
@@ -28,7 +27,6 @@ public sealed class Remedy
 
     public static Remedy operator +(Remedy first, string second) => $"{first}{second}";
 
-    /// <summary>Concatenates remedies with a separator.</summary>
     public static Remedy Join(string separator, IEnumerable<Remedy> parts) =>
         parts.DefaultIfEmpty(None).Aggregate((before, next) => $"{before}{separator}{next}");
 

@@ -1,6 +1,5 @@
 namespace GitOpsOperator.Reconcile.Deciding;
 
-/// <summary>One rule of a planner.</summary>
 /// <param name="Id">The stable ID in kebab-case, which appears in statuses, recordings and model checks.</param>
 /// <param name="Evaluate">A pure function that returns the decision, or null if the rule does not apply.</param>
 public sealed record Rule<TContext, TStep>(string Id, Func<TContext, Decision<TStep>?> Evaluate);
@@ -16,7 +15,6 @@ public sealed class RuleTable<TContext, TStep>(params ImmutableArray<Rule<TConte
     /// <summary>The rule IDs in evaluation order.</summary>
     public ImmutableArray<string> Ids { get; } = [.. rules.Select(rule => rule.Id)];
 
-    /// <summary>Returns the decision and the ID of the rule that made it.</summary>
     public (Decision<TStep> Decision, string Rule) Decide(TContext context)
     {
         foreach (var rule in rules)

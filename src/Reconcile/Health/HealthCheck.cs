@@ -1,7 +1,6 @@
 namespace GitOpsOperator.Reconcile.Health;
 
 /// <summary>An outcome that shows whether a cluster does its work, beyond matching Git. Each check has its own condition.</summary>
-/// <param name="Type">The type of the condition.</param>
 /// <param name="Label">The name of the check's row in the output of <c>status</c>.</param>
 /// <param name="Failure">The failure in a few words, for tables and commit subjects.</param>
 /// <param name="Success">The message of the condition while it is true.</param>

@@ -44,11 +44,9 @@ public sealed record StepRequest(ClusterKey Cluster, bool Disruptive, bool Urgen
     public Denied? Superseded { get; init; }
 }
 
-/// <summary>The reason why a step must wait.</summary>
 /// <param name="Remediation">The action that would unblock the step, or null if the step resumes automatically.</param>
 public sealed record Denied(BlockerRule Rule, string Reason, string? Remediation);
 
-/// <summary>Admits every step.</summary>
 public sealed class OpenAdmission : IAdmission
 {
     public static readonly OpenAdmission Instance = new();

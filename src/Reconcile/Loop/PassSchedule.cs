@@ -21,7 +21,6 @@ internal sealed class PassSchedule(
     /// <summary>The number of consecutive failed reconcile passes.</summary>
     public int Failures { get; private set; }
 
-    /// <summary>True if so many consecutive reconcile passes have failed that the retry backoff has reached its maximum.</summary>
     public bool HasReachedMaxBackoff => Failures > 0 && Delay >= timing.Failure.Max;
 
     /// <summary>The maximum delay before the next reconcile pass.</summary>
@@ -34,16 +33,17 @@ internal sealed class PassSchedule(
     public void BeginPass() => _signalCounts = (requests.Count, cluster.Count, admission.Count);
 
     /// <summary>
-    /// Waits until a new manifest arrives or a reconcile pass is requested. Only events after the last call to <see cref="BeginPass"/> count.
+    /// Waits until a new manifest arrives or a reconcile pass is requested. Only events after the last call to <see cref="BeginPass"/>
+    /// count.
     /// </summary>
     public Task WaitForRequestAsync(CancellationToken cancellationToken) => requests.WaitAsync(_signalCounts.Requests, cancellationToken);
 
-    /// <summary>Schedules the next reconcile pass without a delay, because a step has completed.</summary>
     public void ScheduleAfterStep() => SetDelay(TimeSpan.Zero, waits: 0, isPostponed: false);
 
     /// <summary>Schedules the next reconcile pass with backoff while the cluster waits for an expected event.</summary>
-    /// <param name="dueIn">The time until a pending timeout expires and changes the observed state, or null if no timeout is pending.</param>
-    /// <param name="isPostponed">True if <c>IAdmission</c> has postponed the step.</param>
+    /// <param name="dueIn">
+    /// The time until a pending timeout expires and changes the observed state, or null if no timeout is pending.
+    /// </param>
     public void ScheduleAfterWait(TimeSpan? dueIn, bool isPostponed)
     {
         var waits = _waits + 1;
@@ -56,14 +56,8 @@ internal sealed class PassSchedule(
         SetDelay(delay, waits, isPostponed);
     }
 
-    /// <summary>
-    /// Schedules the next reconcile pass after the resync interval. Called when the cluster has converged, or when its change is blocked or
-    /// refused.
-    /// </summary>
-    /// <param name="isPostponed">True if <c>IAdmission</c> has postponed the step.</param>
     public void ScheduleResync(bool isPostponed) => SetDelay(timing.Resync, waits: 0, isPostponed);
 
-    /// <summary>Schedules a retry of a failed reconcile pass with backoff.</summary>
     public void ScheduleRetry()
     {
         Failures++;
@@ -71,7 +65,6 @@ internal sealed class PassSchedule(
         Delay = timing.Failure.GetDelay(Failures);
     }
 
-    /// <summary>Waits until the next reconcile pass is due.</summary>
     public async Task WaitAsync(CancellationToken cancellationToken)
     {
         if (Delay == TimeSpan.Zero)

@@ -4,7 +4,6 @@ namespace GitOpsOperator.Reconcile.Loop;
 /// Limits how many clusters execute a step at the same time. If thousands of steps ran concurrently, the API server's watch events would
 /// lag, and every decision would use an outdated observation.
 /// </summary>
-/// <param name="maxSteps">The maximum number of concurrent steps.</param>
 /// <param name="time">
 /// The clock that determines when a slow step stops counting against the limit. If null, every step counts until it finishes.
 /// </param>
@@ -27,7 +26,6 @@ public sealed class StepConcurrencyLimiter(int maxSteps, TimeProvider? time = nu
     private readonly SemaphoreSlim _semaphore = new(maxSteps);
     private int _waiting;
 
-    /// <summary>The number of clusters that are waiting for permission to execute a step.</summary>
     internal int Waiting => Volatile.Read(ref _waiting);
 
     /// <summary>
@@ -55,7 +53,6 @@ public sealed class StepConcurrencyLimiter(int maxSteps, TimeProvider? time = nu
         return new(_semaphore, hasWaited: true, time);
     }
 
-    /// <summary>Permission to execute one step.</summary>
     public sealed class Permit : IDisposable
     {
         private readonly ITimer? _releaseTimer;

@@ -43,8 +43,8 @@ namespace GitOpsOperator.Reconcile.Modules;
 /// <item>
 /// <term><see cref="Decision{TStep}.Progress"/></term>
 /// <description>
-/// The loop waits for an expected event. The next pass starts when Kubernetes reports a change, when <see cref="GetNextTimeout"/> has elapsed, or
-/// after a delay that grows from 0.5 s to 4 s.
+/// The loop waits for an expected event. The next pass starts when Kubernetes reports a change, when <see cref="GetNextTimeout"/> has
+/// elapsed, or after a delay that grows from 0.5 s to 4 s.
 /// </description>
 /// </item>
 /// <item>
@@ -80,13 +80,10 @@ public abstract class ClusterDomain<TDesired, TLive, TStep>(DomainServices servi
     private readonly Lock _gate = new();
     private readonly Dictionary<ClusterKey, ClusterLoop<TDesired, TLive, TStep>> _controls = [];
 
-    /// <inheritdoc/>
     public abstract string Domain { get; }
 
-    /// <inheritdoc/>
     public virtual ViewAge? Stale => View.Stale;
 
-    /// <inheritdoc/>
     public virtual ImmutableArray<Func<CancellationToken, Task>> BackgroundTasks => [];
 
     /// <summary>The cached Kubernetes objects of all clusters of this workload type.</summary>
@@ -127,8 +124,8 @@ public abstract class ClusterDomain<TDesired, TLive, TStep>(DomainServices servi
     protected internal virtual TDesired? LoadAccepted(ClusterKey cluster, DocumentSource source) => null;
 
     /// <summary>
-    /// Checks a step against the repository's policy when the desired state comes from <see cref="LoadAccepted"/>. Returns the violation, or
-    /// null if the step may run.
+    /// Checks a step against the repository's policy when the desired state comes from <see cref="LoadAccepted"/>. Returns the violation,
+    /// or null if the step may run.
     /// </summary>
     protected internal virtual Finding? FindViolation(DocumentPolicy policy, TDesired accepted, TLive live, TStep step) => null;
 
@@ -229,10 +226,8 @@ public abstract class ClusterDomain<TDesired, TLive, TStep>(DomainServices servi
     /// </summary>
     protected internal virtual IDisposable? WatchReferences(TDesired desired) => null;
 
-    /// <inheritdoc/>
     public virtual Task WaitSyncedAsync(CancellationToken cancellationToken) => View.WaitSyncedAsync(cancellationToken);
 
-    /// <summary>The measured step durations for this workload type.</summary>
     internal StepTimes Times { get; } = new(services.Time);
 
     internal PlanGuard Guard { get; } = new(services.Loggers.CreateLogger<PlanGuard>());
@@ -248,26 +243,20 @@ public abstract class ClusterDomain<TDesired, TLive, TStep>(DomainServices servi
     /// <summary>The value of the <c>app.kubernetes.io/name</c> label on the objects of this workload type.</summary>
     protected virtual string Application => Domain;
 
-    /// <inheritdoc/>
     public virtual IReadOnlyDictionary<ClusterKey, ClusterOrigin> ManagedClusters => Origins.Running;
 
-    /// <inheritdoc/>
     public virtual IReadOnlyDictionary<ClusterKey, ClusterOrigin> KnownOrigins => Origins.All;
 
-    /// <inheritdoc/>
     public virtual Task TakeOverAsync(ClusterKey cluster, ClusterOrigin origin, CancellationToken cancellationToken) =>
         Origins.WriteAsync(cluster, origin, cancellationToken);
 
-    /// <inheritdoc/>
     public virtual Task<ImmutableArray<CertificateReport>> RenewCertificatesAsync(
         ClusterKey cluster,
         CancellationToken cancellationToken
     ) => Task.FromResult(ImmutableArray<CertificateReport>.Empty);
 
-    /// <inheritdoc/>
     public abstract bool IsChange(ClusterDocument document);
 
-    /// <inheritdoc/>
     public IClusterControl CreateControl(ClusterKey cluster, Action onChanged)
     {
         var control = new ClusterLoop<TDesired, TLive, TStep>(this, cluster, onChanged);
@@ -279,7 +268,6 @@ public abstract class ClusterDomain<TDesired, TLive, TStep>(DomainServices servi
         return control;
     }
 
-    /// <inheritdoc/>
     public async Task<PlanView> PlanAsync(ClusterDocument document, DocumentSource source, CancellationToken cancellationToken)
     {
         try
@@ -296,7 +284,6 @@ public abstract class ClusterDomain<TDesired, TLive, TStep>(DomainServices servi
         }
     }
 
-    /// <inheritdoc/>
     public async Task<ImmutableArray<PlanView>> PlanAfterLossAsync(
         Loss loss,
         ClusterDocument document,
@@ -328,7 +315,6 @@ public abstract class ClusterDomain<TDesired, TLive, TStep>(DomainServices servi
         CancellationToken cancellationToken
     ) => Task.FromResult(ImmutableArray<PlanForecast>.Empty);
 
-    /// <inheritdoc/>
     public async Task<ImmutableArray<DriftEntry>> FindDriftsAsync(
         ClusterDocument document,
         DocumentSource source,
@@ -341,17 +327,14 @@ public abstract class ClusterDomain<TDesired, TLive, TStep>(DomainServices servi
         return ExplainDrift(desired, ledger.Entries);
     }
 
-    /// <inheritdoc/>
     public async Task<string> ExplainAsync(ClusterDocument document, DocumentSource source, CancellationToken cancellationToken)
     {
         var desired = await BuildProposalAsync(document, source, cancellationToken);
         return Explain(desired, AssumeStable(await ObserveForCommandAsync(desired, cancellationToken)));
     }
 
-    /// <inheritdoc/>
     public string? Explain(ClusterKey cluster) => FindControl(cluster)?.Explain();
 
-    /// <inheritdoc/>
     public PlanView? Plan(ClusterKey cluster) => FindControl(cluster)?.Plan();
 
     /// <summary>Explains the cluster's observed state. The default implementation returns the plan as text.</summary>
@@ -382,15 +365,8 @@ public abstract class ClusterDomain<TDesired, TLive, TStep>(DomainServices servi
         return (desired, await ObserveForPlanAsync(desired, FindLastObservation(document.Key), cancellationToken));
     }
 
-    /// <summary>
-    /// Returns a message that names the members that did not respond through port forwarding. Returns null if there are no such members.
-    /// </summary>
     protected string? DescribeUnresponsive(TLive live) => Services.Connections?.DescribeUnresponsive([.. ListUnresponsive(live)]);
 
-    /// <summary>
-    /// Returns the cluster's plan. If members did not respond through port forwarding, the plan includes the warning from
-    /// <see cref="DescribeUnresponsive"/>.
-    /// </summary>
     protected internal PlanForecast PlanWithNote(TDesired desired, TLive live)
     {
         var plan = Times.WithEstimates(PlanSafely(desired, live));

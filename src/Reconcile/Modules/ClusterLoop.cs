@@ -69,10 +69,8 @@ internal sealed class ClusterLoop<TDesired, TLive, TStep> : IClusterControl
         );
     }
 
-    /// <inheritdoc/>
     public ClusterReport? Report => _status.Report;
 
-    /// <inheritdoc/>
     public bool IsCurrent => _reportedTarget is { } reported && reported == _target;
 
     /// <summary>The active desired state, or null if it has not been set yet.</summary>
@@ -84,19 +82,11 @@ internal sealed class ClusterLoop<TDesired, TLive, TStep> : IClusterControl
     /// </summary>
     public TLive? Observed => _lastPass?.Observed;
 
-    /// <inheritdoc/>
     public bool SetDesired(ClusterDocument document, DocumentSource source)
     {
         // Skip the reconcile pass if the commit does not affect this cluster, which is the usual case. After a failed pass, run a pass
         // anyway, because the cause of the failure may have been fixed.
-        if (
-            IsCurrent
-            && _lastPass is not null
-            && _target?.HoldReason == source.HoldReason
-            && _applied is var (appliedDocument, appliedSource)
-            && appliedDocument.Equals(document)
-            && appliedSource.LeadsToSameDecisions(source)
-        )
+        if (IsCurrent && _lastPass is not null && HasSameInputs(document, source))
         {
             return false;
         }
@@ -107,7 +97,12 @@ internal sealed class ClusterLoop<TDesired, TLive, TStep> : IClusterControl
         return true;
     }
 
-    /// <inheritdoc/>
+    private bool HasSameInputs(ClusterDocument document, DocumentSource source) =>
+        _target?.HoldReason == source.HoldReason
+        && _applied is var (appliedDocument, appliedSource)
+        && appliedDocument.Equals(document)
+        && appliedSource.LeadsToSameDecisions(source);
+
     public bool KeepAccepted(DocumentSource source)
     {
         ResumeStatus(source);
@@ -139,7 +134,6 @@ internal sealed class ClusterLoop<TDesired, TLive, TStep> : IClusterControl
         return true;
     }
 
-    /// <inheritdoc/>
     public Task ReconcileNowAsync()
     {
         _domain.ExpireReferences();
@@ -161,7 +155,6 @@ internal sealed class ClusterLoop<TDesired, TLive, TStep> : IClusterControl
             ? _explainer.Plan(target.ChoosePlannableTarget(lastPass.Target), lastPass, _applied?.Source ?? new DocumentSource("", ""))
             : null;
 
-    /// <inheritdoc/>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         try
@@ -218,10 +211,6 @@ internal sealed class ClusterLoop<TDesired, TLive, TStep> : IClusterControl
         }
     }
 
-    /// <summary>
-    /// Runs one reconcile pass. The pass observes the cluster, chooses a step, checks that the step may run now, executes the step and
-    /// reports the result.
-    /// </summary>
     private async Task<Pass<TDesired, TLive, TStep>> RunPassAsync(PassTarget<TDesired> target, CancellationToken cancellationToken)
     {
         var pass = await ObserveAndDecideAsync(target, cancellationToken);

@@ -2,5 +2,4 @@ namespace GitOpsOperator.Reconcile.Modules;
 
 /// <summary>The location of the manifest that defines a live cluster, as recorded in the annotations of the cluster's objects.</summary>
 /// <param name="Repository">The URL of the repository.</param>
-/// <param name="Path">The path of the file in the repository.</param>
 public sealed record ClusterOrigin(string Repository, string Path);

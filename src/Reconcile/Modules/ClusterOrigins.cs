@@ -57,9 +57,8 @@ internal sealed partial class ClusterOrigins(DomainServices services, Kubernetes
 
             try
             {
-                foreach (
-                    var item in view.Sets.Concat(view.ServicesAndConfigMaps).Where(item => HasOtherOrigin(item, cluster, origin)).ToList()
-                )
+                var outdatedObjects = view.Sets.Concat(view.ServicesAndConfigMaps).Where(item => HasOtherOrigin(item, cluster, origin));
+                foreach (var item in outdatedObjects.ToList())
                 {
                     await WriteAsync(item, origin, cancellationToken);
                 }

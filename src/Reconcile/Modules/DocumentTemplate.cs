@@ -1,13 +1,10 @@
 namespace GitOpsOperator.Reconcile.Modules;
 
-/// <summary>A template for a new manifest.</summary>
 /// <param name="Domain">The type of workload (etcd, Prometheus or Alertmanager) that the manifest defines.</param>
-/// <param name="Name">The name of the cluster in the template.</param>
 /// <param name="Text">Returns ready-to-commit manifests that include explanatory comments.</param>
 /// <param name="Schema">Returns the JSON Schema for editors. Null if another project publishes the schema.</param>
 public sealed record DocumentTemplate(string Domain, string Name, Func<string> Text, Func<string>? Schema)
 {
-    /// <summary>Reads an embedded resource from the assembly that contains the given type.</summary>
     public static string ReadResource(Type domainType, string name)
     {
         using var stream =

@@ -27,16 +27,13 @@ public sealed record DomainServices(
     /// <summary>How long a cluster must be stable before the operator runs the next disruptive step. Default: 10 s.</summary>
     public TimeSpan Settle { get; init; } = TimeSpan.FromSeconds(10);
 
-    /// <summary>Decides whether a step may run now.</summary>
     public IAdmission Admission { get; init; } = OpenAdmission.Instance;
 
-    /// <summary>The pod restarts that users have requested.</summary>
     public RestartRequests Restarts { get; init; } = new(() => null, Time);
 
     /// <summary>The start of this process. Pods with older manual edits are only reported, so that an upgrade restarts no pod.</summary>
     public DateTimeOffset StartedAt { get; } = Time.GetUtcNow();
 
-    /// <summary>Limits how many clusters execute a step at the same time.</summary>
     public StepConcurrencyLimiter StepLimiter { get; init; } = new(StepConcurrencyLimiter.DefaultLimit);
 
     /// <summary>Connects to members from outside the Kubernetes network. Null if the operator connects to members directly.</summary>

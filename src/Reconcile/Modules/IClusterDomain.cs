@@ -73,9 +73,6 @@ public interface IClusterDomain
         CancellationToken cancellationToken
     ) => Task.FromResult(ImmutableArray<PlanView>.Empty);
 
-    /// <summary>
-    /// Explains the state of the live cluster to a user, without changing the cluster. The default implementation returns the plan as text.
-    /// </summary>
     async Task<string> ExplainAsync(ClusterDocument document, DocumentSource source, CancellationToken cancellationToken) =>
         (await PlanAsync(document, source, cancellationToken)).Text;
 
@@ -214,8 +211,6 @@ public sealed record RecordedClusterStatus(string Uid, string? NextMember)
     public bool IsSuspended { get; init; }
 }
 
-/// <summary>A plan as text, Markdown and JSON.</summary>
-/// <param name="Forecast">The plan itself.</param>
 public sealed record PlanView(PlanForecast Forecast, string Text, string Markdown, string Json)
 {
     /// <summary>Renders a plan. If the source has a note and the plan has steps, the note is added to the plan's assumptions.</summary>

@@ -8,11 +8,9 @@ namespace GitOpsOperator.Reconcile.Modules;
 /// </summary>
 public interface IDocumentCheck
 {
-    /// <summary>The flags that this check adds to the <c>validate</c> command.</summary>
     ImmutableArray<Option> Options { get; }
 
     /// <param name="files">The files that were read, including the manifests of other tools.</param>
-    /// <param name="parsed">The parsed command line, which contains the values of <see cref="Options"/>.</param>
     Task<DocumentCheckResult> CheckAsync(
         DesiredState state,
         IReadOnlyCollection<SourceFile> files,

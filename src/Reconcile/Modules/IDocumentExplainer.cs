@@ -5,10 +5,8 @@ namespace GitOpsOperator.Reconcile.Modules;
 /// <summary>Explains a cluster's manifests offline for the <c>explain KIND/NAME PATH</c> command.</summary>
 public interface IDocumentExplainer
 {
-    /// <summary>The flags that this explainer adds to the <c>explain</c> command.</summary>
     ImmutableArray<Option> Options { get; }
 
-    /// <param name="parsed">The parsed command line, which contains the values of <see cref="Options"/>.</param>
     Task<DocumentExplanation> ExplainAsync(ClusterDocument document, ParseResult parsed, CancellationToken cancellationToken);
 }
 

@@ -39,8 +39,6 @@ public interface IDomainModule
     /// <summary>The names of the meters through which this module publishes metrics.</summary>
     ImmutableArray<string> Meters => [];
 
-    /// <summary>Returns the CLI commands that this module adds.</summary>
-    /// <param name="program">The services that are available to the commands.</param>
     IEnumerable<Command> CreateCommands(ProgramAccess program) => [];
 
     /// <summary>The template for new manifests, or null if this module has no template.</summary>

@@ -26,9 +26,6 @@ internal sealed class PassReporter<TDesired, TLive, TStep>(
     /// <summary>The last commit for which the history records that the plan could not be computed.</summary>
     private string? _unplannedCommit;
 
-    /// <summary>
-    /// Logs the decision of a reconcile pass, adds the decision to the cluster's history and returns the report to publish.
-    /// </summary>
     public ClusterReport ReportPass(Pass<TDesired, TLive, TStep> pass)
     {
         _decisions.Report(pass.Decision, step => step.Describe(pass.Live), pass.IncompleteReason, pass.Target.Desired.Commit);
@@ -63,7 +60,6 @@ internal sealed class PassReporter<TDesired, TLive, TStep>(
         }
     }
 
-    /// <param name="isFirstPass">Whether the failed pass was the first pass with this target.</param>
     public void ReportFailure(Exception error, PassTarget<TDesired> target, bool isFirstPass, PassSchedule schedule)
     {
         var commit = target.Desired.Commit;
@@ -128,7 +124,6 @@ internal sealed class PassReporter<TDesired, TLive, TStep>(
             : entries;
     }
 
-    /// <summary>Records the duration of each step, and which members the step disrupts.</summary>
     private void RecordStep(Pass<TDesired, TLive, TStep> pass, ClusterReport report)
     {
         switch (pass.Decision)

@@ -6,7 +6,6 @@ namespace GitOpsOperator.Reconcile.Modules;
 /// The desired state for a cluster's reconcile passes. The reconcile loop replaces this object atomically, so that a pass never mixes two
 /// manifests.
 /// </summary>
-/// <param name="desired">The desired state from the active manifest.</param>
 /// <param name="holdReason">The reason why a newer manifest in Git is not active yet, or null if there is no newer manifest.</param>
 internal sealed class PassTarget<TDesired>(TDesired desired, Blocker? holdReason)
 {

@@ -34,7 +34,8 @@ internal sealed class RemainingSteps<TDesired, TLive, TStep>
     /// </summary>
     public ImmutableArray<string>? AdvancePlan(Pass<TDesired, TLive, TStep> pass)
     {
-        (var expected, _expected) = (_expected, null);
+        var expected = _expected;
+        _expected = null;
         if (expected is null || expected.Target != pass.Target || pass.IsPostponed)
         {
             return null;

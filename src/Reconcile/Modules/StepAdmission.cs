@@ -22,16 +22,8 @@ internal sealed class StepAdmission<TDesired, TLive, TStep>(
 
     private readonly DomainServices _services = domain.Services;
 
-    /// <summary>
-    /// Returns the reconcile pass with its original step if that step may run. Otherwise, the returned pass contains an alternative step or
-    /// the reason for waiting.
-    /// </summary>
     public Pass<TDesired, TLive, TStep> Admit(Pass<TDesired, TLive, TStep> pass) => CheckAdmission(CheckPolicy(pass));
 
-    /// <summary>
-    /// Renews the cluster's disruption slot after a completed step. A cluster needs one of a limited number of slots to make a disruptive
-    /// change. Releases the slot if the cluster has converged, or if its change is blocked or refused.
-    /// </summary>
     public void UpdateSlot(Pass<TDesired, TLive, TStep> pass)
     {
         if (pass.Outcome is StepOutcome.Done)
@@ -78,10 +70,6 @@ internal sealed class StepAdmission<TDesired, TLive, TStep>(
             ? domain.FindViolation(policy, pass.Target.Desired, pass.Live, step)
             : null;
 
-    /// <summary>
-    /// Checks whether <c>IAdmission</c> allows the step now. If the step is postponed, the operator runs an alternative step, waits, or
-    /// reports the cluster as blocked.
-    /// </summary>
     private Pass<TDesired, TLive, TStep> CheckAdmission(Pass<TDesired, TLive, TStep> pass)
     {
         if (pass.Decision is Decision<TStep>.Act(var step) && _services.Admission.Admit(CreateRequest(pass, step)) is { } denial)
@@ -130,7 +118,6 @@ internal sealed class StepAdmission<TDesired, TLive, TStep>(
         };
     }
 
-    /// <param name="secondBlocker">A second blocker to report together with the reason for waiting, or null if there is no second blocker.</param>
     private static Decision<TStep> CreateWaitDecision(Denied denial, Blocker? secondBlocker)
     {
         if (denial.Remediation is not { } remediation)

@@ -18,9 +18,6 @@ internal sealed class StepRunner<TDesired, TLive, TStep>(
 {
     private readonly DomainServices _services = domain.Services;
 
-    /// <summary>
-    /// Executes the step that a reconcile pass chose, if any. If the API server rejects a write, the returned pass contains a blocker.
-    /// </summary>
     public async Task<Pass<TDesired, TLive, TStep>> ExecuteAsync(Pass<TDesired, TLive, TStep> pass, CancellationToken cancellationToken)
     {
         if (pass.Decision is not Decision<TStep>.Act(var step))

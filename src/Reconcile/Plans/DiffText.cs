@@ -57,7 +57,7 @@ public static class DiffText
             if (diff.Lines.Length > remainingLines)
             {
                 var omitted = diff.Lines.Length - remainingLines;
-                yield return $"# and {omitted} more {(omitted == 1 ? "line" : "lines")}";
+                yield return $"# and {Plural.Format(omitted, "more line")}";
             }
 
             remainingLines -= diff.Lines.Length;

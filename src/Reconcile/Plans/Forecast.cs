@@ -21,7 +21,6 @@ public sealed record Forecast<TLive, TStep>(
     where TLive : class
     where TStep : IStep<TLive>;
 
-/// <summary>Computes plans by simulating a planner's decisions.</summary>
 public static class Forecast
 {
     /// <summary>
@@ -36,13 +35,11 @@ public static class Forecast
     /// </summary>
     private const int MaxDecisionsPerMember = 20;
 
-    /// <param name="apply">Returns the state immediately after a step.</param>
     /// <param name="advance">
     /// Returns the state after the next change that occurs without the operator, or the same instance if no such change is pending.
     /// </param>
     /// <param name="figures">Returns the values to show before and after a step, such as the quorum size.</param>
     /// <param name="size">The number of members or replicas. Set this parameter if a cluster can have thousands of them.</param>
-    /// <param name="isSuspended">Whether the manifest suspends all changes to the cluster.</param>
     /// <exception cref="InvalidOperationException">The planner exceeded the limit on decisions.</exception>
     public static Forecast<TLive, TStep> Simulate<TLive, TStep>(
         ClusterKey cluster,

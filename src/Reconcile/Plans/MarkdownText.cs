@@ -23,7 +23,6 @@ public static partial class MarkdownText
         return escaped.Replace("://", "&#58;//").Replace("www.", "www&#46;").ToString();
     }
 
-    /// <summary>Escapes text and shortens it to a maximum length.</summary>
     public static string Escape(string text, int maxLength)
     {
         if (text.Length <= maxLength)

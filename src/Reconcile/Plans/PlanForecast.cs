@@ -5,7 +5,6 @@ namespace GitOpsOperator.Reconcile.Plans;
 /// <summary>The plan for one cluster. The reconcile loop chooses its steps with the same planner that computed this plan.</summary>
 /// <param name="Source">The file and line of the manifest. Empty if the plan is unknown.</param>
 /// <param name="Change">The changed fields of the manifest, such as <c>size 3 -> 5</c>. Empty if no field has changed.</param>
-/// <param name="Assumptions">The conditions that the plan relies on.</param>
 /// <param name="Stop">The reason why the plan does not reach the desired state, or null if it does.</param>
 public sealed record PlanForecast(
     ClusterKey Cluster,
@@ -76,12 +75,11 @@ public sealed record PlanForecast(
     internal PlanForecast WithWarning(string warning) => this with { Warnings = Warnings.Add(warning) };
 }
 
-/// <summary>The numbers of members or replicas that a plan adds, removes, replaces and restarts.</summary>
 public readonly record struct PlanSummary(int Add, int Remove, int Replace, int Restart)
 {
     /// <param name="noun">The noun for the counted items, such as <c>member</c>.</param>
     public string Describe(string noun) =>
-        $"{Add} {(Add == 1 ? noun : $"{noun}s")} to add, {Remove} to remove, {Replace} to "
+        $"{Plural.Format(Add, noun)} to add, {Remove} to remove, {Replace} to "
         + $"replace{(Restart > 0 ? $", {Restart} to restart" : "")}";
 }
 

@@ -4,7 +4,6 @@ using System.Text.Json.Serialization;
 
 namespace GitOpsOperator.Reconcile.Plans;
 
-/// <summary>Renders plans as JSON.</summary>
 public static class PlanJson
 {
     private static readonly JsonSerializerOptions Options = new()

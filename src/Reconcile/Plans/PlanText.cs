@@ -53,7 +53,6 @@ public static class PlanText
         return text.Append($"\n{FormatSummary(plan)}\n").ToString();
     }
 
-    /// <summary>Returns the summary line.</summary>
     public static string FormatSummary(PlanForecast plan) =>
         plan switch
         {
@@ -64,7 +63,7 @@ public static class PlanText
             { Verdict: PlanVerdict.Unknown } => "Plan: unknown. The steps could not be computed.",
             { Steps.Length: 0 } => "Plan: waiting. No changes will be made yet.",
             { Summary: { Add: 0, Remove: 0, Replace: 0, Restart: 0 } } =>
-                $"Plan: {FormatCount(plan.Steps.Length, "step")}, no {plan.Noun}s to add, remove or replace{DescribeRemainder(plan)}.",
+                $"Plan: {Plural.Format(plan.Steps.Length, "step")}, no {plan.Noun}s to add, remove or replace{DescribeRemainder(plan)}.",
             _ => $"Plan: {plan.Summary.Describe(plan.Noun)}{DescribeRemainder(plan)}.",
         };
 
@@ -94,8 +93,6 @@ public static class PlanText
             PlanVerdict.ReportOnly => ". The remaining drift will not be corrected",
             _ => "",
         };
-
-    private static string FormatCount(int count, string noun) => count == 1 ? $"1 {noun}" : $"{count} {noun}s";
 
     private static void WriteSteps(StringBuilder text, PlanForecast plan)
     {
@@ -130,7 +127,7 @@ public static class PlanText
         var minorCount = plan.Steps.Length - majorSteps.Length;
         if (minorCount > 0)
         {
-            text.Append($"  {(majorSteps.Length > 0 ? "  and" : "~")} {FormatCount(minorCount, "bookkeeping step")}\n");
+            text.Append($"  {(majorSteps.Length > 0 ? "  and" : "~")} {Plural.Format(minorCount, "bookkeeping step")}\n");
         }
     }
 

@@ -2,13 +2,11 @@ using GitOpsOperator.Reconcile.Steps;
 
 namespace GitOpsOperator.Reconcile.Plans;
 
-/// <summary>The description of one step in a plan.</summary>
 /// <param name="Symbol"><c>+</c> for an addition, <c>~</c> for a change or <c>-</c> for a removal.</param>
 /// <param name="Kind">The step's kind, such as <c>PromoteLearner</c>.</param>
 /// <param name="Subject">The target of the step, such as <c>orders-3</c> or the cluster's name.</param>
 /// <param name="Sentence">The step as an imperative sentence without a period.</param>
 /// <param name="Figures">Values such as the quorum size before and after the step, in display order.</param>
-/// <param name="ClientImpact">The step's effect on clients.</param>
 /// <param name="Rollback">The way to undo the step, or null if the step is irreversible.</param>
 /// <param name="Minor">Whether the step only supports another step. Minor steps are counted but not listed.</param>
 public sealed record PlannedStep(
@@ -36,7 +34,6 @@ public sealed record PlannedStep(
     /// <summary>True if the step deletes data or cannot be undone.</summary>
     public bool IsPermanent => !Reversible || Risk == RiskClass.Data;
 
-    /// <param name="figures">Values such as the quorum size before and after the step.</param>
     public static PlannedStep FromStep<TLive>(IStep<TLive> step, TLive before, ImmutableArray<PlanFigure> figures)
     {
         var description = step.Describe(before);

@@ -1,7 +1,6 @@
 namespace GitOpsOperator.Reconcile.Plans;
 
 /// <summary>A monitor, rule or AlertmanagerConfig whose current manifest the operator does not apply because of an error.</summary>
-/// <param name="Message">The complete message for users.</param>
 public sealed record SkippedResource(string Message)
 {
     /// <summary>

@@ -3,9 +3,6 @@ using static GitOpsOperator.Reconcile.Plans.MarkdownText;
 
 namespace GitOpsOperator.Reconcile.Plans;
 
-/// <summary>
-/// Renders steps as a Markdown table. Each row shows values such as the quorum size, the effect on clients and how to undo the step.
-/// </summary>
 public static class StepTable
 {
     public static void Write(StringBuilder text, ImmutableArray<PlannedStep> steps)

@@ -1,7 +1,6 @@
 namespace GitOpsOperator.Reconcile.Plans;
 
 /// <summary>The diff of one section of a configuration file.</summary>
-/// <param name="Title">The name of the section.</param>
 /// <param name="Lines">
 /// The lines of a unified diff, without secrets. Each line starts with <c>+</c>, <c>-</c>, a space or <c>@@</c>.
 /// </param>

@@ -15,7 +15,6 @@ public interface IAlertRouter
 /// <summary>Reads routes from manifests alone, for the <c>explain KIND/NAME PATH</c> command.</summary>
 public interface IOfflineAlertRouter
 {
-    /// <param name="parsed">The parsed command line.</param>
     /// <returns>The routes, or null if the manifests do not produce a configuration.</returns>
     IAlertRoutes? ReadRoutes(ClusterDocument document, ParseResult parsed);
 }

@@ -48,7 +48,6 @@ internal static class PreviewMessages
             .Distinct()
             .Select(note => $"{char.ToUpperInvariant(note[0])}{note[1..]}.");
 
-    /// <param name="format">Formats one count.</param>
     public static string DescribeSeries(RulePreview rule, Func<long, string> format)
     {
         var (count, formerCount) = (rule.Series.Count, rule.Series.FormerCount);

@@ -6,7 +6,6 @@ internal sealed class PreviewRouting(IReadOnlyList<(PreviewedCluster Cluster, IA
     private readonly Dictionary<ClusterKey, Versions> _versions = [];
     private readonly Dictionary<AlertDestination, List<Versions>> _routersByDestination = [];
 
-    /// <summary>Returns the clusters whose routes the change modifies.</summary>
     public async Task<IReadOnlyList<ClusterKey>> ListChangedAsync(CancellationToken cancellationToken)
     {
         var changedClusters = new List<ClusterKey>();
@@ -34,7 +33,6 @@ internal sealed class PreviewRouting(IReadOnlyList<(PreviewedCluster Cluster, IA
         return clusters;
     }
 
-    /// <param name="isAfter">True to use the routes after the change, or false to use the routes before the change.</param>
     /// <exception cref="AlertRoutingException">The routes cannot be evaluated.</exception>
     public async Task<AlertRoute> RouteAsync(AlertRuleSet rules, AlertRule rule, bool isAfter, CancellationToken cancellationToken)
     {
@@ -51,8 +49,9 @@ internal sealed class PreviewRouting(IReadOnlyList<(PreviewedCluster Cluster, IA
 
             foreach (var (cluster, before, after) in destinationRouters)
             {
+                var tree = isAfter ? after : before;
                 routes.Add(
-                    (isAfter ? after : before) is { } tree
+                    tree is not null
                         ? await tree.RouteAsync(rule.Labels, cancellationToken)
                         : AlertRoute.CreateUnknown($"the receivers of {cluster} are unknown, because it has no valid configuration")
                 );

@@ -2,7 +2,6 @@ using GitOpsOperator.Reconcile.Plans;
 
 namespace GitOpsOperator.Reconcile.Preview;
 
-/// <summary>Renders a complete preview as plain text.</summary>
 public static class PreviewText
 {
     private const int AllNames = int.MaxValue;

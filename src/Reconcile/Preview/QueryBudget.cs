@@ -1,6 +1,5 @@
 namespace GitOpsOperator.Reconcile.Preview;
 
-/// <param name="QueryTimeout">The time limit for one query.</param>
 /// <param name="Timeout">The time limit for all queries. Routing has a separate limit of the same length.</param>
 public sealed record PreviewLimits(int MaxQueries, TimeSpan QueryTimeout, TimeSpan Timeout);
 

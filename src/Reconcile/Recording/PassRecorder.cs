@@ -19,7 +19,6 @@ public sealed partial class PassRecorder : IDisposable
     /// </summary>
     public const long MaxBytes = 64 * 1024 * 1024;
 
-    /// <summary>The JSON serializer settings for the lines of a recording.</summary>
     public static readonly JsonSerializerOptions Options = new()
     {
         DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingNull,
@@ -84,8 +83,6 @@ public sealed partial class PassRecorder : IDisposable
     private partial void LogWriteFailed(string file, string reason);
 }
 
-/// <summary>One reconcile pass in a recording.</summary>
-/// <param name="Cluster">The cluster's key.</param>
 /// <param name="Decision">The decision as text, starting with the rule ID.</param>
 /// <param name="Facts">The observation of the cluster, in a format that depends on the workload type.</param>
 public sealed record RecordedPass<TFacts>(DateTimeOffset At, string Cluster, string Decision, TFacts Facts);

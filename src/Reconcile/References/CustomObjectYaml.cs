@@ -42,19 +42,18 @@ public static partial class CustomObjectYaml
         }
 
         var text = Encoding.UTF8.GetString(buffer.WrittenSpan);
-        return Encoding.UTF8.GetBytes(
-            EscapeRegex()
-                .Replace(
-                    text,
-                    escape =>
-                        escape.Groups["high"] is not { Success: true, Value: var high }
-                            ? escape.Value
-                            : string.Create(
-                                CultureInfo.InvariantCulture,
-                                $"\\U{char.ConvertToUtf32(ParseCodeUnit(high), ParseCodeUnit(escape.Groups["low"].Value)):X8}"
-                            )
-                )
-        );
+        return Encoding.UTF8.GetBytes(EscapeRegex().Replace(text, ToYamlEscape));
+    }
+
+    private static string ToYamlEscape(Match escape)
+    {
+        if (!escape.Groups["high"].Success)
+        {
+            return escape.Value;
+        }
+
+        var codePoint = char.ConvertToUtf32(ParseCodeUnit(escape.Groups["high"].Value), ParseCodeUnit(escape.Groups["low"].Value));
+        return string.Create(CultureInfo.InvariantCulture, $"\\U{codePoint:X8}");
 
         static char ParseCodeUnit(string digits) => (char)int.Parse(digits, NumberStyles.HexNumber, CultureInfo.InvariantCulture);
     }

@@ -5,9 +5,6 @@ namespace GitOpsOperator.Reconcile.References;
 /// <summary>Builds the message for a referenced Secret or ConfigMap that the operator has no permission to read.</summary>
 public static class DeniedRead
 {
-    /// <summary>
-    /// Returns a message that names the object, the service account that the operator impersonates, and the missing permission.
-    /// </summary>
     /// <param name="secretsRole">The ClusterRole in <c>deploy/</c> that grants access to Secrets.</param>
     public static string Describe(ReferencedObject item, string secretsRole)
     {

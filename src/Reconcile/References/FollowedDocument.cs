@@ -54,15 +54,7 @@ public sealed record FollowedDocument(
             return null;
         }
 
-        try
-        {
-            return JsonSerializer.Deserialize<FollowedDocument>(content);
-        }
-        catch (JsonException)
-        {
-            // Treat a corrupted entry, for example after a manual edit, as missing.
-            return null;
-        }
+        return StoredJson.TryDeserialize<FollowedDocument>(content);
     }
 
     public byte[] Write() => JsonSerializer.SerializeToUtf8Bytes(this);

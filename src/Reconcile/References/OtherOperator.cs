@@ -14,7 +14,6 @@ namespace GitOpsOperator.Reconcile.References;
 /// has a name that this operator also needs.
 /// </summary>
 /// <param name="Name">The name that the other operator puts in the labels of its objects.</param>
-/// <param name="Group">The API group of the other operator's custom resources.</param>
 /// <param name="Plural">The plural name of the kind in API URLs.</param>
 /// <param name="MarkerAnnotation">An annotation that the other operator sets on its StatefulSets but not on its DaemonSets.</param>
 public sealed record OtherOperator(string Name, string Group, string Version, string Kind, string Plural, string MarkerAnnotation)
@@ -60,7 +59,6 @@ public sealed record OtherOperator(string Name, string Group, string Version, st
             client.CustomObjects.GetNamespacedCustomObjectAsync<CustomObject>(Group, Version, @namespace, Plural, name, cancellationToken)
         );
 
-    /// <summary>Returns whether the other operator created a Secret with this name.</summary>
     public async Task<bool> HasCreatedSecretAsync(
         IKubernetes client,
         string @namespace,
@@ -82,7 +80,8 @@ public sealed record OtherOperator(string Name, string Group, string Version, st
             null or OtherOperatorState.Released => null,
             OtherOperatorState.Unknown => new(
                 ReconcileBlockers.OtherOperatorActive,
-                $"cannot determine whether {Name} still manages {setNames}: this operator does not have permission to read {Kind} resources",
+                $"cannot determine whether {Name} still manages {setNames}: "
+                    + $"this operator does not have permission to read {Kind} resources",
                 $"Grant this operator permission to get {Plural} in API group {Group} (see the files in deploy/)"
             ),
             _ => new(
@@ -135,7 +134,6 @@ public sealed record OtherOperator(string Name, string Group, string Version, st
 /// <summary>A StatefulSet that belongs to another operator. A DaemonSet is also represented as a StatefulSet.</summary>
 public sealed record OperatedSet(V1StatefulSet Set, ImmutableArray<V1Pod> Pods, OtherOperatorState Hold);
 
-/// <summary>Whether another operator still manages its objects.</summary>
 public enum OtherOperatorState
 {
     /// <summary>The other operator's custom resource is paused or does not exist.</summary>

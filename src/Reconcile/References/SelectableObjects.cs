@@ -3,7 +3,6 @@ namespace GitOpsOperator.Reconcile.References;
 /// <summary>A snapshot of the Kubernetes objects that selectors in manifests can match.</summary>
 /// <param name="Objects">The valid objects.</param>
 /// <param name="Findings">The validation errors and warnings of all objects, including invalid objects.</param>
-/// <param name="NamespaceLabels">The labels of each namespace.</param>
 public sealed record SelectableObjects(
     ImmutableArray<ClusterDocument> Objects,
     ImmutableArray<Finding> Findings,
@@ -30,7 +29,6 @@ public sealed record SelectableObjects(
         };
 }
 
-/// <summary>Provides <see cref="SelectableObjects"/>.</summary>
 public interface ISelectableObjects
 {
     /// <summary>Whether objects in Kubernetes are watched. If false, only manifests in Git can be selected.</summary>

@@ -4,7 +4,6 @@ using k8s.Models;
 
 namespace GitOpsOperator.Reconcile.Rendering;
 
-/// <summary>The volume claim template of a StatefulSet.</summary>
 /// <param name="Name">The name of the template. A pod's PVC is named <c>NAME-POD</c>.</param>
 /// <param name="Kind">The volume's properties other than its size, as canonical text for comparison.</param>
 public sealed record ClaimTemplate(string Name, Quantity Size, string Kind)

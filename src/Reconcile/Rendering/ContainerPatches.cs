@@ -17,24 +17,17 @@ public static class ContainerPatches
         var patches = patchList
             .Items.Select(patch => (Name: patch["name"].Text ?? "", Patch: JsonNode.Parse(patch.ToString())!.AsObject()))
             .ToList();
-        return
-        [
-            .. rendered.Select(container =>
-                patches
-                    .Where(patch => patch.Name == container.Name)
-                    .Aggregate(
-                        container,
-                        (merged, patch) =>
-                            ParseContainer(StrategicMerge.Apply(JsonNode.Parse(KubernetesJson.Serialize(merged))!.AsObject(), patch.Patch))
-                    )
-            ),
-            .. patches
-                .Where(patch =>
-                    rendered.All(container => container.Name != patch.Name) && patch.Patch["image"]?.ToString() is { Length: > 0 }
-                )
-                .Select(patch => ParseContainer(StrategicMerge.Apply([], patch.Patch))),
-        ];
+        var patchedContainers = rendered.Select(container =>
+            patches.Where(patch => patch.Name == container.Name).Select(patch => patch.Patch).Aggregate(container, MergePatch)
+        );
+        var addedContainers = patches
+            .Where(patch => rendered.All(container => container.Name != patch.Name) && patch.Patch["image"]?.ToString() is { Length: > 0 })
+            .Select(patch => ParseContainer(StrategicMerge.Apply([], patch.Patch)));
+        return [.. patchedContainers, .. addedContainers];
     }
+
+    private static V1Container MergePatch(V1Container container, JsonObject patch) =>
+        ParseContainer(StrategicMerge.Apply(JsonNode.Parse(KubernetesJson.Serialize(container))!.AsObject(), patch));
 
     private static V1Container ParseContainer(JsonObject container) => KubernetesJson.Deserialize<V1Container>(container.ToJsonString());
 }

@@ -4,7 +4,6 @@ using k8s.Models;
 
 namespace GitOpsOperator.Reconcile.Rendering;
 
-/// <summary>Reads manifest fields that use native Kubernetes types.</summary>
 public static class KubernetesFields
 {
     /// <summary>

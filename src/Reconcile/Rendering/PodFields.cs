@@ -4,9 +4,6 @@ using static GitOpsOperator.Reconcile.Rendering.KubernetesFields;
 
 namespace GitOpsOperator.Reconcile.Rendering;
 
-/// <summary>
-/// Renders the pod settings that are common to the prometheus-operator kinds. These settings use the same field names as Kubernetes.
-/// </summary>
 public static class PodFields
 {
     /// <summary>A pod on the host network needs this DNS policy to resolve in-cluster names.</summary>
@@ -37,7 +34,6 @@ public static class PodFields
             InitContainers = spec["initContainers"].Exists ? [.. ContainerPatches.Apply([], spec["initContainers"])] : null,
         };
 
-    /// <summary>Renders the volumes of <c>secrets</c>, <c>configMaps</c> and <c>volumes</c>.</summary>
     public static IEnumerable<V1Volume> RenderVolumes(SpecNode spec)
     {
         foreach (var secret in spec["secrets"].Texts.Distinct())
@@ -64,7 +60,6 @@ public static class PodFields
         }
     }
 
-    /// <summary>Renders the main container's mounts for <c>secrets</c>, <c>configMaps</c> and <c>volumeMounts</c>.</summary>
     /// <param name="folder">The parent directory of the <c>secrets</c> and <c>configmaps</c> directories.</param>
     public static IEnumerable<V1VolumeMount> RenderMounts(SpecNode spec, string folder)
     {

@@ -26,6 +26,17 @@ public sealed partial class PodValidator(string[] containers, string[] ports, Ru
     /// <param name="parsedSpec">The same spec with the API server's defaults applied.</param>
     public void Check(Fields spec, SpecNode parsedSpec)
     {
+        CheckNames(spec, parsedSpec);
+        WarnOfTemplateWithoutSpec(spec, parsedSpec["storage"]);
+        CheckVolumes(spec);
+        CheckContainers(spec, "containers");
+        CheckContainers(spec, "initContainers");
+        CheckMetadata(spec, parsedSpec["podMetadata"]);
+        KubernetesFieldValidator.Check(spec, parsedSpec);
+    }
+
+    private void CheckNames(Fields spec, SpecNode parsedSpec)
+    {
         if (
             HasWebPort(parsedSpec)
             && parsedSpec["portName"].NonEmptyText is { } port
@@ -41,11 +52,8 @@ public sealed partial class PodValidator(string[] containers, string[] ports, Ru
             );
         }
 
-        if (
-            parsedSpec["mode"].Text != "DaemonSet"
-            && parsedSpec["serviceName"].NonEmptyText is { } service
-            && !VolumeName.IsDnsLabel(service)
-        )
+        var isStatefulSet = parsedSpec["mode"].Text != "DaemonSet";
+        if (isStatefulSet && parsedSpec["serviceName"].NonEmptyText is { } service && !VolumeName.IsDnsLabel(service))
         {
             spec.AddError("serviceName", $"invalid Service name {DisplayText.Quote(service)}. {DnsLabelHint}", DocumentRules.FieldValue);
         }
@@ -58,13 +66,6 @@ public sealed partial class PodValidator(string[] containers, string[] ports, Ru
                 DocumentRules.FieldValue
             );
         }
-
-        WarnOfTemplateWithoutSpec(spec, parsedSpec["storage"]);
-        CheckVolumes(spec);
-        CheckContainers(spec, "containers");
-        CheckContainers(spec, "initContainers");
-        CheckMetadata(spec, parsedSpec["podMetadata"]);
-        KubernetesFieldValidator.Check(spec, parsedSpec);
     }
 
     /// <summary>
@@ -100,7 +101,6 @@ public sealed partial class PodValidator(string[] containers, string[] ports, Ru
         }
     }
 
-    /// <summary>Validates the labels and annotations of the pods.</summary>
     private static void CheckMetadata(Fields spec, SpecNode metadata)
     {
         foreach (var kind in (string[])["labels", "annotations"])
@@ -111,9 +111,8 @@ public sealed partial class PodValidator(string[] containers, string[] ports, Ru
             }
 
             var fields = new Fields(pairs, $"spec.podMetadata.{kind}", spec.Findings);
-            foreach (
-                var key in pairs.Entries.Select(entry => entry.Key).Where(key => !key.Text.StartsWith(OwnPrefix, StringComparison.Ordinal))
-            )
+            var keys = pairs.Entries.Select(entry => entry.Key);
+            foreach (var key in keys.Where(key => !key.Text.StartsWith(OwnPrefix, StringComparison.Ordinal)))
             {
                 MetadataReader.CheckPair(fields, key, metadata[kind][key.Text].Text ?? "", isLabel: kind == "labels");
             }

@@ -16,7 +16,6 @@ public static class RenderedHash
 {
     private const int HashBytes = 8;
 
-    /// <summary>Adds the hash of an object to its annotations.</summary>
     public static T WithHash<T>(T rendered)
         where T : IKubernetesObject<V1ObjectMeta>
     {

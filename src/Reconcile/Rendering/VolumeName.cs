@@ -10,9 +10,6 @@ public static partial class VolumeName
 {
     public const int MaxLength = 63;
 
-    /// <summary>
-    /// Returns the name unchanged if it is valid. Otherwise, returns a sanitized prefix followed by a hash of the full name.
-    /// </summary>
     public static string From(string name)
     {
         if (IsDnsLabel(name))

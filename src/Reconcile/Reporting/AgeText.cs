@@ -19,8 +19,5 @@ public static class AgeText
             _ => $"{(int)age.TotalDays}d",
         };
 
-    /// <summary>
-    /// Formats the time that has elapsed between <c>since</c> and <c>now</c>. Returns an empty string if <c>since</c> is null.
-    /// </summary>
     public static string FormatSince(DateTimeOffset? since, DateTimeOffset now) => since is { } start ? Format(now - start) : "";
 }

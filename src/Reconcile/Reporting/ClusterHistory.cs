@@ -4,7 +4,6 @@ namespace GitOpsOperator.Reconcile.Reporting;
 /// The most recent events of one cluster. Each step, refused change and member failure is recorded once and passed to <c>notify</c>. Events
 /// for minor steps and for waiting are omitted. Consecutive events that report convergence are recorded as one entry.
 /// </summary>
-/// <param name="notify">Receives each new entry.</param>
 public sealed class ClusterHistory(Action<ClusterEvent> notify, TimeProvider time)
 {
     /// <summary>
@@ -16,7 +15,6 @@ public sealed class ClusterHistory(Action<ClusterEvent> notify, TimeProvider tim
     /// <summary>The entries, oldest first.</summary>
     public ImmutableArray<HistoryEntry> Entries { get; private set; } = [];
 
-    /// <summary>Restores the history that a previous operator process wrote.</summary>
     public void Restore(ImmutableArray<HistoryEntry> storedEntries) => Entries = [.. storedEntries.Concat(Entries).TakeLast(MaxEntries)];
 
     public void Add(ClusterEvent clusterEvent)

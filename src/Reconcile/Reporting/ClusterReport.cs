@@ -59,7 +59,6 @@ public sealed record ClusterReport
     /// <summary>The results of the health checks. They are not serialized, so other processes see only their conditions.</summary>
     public ImmutableArray<HealthResult> Health { get; init; } = [];
 
-    /// <summary>The conditions of the health checks.</summary>
     public IEnumerable<(HealthCheck Check, Condition Condition)> Checks =>
         from condition in Conditions
         let check = HealthCheck.Find(condition.Type)
@@ -87,8 +86,8 @@ public sealed record ClusterReport
     public ImmutableArray<SelectedResourceReport> SelectedResources { get; init; } = [];
 
     /// <summary>
-    /// The resources in <see cref="SelectedResources"/> that the operator skips because they are invalid. Each entry contains the resource's location,
-    /// name and error, with no trailing period.
+    /// The resources in <see cref="SelectedResources"/> that the operator skips because they are invalid. Each entry contains the
+    /// resource's location, name and error, with no trailing period.
     /// </summary>
     public ImmutableArray<SkippedResource> Skipped { get; init; } = [];
 
@@ -101,7 +100,6 @@ public sealed record ClusterReport
     /// <summary>The current step, or null if no step is in progress.</summary>
     public string? CurrentStep { get; init; }
 
-    /// <summary>When the current step began.</summary>
     public DateTimeOffset? StepSince { get; init; }
 
     /// <summary>The steps that will follow, as currently planned.</summary>
@@ -174,9 +172,6 @@ public sealed record ClusterReport
         }
     }
 
-    /// <summary>
-    /// The text of <see cref="Activity"/>, formatted for a table row. The number of skipped resources in <see cref="Skipped"/> is appended.
-    /// </summary>
     public string ActivityInTable
     {
         get
@@ -190,8 +185,7 @@ public sealed record ClusterReport
         }
     }
 
-    /// <summary>Formats the number of entries in <see cref="Skipped"/>.</summary>
-    public static string DescribeSkipped(int count) => $"{count} selected {(count == 1 ? "resource" : "resources")} rejected or skipped";
+    public static string DescribeSkipped(int count) => $"{Plural.Format(count, "selected resource")} rejected or skipped";
 
     /// <summary>
     /// Returns whether two reports are equal. Ignores the members' measured values, such as the data size, which differ at each
@@ -226,7 +220,6 @@ public sealed record ClusterReport
 
     private static MemberReport WithoutFigures(MemberReport member) => member with { Figures = [] };
 
-    /// <summary>Creates the report for a live cluster that no longer has a manifest.</summary>
     /// <param name="certificates">The certificates that the cluster needs to keep running, if any.</param>
     public static ClusterReport CreateOrphaned(ClusterKey cluster, params ImmutableArray<CertificateReport> certificates) =>
         new()
@@ -263,9 +256,6 @@ public sealed record ClusterReport
             Conditions = [new("Ready", null, "NotSeen", "The operator has not been able to observe the cluster yet")],
         };
 
-    /// <summary>
-    /// Returns the report after a failed reconcile pass. The report keeps the last observed state and marks the cluster as blocked.
-    /// </summary>
     public ClusterReport WithFailure(Exception error) =>
         WithBlocker(
             (error as MissingSpecException)?.Blocker
@@ -307,15 +297,13 @@ public sealed record ClusterReport
         }
 
         var note = $"A newer commit has not been applied yet: {hold.Reason}. {hold.Remediation}";
-        return Blocker is { } blocker
-            ? report with
-            {
-                Blocker = blocker with { Remediation = $"{blocker.Remediation}. {note}" },
-            }
-            : report with
-            {
-                Conditions = Conditions.Add(new(UpToDate, false, ConditionReason.FromRule(hold.Rule), note)),
-            };
+        if (Blocker is { } blocker)
+        {
+            return report with { Blocker = blocker with { Remediation = $"{blocker.Remediation}. {note}" } };
+        }
+
+        var outdated = new Condition(UpToDate, false, ConditionReason.FromRule(hold.Rule), note);
+        return report with { Conditions = Conditions.Add(outdated) };
     }
 
     /// <summary>If the newest manifest was rejected, returns the report with an <c>Accepted</c> condition that states the reason.</summary>
@@ -352,27 +340,17 @@ public sealed record ClusterReport
         return count == 0 && Drifts.Any(entry => entry.Fact.IsNotChecked) ? null : count;
     }
 
-    /// <summary>
-    /// Marks each drift entry as not being reverted if the drift mode or a pause prevents the operator from reverting drift.
-    /// </summary>
     /// <param name="pauseReason">The reason why all changes to the cluster are paused, or null if they are not paused.</param>
     public static ImmutableArray<DriftEntry> ExplainDrift(ImmutableArray<DriftEntry> entries, DriftMode mode, string? pauseReason)
     {
         var reason = pauseReason ?? (mode == DriftMode.Report ? "not corrected, because the drift mode is set to report" : null);
-        return reason is null
-            ? entries
-            :
-            [
-                .. entries.Select(entry =>
-                    entry is { ResolvedAt: null, Fact: { Class: DriftClass.Drift or DriftClass.Domain, IsAddition: false } }
-                        ? entry with
-                        {
-                            Action = reason,
-                            When = null,
-                        }
-                        : entry
-                ),
-            ];
+        return reason is null ? entries : [.. entries.Select(entry => WithUncorrectedReason(entry, reason))];
+    }
+
+    private static DriftEntry WithUncorrectedReason(DriftEntry entry, string reason)
+    {
+        var isCorrectable = entry is { ResolvedAt: null, Fact: { Class: DriftClass.Drift or DriftClass.Domain, IsAddition: false } };
+        return isCorrectable ? entry with { Action = reason, When = null } : entry;
     }
 
     /// <summary>

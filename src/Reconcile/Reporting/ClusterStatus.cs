@@ -3,8 +3,6 @@ using GitOpsOperator.Reconcile.Deciding;
 namespace GitOpsOperator.Reconcile.Reporting;
 
 /// <summary>Maintains the status of one cluster, including its last report, its history and its transition times.</summary>
-/// <param name="notify">Receives each new history entry.</param>
-/// <param name="onChanged">Called after each new report.</param>
 internal sealed class ClusterStatus(ClusterKey cluster, Action<ClusterEvent> notify, Action onChanged, TimeProvider time)
 {
     private readonly ClusterHistory _history = new(notify, time);
@@ -55,7 +53,6 @@ internal sealed class ClusterStatus(ClusterKey cluster, Action<ClusterEvent> not
         }
     }
 
-    /// <summary>Adds an event to the history.</summary>
     public void AddEvent(ClusterEvent clusterEvent) => _history.Add(clusterEvent);
 
     /// <summary>Adds a history event if the operator rejected the newest manifest. The event is not repeated for the same reason.</summary>
@@ -121,9 +118,6 @@ internal sealed class ClusterStatus(ClusterKey cluster, Action<ClusterEvent> not
         Publish(hold is null ? report : report.WithPendingCommit(hold));
     }
 
-    /// <summary>
-    /// Publishes that the cluster is blocked because its desired state is unknown. The report keeps the last observed state.
-    /// </summary>
     public void PublishMissingManifest(Blocker blocker)
     {
         RecordRefusal(blocker);

@@ -20,7 +20,6 @@ public sealed record Condition(string Type, bool? Status, string Reason, string 
     /// <summary>When the status last changed.</summary>
     public DateTimeOffset? Since { get; init; }
 
-    /// <summary>The status in the Kubernetes format: <c>True</c>, <c>False</c> or <c>Unknown</c>.</summary>
     public string StatusText =>
         Status switch
         {

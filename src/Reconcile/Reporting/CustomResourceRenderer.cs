@@ -53,18 +53,8 @@ public static class CustomResourceRenderer
             ["members"] = new JsonArray([.. report.Members.Select(RenderMember)]),
             ["conditions"] = new JsonArray([.. ListConditions(report).Select(condition => RenderCondition(condition, before, now))]),
         };
-        AddText(
-            status,
-            "version",
-            string.Join(
-                ", ",
-                report
-                    .Members.Select(member => member.Version)
-                    .Where(version => version != "unknown")
-                    .Distinct()
-                    .Order(StringComparer.Ordinal)
-            )
-        );
+        var versions = report.Members.Select(member => member.Version).Where(version => version != "unknown").Distinct();
+        AddText(status, "version", string.Join(", ", versions.Order(StringComparer.Ordinal)));
         AddText(status, "revision", report.Revision);
         AddText(status, "since", DriftTime.ToText(report.Since));
         AddText(status, "currentStep", report.CurrentStep);
@@ -90,7 +80,6 @@ public static class CustomResourceRenderer
     }
 
     /// <summary>Renders the status of a manually created custom resource that does not correspond to a cluster.</summary>
-    /// <param name="live">The live object.</param>
     /// <param name="message">A message that explains why the object has no effect and how to proceed.</param>
     public static JsonObject RenderUnmanagedStatus(CustomObject live, string message, DateTimeOffset now) =>
         new()
@@ -101,7 +90,6 @@ public static class CustomResourceRenderer
             ["conditions"] = new JsonArray(RenderCondition(new("Ready", false, "NotFromGit", message), live, now)),
         };
 
-    /// <param name="remediationField">The name of the field that contains the remediation.</param>
     private static JsonObject RenderBlocker(Blocker blocker, string remediationField) =>
         new()
         {
@@ -140,17 +128,14 @@ public static class CustomResourceRenderer
             return report.Conditions.Append(new("Drifted", null, "NotChecked", $"{uncheckedFact.Location}: {uncheckedFact.Action}"));
         }
 
-        return report.Conditions.Append(
-            new(
-                "Drifted",
-                drifts.Count > 0,
-                drifts.Count > 0 ? "DiffersFromGit" : "AsInGit",
-                drifts.Count > 0
-                    ? string.Join("; ", drifts.Take(3).Select(entry => entry.Fact.Location))
-                        + (drifts.Count > 3 ? $" and {drifts.Count - 3} more" : "")
-                    : "The live state matches Git"
-            )
-        );
+        if (drifts.Count == 0)
+        {
+            return report.Conditions.Append(new("Drifted", false, "AsInGit", "The live state matches Git"));
+        }
+
+        var locations = string.Join("; ", drifts.Take(3).Select(entry => entry.Fact.Location));
+        var omittedNote = drifts.Count > 3 ? $" and {drifts.Count - 3} more" : "";
+        return report.Conditions.Append(new("Drifted", true, "DiffersFromGit", locations + omittedNote));
     }
 
     private static JsonObject RenderMember(MemberReport member)

@@ -2,10 +2,8 @@ using GitOpsOperator.Reconcile.Deciding;
 
 namespace GitOpsOperator.Reconcile.Reporting;
 
-/// <summary>Computes the fields of a cluster's report that depend only on the planner's decision.</summary>
 public static class DecisionReport
 {
-    /// <param name="suspended">Whether the manifest suspends all changes to the cluster.</param>
     public static ClusterPhase GetPhase<TStep>(Decision<TStep> decision, bool suspended) =>
         decision switch
         {

@@ -13,7 +13,6 @@ public sealed partial class DecisionReporter<TStep>(ClusterKey cluster, Action<C
     private (string Text, string Commit)? _lastReported;
 
     /// <param name="waitReason">The reason why the step is incomplete, or null if it completed.</param>
-    /// <param name="commit">The commit of the manifest that the decision is based on.</param>
     public void Report(Decision<TStep> decision, Func<TStep, StepDescription> describe, string? waitReason, string commit) =>
         Report(CreateEvent(decision, describe, waitReason, commit), commit);
 
@@ -26,13 +25,7 @@ public sealed partial class DecisionReporter<TStep>(ClusterKey cluster, Action<C
 
     private void Report(ClusterEvent clusterEvent, string commit)
     {
-        if (
-            _lastReported is { } last
-            && (
-                last.Text == clusterEvent.Text
-                || (last.Commit == commit && VolatileText.EqualIgnoringVolatileParts(last.Text, clusterEvent.Text))
-            )
-        )
+        if (RepeatsLastEvent(clusterEvent.Text, commit))
         {
             return;
         }
@@ -46,55 +39,43 @@ public sealed partial class DecisionReporter<TStep>(ClusterKey cluster, Action<C
         notify(clusterEvent);
     }
 
-    private ClusterEvent CreateEvent(Decision<TStep> decision, Func<TStep, StepDescription> describe, string? waitReason, string commit)
-    {
-        switch (decision)
-        {
-            case Decision<TStep>.Act { Step: var step }:
-                var description = describe(step);
-                if (waitReason is null && description.Warning is { } warning)
-                {
-                    return new(cluster, ClusterEventKind.Warning, warning.Reason, warning.Text);
-                }
+    private bool RepeatsLastEvent(string text, string commit) =>
+        _lastReported is { } last
+        && (last.Text == text || (last.Commit == commit && VolatileText.EqualIgnoringVolatileParts(last.Text, text)));
 
-                return waitReason is not null
-                    ? new(
-                        cluster,
-                        ClusterEventKind.Waiting,
-                        StepKind.GetName(step),
-                        $"{description.Sentence}: not complete yet: {waitReason}"
-                    )
-                    : new(
-                        cluster,
-                        description.IsMinor ? ClusterEventKind.Bookkeeping : ClusterEventKind.Step,
-                        StepKind.GetName(step),
-                        description.Sentence
-                    );
-            case Decision<TStep>.Progress progress:
-                return new(cluster, ClusterEventKind.Waiting, "Waiting", $"waiting for {progress.Expected}");
-            case Decision<TStep>.Blocked { Cause: var blocker }:
-                return new(
-                    cluster,
-                    ClusterEventKind.Blocked,
-                    ConditionReason.FromRule(blocker.Rule),
-                    $"blocked by {blocker.Rule}: {blocker.Reason}. {blocker.Remediation}"
-                );
-            case Decision<TStep>.Refused { Cause: var blocker }:
-                return new(
-                    cluster,
-                    ClusterEventKind.Refused,
-                    ConditionReason.FromRule(blocker.Rule),
-                    $"refused by {blocker.Rule}: {blocker.Reason}. {blocker.Remediation}"
-                );
-            default:
-                return new(
-                    cluster,
-                    ClusterEventKind.Converged,
-                    "Converged",
-                    $"converged at {commit[..Math.Min(ShortCommitLength, commit.Length)]}"
-                );
+    private ClusterEvent CreateEvent(Decision<TStep> decision, Func<TStep, StepDescription> describe, string? waitReason, string commit) =>
+        decision switch
+        {
+            Decision<TStep>.Act { Step: var step } => CreateStepEvent(step, describe(step), waitReason),
+            Decision<TStep>.Progress progress => new(cluster, ClusterEventKind.Waiting, "Waiting", $"waiting for {progress.Expected}"),
+            Decision<TStep>.Blocked { Cause: var blocker } => CreateBlockerEvent(ClusterEventKind.Blocked, "blocked", blocker),
+            Decision<TStep>.Refused { Cause: var blocker } => CreateBlockerEvent(ClusterEventKind.Refused, "refused", blocker),
+            _ => new(
+                cluster,
+                ClusterEventKind.Converged,
+                "Converged",
+                $"converged at {commit[..Math.Min(ShortCommitLength, commit.Length)]}"
+            ),
+        };
+
+    private ClusterEvent CreateStepEvent(TStep step, StepDescription description, string? waitReason)
+    {
+        var stepName = StepKind.GetName(step);
+        if (waitReason is not null)
+        {
+            return new(cluster, ClusterEventKind.Waiting, stepName, $"{description.Sentence}: not complete yet: {waitReason}");
         }
+
+        if (description.Warning is { } warning)
+        {
+            return new(cluster, ClusterEventKind.Warning, warning.Reason, warning.Text);
+        }
+
+        return new(cluster, description.IsMinor ? ClusterEventKind.Bookkeeping : ClusterEventKind.Step, stepName, description.Sentence);
     }
+
+    private ClusterEvent CreateBlockerEvent(ClusterEventKind kind, string verb, Blocker blocker) =>
+        new(cluster, kind, ConditionReason.FromRule(blocker.Rule), $"{verb} by {blocker.Rule}: {blocker.Reason}. {blocker.Remediation}");
 
     [LoggerMessage(Level = LogLevel.Information, Message = "{Cluster}: {Decision}")]
     private partial void LogDecision(ClusterKey cluster, string decision);

@@ -12,7 +12,6 @@ public sealed record Incident(string Member, DateTimeOffset Lost, string Because
     /// </summary>
     public static readonly TimeSpan MinDuration = TimeSpan.FromSeconds(10);
 
-    /// <summary>Describes the incident in one line.</summary>
     public string Describe(DateTimeOffset now) =>
         $"{Member} was lost {AgeText.Format(now - Lost)} ago: {Because}"
         + (Ended is { } endedAt ? $" ({Outcome} after {AgeText.Format(endedAt - Lost)})" : "");

@@ -29,10 +29,8 @@ public static class ReportChange
 
         foreach (var member in report.Members)
         {
-            if (
-                before.Members.FirstOrDefault(previous => previous.Name == member.Name) is { } previous
-                && previous.Healthy != member.Healthy
-            )
+            var previous = before.Members.FirstOrDefault(other => other.Name == member.Name);
+            if (previous is not null && previous.Healthy != member.Healthy)
             {
                 return DescribeHealth(previous, member);
             }

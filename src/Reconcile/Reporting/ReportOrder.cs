@@ -1,6 +1,5 @@
 namespace GitOpsOperator.Reconcile.Reporting;
 
-/// <summary>Orders clusters for display.</summary>
 public static class ReportOrder
 {
     /// <summary>Puts the clusters that need attention first. Clusters of equal priority are sorted by name.</summary>

@@ -63,18 +63,20 @@ public static class ReportTimes
         return report with { CurrentStep = step, StepSince = step == before?.CurrentStep ? before.StepSince : now };
     }
 
-    private static Condition CarryOver(Condition condition, ClusterReport? before, TextStabilizer stabilizer, DateTimeOffset now) =>
-        before?.Conditions.FirstOrDefault(previous => previous.Type == condition.Type && previous.Status == condition.Status)
-            is { } previous
-            ? condition with
-            {
-                Since = previous.Since,
-                Message = stabilizer.Stabilize(previous.Message, condition.Message),
-            }
-            : condition with
-            {
-                Since = now,
-            };
+    private static Condition CarryOver(Condition condition, ClusterReport? before, TextStabilizer stabilizer, DateTimeOffset now)
+    {
+        var previous = before?.Conditions.FirstOrDefault(other => other.Type == condition.Type && other.Status == condition.Status);
+        if (previous is null)
+        {
+            return condition with { Since = now };
+        }
+
+        return condition with
+        {
+            Since = previous.Since,
+            Message = stabilizer.Stabilize(previous.Message, condition.Message),
+        };
+    }
 
     private static MemberReport CarryOver(
         MemberReport member,

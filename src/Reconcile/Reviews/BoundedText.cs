@@ -2,7 +2,6 @@ using System.Text;
 
 namespace GitOpsOperator.Reconcile.Reviews;
 
-/// <summary>Builds text with a maximum length, such as a pull request comment.</summary>
 public static class BoundedText
 {
     /// <summary>Appends pieces of text in order until the next piece would exceed the maximum length. A piece is never truncated.</summary>

@@ -64,8 +64,8 @@ internal static class ClusterReviewMarkdown
         }
 
         ClusterReview[] reviews = [clusters.First, .. clusters.Others];
-        return $"**{reviews.Length} clusters**: {Escape(string.Join(", ", reviews.Take(MaxNamed).Select(review => review.Cluster.ToString())))}"
-            + (reviews.Length > MaxNamed ? " …" : "");
+        var names = string.Join(", ", reviews.Take(MaxNamed).Select(review => review.Cluster.ToString()));
+        return $"**{reviews.Length} clusters**: {Escape(names)}" + (reviews.Length > MaxNamed ? " …" : "");
     }
 
     private static string DescribeChange(ClusterReview review) =>
@@ -92,17 +92,9 @@ internal static class ClusterReviewMarkdown
             _ => "not planned",
         };
 
-    /// <summary>Writes the changed fields, unless the cluster's table row already shows all of them.</summary>
     private static void WriteFields(StringBuilder text, ClusterReview review)
     {
-        if (
-            review.Fields.IsEmpty
-            || (
-                review.Change == DocumentChange.Changed
-                && review.Fields.Length <= MaxNamed
-                && review.Fields.All(field => (field.OldValue ?? "").Length <= 40 && (field.NewValue ?? "").Length <= 40)
-            )
-        )
+        if (review.Fields.IsEmpty || FitsInRow(review))
         {
             return;
         }
@@ -121,6 +113,11 @@ internal static class ClusterReviewMarkdown
             text.Append($"| and {review.Fields.Length - MaxFields} more | | |\n");
         }
     }
+
+    private static bool FitsInRow(ClusterReview review) =>
+        review.Change == DocumentChange.Changed
+        && review.Fields.Length <= MaxNamed
+        && review.Fields.All(field => (field.OldValue ?? "").Length <= 40 && (field.NewValue ?? "").Length <= 40);
 
     private static void WriteWarnings(StringBuilder text, PlanForecast plan)
     {
@@ -141,7 +138,6 @@ internal static class ClusterReviewMarkdown
         }
     }
 
-    /// <summary>Writes the added and removed files, followed by their line diffs.</summary>
     private static void WriteFiles(StringBuilder text, PlanForecast plan)
     {
         if (plan.Diffs.IsEmpty)
@@ -200,9 +196,7 @@ internal static class ClusterReviewMarkdown
                 + "</summary>\n"
         );
         StepTable.Write(text, steps);
-        text.Append(
-            minorCount > 0 ? $"\nPlus {Plural.Format(minorCount, "bookkeeping step")}.\n\n</details>\n" : "\n</details>\n"
-        );
+        text.Append(minorCount > 0 ? $"\nPlus {Plural.Format(minorCount, "bookkeeping step")}.\n\n</details>\n" : "\n</details>\n");
     }
 
     private static void WriteBlockers(StringBuilder text, PlanForecast plan)

@@ -2,7 +2,6 @@ namespace GitOpsOperator.Reconcile.Reviews;
 
 /// <summary>A group of clusters with identical changes, shown as one entry in a review.</summary>
 /// <param name="First">The cluster that represents the group.</param>
-/// <param name="Others">The other clusters in the group.</param>
 internal sealed record IdenticalChangeGroup(ClusterReview First, ImmutableArray<ClusterReview> Others)
 {
     /// <summary>Groups the clusters that have identical changes. The groups are ordered by their first cluster.</summary>
@@ -11,10 +10,6 @@ internal sealed record IdenticalChangeGroup(ClusterReview First, ImmutableArray<
             .GroupBy(ComputeGroupKey, StringComparer.Ordinal)
             .Select(group => new IdenticalChangeGroup(group.First(), [.. group.Skip(1)]));
 
-    /// <summary>
-    /// Returns the key by which clusters are grouped. The key contains the details that the review shows for the cluster, with the
-    /// cluster's name masked.
-    /// </summary>
     private static string ComputeGroupKey(ClusterReview review)
     {
         if (review is { Drift.IsEmpty: false } or { Plan.Diffs.IsEmpty: false } or { Approved: not null })

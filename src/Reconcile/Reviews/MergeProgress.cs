@@ -2,7 +2,6 @@ using GitOpsOperator.Reconcile.Deciding;
 
 namespace GitOpsOperator.Reconcile.Reviews;
 
-/// <summary>The progress of a merged pull request.</summary>
 /// <param name="MergeCommit">The commit on the target branch.</param>
 public sealed record MergeProgress(string MergeCommit, ImmutableArray<ClusterProgress> Clusters)
 {
@@ -16,7 +15,6 @@ public sealed record MergeProgress(string MergeCommit, ImmutableArray<ClusterPro
     public bool Done => Errors.IsEmpty && Clusters.All(cluster => cluster.IsFinished);
 }
 
-/// <param name="Summary">The summary from the cluster's report.</param>
 /// <param name="Step">The current step, or null if no step is in progress.</param>
 /// <param name="Blocker">The reason why the change cannot continue, or null if it is not blocked.</param>
 /// <param name="WorseThanReviewed">Whether the change stops earlier or is riskier than the reviewed plan.</param>

@@ -94,7 +94,6 @@ public static class PlanReview
         return regressions.Length == 0 ? null : string.Join("; ", regressions);
     }
 
-    /// <summary>Returns the blocker for a change whose plan is worse than the reviewed plan.</summary>
     public static Blocker CreateBlocker(ReviewedPlan reviewed, string regressions) =>
         new(
             ReconcileBlockers.WorseThanReviewed,

@@ -21,7 +21,6 @@ public static class ProgressMarkdown
     private const string DetailsStart = "\n<details><summary>The plan as it was reviewed</summary>\n\n";
     private const string DetailsEnd = "\n</details>";
 
-    /// <summary>Returns true if a pull request comment by the operator reports that the rollout is complete.</summary>
     public static bool IsDone(string text) => text.StartsWith(DonePrefix, StringComparison.Ordinal);
 
     /// <param name="reviewedPlan">
@@ -77,7 +76,8 @@ public static class ProgressMarkdown
     }
 
     private static string RenderRow(ClusterProgress cluster) =>
-        $"| {Escape(cluster.Cluster.ToString())} | {FormatStage(cluster.Stage)} | {Escape(cluster.Summary, 200)} | {FormatStep(cluster)} |\n";
+        $"| {Escape(cluster.Cluster.ToString())} | {FormatStage(cluster.Stage)} | "
+        + $"{Escape(cluster.Summary, 200)} | {FormatStep(cluster)} |\n";
 
     private static string RenderBlocker(ClusterProgress cluster)
     {
@@ -137,9 +137,7 @@ public static class ProgressMarkdown
 
     private static string FormatStep(ClusterProgress cluster)
     {
-        var remainingNote = cluster.Remaining.IsDefaultOrEmpty
-            ? ""
-            : $" ({Plural.Format(cluster.Remaining.Length, "step")} left)";
+        var remainingNote = cluster.Remaining.IsDefaultOrEmpty ? "" : $" ({Plural.Format(cluster.Remaining.Length, "step")} left)";
         return cluster.Step is { } step ? Escape(step, 300) + remainingNote : "";
     }
 }

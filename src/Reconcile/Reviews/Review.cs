@@ -55,7 +55,6 @@ public sealed record Review
     /// <summary>The monitors, rules and AlertmanagerConfigs that the operator would skip as a result of the pull request.</summary>
     public ImmutableArray<SkippedResource> Skipped => [.. Clusters.SelectMany(cluster => cluster.Skipped).Distinct()];
 
-    /// <summary>The steps of all clusters.</summary>
     public IEnumerable<PlannedStep> Steps => Clusters.SelectMany(cluster => cluster.Plan?.Steps ?? []);
 
     /// <summary>The overall verdict on the pull request. If several verdicts apply, the most severe one is returned.</summary>
@@ -80,7 +79,6 @@ public sealed record Review
         ExitCodes.From(Clusters.Select(cluster => cluster.Verdict).Append(Verdict).Select(ReviewVerdicts.ToCommandVerdict));
 }
 
-/// <param name="Paths">The affected paths, if any.</param>
 public sealed record ReviewBlocker(Blocker Cause, ImmutableArray<string> Paths)
 {
     public ReviewBlocker(BlockerRule rule, string reason, string remediation, ImmutableArray<string> paths)

@@ -2,7 +2,6 @@ using GitOpsOperator.Reconcile.Plans;
 
 namespace GitOpsOperator.Reconcile.Reviews;
 
-/// <summary>The links in the text of a review.</summary>
 /// <param name="File">Returns the URL of a line in the reviewed commit, or null if no URL is available.</param>
 /// <param name="Page">The URL of the operator's web UI, or null if it is not configured.</param>
 public sealed record ReviewLinks(Func<SourceLocation, string?> File, string? Page = null)

@@ -14,13 +14,13 @@ public static class ReviewMessages
     {
         var verdict = review.Verdict;
         var changedCount = review.Clusters.Length;
-        var total = FormatCount(changedCount, "changed cluster");
+        var total = Plural.Format(changedCount, "changed cluster");
         var affected = review.Clusters.Count(cluster => cluster.Verdict == verdict);
         return verdict switch
         {
             ReviewVerdict.Invalid when review.Blocker is { } blocker => DescribeBlocker(blocker),
-            ReviewVerdict.Invalid =>
-                $"Invalid: {FormatCount(review.Findings.Count(IsError), "error")} in the manifests. Invalid manifests will not be applied",
+            ReviewVerdict.Invalid => $"Invalid: {Plural.Format(review.Findings.Count(IsError), "error")} in the manifests. "
+                + "Invalid manifests will not be applied",
             ReviewVerdict.NothingToDo when changedCount == 0 => "No clusters are affected",
             ReviewVerdict.NothingToDo => $"No changes needed for {FormatClusterCount(review)}",
             ReviewVerdict.Refused when review.Clusters.Any(cluster => cluster.IsForbidden) =>
@@ -30,27 +30,26 @@ public static class ReviewMessages
             ReviewVerdict.Waits => $"Waiting: {affected} of {total} cannot be fully updated yet",
             ReviewVerdict.ReportOnly => $"Report only: no steps are planned, and drift remains on {affected} of {total}",
             ReviewVerdict.Suspended => $"Suspended: {affected} of {total} will not be updated until resumed{DescribeOtherSteps(review)}",
-            ReviewVerdict.LetsGo => $"Stops managing {affected} of {FormatCount(review.TotalClusters, "cluster")}, which will keep running"
-                + DescribeOtherSteps(review),
+            ReviewVerdict.LetsGo =>
+                $"Stops managing {affected} of {Plural.Format(review.TotalClusters, "cluster")}, which will keep running"
+                    + DescribeOtherSteps(review),
             ReviewVerdict.NeedsApproval => "Needs approval: "
                 + (review.HoldReason ?? $"{affected} of {total} would lose data, and the data loss has not been approved"),
             ReviewVerdict.Irreversible => $"Cannot be undone: {SummarizeSteps(review.Steps.Where(step => step.IsPermanent))}",
             ReviewVerdict.Outage => $"Outage: {SummarizeSteps(review.Steps.Where(step => step.Risk == RiskClass.Outage))}",
             ReviewVerdict.Unplanned => $"Valid: {FormatClusterCount(review)} changed, but not checked against the live state",
-            ReviewVerdict.Safe => $"Safe: {FormatCount(CountSteps(review.Clusters), "step")} for {FormatClusterCount(review)}",
+            ReviewVerdict.Safe => $"Safe: {Plural.Format(CountSteps(review.Clusters), "step")} for {FormatClusterCount(review)}",
             _ => throw new ArgumentOutOfRangeException(nameof(review), verdict, "Unknown review verdict"),
         };
     }
 
-    public static string FormatCount(int count, string noun) => count == 1 ? $"1 {noun}" : $"{count} {noun}s";
-
-    internal static string DescribeSkipped(int count) => $"{FormatCount(count, "manifest")} would be skipped because of errors";
+    internal static string DescribeSkipped(int count) => $"{Plural.Format(count, "manifest")} would be skipped because of errors";
 
     private static string DescribeOtherSteps(Review review)
     {
         var verdict = review.Verdict;
         var steps = CountSteps(review.Clusters.Where(cluster => cluster.Verdict != verdict));
-        return steps > 0 ? $". Also runs {FormatCount(steps, "step")} on other clusters" : "";
+        return steps > 0 ? $". Also runs {Plural.Format(steps, "step")} on other clusters" : "";
     }
 
     private static string DescribeBlocker(ReviewBlocker blocker) =>
@@ -60,17 +59,23 @@ public static class ReviewMessages
 
     /// <summary>Summarizes the files in one line, because a commit status cannot display a list.</summary>
     private static string SummarizeFiles(ImmutableArray<string> paths) =>
-        paths is [var first, .. var others]
-            ? $"{first}{(others.Length > 0 ? $" and {FormatCount(others.Length, "more file")}" : "")}"
-            : "a file";
+        paths switch
+        {
+            [] => "a file",
+            [var path] => path,
+            _ => $"{paths[0]} and {Plural.Format(paths.Length - 1, "more file")}",
+        };
 
     private static string FormatClusterCount(Review review) =>
-        $"{review.Clusters.Length} of {FormatCount(review.TotalClusters, "cluster")}";
+        $"{review.Clusters.Length} of {Plural.Format(review.TotalClusters, "cluster")}";
 
     private static string SummarizeSteps(IEnumerable<PlannedStep> steps) =>
-        steps.ToArray() is [var first, .. var others]
-            ? $"{first.Sentence}{(others.Length > 0 ? $" (and {FormatCount(others.Length, "more step")})" : "")}"
-            : throw new ArgumentException("This verdict requires at least one step", nameof(steps));
+        steps.ToArray() switch
+        {
+            [] => throw new ArgumentException("This verdict requires at least one step", nameof(steps)),
+            [var step] => step.Sentence,
+            [var first, .. var others] => $"{first.Sentence} (and {Plural.Format(others.Length, "more step")})",
+        };
 
     private static int CountSteps(IEnumerable<ClusterReview> clusters) => clusters.Sum(cluster => cluster.Plan?.MajorSteps.Count() ?? 0);
 

@@ -68,7 +68,6 @@ public enum MergeAdvice
     DoNotMerge,
 }
 
-/// <summary>The consequences of each verdict.</summary>
 public static class ReviewVerdicts
 {
     public static MergeAdvice ToAdvice(this ReviewVerdict verdict) => GetConsequences(verdict).Advice;

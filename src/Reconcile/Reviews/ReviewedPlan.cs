@@ -14,9 +14,6 @@ namespace GitOpsOperator.Reconcile.Reviews;
 /// </param>
 /// <param name="LosesData">Whether any step permanently lost data.</param>
 /// <param name="Irreversible">The number of steps that could not be undone.</param>
-/// <param name="Remove">The number of removed members.</param>
-/// <param name="Replace">The number of replaced members.</param>
-/// <param name="Restart">The number of restarted members.</param>
 public sealed record ReviewedPlan(
     [property: JsonPropertyName("ReviewedIn")] string ReviewedIn,
     [property: JsonPropertyName("Completes")] bool Completes,

@@ -3,7 +3,6 @@ using GitOpsOperator.Reconcile.Steps;
 
 namespace GitOpsOperator.Reconcile.Reviews;
 
-/// <summary>Describes the risk of a change in a few words.</summary>
 internal static class RiskMessages
 {
     private const int MaxNamed = 3;

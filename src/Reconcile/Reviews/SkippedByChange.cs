@@ -20,7 +20,6 @@ public static class SkippedByChange
         return [.. after.Where(resource => !skippedBefore.Contains(WithoutLocation(resource))).Union(FindEdited(changes, after))];
     }
 
-    /// <summary>Returns the resources that are edited by the change and are skipped by the operator.</summary>
     public static ImmutableArray<SkippedResource> FindEdited(ImmutableArray<FieldChange> changes, ImmutableArray<SkippedResource> skipped)
     {
         var editedNames = changes.Where(field => field.NewValue is not null).Select(field => field.Resource).OfType<string>().ToHashSet();

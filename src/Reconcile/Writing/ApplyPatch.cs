@@ -4,7 +4,6 @@ using k8s.Models;
 
 namespace GitOpsOperator.Reconcile.Writing;
 
-/// <summary>Serializes objects for server-side apply.</summary>
 public static partial class ApplyPatch
 {
     /// <summary>

@@ -10,8 +10,8 @@ namespace GitOpsOperator.Reconcile.Writing;
 
 /// <summary>
 /// Writes objects to Kubernetes. Each method reads the object first and changes the object only if this operator owns it. The only
-/// exception is a StatefulSet or DaemonSet that another operator no longer manages (see <see cref="AdoptPodsAsync{T}"/>). After a write, the
-/// method waits for the watch cache to catch up, so that the next observation includes the result.
+/// exception is a StatefulSet or DaemonSet that another operator no longer manages (see <see cref="AdoptPodsAsync{T}"/>). After a write,
+/// the method waits for the watch cache to catch up, so that the next observation includes the result.
 /// </summary>
 public sealed partial class OwnedObjects(IKubernetes client, KubernetesView view, ILeadership leadership, TimeProvider time)
 {
@@ -20,7 +20,6 @@ public sealed partial class OwnedObjects(IKubernetes client, KubernetesView view
 
     private readonly WatchCatchUp _watches = new(time);
 
-    /// <summary>The kinds of objects that can be written.</summary>
     public WritableKinds Kinds { get; } = new(client, view);
 
     /// <summary>
@@ -60,7 +59,6 @@ public sealed partial class OwnedObjects(IKubernetes client, KubernetesView view
     /// <param name="uid">
     /// The UID of the object to delete. Pass null for a stateless object, which is safe to delete even if it has been recreated.
     /// </param>
-    /// <param name="orphanDependents">Whether to orphan the object's dependents instead of deleting them.</param>
     public async Task DeleteAsync<T>(
         WritableKind<T> kind,
         ObjectKey key,

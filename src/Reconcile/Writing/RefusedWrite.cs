@@ -29,7 +29,6 @@ public static class RefusedWrite
     private const string CorrectTheField = "Correct the rejected field in the manifest. The operator retries automatically";
 
     /// <summary>Returns the blocker for a rejected write, or null if the error does not need a user's intervention.</summary>
-    /// <param name="namespaceName">The cluster's namespace.</param>
     public static Blocker? FindBlocker(KubernetesCallException error, string namespaceName) =>
         error.StatusCode switch
         {

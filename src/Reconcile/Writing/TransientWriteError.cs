@@ -2,7 +2,6 @@ using System.Net;
 
 namespace GitOpsOperator.Reconcile.Writing;
 
-/// <summary>Recognizes write errors that are expected during normal operation.</summary>
 public static class TransientWriteError
 {
     /// <summary>

@@ -19,7 +19,6 @@ public sealed record ApiCollection(ApiResource Resource, string? Namespace = nul
     /// <summary>True if only the metadata of the objects is requested, as PartialObjectMetadata.</summary>
     public bool MetadataOnly { get; init; }
 
-    /// <summary>Restricts the collection to the objects whose owner label matches <c>owner</c>.</summary>
     internal ApiCollection WithOwner(OwnerId owner) => this with { LabelSelector = $"{ObjectLabels.Owner}={owner.Label}" };
 
     internal string BuildListPath(string? continueToken) => BuildPath(("limit", FormatNumber(PageSize)), ("continue", continueToken));

@@ -4,7 +4,6 @@ using System.Text.Json;
 
 namespace GitOpsOperator.Drift.Cache;
 
-/// <summary>Classifies network errors, server errors and malformed responses.</summary>
 public static class ApiErrors
 {
     /// <summary>

@@ -6,7 +6,6 @@ using k8s.Models;
 
 namespace GitOpsOperator.Drift.Cache;
 
-/// <summary>One page of the response to a Kubernetes list request.</summary>
 /// <param name="Version">The resource version of the whole list, or null if the server did not send it.</param>
 /// <param name="Continue">The token for the next page, or null on the last page.</param>
 public sealed record ApiPage<T>(IReadOnlyList<T> Items, string? Version, string? Continue);

@@ -1,6 +1,5 @@
 namespace GitOpsOperator.Drift.Cache;
 
-/// <summary>A Kubernetes kind and its path on the API server.</summary>
 /// <param name="Group">The API group, which is empty for the core group.</param>
 /// <param name="Plural">The plural name of the kind, as used in URLs.</param>
 public sealed record ApiResource(string Kind, string Group, string Version, string Plural)
@@ -11,7 +10,6 @@ public sealed record ApiResource(string Kind, string Group, string Version, stri
     /// </summary>
     public bool MayBeMissing { get; init; }
 
-    /// <summary>True if the kind is cluster-scoped. False if it is namespaced.</summary>
     public bool IsClusterScoped { get; init; }
 
     /// <param name="namespace">The namespace, or null for all namespaces or a cluster-scoped kind.</param>
@@ -24,7 +22,6 @@ public sealed record ApiResource(string Kind, string Group, string Version, stri
     }
 }
 
-/// <summary>The built-in kinds that the operator uses.</summary>
 public static class ApiResources
 {
     public static readonly ApiResource StatefulSets = new("StatefulSet", "apps", "v1", "statefulsets");

@@ -8,7 +8,6 @@ namespace GitOpsOperator.Drift.Cache;
 /// Fetches full objects one at a time when a watch provides only their metadata. Such fetches are rare and are mainly needed for objects
 /// whose owner label was removed.
 /// </summary>
-/// <param name="onFetched">A callback that receives each fetched object.</param>
 public sealed partial class BodyReader<T>(ReflectorFactory reflectors, ApiResource resource, Action<ObjectKey, T> onFetched)
     where T : class, IKubernetesObject<V1ObjectMeta>
 {

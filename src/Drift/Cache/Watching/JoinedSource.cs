@@ -37,14 +37,8 @@ public sealed class JoinedSource<T> : IObjectSource
         _ownerLabel = owner.Label;
         _content = content;
         _publish = publish;
-        _names = reflectors.Create<T>(
-            collection with
-            {
-                MetadataOnly = true,
-            },
-            Pruning.KeepNameAndOwner,
-            item => PublishIfChanged(ObjectKey.From(item), item)
-        );
+        var metadataCollection = collection with { MetadataOnly = true };
+        _names = reflectors.Create<T>(metadataCollection, Pruning.KeepNameAndOwner, item => PublishIfChanged(ObjectKey.From(item), item));
         _owned = content.OwnedObjects
             ? reflectors.Create<T>(
                 collection.WithOwner(owner),

@@ -13,7 +13,6 @@ namespace GitOpsOperator.Drift.Cache;
 /// </summary>
 /// <param name="prune">Returns the part of an object to keep. Called as soon as the object is received.</param>
 /// <param name="onChanged">Called for each added, changed or deleted object, after the copy has been updated.</param>
-/// <param name="maxAge">The maximum cache age.</param>
 public sealed partial class Reflector<T>(
     ApiReader reader,
     ApiLiveness liveness,
@@ -49,7 +48,6 @@ public sealed partial class Reflector<T>(
     /// <summary>False if the API server does not serve this kind, for example because its CRD is not installed.</summary>
     public bool Served => _served;
 
-    /// <summary>An immutable snapshot of all objects.</summary>
     public CollectionSnapshot Snapshot => _snapshot;
 
     /// <summary>The age of the cached objects. If the API server does not serve the kind, the cache always counts as up to date.</summary>
@@ -203,9 +201,8 @@ public sealed partial class Reflector<T>(
         var hasPings = _freshness.IsPinged;
         try
         {
-            await foreach (
-                var line in reader.WatchAsync<T>(collection, _resumeVersion!, _timeouts.GetDuration(hasPings), OnOpened, cancellation.Token)
-            )
+            var lines = reader.WatchAsync<T>(collection, _resumeVersion!, _timeouts.GetDuration(hasPings), OnOpened, cancellation.Token);
+            await foreach (var line in lines)
             {
                 idleTimeout.CancelAfter(_timeouts.GetIdleTimeout(hasPings));
                 _freshness.RecordResponse();
@@ -242,7 +239,6 @@ public sealed partial class Reflector<T>(
         onChanged(item);
     }
 
-    /// <summary>The content of a collection at one point in time.</summary>
     /// <param name="Version">The resource version of the last event, or null if the collection has never been listed.</param>
     public sealed record CollectionSnapshot(ImmutableDictionary<ObjectKey, T> Objects, string? Version);
 

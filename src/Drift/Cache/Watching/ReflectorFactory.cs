@@ -5,13 +5,10 @@ using Microsoft.Extensions.Logging;
 namespace GitOpsOperator.Drift.Cache;
 
 /// <summary>Creates reflectors that share the process's API server connection.</summary>
-/// <param name="MaxAge">The maximum cache age.</param>
 public sealed record ReflectorFactory(ApiReader Reader, ApiLiveness Liveness, TimeSpan MaxAge, TimeProvider Time, ILogger Logger)
 {
     private readonly MissingKinds _missingKinds = new(Logger);
 
-    /// <param name="prune">Returns the part of an object to keep.</param>
-    /// <param name="onChanged">Called for each object that was added, changed or deleted.</param>
     public Reflector<T> Create<T>(ApiCollection collection, Func<T, T> prune, Action<T> onChanged)
         where T : class, IKubernetesObject<V1ObjectMeta> =>
         new(Reader, Liveness, collection, prune, onChanged, MaxAge, Time, _missingKinds, Logger);

@@ -27,7 +27,6 @@ public sealed class StreamFreshness(ApiLiveness liveness, TimeProvider time)
         }
     }
 
-    /// <summary>Records that the whole collection was listed.</summary>
     public void RecordListed()
     {
         lock (_lock)
@@ -71,6 +70,6 @@ public sealed class StreamFreshness(ApiLiveness liveness, TimeProvider time)
     private TimeSpan ComputeAge()
     {
         var idleTime = time.GetElapsedTime(_lastResponseAt);
-        return !_open || !_pinged ? idleTime : TimeSpan.FromTicks(Math.Min(idleTime.Ticks, liveness.TimeSinceResponse.Ticks));
+        return _open && _pinged ? TimeSpan.FromTicks(Math.Min(idleTime.Ticks, liveness.TimeSinceResponse.Ticks)) : idleTime;
     }
 }

@@ -5,7 +5,6 @@ using k8s.Models;
 
 namespace GitOpsOperator.Drift.Cache;
 
-/// <summary>One event of a watch.</summary>
 public sealed record WatchLine<T>(WatchEventType Type, T Item)
     where T : class, IKubernetesObject<V1ObjectMeta>
 {

@@ -35,6 +35,5 @@ public readonly record struct WatchTimeouts(TimeSpan MaxAge)
         return half > MinDuration ? half : MinDuration;
     }
 
-    /// <summary>How long the watch may be idle before the operator aborts it.</summary>
     public TimeSpan GetIdleTimeout(bool hasPings) => hasPings ? MaxIdleTime : GetDuration(hasPings) + (MaxAge / 4);
 }

@@ -45,7 +45,6 @@ public sealed class WatchedConfigMap
 
     public Task WaitSyncedAsync(CancellationToken cancellationToken) => _reflector.Synced.WaitAsync(cancellationToken);
 
-    /// <summary>Waits until the ConfigMap meets a condition.</summary>
     public async Task WaitAsync(Func<V1ConfigMap?, bool> condition, CancellationToken cancellationToken)
     {
         while (true)
