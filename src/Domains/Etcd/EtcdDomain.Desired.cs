@@ -37,7 +37,6 @@ public sealed partial class EtcdDomain
                 : null,
         };
 
-    /// <inheritdoc/>
     protected override EtcdDesired BuildDesired(ClusterDocument document, DocumentSource source, EtcdDesired? before)
     {
         var desired = CreateDesired(Services.Owner, (EtcdClusterDocument)document, source).WithHistory(before) with
@@ -54,18 +53,10 @@ public sealed partial class EtcdDomain
             };
         }
 
-        return
-            source.IsDraft
-            && _observer.FindRecord(document.Key, Services.Owner)?.Accepted is { } accepted
-            && accepted.Spec == desired.Source.Spec
-            ? desired with
-            {
-                Source = accepted,
-            }
-            : desired;
+        var accepted = source.IsDraft ? _observer.FindRecord(document.Key, Services.Owner)?.Accepted : null;
+        return accepted is not null && accepted.Spec == desired.Source.Spec ? desired with { Source = accepted } : desired;
     }
 
-    /// <inheritdoc/>
     protected override EtcdDesired? LoadAccepted(ClusterKey cluster, DocumentSource source)
     {
         if (_observer.FindRecord(cluster, Services.Owner) is not { } record)
@@ -92,15 +83,12 @@ public sealed partial class EtcdDomain
         };
     }
 
-    /// <inheritdoc/>
     protected override Finding? FindViolation(DocumentPolicy policy, EtcdDesired accepted, EtcdLive live, EtcdStep step) =>
         new EtcdPolicy(policy, accepted, live).FindViolation(step);
 
-    /// <inheritdoc/>
     protected override PolicyViolations ValidateStoredManifest(DocumentPolicy policy, EtcdDesired accepted, EtcdLive live) =>
         new EtcdPolicy(policy, accepted, live).EvaluateAccepted();
 
-    /// <inheritdoc/>
     protected override EtcdLive WithPolicyViolations(DocumentPolicy policy, EtcdDesired accepted, EtcdLive live) =>
         new EtcdPolicy(policy, accepted, live).MarkRefused(EtcdHashes.Rendered);
 

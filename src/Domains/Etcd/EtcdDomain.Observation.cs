@@ -11,7 +11,6 @@ namespace GitOpsOperator.Domains.Etcd;
 
 public sealed partial class EtcdDomain
 {
-    /// <inheritdoc/>
     protected override async Task<EtcdLive> ObserveAsync(EtcdDesired desired, CancellationToken cancellationToken)
     {
         EnsureSecretAccess(desired, desired.Spec.Tls is not null);
@@ -27,7 +26,6 @@ public sealed partial class EtcdDomain
         return await AddManifestFactsAsync(desired, HistoryChoice.MaskDiscarded(desired, live), cancellationToken);
     }
 
-    /// <summary>Adds the facts that depend on the manifest to an observation.</summary>
     private async Task<EtcdLive> AddManifestFactsAsync(EtcdDesired desired, EtcdLive live, CancellationToken cancellationToken)
     {
         // The drift detection reads requested restarts, and finds further pods to restart.
@@ -57,31 +55,19 @@ public sealed partial class EtcdDomain
     }
 
     /// <summary>Marks the members that run with a manual edit, or for which a user has requested a restart.</summary>
-    private EtcdLive WithRestarts(EtcdDesired desired, EtcdLive live) =>
-        live with
-        {
-            Members =
-            [
-                .. live.Members.Select(member =>
-                    member.Pod is { } pod
-                        ? member with
-                        {
-                            Pod = pod with
-                            {
-                                IsRestartDue =
-                                    Services.Restarts.IsDue(live.Cluster, desired.RestartBefore, pod.CreatedAt)
-                                    || (
-                                        desired.Mode == DriftMode.Correct
-                                        && live.Drifts.Any(fact =>
-                                            !fact.AwaitsRevert && fact.PodToRestart == new EtcdNames(live.Cluster).GetPodName(member.Index)
-                                        )
-                                    ),
-                            },
-                        }
-                        : member
-                ),
-            ],
-        };
+    private EtcdLive WithRestarts(EtcdDesired desired, EtcdLive live)
+    {
+        return live with { Members = [.. live.Members.Select(MarkRestart)] };
+
+        MemberLive MarkRestart(MemberLive member) =>
+            member.Pod is { } pod ? member with { Pod = pod with { IsRestartDue = IsRequested(pod) || RunsWithEdit(member) } } : member;
+
+        bool IsRequested(PodLive pod) => Services.Restarts.IsDue(live.Cluster, desired.RestartBefore, pod.CreatedAt);
+
+        bool RunsWithEdit(MemberLive member) =>
+            desired.Mode == DriftMode.Correct
+            && live.Drifts.Any(fact => !fact.AwaitsRevert && fact.PodToRestart == new EtcdNames(live.Cluster).GetPodName(member.Index));
+    }
 
     /// <summary>
     /// Throws if the cluster uses TLS and the operator cannot access Secrets. Without a client certificate, the operator would mistake
@@ -95,7 +81,6 @@ public sealed partial class EtcdDomain
         }
     }
 
-    /// <summary>Sets <c>NamespaceMissing</c> if the cluster has not been created yet and its namespace does not exist.</summary>
     private async Task<EtcdLive> WithNamespaceAsync(EtcdDesired desired, EtcdLive live, CancellationToken cancellationToken) =>
         live is { Record: null, RecordError: null, Members.IsEmpty: true } && !desired.Spec.Suspend
             ? live with
@@ -117,10 +102,8 @@ public sealed partial class EtcdDomain
             ? await ObserveAfterElectionAsync(desired, cancellationToken)
             : await AddManifestFactsAsync(desired, lastObserved, cancellationToken);
 
-    /// <inheritdoc/>
     protected override ImmutableArray<DriftFact> GetDrifts(EtcdLive live) => live.Drifts;
 
-    /// <inheritdoc/>
     protected override EtcdLive WithDrifts(EtcdLive live, ImmutableArray<DriftFact> drifts) => live with { Drifts = drifts };
 
     /// <summary>

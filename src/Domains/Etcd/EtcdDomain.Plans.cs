@@ -14,23 +14,16 @@ public sealed partial class EtcdDomain
     /// <summary>Replaces the fault analysis of plans in simulations, which compute too many plans to analyze each one.</summary>
     internal Func<EtcdDesired, EtcdLive, PlanForecast, PlanForecast>? FaultAnalysisOverride { get; set; }
 
-    /// <inheritdoc/>
     protected override PlanForecast Plan(EtcdDesired desired, EtcdLive live)
     {
         var plan = EtcdForecast.ComputePlan(desired, live);
-        return live.Record is { FitsQuota: false, Deleted: null } && EtcdSizingAdvice.DescribeUnfittedQuota(desired.Spec) is { } warning
-            ? plan with
-            {
-                Warnings = plan.Warnings.Add(warning),
-            }
-            : plan;
+        var warning = live.Record is { FitsQuota: false, Deleted: null } ? EtcdSizingAdvice.DescribeUnfittedQuota(desired.Spec) : null;
+        return warning is null ? plan : plan with { Warnings = plan.Warnings.Add(warning) };
     }
 
-    /// <inheritdoc/>
     protected override PlanForecast AnalyzeFaults(EtcdDesired desired, EtcdLive live, PlanForecast plan) =>
         FaultAnalysisOverride?.Invoke(desired, live, plan) ?? _faultChecks.Check(desired, live, plan, EtcdHashes.Rendered);
 
-    /// <inheritdoc/>
     protected override async Task<ImmutableArray<PlanForecast>> PlanAfterLossAsync(
         Loss loss,
         EtcdDesired desired,

@@ -97,10 +97,8 @@ public sealed partial class EtcdDomain : ClusterDomain<EtcdDesired, EtcdLive, Et
         _nodes = new(services.Kubernetes, canReadNodes: !services.Cache.IsNamespaced);
     }
 
-    /// <inheritdoc/>
     public override string Domain => "etcd";
 
-    /// <inheritdoc/>
     public override ImmutableArray<Func<CancellationToken, Task>> BackgroundTasks => [ProtectFromPruningAsync];
 
     private Task ProtectFromPruningAsync(CancellationToken cancellationToken) =>
@@ -113,19 +111,15 @@ public sealed partial class EtcdDomain : ClusterDomain<EtcdDesired, EtcdLive, Et
             Services.Loggers.CreateLogger<PruneProtector>()
         ).RunAsync(Services.Leadership, cancellationToken);
 
-    /// <inheritdoc/>
     public override bool IsChange(ClusterDocument document) =>
         _observer.FindRecord(document.Key, Services.Owner) is { Accepted: not null } record
         && !record.IsAlreadyApplied((EtcdClusterDocument)document);
 
-    /// <inheritdoc/>
     protected override string Explain(EtcdDesired desired, EtcdLive live) =>
         EtcdExplanation.Write(desired, live, DescribeUnresponsive(live));
 
-    /// <inheritdoc/>
     protected override EtcdLive AssumeStable(EtcdLive live) => live with { Settled = true };
 
-    /// <inheritdoc/>
     public override ValueTask DisposeAsync()
     {
         _endpoints.Dispose();
@@ -164,11 +158,9 @@ public sealed partial class EtcdDomain : ClusterDomain<EtcdDesired, EtcdLive, Et
         }
     }
 
-    /// <inheritdoc/>
     protected override (Decision<EtcdStep> Decision, string Rule) Decide(EtcdDesired desired, EtcdLive live) =>
         EtcdPlanner.Decide(desired, live, RenderCache.For(desired).Hashes);
 
-    /// <inheritdoc/>
     protected override (Decision<EtcdStep> Decision, string Rule)? DecideWhilePostponed(
         EtcdDesired desired,
         EtcdLive live,
@@ -181,7 +173,6 @@ public sealed partial class EtcdDomain : ClusterDomain<EtcdDesired, EtcdLive, Et
         return EtcdPlanner.DecideWhilePostponed(desired, live, RenderCache.For(desired).Hashes, step => !isDeleted && mayRun(step));
     }
 
-    /// <inheritdoc/>
     protected override Task<StepOutcome> ExecuteAsync(
         EtcdDesired desired,
         EtcdLive live,
@@ -194,32 +185,25 @@ public sealed partial class EtcdDomain : ClusterDomain<EtcdDesired, EtcdLive, Et
             () => _executor.ExecuteAsync(desired, live, observedAt, step, cancellationToken)
         );
 
-    /// <inheritdoc/>
     protected override (bool Urgent, bool? HasStarted) ClassifyForAdmission(EtcdLive live, EtcdStep step) =>
         EtcdAdmission.Classify(live, step);
 
-    /// <inheritdoc/>
     protected override IEnumerable<string> ListUnresponsive(EtcdLive live) =>
         live
             .Members.Where(member => MemberHealth.IsUnresponsive(member) && member.Pod is { Phase: PodPhase.Running })
             .Select(member => new EtcdNames(live.Cluster).GetMemberName(member.Index));
 
-    /// <inheritdoc/>
     protected override TimeSpan? GetNextTimeout(EtcdLive live) => live.SettlesIn;
 
-    /// <inheritdoc/>
     protected override ClusterReport Report(EtcdDesired desired, EtcdLive live, Decision<EtcdStep> decision, string? note) =>
         EtcdReport.Create(desired, live, decision, note);
 
-    /// <inheritdoc/>
     protected override ImmutableArray<DriftEntry> ExplainDrift(EtcdDesired desired, ImmutableArray<DriftEntry> entries) =>
         EtcdReport.ExplainDrift(desired, entries);
 
-    /// <inheritdoc/>
     protected override object GetDecisionFacts(EtcdDesired desired, EtcdLive live, Decision<EtcdStep> decision) =>
         new EtcdFacts(desired, live);
 
-    /// <inheritdoc/>
     protected override void ResetCluster(ClusterKey cluster)
     {
         _observer.Forget(cluster);

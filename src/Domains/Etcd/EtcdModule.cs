@@ -8,7 +8,6 @@ using GitOpsOperator.Reconcile.Modules;
 
 namespace GitOpsOperator.Domains.Etcd;
 
-/// <summary>Registers the manifest kinds, options and commands for etcd clusters.</summary>
 public sealed class EtcdModule : IDomainModule
 {
     private readonly EtcdManagement _options = new();

@@ -28,7 +28,6 @@ internal static class CertificateAuthority
     /// <summary>The minimum RSA key size that NIST SP 800-131A allows for signatures.</summary>
     private const int MinRsaBits = 2048;
 
-    /// <summary>Returns the time at which a certificate with the given validity period is due for renewal.</summary>
     public static DateTimeOffset ComputeRenewalTime(DateTimeOffset notBefore, DateTimeOffset notAfter) =>
         notBefore + ((notAfter - notBefore) * LifetimeFractionBeforeRenewal);
 
@@ -49,7 +48,6 @@ internal static class CertificateAuthority
         return new(certificate.ExportCertificatePem(), key.ExportPkcs8PrivateKeyPem());
     }
 
-    /// <summary>Returns whether the trust bundle contains a CA that <see cref="Create"/> generated for the named cluster.</summary>
     public static bool ContainsGeneratedCa(string? trustBundle, string name) =>
         TrustBundle
             .Read(trustBundle)
@@ -110,7 +108,6 @@ internal static class CertificateAuthority
             );
     }
 
-    /// <summary>Returns the reason why the certificate cannot be used as a CA, or null if it is usable.</summary>
     public static string? FindError(X509Certificate2 certificate)
     {
         if (!IsSelfSignedCa(certificate))

@@ -39,10 +39,8 @@ internal static class CertificateSecret
         return data;
     }
 
-    /// <summary>Returns the certificate and private key, or null if either is missing.</summary>
     public static KeyPair? ReadKeyPair(V1Secret secret) => ReadPair(secret, CertificateKey, PrivateKey);
 
-    /// <summary>Returns the previous CA, or null if the Secret has no previous CA.</summary>
     public static KeyPair? ReadPreviousCa(V1Secret secret) => ReadPair(secret, FormerCertificateKey, FormerPrivateKey);
 
     private static KeyPair? ReadPair(V1Secret secret, string certificateKey, string privateKey) =>
@@ -51,10 +49,6 @@ internal static class CertificateSecret
     public static string? ReadText(V1Secret secret, string key) =>
         secret.Data?.TryGetValue(key, out var bytes) == true && bytes is { Length: > 0 } ? Encoding.UTF8.GetString(bytes) : null;
 
-    /// <summary>
-    /// Loads the Secret's certificate and private key. Returns an error message instead if either is missing or the two do not form a valid
-    /// pair.
-    /// </summary>
     public static (X509Certificate2? Certificate, string? Error) LoadCertificate(V1Secret secret)
     {
         foreach (var key in (string[])[CertificateKey, PrivateKey])

@@ -1,6 +1,5 @@
 namespace GitOpsOperator.Domains.Etcd.Certificates;
 
-/// <summary>The subject and subject alternative names for a new certificate.</summary>
 /// <param name="CommonName">The etcd user name of the certificate's holder. Empty if the holder is not an etcd user.</param>
 /// <param name="Names">The DNS names and IP addresses of the server. Empty for a client-only certificate.</param>
 internal sealed record LeafRequest(string CommonName, ImmutableArray<string> Names)
@@ -14,7 +13,6 @@ internal sealed record LeafRequest(string CommonName, ImmutableArray<string> Nam
     /// <summary>The organizational unit, or null. A certificate without names needs one, because RFC 5280 requires a subject.</summary>
     public string? Unit { get; init; }
 
-    /// <summary>All subject alternative names as a sorted, comma-separated string.</summary>
     public string AllNames => JoinNames(Names.Concat(OptionalNames));
 
     /// <summary>

@@ -3,7 +3,6 @@ using k8s.Models;
 
 namespace GitOpsOperator.Domains.Etcd.Certificates;
 
-/// <summary>A CA that was loaded from a Secret, together with the result of validating its certificate and private key.</summary>
 /// <param name="KeyId">The CA's key ID. Empty if the certificate is unreadable or is not a usable CA.</param>
 /// <param name="Pem">The CA's certificate. Empty if the certificate is unreadable or is not a usable CA.</param>
 /// <param name="Error">
@@ -17,7 +16,6 @@ internal sealed record LoadedAuthority(string KeyId, string Pem, DateTimeOffset 
     /// </summary>
     private static readonly ConditionalWeakTable<V1Secret, LoadedAuthority> Cache = [];
 
-    /// <summary>The time at which the CA is due for renewal.</summary>
     public DateTimeOffset RenewsAt => CertificateAuthority.ComputeRenewalTime(NotBefore, NotAfter);
 
     /// <summary>

@@ -69,7 +69,6 @@ internal static class DisableRestoredAuthCommands
         return command;
     }
 
-    /// <summary>Waits until etcd responds, and then disables authentication if it is enabled.</summary>
     /// <exception cref="CommandException">etcd did not respond in time. The message includes the last error.</exception>
     internal static async Task<TestRestoreResult> DisableAuthAsync(
         string url,

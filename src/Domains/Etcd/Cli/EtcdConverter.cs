@@ -4,7 +4,6 @@ using GitOpsOperator.Reconcile.Commands;
 
 namespace GitOpsOperator.Domains.Etcd.Cli;
 
-/// <summary>Translates another operator's etcd manifests to this operator's format.</summary>
 public sealed class EtcdConverter(ImmutableArray<DocumentKind> foreignKinds) : IManifestConverter
 {
     public string Help =>

@@ -11,7 +11,6 @@ using Microsoft.Extensions.Logging;
 
 namespace GitOpsOperator.Domains.Etcd.Cli;
 
-/// <summary>The <c>snapshot</c> command, which requests an immediate snapshot from the running operator.</summary>
 internal static class SnapshotCommand
 {
     public static Command Create(ProgramAccess program)
@@ -85,7 +84,6 @@ internal static class SnapshotCommand
         return command;
     }
 
-    /// <param name="namespace">The value of <c>--namespace</c>, or null if the option is not set.</param>
     internal static ClusterKey? ParseClusterKey(string clusterName, string? @namespace = null) =>
         ClusterKey.TryParse(clusterName, out var key, @namespace) && key.Domain == "etcd" ? key : null;
 

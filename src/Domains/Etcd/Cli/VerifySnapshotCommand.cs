@@ -112,7 +112,6 @@ internal static class VerifySnapshotCommand
         return await PollUntilServingAsync(() => ReadContentAsync(etcd, cancellationToken), timeout, time, cancellationToken);
     }
 
-    /// <summary>Polls the temporary etcd server until it responds.</summary>
     /// <inheritdoc cref="QueryAsync" path="/exception"/>
     internal static async Task<TestRestoreResult> PollUntilServingAsync(
         Func<Task<TestRestoreContent?>> query,

@@ -55,12 +55,8 @@ internal sealed class FaultChecks(TimeProvider time)
 
         lock (_gate)
         {
-            return GetOrComputeFindings(desired, live, plan, hashes) is { } findings
-                ? plan with
-                {
-                    Faults = FaultMessages.Summarize(findings),
-                }
-                : plan;
+            var findings = GetOrComputeFindings(desired, live, plan, hashes);
+            return findings is null ? plan : plan with { Faults = FaultMessages.Summarize(findings) };
         }
     }
 
@@ -112,7 +108,6 @@ internal sealed class FaultChecks(TimeProvider time)
             ).SimulateFaults(live);
     }
 
-    /// <summary>Returns the cache key, which covers the manifest, the state of each member and the steps of the plan.</summary>
     private static string ComputeCacheKey(EtcdDesired desired, EtcdLive live, PlanForecast plan)
     {
         var members = live.Members.Select(member =>

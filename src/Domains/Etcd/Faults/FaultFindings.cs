@@ -1,9 +1,7 @@
 namespace GitOpsOperator.Domains.Etcd.Faults;
 
 /// <summary>The results of injecting faults at every point of a plan, one fault at a time.</summary>
-/// <param name="InjectionPoints">The number of points in the plan at which faults were injected.</param>
 /// <param name="States">The number of distinct cluster states that were reached after a fault.</param>
-/// <param name="StatesWithQuorum">The number of those states in which the cluster has quorum.</param>
 /// <param name="WeakSteps">
 /// The numbers of the steps during which a single fault causes a loss of quorum. Step 0 is the time before the first step.
 /// </param>

@@ -2,7 +2,6 @@ using GitOpsOperator.Reconcile.Plans;
 
 namespace GitOpsOperator.Domains.Etcd.Faults;
 
-/// <summary>Formats the results of a fault check for users.</summary>
 internal static class FaultMessages
 {
     public static FaultCheck Summarize(FaultFindings findings) =>
@@ -14,10 +13,6 @@ internal static class FaultMessages
             findings.IsComplete
         );
 
-    /// <summary>
-    /// Returns the summary sentences of a fault check. The first sentence states whether clients can keep writing after a fault. Each
-    /// further sentence describes a problem that the change causes. Counts appear only in the detailed report.
-    /// </summary>
     private static IEnumerable<string> ListConclusions(FaultFindings findings)
     {
         yield return FormatHeadline(findings);
@@ -62,24 +57,26 @@ internal static class FaultMessages
     {
         var stepNumbers = steps.Where(step => step > 0).Select(step => step.ToString(CultureInfo.InvariantCulture)).ToArray();
         var before = steps.Contains(0) ? "before step 1" : "";
+        var prefix = before.Length > 0 ? $"{before} or " : "";
         return stepNumbers switch
         {
             [] => before,
-            [var onlyStep] => $"{(before.Length > 0 ? $"{before} or " : "")}during step {onlyStep}",
-            [.. var earlierSteps, var last] =>
-                $"{(before.Length > 0 ? $"{before} or " : "")}during step {string.Join(", ", earlierSteps)} or {last}",
+            [var onlyStep] => $"{prefix}during step {onlyStep}",
+            [.. var earlierSteps, var last] => $"{prefix}during step {string.Join(", ", earlierSteps)} or {last}",
         };
     }
 
     private static IEnumerable<string> ListDetails(FaultFindings findings)
     {
-        yield return $"The simulation injected one fault at a time at {FormatCount(findings.InjectionPoints, "point")} in the plan. It tested a crash, "
+        yield return "The simulation injected one fault at a time at "
+            + $"{Plural.Format(findings.InjectionPoints, "point")} in the plan. It tested a crash, "
             + "data loss and node loss for each member, and an operator crash during each step";
-        yield return $"The simulation explored {FormatCount(findings.States, "state")} ({findings.StatesWithQuorum} with quorum)"
+        yield return $"The simulation explored {Plural.Format(findings.States, "state")} ({findings.StatesWithQuorum} with quorum)"
             + (findings.IsComplete ? "" : " before it reached its limit");
 
-        var total = FormatCount(findings.Outcomes.Values.Sum(), "fault");
-        yield return $"For {findings.Outcomes.GetValueOrDefault(FaultFindings.AsPlanned)} of {total}, the plan completes without manual recovery";
+        var total = Plural.Format(findings.Outcomes.Values.Sum(), "fault");
+        yield return $"For {findings.Outcomes.GetValueOrDefault(FaultFindings.AsPlanned)} of {total}, "
+            + "the plan completes without manual recovery";
         foreach (var (outcome, count) in findings.Outcomes.Where(outcome => outcome.Key != FaultFindings.AsPlanned))
         {
             yield return outcome switch
@@ -98,7 +95,4 @@ internal static class FaultMessages
         yield return "The simulation covers members, pods, volumes and nodes. It does not cover slow disks, network failures or other "
             + "workloads";
     }
-
-    private static string FormatCount(int count, string noun) =>
-        string.Create(CultureInfo.InvariantCulture, $"{count} {noun}{(count == 1 ? "" : "s")}");
 }

@@ -13,8 +13,6 @@ namespace GitOpsOperator.Domains.Etcd.Faults;
 /// Simulates faults at every point of a plan, one fault at a time. A fault kills a member, wipes a member's data, removes a member's node,
 /// or kills the operator in the middle of a step. The real planner then handles the fault in the same simulation that produced the plan.
 /// </summary>
-/// <param name="decide">The planner's decision function.</param>
-/// <param name="maxTime">The time limit for exploring states.</param>
 internal sealed class FaultWalk(
     EtcdDesired desired,
     EtcdHashes hashes,
@@ -26,7 +24,6 @@ internal sealed class FaultWalk(
 {
     private readonly EtcdModel _model = new(desired, hashes);
 
-    /// <summary>The outcome of each visited state.</summary>
     private readonly Dictionary<string, Outcome> _outcomes = new(StringComparer.Ordinal);
 
     /// <summary>The cached digests of the objects that several states share.</summary>
@@ -62,10 +59,6 @@ internal sealed class FaultWalk(
         );
     }
 
-    /// <summary>
-    /// Simulates the plan without faults and returns every intermediate cluster state. Each state carries the number of the most recently
-    /// started step.
-    /// </summary>
     private (List<Moment> Moments, int Steps) SimulatePlan(EtcdLive initialState)
     {
         var moments = new List<Moment>();
@@ -168,7 +161,6 @@ internal sealed class FaultWalk(
     /// Returns the next state, which results from an operator step or from the simulated progress of Kubernetes and etcd. If no state
     /// follows, returns the final outcome.
     /// </summary>
-    /// <param name="canExpireGrace">Whether the grace period of unresponsive members may expire.</param>
     private (EtcdLive? After, EtcdStep? Step, string? End) Advance(EtcdLive live, bool canExpireGrace)
     {
         var decision = decide(desired, EtcdModel.SimulateObservation(live));
@@ -182,17 +174,19 @@ internal sealed class FaultWalk(
             return (null, null, FaultFindings.AsPlanned);
         }
 
-        if (EtcdForecast.SimulateProgress(desired, _model, live) is var laterState && !ReferenceEquals(laterState, live))
+        var laterState = EtcdForecast.SimulateProgress(desired, _model, live);
+        if (!ReferenceEquals(laterState, live))
         {
             return (laterState, null, null);
         }
 
-        return canExpireGrace && EtcdModel.ExpireGracePeriods(live) is var afterGrace && !ReferenceEquals(afterGrace, live)
-            ? (afterGrace, null, null)
-            : (null, null, decision.Blocker?.Rule ?? ReconcileBlockers.Waiting.Id);
+        var afterGrace = canExpireGrace ? EtcdModel.ExpireGracePeriods(live) : live;
+        return ReferenceEquals(afterGrace, live)
+            ? (null, null, decision.Blocker?.Rule ?? ReconcileBlockers.Waiting.Id)
+            : (afterGrace, null, null);
     }
 
-    /// <summary>Clears <c>HasStarted</c> to merge states that differ only in this flag. The flag affects only maintenance windows.</summary>
+    /// <summary>Clears <c>HasStarted</c> to merge states that differ only in this flag, which affects only maintenance windows.</summary>
     private static EtcdLive ClearStartedFlag(EtcdLive live) =>
         live.Record is { HasStarted: true } record ? live with { Record = record with { HasStarted = false } } : live;
 
@@ -221,7 +215,6 @@ internal sealed class FaultWalk(
     private static string ComputeDigest(object part) =>
         Convert.ToBase64String(SHA256.HashData(JsonSerializer.SerializeToUtf8Bytes(part, PassRecorder.Options)));
 
-    /// <param name="End">The final outcome.</param>
     /// <param name="LosesQuorum">Whether the cluster lacks quorum in this state or a later one.</param>
     private readonly record struct Outcome(string End, bool LosesQuorum);
 

@@ -1,8 +1,8 @@
 using GitOpsOperator.Domains.Etcd.Live;
+using static GitOpsOperator.Domains.Etcd.Live.UnresponsiveMember;
 
 namespace GitOpsOperator.Domains.Etcd.Faults;
 
-/// <summary>The external faults that can affect a single member.</summary>
 internal static class MemberFaults
 {
     public static IEnumerable<(string Description, Func<MemberLive, MemberLive> Change)> Enumerate(MemberLive member)
@@ -13,19 +13,16 @@ internal static class MemberFaults
             yield return (
                 "is killed",
                 target =>
-                    UnresponsiveMember.MakeUnresponsive(target) with
+                    MakeUnresponsive(target) with
                     {
-                        Pod = UnresponsiveMember.MakeUnresponsive(target).Pod! with
-                        {
-                            TerminationMessage = "cannot fetch cluster info from peer urls",
-                        },
+                        Pod = MakeUnresponsive(target).Pod! with { TerminationMessage = "cannot fetch cluster info from peer urls" },
                     }
             );
             yield return (
                 "is evicted but briefly keeps responding",
                 target => target with { Pod = target.Pod! with { Terminating = true, Ready = false } }
             );
-            yield return ("loses its pod", target => UnresponsiveMember.MakeUnresponsive(target) with { Pod = null });
+            yield return ("loses its pod", target => MakeUnresponsive(target) with { Pod = null });
             yield return ("is wiped", WithoutData);
         }
 
@@ -38,23 +35,16 @@ internal static class MemberFaults
         {
             yield return (
                 "cannot be started",
-                target =>
-                    UnresponsiveMember.MakeUnresponsive(target) with
-                    {
-                        Pod = UnresponsiveMember.MakeUnresponsive(target).Pod! with { WaitingReason = "ErrImagePull" },
-                    }
+                target => MakeUnresponsive(target) with { Pod = MakeUnresponsive(target).Pod! with { WaitingReason = "ErrImagePull" } }
             );
         }
 
         if (member.StatefulSet is not null)
         {
-            yield return (
-                "loses its StatefulSet",
-                target => UnresponsiveMember.MakeUnresponsive(target) with { StatefulSet = null, Pod = null }
-            );
+            yield return ("loses its StatefulSet", target => MakeUnresponsive(target) with { StatefulSet = null, Pod = null });
             yield return (
                 "loses its StatefulSet and its volume",
-                target => UnresponsiveMember.MakeUnresponsive(target) with { StatefulSet = null, Pod = null, Claim = null }
+                target => MakeUnresponsive(target) with { StatefulSet = null, Pod = null, Claim = null }
             );
             yield return ("loses its StatefulSet but keeps its pod", target => target with { StatefulSet = null });
         }
@@ -70,15 +60,15 @@ internal static class MemberFaults
     /// lose.
     /// </summary>
     public static MemberLive WithoutData(MemberLive member) =>
-        UnresponsiveMember.MakeUnresponsive(member) with
+        MakeUnresponsive(member) with
         {
-            Pod = UnresponsiveMember.MakeUnresponsive(member).Pod! with { DataLost = member.Boot is { Sealed: true } },
+            Pod = MakeUnresponsive(member).Pod! with { DataLost = member.Boot is { Sealed: true } },
         };
 
     /// <summary>Returns the member's simulated state after its node has become unreachable. The node may never recover.</summary>
     public static MemberLive WithoutNode(MemberLive member) =>
-        UnresponsiveMember.MakeUnresponsive(member) with
+        MakeUnresponsive(member) with
         {
-            Pod = UnresponsiveMember.MakeUnresponsive(member).Pod! with { Node = "lost", NodeNotReadyReason = "its node is lost" },
+            Pod = MakeUnresponsive(member).Pod! with { Node = "lost", NodeNotReadyReason = "its node is lost" },
         };
 }

@@ -82,7 +82,8 @@ internal sealed class CoreOsBackupKind : CoreOsRequestKind
         spec.AddError(
             "backupPolicy",
             "scheduled EtcdBackup resources are not supported, so the cluster would have no backups. Add backup: {schedule: "
-                + $"\"{ToCronSchedule(interval)}\", keep: {keep}, s3: {{{store}, prefix: {path}/}}}} to the spec in {TargetManifest}, and remove "
+                + $"\"{ToCronSchedule(interval)}\", keep: {keep}, "
+                + $"s3: {{{store}, prefix: {path}/}}}} to the spec in {TargetManifest}, and remove "
                 + $"this EtcdBackup. {CredentialsHint}",
             EtcdValidationRules.NoCounterpart
         );
@@ -127,7 +128,8 @@ internal sealed class CoreOsRestoreKind : CoreOsRequestKind
             spec.Location,
             "spec",
             $"EtcdRestore is not supported, so the cluster would start empty. Add restore: {{file: {path}, s3: {{{store}}}}} "
-                + $"to the spec in {TargetManifest}, and remove this EtcdRestore. {CredentialsHint}. If the cluster has already been restored, "
+                + $"to the spec in {TargetManifest}, and remove this EtcdRestore. {CredentialsHint}. "
+                + "If the cluster has already been restored, "
                 + "you only need to remove this EtcdRestore",
             EtcdValidationRules.NoCounterpart
         );

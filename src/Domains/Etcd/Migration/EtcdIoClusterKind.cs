@@ -118,12 +118,9 @@ internal sealed class EtcdIoClusterKind : OtherClusterKind
                 + "etcd-operator (see docs/etcd/tls.md)",
             EtcdValidationRules.Tls
         );
-        if (tls.GetSection("providerCfg") is { } configuration)
+        if (tls.GetSection("providerCfg")?.GetSection("autoCfg") is { } autoConfig)
         {
-            if (configuration.GetSection("autoCfg") is { } autoConfig)
-            {
-                TranslateCertificates(autoConfig, translated);
-            }
+            TranslateCertificates(autoConfig, translated);
         }
     }
 

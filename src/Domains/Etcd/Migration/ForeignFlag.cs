@@ -19,11 +19,11 @@ internal sealed record ForeignFlag(string Name, string Value, SourceLocation Loc
     public static void AddToSpec(TranslatedSpec spec, IEnumerable<ForeignFlag> flags)
     {
         var allFlags = flags.ToList();
-        foreach (var flag in allFlags.Where(flag => flag.Name is Mode or Retention).Take(1).ToList())
+        if (allFlags.Find(flag => flag.Name is Mode or Retention) is { } first)
         {
             // Start with etcd's auto-compaction defaults (server/embed/config.go). The mode is periodic, and the retention is 0, which
             // disables compaction.
-            allFlags.InsertRange(0, [flag with { Name = Mode, Value = "periodic" }, flag with { Name = Retention, Value = "0" }]);
+            allFlags.InsertRange(0, [first with { Name = Mode, Value = "periodic" }, first with { Name = Retention, Value = "0" }]);
         }
 
         foreach (var flag in allFlags)

@@ -9,9 +9,6 @@ namespace GitOpsOperator.Domains.Etcd.Migration;
 /// <param name="labels">The other operator's pod labels. Each entry also contains this operator's equivalent label key.</param>
 internal sealed class MemberSelectors(params IReadOnlyCollection<(string Key, string Value, string NativeKey)> labels)
 {
-    /// <summary>
-    /// Returns the affinity with the other operator's pod labels replaced by this operator's labels. Node labels are not changed.
-    /// </summary>
     public YamlNode Translate(YamlNode node) =>
         node switch
         {
@@ -43,13 +40,22 @@ internal sealed class MemberSelectors(params IReadOnlyCollection<(string Key, st
             pairs.Entries.Select(pair => pair with { Key = TranslateKey(pair.Key, [pair.Value]) }).DistinctBy(pair => pair.Key.Text)
         );
 
-    private YamlNode TranslateExpression(YamlNode node) =>
-        node is YamlMapping expression && expression["key"] is YamlScalar key && expression["values"] is YamlSequence { Items: { } values }
-            ? WithEntries(
-                expression,
-                expression.Entries.Select(entry => entry.Key.Text == "key" ? entry with { Value = TranslateKey(key, values) } : entry)
-            )
-            : node;
+    private YamlNode TranslateExpression(YamlNode node)
+    {
+        if (
+            node is not YamlMapping expression
+            || expression["key"] is not YamlScalar key
+            || expression["values"] is not YamlSequence values
+        )
+        {
+            return node;
+        }
+
+        return WithEntries(
+            expression,
+            expression.Entries.Select(entry => entry.Key.Text == "key" ? entry with { Value = TranslateKey(key, values.Items) } : entry)
+        );
+    }
 
     private YamlScalar TranslateKey(YamlScalar key, List<YamlNode> values) =>
         labels.FirstOrDefault(label =>

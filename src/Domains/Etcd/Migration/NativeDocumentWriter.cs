@@ -4,7 +4,6 @@ using YamlDotNet.Serialization;
 
 namespace GitOpsOperator.Domains.Etcd.Migration;
 
-/// <summary>Writes a cluster's manifest in this operator's own format.</summary>
 internal static class NativeDocumentWriter
 {
     private static readonly ISerializer Yaml = new SerializerBuilder()
@@ -13,7 +12,6 @@ internal static class NativeDocumentWriter
         .DisableAliases()
         .Build();
 
-    /// <summary>Returns the manifest as YAML, starting with the <c>---</c> separator.</summary>
     public static string Write(EtcdClusterDocument document)
     {
         var kind = new EtcdClusterKind();
@@ -39,7 +37,6 @@ internal static class NativeDocumentWriter
             );
     }
 
-    /// <summary>Converts JSON to plain dictionaries, lists and scalars for the YAML serializer.</summary>
     private static object? ToPlainObject(JsonElement element) =>
         element.ValueKind switch
         {

@@ -22,7 +22,6 @@ internal abstract class OtherClusterKind : DocumentKind
     /// <summary>An empty list, because <c>EtcdClusterKind</c> already declares the validation rules that apply.</summary>
     public override ImmutableArray<Rule> Rules => [];
 
-    /// <summary>The display name of the other operator.</summary>
     protected abstract string OperatorName { get; }
 
     /// <summary>The name of the <c>spec</c> type in <c>fields.txt</c>.</summary>
@@ -47,11 +46,9 @@ internal abstract class OtherClusterKind : DocumentKind
     /// Reports an error if the manifest sets the field. Use this method for an unsupported field that cannot be ignored without changing
     /// the cluster's behavior.
     /// </summary>
-    /// <param name="fix">The suggested fix. The text becomes the last clause of the error message.</param>
     protected static void RejectIfSet(Fields fields, string name, string fix) => ReportIfSet(FindingSeverity.Error, fields, name, fix);
 
     /// <summary>Reports a warning if the manifest sets an unsupported field that can safely be ignored.</summary>
-    /// <param name="reason">The reason why the field is not needed. The text becomes the last clause of the warning.</param>
     protected static void WarnIfSet(Fields fields, string name, string reason) =>
         ReportIfSet(FindingSeverity.Warning, fields, name, reason);
 

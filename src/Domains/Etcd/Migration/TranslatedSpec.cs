@@ -51,9 +51,6 @@ internal sealed class TranslatedSpec(Fields foreignSpec)
         SetOriginPath(FindingList.JoinPath(parentPath, path[^1]), origin);
     }
 
-    /// <summary>
-    /// Maps a translated field path to a path in the original manifest, so that errors and warnings refer to the original path.
-    /// </summary>
     public void SetOriginPath(string path, string origin) => _origins[path] = origin;
 
     public static YamlMapping CreateMapping(SourceLocation location, params IEnumerable<(string Key, YamlNode Value)> entries)
@@ -75,7 +72,6 @@ internal sealed class TranslatedSpec(Fields foreignSpec)
     /// <summary>Creates an unquoted scalar, whose YAML type is inferred from its text.</summary>
     public static YamlScalar CreateScalar(SourceLocation location, string text) => new(location, text, plain: true);
 
-    /// <param name="operatorName">The display name of the operator that the manifest was written for.</param>
     public EtcdClusterDocument? Read(Metadata? metadata, string operatorName)
     {
         var findings = new FindingList();

@@ -19,14 +19,17 @@ internal static class EtcdDesiredChanges
             .. CompareField("spec.storage", DescribeStorage(previous.Storage), DescribeStorage(spec.Storage)),
         ];
 
-        IEnumerable<DriftFact> CompareField(string path, string oldValue, string @new)
+        IEnumerable<DriftFact> CompareField(string path, string oldValue, string newValue)
         {
-            if (oldValue == @new)
+            if (oldValue == newValue)
             {
                 return [];
             }
 
-            return [new($"EtcdCluster/{desired.Cluster.Name}", path, DriftClass.Intent, @new, oldValue, null, false, "applied as planned")];
+            return
+            [
+                new($"EtcdCluster/{desired.Cluster.Name}", path, DriftClass.Intent, newValue, oldValue, null, false, "applied as planned"),
+            ];
         }
     }
 

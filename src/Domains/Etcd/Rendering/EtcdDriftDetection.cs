@@ -41,10 +41,10 @@ internal sealed class EtcdDriftDetection(KubernetesView view, DateTimeOffset sta
         DriftFact[] facts =
         [
             .. EtcdDesiredChanges.Find(desired, accepted),
-            .. Shared(target, live, names, cache),
+            .. CompareShared(target, live, names, cache),
             .. record.Import is { } import && !desired.RequestsImport(import)
                 ? [DriftFact.CreateNotChecked($"NetworkPolicy/{names.NetworkPolicy}", "", "Git does not request the current import")]
-                : NetworkPolicy(target, names, cache),
+                : CompareNetworkPolicy(target, names, cache),
             .. live.Members.SelectMany(member =>
                 new MemberDrift(view, new(target, live, member.Index, cache.Hashes), member, cache).Detect(memory, startedAt)
             ),
@@ -65,7 +65,7 @@ internal sealed class EtcdDriftDetection(KubernetesView view, DateTimeOffset sta
         ];
     }
 
-    private ImmutableArray<DriftFact> Shared(EtcdTarget target, EtcdLive live, EtcdNames names, RenderCache cache)
+    private ImmutableArray<DriftFact> CompareShared(EtcdTarget target, EtcdLive live, EtcdNames names, RenderCache cache)
     {
         var minAvailable = VoterBudget.ComputeMinAvailable(target, live, cache.Hashes);
         var @namespace = names.Cluster.Namespace;
@@ -73,7 +73,7 @@ internal sealed class EtcdDriftDetection(KubernetesView view, DateTimeOffset sta
         var clientService = view.Services.Find(@namespace, names.ClientService);
         var budget = view.DisruptionBudgets.Find(@namespace, names.DisruptionBudget);
         return cache.Compare(
-            nameof(Shared),
+            nameof(CompareShared),
             index: null,
             target,
             (peerService, clientService, budget, minAvailable),
@@ -88,7 +88,7 @@ internal sealed class EtcdDriftDetection(KubernetesView view, DateTimeOffset sta
         );
     }
 
-    private ImmutableArray<DriftFact> NetworkPolicy(EtcdTarget target, EtcdNames names, RenderCache cache)
+    private ImmutableArray<DriftFact> CompareNetworkPolicy(EtcdTarget target, EtcdNames names, RenderCache cache)
     {
         if (view.NetworkPolicies is not { } policies)
         {
@@ -97,7 +97,7 @@ internal sealed class EtcdDriftDetection(KubernetesView view, DateTimeOffset sta
 
         var policy = policies.Find(names.Cluster.Namespace, names.NetworkPolicy);
         return cache.Compare(
-            nameof(NetworkPolicy),
+            nameof(CompareNetworkPolicy),
             index: null,
             target,
             policy,

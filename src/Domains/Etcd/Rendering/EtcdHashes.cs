@@ -31,7 +31,6 @@ public sealed record EtcdHashes(
     /// <summary>The maximum number of cached hashes of each kind. A long-lived cache would otherwise grow with every new member.</summary>
     private const int MaxCached = 64;
 
-    /// <summary>Returns the hash of the NetworkPolicy.</summary>
     public Func<EtcdTarget, string> NetworkPolicy { get; init; } = EtcdRendering.HashNetworkPolicy;
 
     /// <summary>Returns a thread-safe copy that caches each hash.</summary>
@@ -115,10 +114,8 @@ public sealed record EtcdHashes(
         public override int GetHashCode() => Index ?? -1;
     }
 
-    /// <summary>All inputs for rendering the Services and the PodDisruptionBudget.</summary>
     private readonly record struct SharedInputs(ClusterKey Cluster, OwnerId Owner, EtcdClientService? ClientService, int? MinAvailable);
 
-    /// <summary>All inputs that affect the hash of the NetworkPolicy.</summary>
     private readonly record struct PolicyInputs(
         ClusterKey Cluster,
         OwnerId Owner,

@@ -6,7 +6,6 @@ namespace GitOpsOperator.Domains.Etcd.Rendering;
 
 public static partial class EtcdRendering
 {
-    /// <summary>Renders the boot ConfigMap with which the first member creates a new single-member cluster.</summary>
     public static V1ConfigMap RenderNewClusterBoot(EtcdTarget desired, int index, string incarnation) =>
         RenderBoot(desired, index, "new", FormatSingleMemberList(desired, index), incarnation);
 

@@ -202,9 +202,6 @@ public static partial class EtcdRendering
 
     private static V1Volume RenderOperatorTlsVolume(EtcdNames names) => RenderSecretVolume(names.OperatorCertificate);
 
-    /// <summary>
-    /// Renders a volume that mounts a Secret. The volume provides the certificate files that <see cref="ClientFlags"/> refers to.
-    /// </summary>
     private static V1Volume RenderSecretVolume(string secret) =>
         new()
         {

@@ -53,7 +53,9 @@ public static partial class EtcdRendering
         };
     }
 
-    /// <summary>Selects the snapshot pod by its name if the pod may lack the cluster label (see <see cref="GetSchedulableLabels"/>).</summary>
+    /// <summary>
+    /// Selects the snapshot pod by its name if the pod may lack the cluster label (see <see cref="GetSchedulableLabels"/>).
+    /// </summary>
     private static V1NetworkPolicyPeer[] ListSnapshotPeers(EtcdTarget desired) =>
         MayOmitClusterLabel(desired) ? [SelectPods(new() { [ObjectLabels.Member] = new EtcdNames(desired.Cluster).SnapshotPod })] : [];
 

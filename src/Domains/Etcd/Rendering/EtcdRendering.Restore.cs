@@ -22,7 +22,6 @@ public static partial class EtcdRendering
     /// </summary>
     private static bool IsSeedEncrypted(EtcdTarget desired) => desired.Spec.Tls?.Peers == TlsMode.Required;
 
-    /// <summary>Returns whether the release's restore tool supports <c>--bump-revision</c>.</summary>
     private static bool CanBumpRevision(EtcdVersion version) =>
         version >= new EtcdVersion(3, 5, 10) || (version.Minor == 4 && version >= new EtcdVersion(3, 4, 27));
 
@@ -68,6 +67,10 @@ public static partial class EtcdRendering
         var image = desired.Spec.Image;
         var tool = GetSnapshotToolPath(desired, desired.Spec.Image, desired.Spec.Version);
         var snapshotMount = MountSnapshotsReadOnly();
+        string[] checkArguments = ["check-snapshot", path, $"{desired.Spec.Version}"];
+        V1Container[] versionCheck = operatorImage is null
+            ? []
+            : [RenderOperatorTool("check", operatorImage, null, checkArguments, snapshotMount)];
         var pod = RenderToolPod(
             desired,
             names.RestorePod,
@@ -78,18 +81,7 @@ public static partial class EtcdRendering
                     : [RenderOperatorTool("fetch", operatorImage!, store, ["fetch-snapshot", source.File, path], MountSnapshots())],
                 .. source.Etcd is { } external ? [RenderCopyContainer(desired, external, path)] : Array.Empty<V1Container>(),
                 RenderTool("status", image, [tool, "snapshot", "status", path], snapshotMount),
-                .. operatorImage is null
-                    ? Array.Empty<V1Container>()
-                    :
-                    [
-                        RenderOperatorTool(
-                            "check",
-                            operatorImage,
-                            null,
-                            ["check-snapshot", path, $"{desired.Spec.Version}"],
-                            snapshotMount
-                        ),
-                    ],
+                .. versionCheck,
                 RenderTool(
                     "restore",
                     image,
@@ -151,10 +143,6 @@ public static partial class EtcdRendering
 
     private static V1VolumeMount MountKeys() => new() { Name = LoopbackKeysVolume, MountPath = LoopbackKeysMount };
 
-    /// <summary>
-    /// Renders a container that runs a temporary etcd server on the restored data. The server listens only on the loopback interface and
-    /// authenticates clients by certificate.
-    /// </summary>
     private static V1Container RenderRestoredServer(EtcdTarget desired, int index) =>
         RenderTool(
             SnapshotLive.ServingContainer,
@@ -201,7 +189,6 @@ public static partial class EtcdRendering
             [MountSnapshots(), .. external.Secret is null ? Array.Empty<V1VolumeMount>() : [MountCertificates()]]
         );
 
-    /// <summary>Returns a string that identifies a restore by its source and its target PVC.</summary>
     public static string GetRestoreKey(ClusterKey cluster, int index, EtcdRestore source)
     {
         var names = new EtcdNames(cluster);

@@ -45,7 +45,6 @@ public static partial class EtcdRendering
     /// <param name="storedFile">The name of the snapshot file on the PVC.</param>
     /// <param name="index">The index of the member to take the snapshot from.</param>
     /// <param name="version">The etcd version of the member to take the snapshot from.</param>
-    /// <param name="image">The image that contains the etcd binaries.</param>
     /// <param name="encrypted">True if the pod connects to the member over TLS with the operator's certificate.</param>
     /// <param name="verifier">
     /// The verification settings, or null if the operator's image is unknown. If null, the pod restores the snapshot but does not start a
@@ -144,6 +143,7 @@ public static partial class EtcdRendering
 
     private static V1Container RenderVerifyContainer(EtcdTarget desired, SnapshotVerifierSettings verifier, string path, string purpose)
     {
+        string[] retainArguments = desired.Spec.Backup?.Retain is { } retention ? ["--retain", JsonSerializer.Serialize(retention)] : [];
         string[] uploadArguments = desired.Spec.Backup is { Store: not null } backup
             ?
             [
@@ -155,7 +155,7 @@ public static partial class EtcdRendering
                 purpose,
                 "--keep",
                 backup.Keep.ToString(CultureInfo.InvariantCulture),
-                .. backup.Retain is { } retention ? ["--retain", JsonSerializer.Serialize(retention)] : Array.Empty<string>(),
+                .. retainArguments,
             ]
             : [];
         return RenderOperatorTool(

@@ -36,7 +36,9 @@ public static partial class EtcdRendering
     ];
 
     /// <summary>Returns the hash of a member's StatefulSet, which is independent of the voter label.</summary>
-    /// <remarks><c>ComputeHash</c> ignores annotations, so any pod annotations from the manifest are added to the hash separately.</remarks>
+    /// <remarks>
+    /// <c>ComputeHash</c> ignores annotations, so any pod annotations from the manifest are added to the hash separately.
+    /// </remarks>
     public static string HashStatefulSet(EtcdTarget desired, int index) => HashStatefulSet(desired, RenderBareStatefulSet(desired, index));
 
     private static string HashStatefulSet(EtcdTarget desired, V1StatefulSet statefulSet)

@@ -120,10 +120,6 @@ internal static class EtcdStateDrift
         }
     }
 
-    /// <summary>
-    /// Returns the differences between the users and roles in the manifest and those in etcd. The comparison runs only after the operator
-    /// has enabled authentication.
-    /// </summary>
     public static IEnumerable<DriftFact> CompareAuthentication(EtcdTarget effective, EtcdLive live)
     {
         if (effective.Spec.Auth is not { } desired || live.Record is not { HasAuth: true } record)

@@ -26,7 +26,6 @@ internal static class LoopbackKeys
         await File.WriteAllTextAsync(Path.Combine(folder, Key), pair.Key, cancellationToken);
     }
 
-    /// <summary>Returns the key pair and the certificate of the CA to trust.</summary>
     public static async Task<(KeyPair Pair, string Trust)> ReadAsync(string folder, CancellationToken cancellationToken) =>
         (
             new(

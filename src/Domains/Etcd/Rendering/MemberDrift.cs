@@ -220,8 +220,6 @@ internal sealed class MemberDrift(KubernetesView view, MemberTarget target, Memb
         && ObjectDrift.IsHashOwned(live.Metadata)
         && live.GetAnnotation(ObjectLabels.SpecHashAnnotation) != sealedBoot.GetAnnotation(ObjectLabels.SpecHashAnnotation);
 
-    /// <param name="set">The rendered StatefulSet.</param>
-    /// <param name="liveSet">The live StatefulSet.</param>
     private static IEnumerable<DriftFact> CompareLabels(
         V1StatefulSet set,
         V1StatefulSet? liveSet,

@@ -7,7 +7,6 @@ namespace GitOpsOperator.Domains.Etcd.Rendering;
 /// Determines which manifest applies to one member. During a rollout, a member keeps the previous manifest until the rollout restarts it.
 /// Neither reverting drift, recreating a StatefulSet nor repairing the member may apply the accepted manifest early.
 /// </summary>
-/// <param name="Accepted">The desired state from the accepted manifest.</param>
 internal readonly record struct MemberTarget(EtcdTarget Accepted, EtcdLive Live, int Index, EtcdHashes Hashes)
 {
     private MemberLive Member { get; } = Live.Members.FirstOrDefault(member => member.Index == Index) ?? new MemberLive(Index);
@@ -110,7 +109,6 @@ internal readonly record struct MemberTarget(EtcdTarget Accepted, EtcdLive Live,
 
     private WaitingMembers? Waiting => Live.Record?.Waiting;
 
-    /// <summary>The recorded change, if it concerns this member.</summary>
     private EtcdIntent? Intent => Live.Record?.Intent is { } intent && intent.Index == Index ? intent : null;
 
     /// <summary>
@@ -185,7 +183,7 @@ internal readonly record struct MemberTarget(EtcdTarget Accepted, EtcdLive Live,
         return null;
     }
 
-    /// <summary>Lists every earlier manifest with every combination of cures that a member may have received.</summary>
+    /// <summary>Lists every earlier manifest with every combination of repairs that a member may have received.</summary>
     private IEnumerable<EtcdTarget> ListCandidates()
     {
         foreach (var earlier in Waiting is { } waiting ? ListEarlier(waiting) : [])
@@ -198,7 +196,7 @@ internal readonly record struct MemberTarget(EtcdTarget Accepted, EtcdLive Live,
     }
 
     /// <summary>
-    /// Returns an earlier manifest with the given cures. New storage settings apply immediately if they do not require a new volume, so
+    /// Returns an earlier manifest with the given repairs. New storage settings apply immediately if they do not require a new volume, so
     /// that the volume can be expanded before the restart.
     /// </summary>
     private EtcdTarget WithRepairs(AcceptedSpec earlier, RepairSettings repairs)
@@ -208,7 +206,6 @@ internal readonly record struct MemberTarget(EtcdTarget Accepted, EtcdLive Live,
         return Accepted.WithManifest(earlier with { Spec = spec with { Storage = storage } }, Live);
     }
 
-    /// <summary>Returns the member's manifest with the cures that the member needs now.</summary>
     private EtcdTarget GetRepairedTarget(WaitingMembers waiting)
     {
         var knownManifest = KnownManifest is { } manifest && manifest.Spec.Version == LastVersion ? manifest : null;
@@ -254,7 +251,7 @@ internal readonly record struct MemberTarget(EtcdTarget Accepted, EtcdLive Live,
         return [.. quotaVariants.Prepend(previousSpec).Select(spec => waiting.Previous with { Spec = spec })];
     }
 
-    /// <summary>Lists every manifest other than the accepted one that a member may have been created from, without later cures.</summary>
+    /// <summary>Lists every manifest other than the accepted one that a member may have been created from, without later repairs.</summary>
     private List<AcceptedSpec> ListEarlier(WaitingMembers waiting) =>
         [.. ListPrevious(waiting), .. waiting.Intermediate ?? [], WithPreviousRelease().Source];
 

@@ -3,7 +3,6 @@ using GitOpsOperator.Domains.Etcd.Spec;
 
 namespace GitOpsOperator.Domains.Etcd.Rendering;
 
-/// <summary>Determines whether a member needs a restart to reach its desired state.</summary>
 internal static class OutdatedMember
 {
     /// <summary>

@@ -32,7 +32,7 @@ internal static class PendingRepairs
         RepairSettings.Pod | RepairSettings.Options,
     ];
 
-    /// <summary>Returns the cures for a member that has been stopped for a long time. Options matter only if etcd itself exits.</summary>
+    /// <summary>Returns the repairs for a member that has been stopped for a long time. Options matter only if etcd itself exits.</summary>
     public static RepairSettings FindNeeded(MemberLive member)
     {
         if (!MemberHealth.IsStopped(member))
@@ -50,7 +50,7 @@ internal static class PendingRepairs
     }
 
     /// <summary>
-    /// Returns the cure for a full database, if the accepted manifest raises the quota. The cure is still needed after the alarm has been
+    /// Returns the repair for a full database, if the accepted manifest raises the quota. It is still needed after the alarm has been
     /// disarmed, because a member that starts with the previous quota would stop all writes again.
     /// </summary>
     public static RepairSettings FindNeeded(EtcdLive live, EtcdSpec earlier, EtcdTarget accepted)
@@ -71,7 +71,6 @@ internal static class PendingRepairs
 
     private static bool IsOutOfSpace(EtcdLive live) => live.Alarms.Any(alarm => alarm.Name == MemberAlarm.NoSpace);
 
-    /// <summary>Returns the previous spec with the selected settings of the accepted spec.</summary>
     public static EtcdSpec Apply(EtcdSpec previous, EtcdSpec accepted, RepairSettings repairs)
     {
         var spec = previous;

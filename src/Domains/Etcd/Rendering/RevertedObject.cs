@@ -5,7 +5,6 @@ using k8s.Models;
 
 namespace GitOpsOperator.Domains.Etcd.Rendering;
 
-/// <summary>Renders the desired state of an object that has drifted. This class has no side effects.</summary>
 internal static class RevertedObject
 {
     /// <summary>Returns the rendered object, or null if the object is no longer part of the cluster.</summary>

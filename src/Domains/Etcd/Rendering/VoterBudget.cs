@@ -2,7 +2,6 @@ using GitOpsOperator.Domains.Etcd.Live;
 
 namespace GitOpsOperator.Domains.Etcd.Rendering;
 
-/// <summary>Calculates the minAvailable of the voters' PodDisruptionBudget.</summary>
 internal static class VoterBudget
 {
     /// <summary>
@@ -24,26 +23,15 @@ internal static class VoterBudget
             return Math.Max(1, Math.Max(live.Voters.Count(), live.Members.Count(RevertedObject.IsVoter)));
         }
 
-        return Quorum.GetMajority(
-            new[]
-            {
-                IsGrowthStalled(live)
-                || live.Record?.Intent is EtcdIntent.Update { Pod: not null }
-                || live.Members.Any(member =>
-                    member.StatefulSet is { VoterRole: true } && OutdatedMember.NeedsRestart(effective, member, hashes)
-                )
-                    ? 1
-                    : effective.Spec.Size,
-                live.Members.Count(member => member.StatefulSet is { VoterRole: true }),
-                live.Voters.Count(),
-            }.Max()
-        );
+        var labeledVoters = live.Members.Where(member => member.StatefulSet is { VoterRole: true }).ToArray();
+        var ignoresDesiredSize =
+            IsGrowthStalled(live)
+            || live.Record?.Intent is EtcdIntent.Update { Pod: not null }
+            || labeledVoters.Any(member => OutdatedMember.NeedsRestart(effective, member, hashes));
+        var currentSize = Math.Max(labeledVoters.Length, live.Voters.Count());
+        return Quorum.GetMajority(Math.Max(ignoresDesiredSize ? 1 : effective.Spec.Size, currentSize));
     }
 
-    /// <summary>
-    /// Returns true if a scale-up is stalled, because Kubernetes cannot run the new member or several new members in a row have failed to
-    /// join.
-    /// </summary>
     private static bool IsGrowthStalled(EtcdLive live) =>
         live.Record?.Intent is EtcdIntent.Add { Index: var index }
             ? live.Members.Any(member => member.Index == index && MemberHealth.GetNotRunningReason(member) is not null)

@@ -121,7 +121,7 @@ internal static class EtcdConditions
         if (ImportRules.IsReverting(context))
         {
             var message =
-                $"Reverting the import. {joinedCount} {(joinedCount == 1 ? "member" : "members")} must still leave the etcd cluster at {endpoint}, "
+                $"Reverting the import. {Plural.Format(joinedCount, "member")} must still leave the etcd cluster at {endpoint}, "
                 + $"which will keep running with these original members: {originalNames}";
             return [new("TakenOver", false, "GivingBack", message)];
         }

@@ -3,7 +3,6 @@ using GitOpsOperator.Reconcile.Reporting;
 
 namespace GitOpsOperator.Domains.Etcd.Reporting;
 
-/// <summary>Converts a member's status into numeric values for the report.</summary>
 internal static class EtcdFigures
 {
     /// <param name="leader">The leader's status. Null if the cluster has no leader or the leader does not respond.</param>

@@ -28,7 +28,7 @@ public static class EtcdReport
             Path = desired.Source.Path,
             Desired = desired.Tombstone is not null
                 ? "deleted"
-                : $"{desired.Spec.Size} {(desired.Spec.Size == 1 ? "member" : "members")}, etcd {desired.Spec.Version}",
+                : $"{Plural.Format(desired.Spec.Size, "member")}, etcd {desired.Spec.Version}",
             Spec = EtcdSpecFields.Write(desired.Spec),
             Phase = phase,
             Summary = Summarize(context, phase),
@@ -53,7 +53,6 @@ public static class EtcdReport
         };
     }
 
-    /// <summary>Annotates each drift entry with the action that the operator takes, based on the cluster's drift mode.</summary>
     public static ImmutableArray<DriftEntry> ExplainDrift(EtcdDesired desired, ImmutableArray<DriftEntry> entries) =>
         ClusterReport.ExplainDrift(entries, desired.Mode, desired.Spec.Suspend ? "not reverted while spec.suspend is true" : null);
 
@@ -109,7 +108,6 @@ public static class EtcdReport
         };
     }
 
-    /// <summary>Returns whether the cluster is hibernating or deleted, in which case backups and certificates are not reported.</summary>
     private static bool IsStopped(EtcdPlanningContext context) => context.Live.Record is { Hibernates: true } or { Deleted: not null };
 
     private static BackupReport? ReportBackup(EtcdPlanningContext context)
@@ -176,17 +174,12 @@ public static class EtcdReport
             { } entry when context.Leader?.Entry?.Id == entry.Id => "leader",
             _ => "voter",
         };
+        var leaderStatus = status is not null && context.Leader is { } leader ? MemberHealth.GetStatus(leader) : null;
         var healthy = MemberHealth.IsHealthyVoter(member) || (member.Entry is { IsLearner: true } && status is not null);
         return new(context.GetName(member.Index), role, status?.Version ?? "unknown", healthy, DescribeMember(context, member, status))
         {
             IsResponsive = status is not null,
-            Figures = status is null
-                ? []
-                : EtcdFigures.FromStatus(
-                    status,
-                    context.Leader is { } leader ? MemberHealth.GetStatus(leader) : null,
-                    context.Accepted.Quota
-                ),
+            Figures = status is null ? [] : EtcdFigures.FromStatus(status, leaderStatus, context.Accepted.Quota),
         };
     }
 

@@ -4,7 +4,6 @@ using GitOpsOperator.Reconcile.Reporting;
 
 namespace GitOpsOperator.Domains.Etcd.Reporting;
 
-/// <summary>Builds the status conditions that describe the health of an etcd cluster's members.</summary>
 internal static class HealthConditions
 {
     private const string Hibernating = "Hibernating";
@@ -16,14 +15,15 @@ internal static class HealthConditions
         var voters = context.VoterCount;
         var healthy = context.HealthyCount;
         var lockedEndpoints = live.Members.Select(member => member.Endpoint).OfType<EndpointLive.Closed>().ToArray();
+        var hasLockedQuorum = lockedEndpoints.Any(endpoint => endpoint.HasQuorum);
         var (status, reason, message) = live switch
         {
             { Record: null or { ClusterId: null } } => (false, "NotFounded", "No member has started yet"),
             { Record.Hibernates: true } => (false, Hibernating, "The cluster is hibernating: members are stopped and volumes are kept"),
             _ when lockedEndpoints.Length > 0 => (
-                lockedEndpoints.Any(member => member.HasQuorum),
-                lockedEndpoints.Any(member => member.HasQuorum) ? "Quorum" : "NoQuorum",
-                (lockedEndpoints.Any(member => member.HasQuorum) ? "The cluster has quorum" : "The cluster has no quorum")
+                hasLockedQuorum,
+                hasLockedQuorum ? "Quorum" : "NoQuorum",
+                (hasLockedQuorum ? "The cluster has quorum" : "The cluster has no quorum")
                     + ". No further details are available because etcd requires authentication"
             ),
             { Membership: null } when live.Members.Any(MemberHealth.IsUp) => (
@@ -93,9 +93,7 @@ internal static class HealthConditions
     }
 
     private static string DescribeTolerance(int failures) =>
-        failures > 0
-            ? $"The cluster can tolerate {failures} {(failures == 1 ? "failure" : "failures")}"
-            : "The cluster cannot tolerate a member failure";
+        failures > 0 ? $"The cluster can tolerate {Plural.Format(failures, "failure")}" : "The cluster cannot tolerate a member failure";
 
     private static string GetReason(MemberAlarm alarm) => alarm.Name == MemberAlarm.NoSpace ? "NoSpace" : "Corrupt";
 

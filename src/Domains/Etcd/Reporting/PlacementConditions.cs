@@ -22,16 +22,19 @@ internal static class PlacementConditions
     private static Condition? FindCrowded(EtcdPlanningContext context)
     {
         var voters = context.Voters.Length;
-        return MemberPlacement.FindCrowded(context.Voters) is not var (kind, name, crowded)
-            ? null
-            : new(
-                Type,
-                false,
-                kind == "node" ? "MajorityOnOneNode" : "MajorityInOneZone",
-                $"The cluster loses quorum if {kind} {name} fails, because that {kind} holds {crowded.Length} of {voters} voting "
-                    + $"members ({context.JoinNames(crowded)}). Provide capacity in at least three {kind}s, and check that nodeSelector "
-                    + "and affinity allow them. Then follow \"Move a member to another node or zone\" in docs/etcd/scaling-and-storage.md"
-            );
+        if (MemberPlacement.FindCrowded(context.Voters) is not var (kind, name, crowded))
+        {
+            return null;
+        }
+
+        return new(
+            Type,
+            false,
+            kind == "node" ? "MajorityOnOneNode" : "MajorityInOneZone",
+            $"The cluster loses quorum if {kind} {name} fails, because that {kind} holds {crowded.Length} of {voters} voting "
+                + $"members ({context.JoinNames(crowded)}). Provide capacity in at least three {kind}s, and check that nodeSelector "
+                + "and affinity allow them. Then follow \"Move a member to another node or zone\" in docs/etcd/scaling-and-storage.md"
+        );
     }
 
     private static Condition ConfirmSpread(EtcdPlanningContext context)

@@ -4,7 +4,6 @@ using GitOpsOperator.Reconcile.Reporting;
 
 namespace GitOpsOperator.Domains.Etcd.Reporting;
 
-/// <summary>Builds the status conditions that describe the snapshots and backups of an etcd cluster.</summary>
 internal static class SnapshotConditions
 {
     public static ImmutableArray<Condition> ReportSnapshot(EtcdLive live)
@@ -59,18 +58,10 @@ internal static class SnapshotConditions
         + (VolumeHealth.FindProblem(live.SnapshotClaim) is { } error ? VolumeHealth.Describe(error) : "was replaced");
 
     private static string DescribeTestRestore(TestRestoreResult testRestore) =>
-        string.Create(
-            CultureInfo.InvariantCulture,
-            $"In a test restore, {(testRestore.Content is { Version: var version } ? $"etcd {version}" : "etcd")} was ready after {testRestore.Seconds} s"
-        )
-        + (
-            testRestore.Content is { } content
-                ? string.Create(
-                    CultureInfo.InvariantCulture,
-                    $" and reported {content.Keys} {(content.Keys == 1 ? "key" : "keys")} at revision {content.Revision}"
-                )
-                : ""
-        );
+        testRestore.Content is { } content
+            ? $"In a test restore, etcd {content.Version} was ready after {testRestore.Seconds} s"
+                + $" and reported {Plural.Format(content.Keys, "key")} at revision {content.Revision}"
+            : $"In a test restore, etcd was ready after {testRestore.Seconds} s";
 
     private static string DescribeSnapshot(KeptSnapshot snapshot)
     {

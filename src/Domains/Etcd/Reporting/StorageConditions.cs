@@ -4,7 +4,6 @@ using GitOpsOperator.Reconcile.Reporting;
 
 namespace GitOpsOperator.Domains.Etcd.Reporting;
 
-/// <summary>Builds the status conditions that describe the observed state of an etcd cluster's PVCs.</summary>
 internal static class StorageConditions
 {
     /// <summary>Returns the condition for members whose PVCs were deleted or lost, or null if all PVCs are intact.</summary>
@@ -44,7 +43,6 @@ internal static class StorageConditions
 
     public static string GetReason(VolumeProblem error) => $"Volume{error}";
 
-    /// <summary>Returns the names of the PVCs that still preserve their data.</summary>
     public static string[] ListIntact(EtcdLive live, IEnumerable<RetainedVolumeLive> volumes) =>
         [
             .. volumes

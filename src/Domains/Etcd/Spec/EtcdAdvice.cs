@@ -113,7 +113,8 @@ internal static class EtcdAdvice
         {
             spec.Warn(
                 "version",
-                $"etcd {release.Major}.{release.Minor} reached end of life in {endOfSupport}. Upgrade to {EtcdReleases.FindNext(release)?.Latest}",
+                $"etcd {release.Major}.{release.Minor} reached end of life in {endOfSupport}. "
+                    + $"Upgrade to {EtcdReleases.FindNext(release)?.Latest}",
                 EtcdValidationRules.EtcdRelease
             );
         }

@@ -3,7 +3,6 @@ using GitOpsOperator.Specs.Reading;
 
 namespace GitOpsOperator.Domains.Etcd.Spec;
 
-/// <summary>Reads and validates manifests of kind <c>EtcdCluster</c>.</summary>
 public sealed class EtcdClusterKind : DocumentKind
 {
     internal const string DeletePolicy = "Delete";

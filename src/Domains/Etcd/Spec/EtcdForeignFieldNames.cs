@@ -111,6 +111,5 @@ internal static class EtcdForeignFieldNames
             "the PodDisruptionBudget cannot be customized, because the operator derives it from the number of voting members",
     }.ToFrozenDictionary(StringComparer.OrdinalIgnoreCase);
 
-    /// <summary>Returns the hint for a third-party field name, or null if the name is unknown.</summary>
     public static string? FindFieldHint(string field) => Equivalents.GetValueOrDefault(field);
 }

@@ -71,7 +71,6 @@ internal static partial class EtcdFormats
         },
     ];
 
-    /// <summary>Returns whether the text is an HTTP or HTTPS URL without a path, query, fragment or credentials.</summary>
     public static bool IsServerUrl(string text) =>
         text.Length <= MaxStorePartLength
         && Uri.TryCreate(text, UriKind.Absolute, out var url)

@@ -2,7 +2,6 @@ using GitOpsOperator.Specs.Kubernetes;
 
 namespace GitOpsOperator.Domains.Etcd.Spec;
 
-/// <summary>Reads <c>spec.importFrom</c>.</summary>
 internal static class EtcdImportReader
 {
     public static ExternalEtcd? Read(SpecSection spec)

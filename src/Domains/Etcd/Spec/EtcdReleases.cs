@@ -40,7 +40,6 @@ public sealed record EtcdAdvisory(string Impact, string Source, ImmutableArray<E
     /// <summary>Whether the bug affects only clusters that use TLS.</summary>
     public bool RequiresTls { get; init; }
 
-    /// <summary>Returns true if the bug affects the given etcd version.</summary>
     public bool Affects(EtcdVersion version) => FixedIn.Any(fix => fix.FirstOfMinor == version.FirstOfMinor && version < fix);
 }
 
@@ -136,14 +135,11 @@ public static class EtcdReleases
     public static EtcdRelease? Find(EtcdVersion version) =>
         Known.FirstOrDefault(release => (release.Major, release.Minor) == (version.Major, version.Minor));
 
-    /// <summary>Returns the next minor release, or null if the given release is the newest.</summary>
     public static EtcdRelease? FindNext(EtcdRelease release) => Known.SkipWhile(candidate => candidate != release).Skip(1).FirstOrDefault();
 
-    /// <summary>Returns the reason why the version must not be used, or null if the version is allowed.</summary>
     public static string? FindWithdrawalReason(EtcdVersion version) =>
         Withdrawn.Where(range => range.First <= version && version <= range.Last).Select(range => range.Reason).FirstOrDefault();
 
-    /// <summary>Returns the advisories that apply to a cluster with the given version and TLS setting.</summary>
     public static IEnumerable<EtcdAdvisory> ListAdvisories(EtcdVersion version, bool hasTls) =>
         Advisories.Where(advisory => advisory.Affects(version) && (hasTls || !advisory.RequiresTls));
 }

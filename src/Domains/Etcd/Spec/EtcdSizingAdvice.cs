@@ -43,7 +43,8 @@ internal static class EtcdSizingAdvice
     {
         var quota = GetQuota(spec, isFitted: false);
         return quota != GetQuota(spec, isFitted: true) && GetVolumeSize(spec) is { } volumeSize
-            ? $"the automatic database quota ({Format(quota)}) is too large for a volume of {Format(volumeSize)}, so the volume can fill up "
+            ? $"the automatic database quota ({Format(quota)}) is too large for a volume of {Format(volumeSize)}, "
+                + "so the volume can fill up "
                 + "before etcd raises the NOSPACE alarm. The operator does not lower the quota of existing data. Increase storage.size to "
                 + $"{Format(GetVolumeForQuota(quota))} and set options.quotaBackendBytes to {Format(quota)}"
                 + SuggestQuota(GetQuotaForVolume(volumeSize))

@@ -31,11 +31,7 @@ public static partial class EtcdSpecFields
             };
         }
 
-        if (tls.Rotate is { } rotate)
-        {
-            node["rotate"] = rotate;
-        }
-
+        AddTextIfSet(node, "rotate", tls.Rotate);
         if (tls.Overlap is { } overlap)
         {
             node["overlap"] = Duration.Format(overlap);

@@ -4,7 +4,6 @@ namespace GitOpsOperator.Domains.Etcd.Spec;
 
 public static partial class EtcdSpecFields
 {
-    /// <summary>Adds <c>backup</c>, <c>maintenance</c>, <c>restore</c> and <c>importFrom</c>.</summary>
     private static void AddSnapshotFields(JsonObject node, EtcdSpec spec)
     {
         if (spec.Backup is { } backup)
@@ -56,34 +55,18 @@ public static partial class EtcdSpecFields
     private static JsonObject WriteSchedule(EtcdSchedule schedule)
     {
         var node = new JsonObject { ["schedule"] = schedule.Cron };
-        if (schedule.TimeZone is { } zone)
-        {
-            node["timeZone"] = zone;
-        }
-
+        AddTextIfSet(node, "timeZone", schedule.TimeZone);
         return node;
     }
 
     private static JsonObject WriteStore(EtcdObjectStore store)
     {
         var node = new JsonObject { ["bucket"] = store.Bucket };
-        foreach (
-            var (name, value) in new[]
-            {
-                ("prefix", store.Prefix.Length == 0 ? null : store.Prefix),
-                ("region", store.Region),
-                ("endpoint", store.Endpoint),
-                ("credentialsSecret", store.Secret),
-                ("caBundle", store.Authorities),
-            }
-        )
-        {
-            if (value is not null)
-            {
-                node[name] = value;
-            }
-        }
-
+        AddTextIfSet(node, "prefix", store.Prefix.Length == 0 ? null : store.Prefix);
+        AddTextIfSet(node, "region", store.Region);
+        AddTextIfSet(node, "endpoint", store.Endpoint);
+        AddTextIfSet(node, "credentialsSecret", store.Secret);
+        AddTextIfSet(node, "caBundle", store.Authorities);
         return node;
     }
 

@@ -100,21 +100,9 @@ public static partial class EtcdSpecFields
     private static JsonObject WriteImage(EtcdSpec spec)
     {
         var node = new JsonObject { ["repository"] = spec.ImageRepository };
-        foreach (
-            var (name, value) in new[]
-            {
-                ("tag", spec.ImageDetails?.Tag),
-                ("digest", spec.ImageDetails?.Digest),
-                ("path", spec.ImageDetails?.Path),
-            }
-        )
-        {
-            if (value is not null)
-            {
-                node[name] = value;
-            }
-        }
-
+        AddTextIfSet(node, "tag", spec.ImageDetails?.Tag);
+        AddTextIfSet(node, "digest", spec.ImageDetails?.Digest);
+        AddTextIfSet(node, "path", spec.ImageDetails?.Path);
         return node;
     }
 
@@ -152,6 +140,14 @@ public static partial class EtcdSpecFields
     {
         var node = new JsonObject(quantities.Select(quantity => KeyValuePair.Create(quantity.Key, (JsonNode?)quantity.Value.ToString())));
         return node.Count > 0 ? node : null;
+    }
+
+    private static void AddTextIfSet(JsonObject node, string name, string? value)
+    {
+        if (value is not null)
+        {
+            node[name] = value;
+        }
     }
 
     private static void AddIfSet(JsonObject node, string name, long? value)

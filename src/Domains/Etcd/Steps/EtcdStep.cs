@@ -19,7 +19,6 @@ public abstract partial record EtcdStep : IStep<EtcdLive>
 
     private EtcdStep() { }
 
-    /// <inheritdoc/>
     public abstract StepDescription Describe(EtcdLive before);
 
     internal abstract Task<StepOutcome> ExecuteAsync(EtcdExecution execution, CancellationToken cancellationToken);
@@ -30,7 +29,6 @@ public abstract partial record EtcdStep : IStep<EtcdLive>
     /// </summary>
     internal abstract EtcdLive ApplyTo(EtcdLive live, EtcdModel model);
 
-    /// <summary>Sends a cluster-wide change to a healthy voter.</summary>
     private static async Task<StepOutcome> CallVoterAsync(EtcdExecution execution, Func<IEtcdEndpoint, Task> change)
     {
         if (execution.FindVoter() is not { } voter)

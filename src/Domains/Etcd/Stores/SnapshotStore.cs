@@ -70,7 +70,6 @@ internal sealed partial class SnapshotStore : IDisposable
     /// <param name="folder">The cluster's folder, relative to the store's prefix and without a trailing slash.</param>
     /// <param name="purpose">The purpose of the snapshot, which becomes part of the object name.</param>
     /// <param name="keep">The number of most recent snapshots to keep, including this one.</param>
-    /// <param name="retention">The policy for keeping older snapshots.</param>
     /// <param name="warn">Receives a warning if old snapshots cannot be deleted. The backup still succeeds in that case.</param>
     /// <returns>The full name of the object.</returns>
     public Task<string> PutAsync(
@@ -211,7 +210,6 @@ internal sealed partial class SnapshotStore : IDisposable
         }
     }
 
-    /// <summary>Returns the timestamp in a snapshot's name, or null if the name has another format.</summary>
     private static DateTime? ParseTimestamp(string name) =>
         SnapshotNameRegex().IsMatch(name)
         && DateTime.TryParseExact(name[..TimeFormat.Length], TimeFormat, CultureInfo.InvariantCulture, DateTimeStyles.None, out var time)
@@ -263,7 +261,8 @@ internal sealed partial class SnapshotStore : IDisposable
         {
             // The SDK's own message names only the role, and omits the reason that STS returned.
             throw new SnapshotStoreException(
-                $"{location}: {exception.Message}: {stsError.Message.TrimEnd('.')}. Check that the role's trust policy allows the pod's ServiceAccount",
+                $"{location}: {exception.Message}: {stsError.Message.TrimEnd('.')}. "
+                    + "Check that the role's trust policy allows the pod's ServiceAccount",
                 exception
             );
         }

@@ -2,7 +2,6 @@ using GitOpsOperator.Specs.Kubernetes;
 
 namespace GitOpsOperator.Domains.Etcd.Spec;
 
-/// <summary>Reads <c>spec.backup</c>.</summary>
 internal static class EtcdBackupReader
 {
     public static EtcdBackup? Read(SpecSection spec, EtcdStorage? storage)

@@ -19,7 +19,6 @@ public sealed record EtcdRestore([property: JsonPropertyName("Claim")] string? C
     [JsonPropertyName("Etcd")]
     public ExternalEtcd? Etcd { get; init; }
 
-    /// <summary>Returns true if both restore sources refer to the same data. Credentials are ignored.</summary>
     public bool IsSameDataAs(EtcdRestore? other) => other is not null && WithoutCredentials == other.WithoutCredentials;
 
     private EtcdRestore WithoutCredentials =>
@@ -29,7 +28,6 @@ public sealed record EtcdRestore([property: JsonPropertyName("Claim")] string? C
             Etcd = Etcd is null ? null : Etcd with { Secret = null },
         };
 
-    /// <summary>Returns a description of the source for use in messages.</summary>
     /// <param name="defaultClaim">The name of the cluster's own snapshot PVC.</param>
     public string Describe(string defaultClaim) =>
         this switch

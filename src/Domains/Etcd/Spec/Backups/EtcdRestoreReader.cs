@@ -4,7 +4,6 @@ using GitOpsOperator.Specs.Yaml;
 
 namespace GitOpsOperator.Domains.Etcd.Spec;
 
-/// <summary>Reads <c>spec.restore</c>.</summary>
 internal static partial class EtcdRestoreReader
 {
     private static readonly string[] SnapshotFields = ["file", "claim", "s3"];

@@ -14,8 +14,6 @@ public sealed record SnapshotRetention(
 {
     public static readonly SnapshotRetention None = new(0, 0, 0);
 
-    /// <summary>Returns the timestamps of the snapshots to keep.</summary>
-    /// <param name="timestamps">The timestamps of all snapshots, in any order.</param>
     /// <param name="recentCount">The number of most recent snapshots to keep regardless of their dates.</param>
     public IReadOnlySet<DateTime> SelectRetained(IEnumerable<DateTime> timestamps, int recentCount)
     {

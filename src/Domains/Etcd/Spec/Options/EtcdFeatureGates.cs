@@ -23,9 +23,6 @@ internal static class EtcdFeatureGates
         new("TxnModeWriteWithSharedBuffer", 6, "experimental-txn-mode-write-with-shared-buffer"),
     ];
 
-    /// <summary>
-    /// Returns an error message with a suggested fix if the release rejects the flag's value. Returns null if the value is valid.
-    /// </summary>
     public static string? FindError(string value, EtcdVersion version)
     {
         foreach (var (name, state) in ParseGates(value))
@@ -51,18 +48,15 @@ internal static class EtcdFeatureGates
         return null;
     }
 
-    /// <summary>
-    /// Returns the feature gate setting that replaces a Boolean flag in the given release, or null if the flag has no replacement.
-    /// </summary>
     /// <param name="value">The value of the Boolean flag. Null counts as true.</param>
-    public static string? FindReplacement(string flag, string? value, EtcdVersion version) =>
-        Gates.FirstOrDefault(gate =>
+    public static string? FindReplacement(string flag, string? value, EtcdVersion version)
+    {
+        var replacement = Gates.FirstOrDefault(gate =>
             gate.Switch is { } legacyFlag && (flag == legacyFlag || flag == EtcdFlags.GetAlternateName(legacyFlag))
-        )
-            is { } gate
-        && gate.FirstMinor <= version.Minor
-            ? $"{Flag}: {gate.Name}={(value is null || EtcdFlagValueValidator.IsTrue(value) ? "true" : "false")}"
-            : null;
+        );
+        var state = value is null || EtcdFlagValueValidator.IsTrue(value) ? "true" : "false";
+        return replacement is not null && replacement.FirstMinor <= version.Minor ? $"{Flag}: {replacement.Name}={state}" : null;
+    }
 
     /// <summary>
     /// Suggests the Boolean flags to use instead of <c>feature-gates</c> in an etcd release that does not support feature gates. Returns
@@ -95,7 +89,6 @@ internal static class EtcdFeatureGates
             .Select(setting => (bool?)EtcdFlagValueValidator.IsTrue(setting.State ?? ""))
             .LastOrDefault();
 
-    /// <summary>Returns the gate that is equivalent to a Boolean flag, or null if no such gate exists.</summary>
     public static string? FindByFlag(string flag) => Gates.Where(gate => gate.Switch == flag).Select(gate => gate.Name).FirstOrDefault();
 
     private static IEnumerable<string> ListNames(EtcdVersion version) =>

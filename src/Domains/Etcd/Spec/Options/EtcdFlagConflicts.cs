@@ -16,7 +16,6 @@ internal static class EtcdFlagConflicts
     private const string MinTls = "tls-min-version";
     private const string MaxTls = "tls-max-version";
 
-    /// <summary>Returns the flags that conflict with another flag in the given release.</summary>
     public static IEnumerable<FlagConflict> FindConflicts(IReadOnlyDictionary<string, string> flags, EtcdVersion version) =>
         flags
             .Keys.Select(flag => FindDuplicateSetting(flags, flag, version))

@@ -41,7 +41,6 @@ internal static partial class EtcdFlagValueValidator
             _ => FindTypeError(EtcdFlags.FindType(name), value),
         };
 
-    /// <summary>Returns a warning if etcd accepts the value but the value is risky. Returns null if the value has no known risk.</summary>
     public static string? FindWarning(string name, string value) =>
         name switch
         {
@@ -93,7 +92,6 @@ internal static partial class EtcdFlagValueValidator
 
     private static bool IsZeroDuration(string value) => DurationRegex().IsMatch(value) && !value.Any(digit => digit is >= '1' and <= '9');
 
-    /// <summary>Matches the values that Go's strconv.ParseBool accepts.</summary>
     [GeneratedRegex(@"\A(?:1|0|t|f|T|F|true|false|TRUE|FALSE|True|False)\z", RegexOptions.CultureInvariant)]
     private static partial Regex BooleanRegex();
 

@@ -13,9 +13,6 @@ internal static partial class EtcdFlags
     /// <summary>The names of the flags of all known releases.</summary>
     public static IEnumerable<string> Names => FlagsByName.Keys;
 
-    /// <summary>
-    /// Returns an error message with a suggested fix if the release does not support the flag. Returns null if the flag is supported.
-    /// </summary>
     /// <param name="name">The flag's name without leading dashes.</param>
     /// <param name="value">The flag's value, or null if the value is irrelevant.</param>
     public static string? FindError(string name, EtcdVersion version, string? value = null)
@@ -48,14 +45,11 @@ internal static partial class EtcdFlags
         }
 
         return flag.FirstMinor > version.Minor
-            ? $"{message}, which was added in 3.{flag.FirstMinor}. {EtcdFeatureGates.SuggestFlags(name, value, version) ?? "Remove the flag"}"
+            ? $"{message}, which was added in 3.{flag.FirstMinor}. "
+                + $"{EtcdFeatureGates.SuggestFlags(name, value, version) ?? "Remove the flag"}"
             : $"{message} and would fail to start. Remove this obsolete flag (see {EtcdReleases.Find(version)?.Source})";
     }
 
-    /// <summary>
-    /// Returns the subset of the given flags that the etcd release accepts. Omits unknown flags, flags with invalid values and conflicting
-    /// flags.
-    /// </summary>
     public static ImmutableSortedDictionary<string, string> FilterSupported(
         EtcdVersion version,
         ImmutableSortedDictionary<string, string> flags
@@ -77,7 +71,6 @@ internal static partial class EtcdFlags
     /// <summary>Returns the type of a flag's value, such as <c>boolean</c>, or null if no release has the flag.</summary>
     public static string? FindType(string name) => FlagsByName.GetValueOrDefault(name)?.Type;
 
-    /// <summary>Returns whether the release supports the flag.</summary>
     public static bool Supports(EtcdVersion version, string name) => FlagsByName.GetValueOrDefault(name)?.IsSupportedBy(version) == true;
 
     /// <summary>Adds or removes the <c>experimental-</c> prefix. etcd drops this prefix when a flag becomes stable.</summary>

@@ -5,7 +5,6 @@ using GitOpsOperator.Specs.Yaml;
 
 namespace GitOpsOperator.Domains.Etcd.Spec;
 
-/// <summary>Reads <c>spec.options</c>.</summary>
 internal static partial class EtcdOptionsReader
 {
     private const int MaxValueLength = 1024;
@@ -140,12 +139,13 @@ internal static partial class EtcdOptionsReader
     /// </summary>
     public static string? FindFlagHint(string field)
     {
-        if (ToFlagName(field) is var flag && (!FlagNameRegex().IsMatch(flag) || !flag.Contains('-', StringComparison.Ordinal)))
+        var flag = ToFlagName(field);
+        if (!FlagNameRegex().IsMatch(flag) || !flag.Contains('-', StringComparison.Ordinal))
         {
             return EtcdForeignFieldNames.FindFieldHint(field);
         }
 
-        return EtcdOwnedFlags.FindAdvice(flag) is { } advice ? advice : $"use extraFlags: {{{flag}: …}} to set an etcd flag";
+        return EtcdOwnedFlags.FindAdvice(flag) ?? $"use extraFlags: {{{flag}: …}} to set an etcd flag";
     }
 
     /// <summary>

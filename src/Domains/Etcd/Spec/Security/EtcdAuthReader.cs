@@ -4,7 +4,6 @@ using GitOpsOperator.Specs.Yaml;
 
 namespace GitOpsOperator.Domains.Etcd.Spec;
 
-/// <summary>Reads <c>spec.auth</c>.</summary>
 internal static class EtcdAuthReader
 {
     public static EtcdAuth? Read(SpecSection spec, Metadata? metadata, EtcdTls? tls, EtcdVersion? version)

@@ -20,12 +20,10 @@ internal static class EtcdSecretSuffixes
     public static bool IsCertificateSecret(string secret, string cluster) =>
         secret.StartsWith(cluster, StringComparison.Ordinal) && IsCertificateSuffix(secret[cluster.Length..]);
 
-    /// <summary>Returns whether the suffix belongs to a certificate Secret that the operator writes.</summary>
     public static bool IsCertificateSuffix(string suffix) =>
         suffix is Client or Operator
         || suffix.StartsWith(User, StringComparison.Ordinal)
         || (suffix.StartsWith(Member, StringComparison.Ordinal) && IsIndex(suffix[Member.Length..]));
 
-    /// <summary>Returns whether the text has the format of a member index.</summary>
     public static bool IsIndex(string text) => text.Length > 0 && text.All(char.IsAsciiDigit);
 }

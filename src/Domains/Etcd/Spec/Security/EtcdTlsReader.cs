@@ -4,7 +4,6 @@ using GitOpsOperator.Specs.Yaml;
 
 namespace GitOpsOperator.Domains.Etcd.Spec;
 
-/// <summary>Reads <c>spec.tls</c>.</summary>
 internal static class EtcdTlsReader
 {
     private const string LabelLimit = "a DNS label must not exceed 63 characters";
@@ -122,7 +121,8 @@ internal static class EtcdTlsReader
         {
             tls.Warn(
                 "subjectAltNames",
-                $"{DisplayText.Quote(name)} is interpreted as the IP address {normalized}. If you meant this address, write it as {normalized}",
+                $"{DisplayText.Quote(name)} is interpreted as the IP address {normalized}. "
+                    + $"If you meant this address, write it as {normalized}",
                 EtcdValidationRules.Tls
             );
         }
@@ -148,7 +148,8 @@ internal static class EtcdTlsReader
         {
             tls.Warn(
                 "clusterDomain",
-                $"the domain is too long, so the members' fully qualified names may not fit in certificates. Use at most {maxLength} characters",
+                "the domain is too long, so the members' fully qualified names may not fit in certificates. "
+                    + $"Use at most {maxLength} characters",
                 EtcdValidationRules.Tls
             );
         }

@@ -17,7 +17,6 @@ public readonly partial record struct KeyRange(
 {
     private const string Zero = @"\x00";
 
-    /// <summary>The range that covers all keys.</summary>
     public static readonly KeyRange All = new(Zero, Zero);
 
     /// <summary>
@@ -84,15 +83,11 @@ public readonly partial record struct KeyRange(
         return [.. bytes];
     }
 
-    /// <summary>Returns whether the text is in the escaped format of <see cref="Key"/> and <see cref="End"/>.</summary>
     public static bool IsEscaped(string? text) => text is not null && EscapedKeyRegex().IsMatch(text);
 
     /// <summary>Decodes an escaped key into the text that appears in a manifest.</summary>
     public static string ToText(string escaped) => Encoding.UTF8.GetString(ToBytes(escaped));
 
-    /// <summary>
-    /// Returns the exclusive end of the key range for a prefix. The end is computed by incrementing the last byte of the prefix.
-    /// </summary>
     private static byte[] GetPrefixEnd(byte[] prefix)
     {
         var last = Array.FindLastIndex(prefix, octet => octet < byte.MaxValue);

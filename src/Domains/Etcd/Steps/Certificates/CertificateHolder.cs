@@ -5,7 +5,6 @@ using GitOpsOperator.Domains.Etcd.Spec;
 
 namespace GitOpsOperator.Domains.Etcd.Steps;
 
-/// <summary>Identifies the owner of a certificate.</summary>
 public abstract record CertificateHolder
 {
     private CertificateHolder() { }
@@ -14,13 +13,10 @@ public abstract record CertificateHolder
 
     internal abstract string Describe(EtcdNames names);
 
-    /// <summary>Returns the subject and names that the holder's certificate must have.</summary>
     internal abstract LeafRequest CreateRequest(EtcdTarget desired);
 
-    /// <summary>Returns the holder's current certificate, or null if the holder has no certificate.</summary>
     internal abstract CertificateLive? FindCertificate(CertificatesLive certificates);
 
-    /// <summary>Returns a copy of the certificate state in which this holder has the given certificate.</summary>
     /// <param name="certificate">The new certificate, or null to remove the certificate.</param>
     internal abstract CertificatesLive WithCertificate(CertificatesLive certificates, CertificateLive? certificate);
 
@@ -60,7 +56,6 @@ public abstract record CertificateHolder
             };
     }
 
-    /// <summary>An etcd user.</summary>
     /// <param name="IsAnonymous">True if the certificate must not identify the user, because the user logs in with a password.</param>
     public sealed record User(string Name, bool IsAnonymous = false) : CertificateHolder
     {
@@ -80,7 +75,6 @@ public abstract record CertificateHolder
             };
     }
 
-    /// <summary>This operator.</summary>
     public sealed record Operator : CertificateHolder
     {
         internal override string GetSecretName(EtcdNames names) => names.OperatorCertificate;

@@ -41,17 +41,9 @@ public abstract partial record EtcdStep
             }
 
             var authority = CertificateAuthority.Create(execution.Live.Cluster.Name, execution.Now);
-            await objects.ApplyAsync(
-                objects.Kinds.Secrets,
-                EtcdRendering.RenderAuthoritySecret(
-                    desired,
-                    authority,
-                    $"{authority.Certificate}\n{desired.Transport.Trust}",
-                    previous: null,
-                    desired.Spec.Tls?.Rotate
-                ),
-                cancellationToken
-            );
+            var trust = $"{authority.Certificate}\n{desired.Transport.Trust}";
+            var secret = EtcdRendering.RenderAuthoritySecret(desired, authority, trust, previous: null, desired.Spec.Tls?.Rotate);
+            await objects.ApplyAsync(objects.Kinds.Secrets, secret, cancellationToken);
             return Done;
         }
 

@@ -5,7 +5,6 @@ namespace GitOpsOperator.Domains.Etcd.Steps;
 
 public abstract partial record EtcdStep
 {
-    /// <summary>Deletes the certificate Secret of a removed member or user.</summary>
     public sealed record DeleteCertificate(CertificateHolder Holder) : EtcdStep
     {
         public override StepDescription Describe(EtcdLive before) =>
@@ -27,13 +26,8 @@ public abstract partial record EtcdStep
         internal override async Task<StepOutcome> ExecuteAsync(EtcdExecution execution, CancellationToken cancellationToken)
         {
             var objects = execution.Objects;
-            await objects.DeleteAsync(
-                objects.Kinds.Secrets,
-                execution.GetKey(Holder.GetSecretName(execution.Names)),
-                execution.Owner,
-                uid: null,
-                cancellationToken
-            );
+            var secretKey = execution.GetKey(Holder.GetSecretName(execution.Names));
+            await objects.DeleteAsync(objects.Kinds.Secrets, secretKey, execution.Owner, uid: null, cancellationToken);
             return Done;
         }
 

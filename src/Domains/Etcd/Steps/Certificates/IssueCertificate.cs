@@ -13,7 +13,6 @@ public abstract partial record EtcdStep
     /// Generates a key, issues a certificate from the cluster's CA, and stores both in the holder's Secret. Members load the new
     /// certificate without a restart.
     /// </summary>
-    /// <param name="Holder">The owner of the certificate.</param>
     public sealed record IssueCertificate(CertificateHolder Holder) : EtcdStep
     {
         /// <summary>True if the previous CA must sign the certificate, because members or clients may not trust the new CA yet.</summary>
@@ -102,9 +101,6 @@ public abstract partial record EtcdStep
             return Done;
         }
 
-        /// <summary>
-        /// Returns the name of the source Secret. The Secret holds either the certificate and key to copy, or the signing CA.
-        /// </summary>
         private string GetSourceSecret(EtcdExecution execution)
         {
             if (TrustAlone)

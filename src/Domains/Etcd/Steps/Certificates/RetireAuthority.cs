@@ -53,17 +53,9 @@ public abstract partial record EtcdStep
             )
             {
                 var previousCa = remaining.Former is null ? null : CertificateSecret.ReadPreviousCa(caSecret);
-                await objects.ApplyAsync(
-                    secrets,
-                    EtcdRendering.RenderAuthoritySecret(
-                        desired,
-                        signer,
-                        remaining.Bundle,
-                        previousCa,
-                        caSecret.GetAnnotation(EtcdNames.RotationAnnotation)
-                    ),
-                    cancellationToken
-                );
+                var rotation = caSecret.GetAnnotation(EtcdNames.RotationAnnotation);
+                var rendered = EtcdRendering.RenderAuthoritySecret(desired, signer, remaining.Bundle, previousCa, rotation);
+                await objects.ApplyAsync(secrets, rendered, cancellationToken);
             }
 
             var history = TrustHistory.FromAuthority(remaining, execution.Now) with

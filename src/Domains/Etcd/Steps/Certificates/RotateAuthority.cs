@@ -43,17 +43,9 @@ public abstract partial record EtcdStep
             }
 
             var newCa = CertificateAuthority.Create(execution.Live.Cluster.Name, execution.Now);
-            await objects.ApplyAsync(
-                objects.Kinds.Secrets,
-                EtcdRendering.RenderAuthoritySecret(
-                    desired,
-                    newCa,
-                    $"{newCa.Certificate}\n{desired.Transport.Trust}",
-                    previousCa,
-                    desired.Spec.Tls?.Rotate
-                ),
-                cancellationToken
-            );
+            var trust = $"{newCa.Certificate}\n{desired.Transport.Trust}";
+            var rendered = EtcdRendering.RenderAuthoritySecret(desired, newCa, trust, previousCa, desired.Spec.Tls?.Rotate);
+            await objects.ApplyAsync(objects.Kinds.Secrets, rendered, cancellationToken);
             return Done;
         }
 

@@ -107,7 +107,6 @@ internal sealed record EtcdExecution(
 
     public MemberTarget GetTarget(int index) => new(Accepted, Live, index, EtcdHashes.Rendered);
 
-    /// <summary>Starts a member for the first time: applies its boot ConfigMap, then its StatefulSet.</summary>
     public async Task StartMemberAsync(int index, V1ConfigMap boot, int? replacedIndex, CancellationToken cancellationToken)
     {
         EnsureFresh();
@@ -131,7 +130,6 @@ internal sealed record EtcdExecution(
     public Task SealBootAsync(int index, string incarnation, CancellationToken cancellationToken) =>
         Objects.ApplyAsync(Objects.Kinds.ConfigMaps, EtcdRendering.RenderSealedBoot(Accepted, index, incarnation), cancellationToken);
 
-    /// <summary>Removes a member by calling MemberRemove. Succeeds if the member has already been removed.</summary>
     public async Task RemoveMemberAsync(IEtcdEndpoint voter, ulong memberId, CancellationToken cancellationToken)
     {
         EnsureFresh();

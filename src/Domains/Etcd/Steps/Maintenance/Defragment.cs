@@ -7,7 +7,6 @@ namespace GitOpsOperator.Domains.Etcd.Steps;
 
 public abstract partial record EtcdStep
 {
-    /// <summary>Defragments a member's database to reclaim unused space.</summary>
     public sealed record Defragment(int Index) : EtcdStep, IStep<EtcdLive>, IGatedStep
     {
         TimeSpan? IStep<EtcdLive>.TimeLimit => EtcdEndpoint.LongStepLimit;

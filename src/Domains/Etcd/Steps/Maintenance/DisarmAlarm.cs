@@ -40,26 +40,18 @@ public abstract partial record EtcdStep
         internal override Task<StepOutcome> ExecuteAsync(EtcdExecution execution, CancellationToken cancellationToken) =>
             CallVoterAsync(execution, voter => voter.DisarmAsync(Alarm, cancellationToken));
 
-        internal override EtcdLive ApplyTo(EtcdLive live, EtcdModel model) =>
-            live with
+        internal override EtcdLive ApplyTo(EtcdLive live, EtcdModel model) => live with { Members = [.. live.Members.Select(ClearAlarm)] };
+
+        private MemberLive ClearAlarm(MemberLive member)
+        {
+            if (MemberHealth.GetStatus(member) is not { } status)
             {
-                Members =
-                [
-                    .. live.Members.Select(member =>
-                        MemberHealth.GetStatus(member) is not { } status
-                            ? member
-                            : member with
-                            {
-                                Endpoint = new EndpointLive.Reachable(
-                                    status with
-                                    {
-                                        Alarms = status.MemberId == Alarm.MemberId ? status.Alarms.Remove(Alarm.Name) : status.Alarms,
-                                        OtherAlarms = status.OtherAlarms.Remove(Alarm),
-                                    }
-                                ),
-                            }
-                    ),
-                ],
-            };
+                return member;
+            }
+
+            var ownAlarms = status.MemberId == Alarm.MemberId ? status.Alarms.Remove(Alarm.Name) : status.Alarms;
+            var cleared = status with { Alarms = ownAlarms, OtherAlarms = status.OtherAlarms.Remove(Alarm) };
+            return member with { Endpoint = new EndpointLive.Reachable(cleared) };
+        }
     }
 }

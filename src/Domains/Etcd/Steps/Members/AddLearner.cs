@@ -22,7 +22,8 @@ public abstract partial record EtcdStep
                 Symbol = StepSymbol.Add,
                 Subject = GetNames(before).GetMemberName(Index),
                 Sentence =
-                    $"add member {GetNames(before).GetMemberName(Index)} as a learner{(IsReplacement(before) ? " to replace a lost member" : "")}",
+                    $"add member {GetNames(before).GetMemberName(Index)} "
+                    + $"as a learner{(IsReplacement(before) ? " to replace a lost member" : "")}",
                 ClientImpact = ClientImpact.None,
                 Risk = RiskClass.None,
                 Undo = "remove the learner",
@@ -30,10 +31,6 @@ public abstract partial record EtcdStep
                 IsDisruptive = false,
             };
 
-        /// <summary>
-        /// Returns true if the new member replaces a lost voter. This is the case if the cluster has fewer voters than the cluster record
-        /// expects.
-        /// </summary>
         private static bool IsReplacement(EtcdLive before) =>
             before is { Record.Voters: var voterCount, Membership: { } members }
             && members.Entries.Count(entry => !entry.IsLearner) < voterCount;

@@ -32,18 +32,16 @@ public abstract partial record EtcdStep
         {
             // Choose a voter that reports the downgrade, even if that voter is not the leader. An etcd 3.5 member executes this request but
             // never responds (https://github.com/etcd-io/etcd/issues/15878).
-            if (
-                execution.Live.Members.FirstOrDefault(member =>
-                    MemberHealth.IsHealthyVoter(member) && MemberHealth.GetStatus(member)!.DowngradeTarget is not null
-                )
-                is not { Index: var index }
-            )
+            var voter = execution.Live.Members.FirstOrDefault(member =>
+                MemberHealth.IsHealthyVoter(member) && MemberHealth.GetStatus(member)!.DowngradeTarget is not null
+            );
+            if (voter is null)
             {
                 return NoVoter;
             }
 
             execution.EnsureFresh();
-            await execution.GetEndpoint(index).CancelDowngradeAsync(cancellationToken);
+            await execution.GetEndpoint(voter.Index).CancelDowngradeAsync(cancellationToken);
             return Done;
         }
 

@@ -30,22 +30,12 @@ public abstract partial record EtcdStep
             var names = execution.Names;
             if (StatefulSetUid is { } uid)
             {
-                await objects.DeleteAsync(
-                    objects.Kinds.StatefulSets,
-                    execution.GetKey(names.GetMemberName(Index)),
-                    execution.Owner,
-                    uid,
-                    cancellationToken
-                );
+                var setKey = execution.GetKey(names.GetMemberName(Index));
+                await objects.DeleteAsync(objects.Kinds.StatefulSets, setKey, execution.Owner, uid, cancellationToken);
             }
 
-            await objects.DeleteAsync(
-                objects.Kinds.ConfigMaps,
-                execution.GetKey(names.GetBootName(Index)),
-                execution.Owner,
-                null,
-                cancellationToken
-            );
+            var bootKey = execution.GetKey(names.GetBootName(Index));
+            await objects.DeleteAsync(objects.Kinds.ConfigMaps, bootKey, execution.Owner, null, cancellationToken);
             return Done;
         }
 

@@ -28,9 +28,10 @@ public abstract partial record EtcdStep
         internal override async Task<StepOutcome> ExecuteAsync(EtcdExecution execution, CancellationToken cancellationToken)
         {
             execution.EnsureFresh();
+            var podKey = execution.GetKey(execution.Names.GetPodName(Index));
             await execution.Objects.DeleteAsync(
                 execution.Objects.Kinds.Pods,
-                execution.GetKey(execution.Names.GetPodName(Index)),
+                podKey,
                 execution.Owner,
                 PodUid,
                 cancellationToken,

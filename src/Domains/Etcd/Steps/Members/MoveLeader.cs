@@ -5,7 +5,6 @@ namespace GitOpsOperator.Domains.Etcd.Steps;
 
 public abstract partial record EtcdStep
 {
-    /// <summary>Transfers leadership by calling MoveLeader on the current leader.</summary>
     public sealed record MoveLeader(int FromIndex, ulong FromId, int ToIndex, ulong ToId) : EtcdStep, IGatedStep
     {
         /// <summary>Whether the transfer precedes a scheduled defragmentation of the leader.</summary>

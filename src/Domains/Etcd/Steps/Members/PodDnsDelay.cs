@@ -15,9 +15,6 @@ internal sealed class PodDnsDelay(TimeProvider time)
     // A cluster has one joining member at a time.
     private readonly ConcurrentDictionary<ClusterKey, (string PodUid, long Since)> _firstSeen = new();
 
-    /// <summary>
-    /// Records when the pod was first seen with an IP address, and returns whether <see cref="TimeToPublish"/> has passed since then.
-    /// </summary>
     public bool PollDelayElapsed(ClusterKey cluster, string podUid)
     {
         if (!_firstSeen.TryGetValue(cluster, out var entry) || entry.PodUid != podUid)

@@ -44,19 +44,22 @@ public abstract partial record EtcdStep
         }
 
         internal override EtcdLive ApplyTo(EtcdLive live, EtcdModel model) =>
-            live.Members.FirstOrDefault(member => member.Entry?.Id == MemberId) is not { Entry: { } entry } learner
-                ? live
-                : EtcdModel.ChangeMember(
-                    EtcdModel.WithMemberEntry(live, entry with { IsLearner = false }),
-                    learner.Index,
-                    member =>
-                        member.Endpoint is EndpointLive.Reachable { Status: var status }
-                            ? member with
-                            {
-                                Endpoint = new EndpointLive.Reachable(status with { IsLearner = false, LinearizableRead = true }),
-                                Pod = member.Pod is { Terminating: false } pod ? pod with { Ready = true } : member.Pod,
-                            }
-                            : member
-                );
+            live.Members.FirstOrDefault(member => member.Entry?.Id == MemberId) is { Entry: { } entry } learner
+                ? EtcdModel.ChangeMember(EtcdModel.WithMemberEntry(live, entry with { IsLearner = false }), learner.Index, MarkServing)
+                : live;
+
+        private static MemberLive MarkServing(MemberLive member)
+        {
+            if (member.Endpoint is not EndpointLive.Reachable { Status: var status })
+            {
+                return member;
+            }
+
+            return member with
+            {
+                Endpoint = new EndpointLive.Reachable(status with { IsLearner = false, LinearizableRead = true }),
+                Pod = member.Pod is { Terminating: false } pod ? pod with { Ready = true } : member.Pod,
+            };
+        }
     }
 }

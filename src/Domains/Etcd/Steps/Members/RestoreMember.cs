@@ -36,11 +36,8 @@ public abstract partial record EtcdStep
             // Leave an existing StatefulSet unchanged. The desired state may have changed, and this step must not perform an update.
             if (execution.FindMember(Index)?.StatefulSet is null)
             {
-                await execution.Objects.ApplyAsync(
-                    execution.Objects.Kinds.StatefulSets,
-                    EtcdRendering.RenderStatefulSet(execution.GetTarget(Index).OnCreation, Index, VoterRole),
-                    cancellationToken
-                );
+                var statefulSet = EtcdRendering.RenderStatefulSet(execution.GetTarget(Index).OnCreation, Index, VoterRole);
+                await execution.Objects.ApplyAsync(execution.Objects.Kinds.StatefulSets, statefulSet, cancellationToken);
             }
 
             return Done;

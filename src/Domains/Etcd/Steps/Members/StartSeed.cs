@@ -46,9 +46,12 @@ public abstract partial record EtcdStep
             return Done;
         }
 
-        internal override EtcdLive ApplyTo(EtcdLive live, EtcdModel model) =>
-            model.StartMember(live, Index, model.GetPeerUrl(live, Index)) is var after && !IsRestored
-                ? after
-                : EtcdModel.ChangeMember(after, Index, member => member with { Boot = model.CreateSealedBoot(live, Index) });
+        internal override EtcdLive ApplyTo(EtcdLive live, EtcdModel model)
+        {
+            var after = model.StartMember(live, Index, model.GetPeerUrl(live, Index));
+            return IsRestored
+                ? EtcdModel.ChangeMember(after, Index, member => member with { Boot = model.CreateSealedBoot(live, Index) })
+                : after;
+        }
     }
 }

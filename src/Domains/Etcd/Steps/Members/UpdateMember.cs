@@ -1,4 +1,5 @@
 using GitOpsOperator.Domains.Etcd.Live;
+using GitOpsOperator.Domains.Etcd.Live.Access;
 using GitOpsOperator.Domains.Etcd.Rendering;
 using GitOpsOperator.Domains.Etcd.Spec;
 using GitOpsOperator.Drift.Comparison;
@@ -63,27 +64,9 @@ public abstract partial record EtcdStep
                 return new StepOutcome.NotYet($"{names.GetMemberName(Index)} has no StatefulSet");
             }
 
-            // Query the member again, because a leader must transfer leadership before it restarts. An election may have happened after the
-            // last observation, and even a member that was down may be the leader now.
-            var voterCount = execution.Live.Membership?.Entries.Count(entry => !entry.IsLearner) ?? 0;
-            var status = MemberHealth.IsHealthyVoter(member)
-                ? await execution.GetEndpoint(Index).GetStatusAsync(cancellationToken)
-                : await execution.QueryStatusAsync(Index, cancellationToken);
-            if (voterCount != 1 && status is not null && status.LeaderId == status.MemberId)
+            if (await RecheckMemberAsync(member, execution, cancellationToken) is { } postponed)
             {
-                return new StepOutcome.NotYet($"{names.GetMemberName(Index)} is now the leader");
-            }
-
-            if (status is not null && MemberHealth.HasNoProcess(member))
-            {
-                return new StepOutcome.NotYet($"{names.GetMemberName(Index)} is running again");
-            }
-
-            if (status is not null && IsDataTooNew(status, wasUnresponsive: MemberHealth.IsUnresponsive(member)))
-            {
-                return new StepOutcome.NotYet(
-                    $"{names.GetMemberName(Index)} runs etcd {status.Version}, and its data may not be compatible with {To.MinorRelease}"
-                );
+                return postponed;
             }
 
             execution.EnsureFresh();
@@ -97,12 +80,7 @@ public abstract partial record EtcdStep
                     return NoVoter;
                 }
 
-                await voter.UpdatePeerUrlAsync(entry.Id, names.GetPeerUrl(Index, desired.Transport.IsEncrypted(Index)), cancellationToken);
-                await objects.ApplyAsync(
-                    objects.Kinds.ConfigMaps,
-                    EtcdRendering.RenderSealedBoot(desired, Index, execution.Incarnation),
-                    cancellationToken
-                );
+                await SwitchPeerUrlAsync(voter, entry.Id, desired, execution, cancellationToken);
             }
 
             var applicable = desired.WithStorageFrom(statefulSet);
@@ -125,15 +103,71 @@ public abstract partial record EtcdStep
                     : new StepOutcome.NotYet($"{names.GetMemberName(Index)} is up to date except for its volume settings");
             }
 
+            return await TerminatePodAsync(member, pod, execution, cancellationToken);
+        }
+
+        private async Task<StepOutcome?> RecheckMemberAsync(MemberLive member, EtcdExecution execution, CancellationToken cancellationToken)
+        {
+            var names = execution.Names;
+
+            // Query the member again, because a leader must transfer leadership before it restarts. An election may have happened after the
+            // last observation, and even a member that was down may be the leader now.
+            var status = MemberHealth.IsHealthyVoter(member)
+                ? await execution.GetEndpoint(Index).GetStatusAsync(cancellationToken)
+                : await execution.QueryStatusAsync(Index, cancellationToken);
+            if (CountVoters(execution.Live) != 1 && status is not null && status.LeaderId == status.MemberId)
+            {
+                return new StepOutcome.NotYet($"{names.GetMemberName(Index)} is now the leader");
+            }
+
+            if (status is not null && MemberHealth.HasNoProcess(member))
+            {
+                return new StepOutcome.NotYet($"{names.GetMemberName(Index)} is running again");
+            }
+
+            if (status is not null && IsDataTooNew(status, wasUnresponsive: MemberHealth.IsUnresponsive(member)))
+            {
+                return new StepOutcome.NotYet(
+                    $"{names.GetMemberName(Index)} runs etcd {status.Version}, and its data may not be compatible with {To.MinorRelease}"
+                );
+            }
+
+            return null;
+        }
+
+        private async Task SwitchPeerUrlAsync(
+            IEtcdEndpoint voter,
+            ulong memberId,
+            EtcdTarget desired,
+            EtcdExecution execution,
+            CancellationToken cancellationToken
+        )
+        {
+            var peerUrl = execution.Names.GetPeerUrl(Index, desired.Transport.IsEncrypted(Index));
+            await voter.UpdatePeerUrlAsync(memberId, peerUrl, cancellationToken);
+            var boot = EtcdRendering.RenderSealedBoot(desired, Index, execution.Incarnation);
+            await execution.Objects.ApplyAsync(execution.Objects.Kinds.ConfigMaps, boot, cancellationToken);
+        }
+
+        private async Task<StepOutcome> TerminatePodAsync(
+            MemberLive member,
+            PodLive pod,
+            EtcdExecution execution,
+            CancellationToken cancellationToken
+        )
+        {
+            var objects = execution.Objects;
+            var names = execution.Names;
             if (await HoldsDataOfDeletedClaimAsync(member, execution, cancellationToken))
             {
                 return new StepOutcome.NotYet($"PVC {names.GetClaimName(Index)} has been deleted");
             }
 
-            // The writes above wait for the watch, which can take seconds. The quorum check must still be recent when the member stops.
+            // Earlier writes wait for the watch, which can take seconds. The quorum check must still be recent when the member stops.
             execution.EnsureFresh();
             var key = execution.GetKey(names.GetPodName(Index));
-            var shouldEvict = MemberHealth.IsHealthyVoter(member) && execution.Live.ServesDisruptionBudgets && voterCount > 2;
+            var shouldEvict =
+                MemberHealth.IsHealthyVoter(member) && execution.Live.ServesDisruptionBudgets && CountVoters(execution.Live) > 2;
             await (
                 shouldEvict
                     ? objects.EvictAsync(key, execution.Owner, pod.Uid, cancellationToken)
@@ -141,6 +175,8 @@ public abstract partial record EtcdStep
             );
             return Done;
         }
+
+        private static int CountVoters(EtcdLive live) => live.Membership?.Entries.Count(entry => !entry.IsLearner) ?? 0;
 
         /// <summary>
         /// Checks whether the member's PVC has been deleted, so that only the pod preserves the data. The PVC is read from the API server,
@@ -230,10 +266,6 @@ public abstract partial record EtcdStep
                 _ => $"restart {name} with {To}",
             };
 
-        /// <summary>
-        /// Returns a clause that explains how the restart affects rollback. The clause is appended to the step's description. Returns an
-        /// empty string if rollback is unaffected.
-        /// </summary>
         private string DescribeRollback(EtcdLive before)
         {
             if (EndsDowngrade(before))

@@ -50,51 +50,41 @@ public sealed partial record EtcdModel
             return after with { Settled = false };
         }
 
-        if (after.Settled)
-        {
-            return
-                ReferenceEquals(after.Snapshot, live.Snapshot)
-                && ReferenceEquals(after.SnapshotClaim, live.SnapshotClaim)
-                && ReferenceEquals(after.Restore, live.Restore)
-                ? live
-                : after;
-        }
-
-        return after with
-        {
-            Settled = true,
-        };
+        var areToolsIdle =
+            ReferenceEquals(after.Snapshot, live.Snapshot)
+            && ReferenceEquals(after.SnapshotClaim, live.SnapshotClaim)
+            && ReferenceEquals(after.Restore, live.Restore);
+        return after.Settled && areToolsIdle ? live : after with { Settled = true };
     }
 
     /// <summary>
     /// Advances the snapshot or restore pod by one step. Returns the input state if no snapshot or restore is in progress.
     /// </summary>
     internal static EtcdLive AdvanceSnapshot(EtcdLive live) =>
-        live.Restore is { State: SnapshotState.UnderWay } restore
-            ? live with
-            {
-                Restore = restore with { State = SnapshotState.Verified },
-            }
-            : live.Snapshot switch
-            {
-                { Terminating: true } => live with { Snapshot = null },
-                null when live.SnapshotClaim is { Terminating: true } => live with { SnapshotClaim = null },
-                { State: SnapshotState.UnderWay } snapshot => live with { Snapshot = snapshot with { State = SnapshotState.Verified } },
-                _ => live,
-            };
+        live switch
+        {
+            { Restore: { State: SnapshotState.UnderWay } pod } => live with { Restore = pod with { State = SnapshotState.Verified } },
+            { Snapshot.Terminating: true } => live with { Snapshot = null },
+            { Snapshot: null, SnapshotClaim.Terminating: true } => live with { SnapshotClaim = null },
+            { Snapshot: { State: SnapshotState.UnderWay } pod } => live with { Snapshot = pod with { State = SnapshotState.Verified } },
+            _ => live,
+        };
 
     /// <summary>Advances one member by one step. Returns the input state if the member is idle.</summary>
-    internal EtcdLive AdvanceMember(EtcdLive live, int index) =>
-        live.Members.First(member => member.Index == index) switch
+    internal EtcdLive AdvanceMember(EtcdLive live, int index)
+    {
+        return live.Members.First(member => member.Index == index) switch
         {
-            { Pod: not null, StatefulSet.Terminating: true } or { Pod.Terminating: true } => ChangeMember(
-                live,
-                index,
-                current => current with { Pod = null, Endpoint = new EndpointLive.Unreachable(false) }
+            { Pod: not null, StatefulSet.Terminating: true } or { Pod.Terminating: true } => Change(current =>
+                current with
+                {
+                    Pod = null,
+                    Endpoint = new EndpointLive.Unreachable(false),
+                }
             ),
-            { StatefulSet.Terminating: true } => ChangeMember(live, index, current => current with { StatefulSet = null }),
-            { Claim.Terminating: true, Pod: null } => ChangeMember(live, index, current => current with { Claim = null }),
-            { StatefulSet: not null, Pod: null } => ChangeMember(live, index, current => CreatePod(live, current)),
+            { StatefulSet.Terminating: true } => Change(current => current with { StatefulSet = null }),
+            { Claim.Terminating: true, Pod: null } => Change(current => current with { Claim = null }),
+            { StatefulSet: not null, Pod: null } => Change(current => CreatePod(live, current)),
             var member when IsStarting(live, member) && MayRun(live, member) => SimulateStartup(live, member),
             // A new member responds shortly before its name appears in the etcd member list.
             { Entry: { Started: false } entry, Endpoint: EndpointLive.Reachable } => WithMemberEntry(
@@ -105,40 +95,36 @@ public sealed partial record EtcdModel
                 }
             ),
             // A promoted member sees its own promotion slightly later than the other members do.
-            { Entry.IsLearner: false, Endpoint: EndpointLive.Reachable { Status: { IsLearner: true } staleStatus } } => ChangeMember(
-                live,
-                index,
-                current => current with { Endpoint = new EndpointLive.Reachable(staleStatus with { IsLearner = false }) }
+            { Entry.IsLearner: false, Endpoint: EndpointLive.Reachable { Status: { IsLearner: true } staleStatus } } => SetStatus(
+                staleStatus with
+                {
+                    IsLearner = false,
+                }
             ),
             { Entry.IsLearner: true, Endpoint: EndpointLive.Reachable { Status: var status } }
-                when status.LeaderId != 0 && status.RaftIndex < GetCommitIndex(live) => ChangeMember(
-                live,
-                index,
-                current =>
-                    current with
-                    {
-                        Endpoint = new EndpointLive.Reachable(
-                            status with
-                            {
-                                RaftIndex = AdvanceLogIndex(status.RaftIndex, GetCommitIndex(live)),
-                                AppliedIndex = AdvanceLogIndex(status.RaftIndex, GetCommitIndex(live)),
-                            }
-                        ),
-                    }
+                when status.LeaderId != 0 && status.RaftIndex < GetCommitIndex(live) => SetStatus(
+                WithLog(status, AdvanceLogIndex(status.RaftIndex, GetCommitIndex(live)))
             ),
             { Endpoint: EndpointLive.Reachable { Status: { StorageVersion: { } storageVersion } status } }
-                when FindClusterVersion(live) is { } release && release != storageVersion => ChangeMember(
-                live,
-                index,
-                current => current with { Endpoint = new EndpointLive.Reachable(status with { StorageVersion = release }) }
+                when FindClusterVersion(live) is { } release && release != storageVersion => SetStatus(
+                status with
+                {
+                    StorageVersion = release,
+                }
             ),
-            { Claim: { ExpansionError: null } claim } when claim.Capacity < claim.Size => ChangeMember(
-                live,
-                index,
-                current => current with { Claim = claim with { Capacity = claim.Size } }
+            { Claim: { ExpansionError: null } claim } when claim.Capacity < claim.Size => Change(current =>
+                current with
+                {
+                    Claim = claim with { Capacity = claim.Size },
+                }
             ),
             _ => live,
         };
+
+        EtcdLive Change(Func<MemberLive, MemberLive> change) => ChangeMember(live, index, change);
+
+        EtcdLive SetStatus(EndpointStatus next) => Change(current => current with { Endpoint = new EndpointLive.Reachable(next) });
+    }
 
     private MemberLive CreatePod(EtcdLive live, MemberLive member)
     {
@@ -177,10 +163,6 @@ public sealed partial record EtcdModel
         return live.Record?.Intent is EtcdIntent.Update { Pod: { } oldUid } && oldUid == uid ? $"{uid}-again" : uid;
     }
 
-    /// <summary>
-    /// Returns the etcd version of an image. The version comes from the manifest if the manifest uses this image, and otherwise from the
-    /// image tag.
-    /// </summary>
     private EtcdVersion GetImageVersion(EtcdLive live, string? image)
     {
         var spec = GetAccepted(live).Spec;

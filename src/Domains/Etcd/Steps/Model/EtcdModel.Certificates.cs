@@ -7,13 +7,10 @@ namespace GitOpsOperator.Domains.Etcd.Steps;
 /// <summary>Models which CAs are trusted, and which members and clients have loaded their certificates.</summary>
 public sealed partial record EtcdModel
 {
-    /// <summary>The key ID of the first CA that the model creates.</summary>
     private const string FirstKey = "A0";
 
-    /// <summary>Returns a new CA whose trust bundle contains no other CA.</summary>
     internal static AuthorityLive CreateFirstCa() => new(FirstKey, new([FirstKey]), CreatePlaceholderPem(FirstKey));
 
-    /// <summary>Returns the state after the operator has created a new CA and stored it in the operator-managed Secret.</summary>
     /// <param name="formerKeyId">The key ID of the previous CA, or null if no previous CA can sign.</param>
     internal static EtcdLive WithNewAuthority(EtcdLive live, EtcdTls? tls, string? formerKeyId)
     {
@@ -100,7 +97,6 @@ public sealed partial record EtcdModel
                 .Union(authority.Leaving.Keys),
         ]);
 
-    /// <summary>Returns a CA whose key ID differs from all existing key IDs.</summary>
     private static StoredAuthority CreateUniqueCa(CertificatesLive certificates)
     {
         var key = FirstKey;
@@ -112,7 +108,6 @@ public sealed partial record EtcdModel
         return new(key, CreatePlaceholderPem(key), Rotation: null);
     }
 
-    /// <summary>Returns a placeholder for the certificate of a CA that does not exist yet.</summary>
     private static string CreatePlaceholderPem(string key) => $"-----BEGIN CERTIFICATE-----\n{key}\n{AuthorityLive.EndOfCertificate}";
 
     /// <summary>

@@ -6,9 +6,6 @@ namespace GitOpsOperator.Domains.Etcd.Steps;
 /// <summary>Models the operations that require quorum.</summary>
 public sealed partial record EtcdModel
 {
-    /// <summary>
-    /// Returns whether a majority of the voters is up, so that clients can write. Voters of an imported cluster are included.
-    /// </summary>
     internal static bool HasQuorum(EtcdLive live)
     {
         var voters = live.Voters.Count() + live.ForeignVoters.Length;
@@ -24,7 +21,6 @@ public sealed partial record EtcdModel
     internal static EtcdLive SimulateObservation(EtcdLive actual) =>
         HasQuorum(actual) || actual.Membership is null ? actual : WithoutMembership(actual);
 
-    /// <summary>Returns the cluster state as the operator observes it when the etcd member list cannot be read.</summary>
     internal static EtcdLive WithoutMembership(EtcdLive actual) =>
         actual with
         {
@@ -32,34 +28,21 @@ public sealed partial record EtcdModel
             Import = actual.Import is { } import
                 ? import with
                 {
-                    Members =
-                    [
-                        .. import.Members.Select(member =>
-                            member.Status is { } status
-                                ? member with
-                                {
-                                    Endpoint = new EndpointLive.Reachable(status with { LinearizableRead = false }),
-                                }
-                                : member
-                        ),
-                    ],
+                    Members = [.. import.Members.Select(member => member with { Endpoint = WithoutQuorumReads(member.Endpoint) })],
                 }
                 : null,
             Members =
             [
                 .. actual
-                    .Members.Select(member =>
-                        member with
-                        {
-                            Entry = null,
-                            Endpoint = member.Endpoint is EndpointLive.Reachable { Status: var status }
-                                ? new EndpointLive.Reachable(status with { LinearizableRead = false })
-                                : member.Endpoint,
-                        }
-                    )
+                    .Members.Select(member => member with { Entry = null, Endpoint = WithoutQuorumReads(member.Endpoint) })
                     .Where(member => MemberHealth.HasObjects(member)),
             ],
         };
+
+    private static EndpointLive WithoutQuorumReads(EndpointLive endpoint) =>
+        endpoint is EndpointLive.Reachable { Status: var status }
+            ? new EndpointLive.Reachable(status with { LinearizableRead = false })
+            : endpoint;
 
     /// <summary>
     /// Returns whether an election may explain why a majority responds without quorum. An election ends within the settle time. If a member

@@ -10,10 +10,6 @@ public sealed partial record EtcdModel
     /// </summary>
     internal const ulong InitialLogIndex = 1000;
 
-    /// <summary>
-    /// Elects a leader and enables linearizable reads if a majority of the voters is up. Otherwise, clears the leader and disables those
-    /// reads.
-    /// </summary>
     internal static EtcdLive ElectLeader(EtcdLive live)
     {
         (ulong Id, EndpointStatus? Status)[] voters =
@@ -32,7 +28,6 @@ public sealed partial record EtcdModel
         );
     }
 
-    /// <summary>Transfers leadership to the given voter.</summary>
     internal static EtcdLive TransferLeadership(EtcdLive live, ulong leaderId) => AppointLeader(live, leaderId) with { Settled = false };
 
     internal static EtcdLive WithLeaderId(EtcdLive live, ulong leaderId) =>
@@ -58,7 +53,6 @@ public sealed partial record EtcdModel
         return ChangeStatuses(WithLeaderId(live, leaderId), (status, voter) => voter == leaderId ? WithLog(status, logIndex) : status);
     }
 
-    /// <summary>Returns the current leader if it is up, or else the first voter that is up.</summary>
     private static ulong ChooseLeader((ulong Id, EndpointStatus? Status)[] responsiveVoters)
     {
         var currentLeader = responsiveVoters
@@ -85,10 +79,6 @@ public sealed partial record EtcdModel
             : Math.Max(maxIndex, live.Record?.LastLogPosition?.Index ?? InitialLogIndex);
     }
 
-    /// <summary>
-    /// Returns the Raft term for a member that is starting. The result is the highest term that any member reports or that the cluster
-    /// record stores.
-    /// </summary>
     private static ulong GetRaftTerm(EtcdLive live) =>
         ListStatuses(live).Select(status => status.RaftTerm).Append(live.Record?.LastLogPosition?.Term ?? 1).Max();
 
@@ -113,13 +103,11 @@ public sealed partial record EtcdModel
         };
 
         // Unchanged members keep their identity, because the fault check caches the digest of each instance.
-        MemberLive ChangeOwnedMember(MemberLive member) =>
-            TryChangeEndpoint(member.Endpoint, member.Entry is { IsLearner: false } voter ? voter.Id : null) is { } endpoint
-                ? member with
-                {
-                    Endpoint = endpoint,
-                }
-                : member;
+        MemberLive ChangeOwnedMember(MemberLive member)
+        {
+            ulong? voterId = member.Entry is { IsLearner: false } voter ? voter.Id : null;
+            return TryChangeEndpoint(member.Endpoint, voterId) is { } endpoint ? member with { Endpoint = endpoint } : member;
+        }
 
         ForeignMemberLive ChangeForeignMember(ForeignMemberLive member) =>
             TryChangeEndpoint(member.Endpoint, member.Id) is { } endpoint ? member with { Endpoint = endpoint } : member;

@@ -9,7 +9,6 @@ public sealed partial record EtcdModel
     /// <summary>The first etcd 3.x minor version that reports its storage version and can convert its data for a downgrade.</summary>
     private const int FirstWithDowngrade = 6;
 
-    /// <summary>Sets the downgrade target on all members that support downgrades.</summary>
     /// <param name="target">The target version, or null to cancel the downgrade.</param>
     internal static EtcdLive WithDowngradeTarget(EtcdLive live, EtcdVersion? target) =>
         live with
@@ -41,7 +40,6 @@ public sealed partial record EtcdModel
     private static EtcdVersion? FindDowngradeTarget(EtcdLive live) =>
         live.Members.Select(member => MemberHealth.GetStatus(member)?.DowngradeTarget).FirstOrDefault(target => target is not null);
 
-    /// <summary>Returns the newest storage version among the responsive members, or null if no member reports a storage version.</summary>
     private static EtcdVersion? FindMaxStorageVersion(EtcdLive live) =>
         live.Members.Max(member => MemberHealth.GetStatus(member)?.StorageVersion);
 

@@ -20,7 +20,6 @@ public sealed partial record EtcdModel(EtcdDesired Desired, EtcdHashes Hashes)
 
     internal static ulong CreateMemberId(int index) => 0x1000 + (ulong)index;
 
-    /// <summary>Returns the desired state from the last manifest that the operator accepted.</summary>
     internal EtcdTarget GetAccepted(EtcdLive live) => Desired.GetEffectiveTarget(live);
 
     internal MemberTarget GetTarget(EtcdLive live, int index) => new(GetAccepted(live), live, index, Hashes);

@@ -6,7 +6,6 @@ namespace GitOpsOperator.Domains.Etcd.Steps;
 
 public abstract partial record EtcdStep
 {
-    /// <summary>Applies the NetworkPolicy that restricts connections to the members.</summary>
     public sealed record ApplyNetworkPolicy : EtcdStep
     {
         public override StepDescription Describe(EtcdLive before) =>
@@ -25,11 +24,8 @@ public abstract partial record EtcdStep
         internal override async Task<StepOutcome> ExecuteAsync(EtcdExecution execution, CancellationToken cancellationToken)
         {
             var objects = execution.Objects;
-            await objects.ApplyAsync(
-                objects.Kinds.NetworkPolicies,
-                EtcdRendering.RenderNetworkPolicy(execution.Accepted),
-                cancellationToken
-            );
+            var policy = EtcdRendering.RenderNetworkPolicy(execution.Accepted);
+            await objects.ApplyAsync(objects.Kinds.NetworkPolicies, policy, cancellationToken);
             return Done;
         }
 

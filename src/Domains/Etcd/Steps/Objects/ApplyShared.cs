@@ -49,11 +49,8 @@ public abstract partial record EtcdStep
             await objects.ApplyAsync(objects.Kinds.Services, EtcdRendering.RenderPeerService(execution.Accepted), cancellationToken);
             if (MinAvailable is { } minAvailable)
             {
-                await objects.ApplyAsync(
-                    objects.Kinds.DisruptionBudgets,
-                    EtcdRendering.RenderDisruptionBudget(execution.Accepted, minAvailable),
-                    cancellationToken
-                );
+                var budget = EtcdRendering.RenderDisruptionBudget(execution.Accepted, minAvailable);
+                await objects.ApplyAsync(objects.Kinds.DisruptionBudgets, budget, cancellationToken);
             }
 
             if (SkipsClientService)

@@ -52,13 +52,8 @@ public abstract partial record EtcdStep
         internal override async Task<StepOutcome> ExecuteAsync(EtcdExecution execution, CancellationToken cancellationToken)
         {
             execution.EnsureFresh();
-            await execution.Objects.DeleteAsync(
-                execution.Objects.Kinds.Claims,
-                execution.GetKey(execution.Names.GetClaimName(Index)),
-                execution.Owner,
-                ClaimUid,
-                cancellationToken
-            );
+            var claimKey = execution.GetKey(execution.Names.GetClaimName(Index));
+            await execution.Objects.DeleteAsync(execution.Objects.Kinds.Claims, claimKey, execution.Owner, ClaimUid, cancellationToken);
             return Done;
         }
 

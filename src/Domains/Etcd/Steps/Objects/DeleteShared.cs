@@ -35,44 +35,24 @@ public abstract partial record EtcdStep
             {
                 if (execution.Live.NetworkPolicy is not null)
                 {
-                    await objects.DeleteAsync(
-                        objects.Kinds.NetworkPolicies,
-                        execution.GetKey(names.NetworkPolicy),
-                        execution.Owner,
-                        uid: null,
-                        cancellationToken
-                    );
+                    var policyKey = execution.GetKey(names.NetworkPolicy);
+                    await objects.DeleteAsync(objects.Kinds.NetworkPolicies, policyKey, execution.Owner, uid: null, cancellationToken);
                 }
 
                 await DeleteCertificatesAsync(execution, cancellationToken);
 
                 // Delete the peer Service last, because the planner repeats this step for as long as that Service exists.
-                await objects.DeleteAsync(
-                    objects.Kinds.Services,
-                    execution.GetKey(names.PeerService),
-                    execution.Owner,
-                    null,
-                    cancellationToken
-                );
+                var peerServiceKey = execution.GetKey(names.PeerService);
+                await objects.DeleteAsync(objects.Kinds.Services, peerServiceKey, execution.Owner, null, cancellationToken);
                 return Done;
             }
 
-            await objects.DeleteAsync(
-                objects.Kinds.Services,
-                execution.GetKey(names.ClientService),
-                execution.Owner,
-                null,
-                cancellationToken
-            );
+            var clientServiceKey = execution.GetKey(names.ClientService);
+            await objects.DeleteAsync(objects.Kinds.Services, clientServiceKey, execution.Owner, null, cancellationToken);
             if (execution.Live.ServesDisruptionBudgets)
             {
-                await objects.DeleteAsync(
-                    objects.Kinds.DisruptionBudgets,
-                    execution.GetKey(names.DisruptionBudget),
-                    execution.Owner,
-                    null,
-                    cancellationToken
-                );
+                var budgetKey = execution.GetKey(names.DisruptionBudget);
+                await objects.DeleteAsync(objects.Kinds.DisruptionBudgets, budgetKey, execution.Owner, null, cancellationToken);
             }
 
             return Done;

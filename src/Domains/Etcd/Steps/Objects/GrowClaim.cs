@@ -23,12 +23,8 @@ public abstract partial record EtcdStep
 
         internal override async Task<StepOutcome> ExecuteAsync(EtcdExecution execution, CancellationToken cancellationToken)
         {
-            await execution.Objects.ExpandClaimAsync(
-                execution.GetKey(execution.Names.GetClaimName(Index)),
-                ClaimUid,
-                To,
-                cancellationToken
-            );
+            var claimKey = execution.GetKey(execution.Names.GetClaimName(Index));
+            await execution.Objects.ExpandClaimAsync(claimKey, ClaimUid, To, cancellationToken);
             return Done;
         }
 

@@ -27,14 +27,12 @@ public abstract partial record EtcdStep
 
         internal override async Task<StepOutcome> ExecuteAsync(EtcdExecution execution, CancellationToken cancellationToken)
         {
-            await execution.Objects.ProtectPodAsync(
-                execution.GetKey(execution.Names.GetPodName(Index)),
-                execution.Owner,
-                cancellationToken
-            );
+            var podKey = execution.GetKey(execution.Names.GetPodName(Index));
+            await execution.Objects.ProtectPodAsync(podKey, execution.Owner, cancellationToken);
+            var setKey = execution.GetKey(execution.Names.GetMemberName(Index));
             await execution.Objects.DeleteAsync(
                 execution.Objects.Kinds.StatefulSets,
-                execution.GetKey(execution.Names.GetMemberName(Index)),
+                setKey,
                 execution.Owner,
                 Uid,
                 cancellationToken,

@@ -7,7 +7,6 @@ namespace GitOpsOperator.Domains.Etcd.Steps;
 public abstract partial record EtcdStep
 {
     /// <summary>Creates or replaces the cluster's record ConfigMap, using compare-and-swap on the observed resource version.</summary>
-    /// <param name="Reason">A description of the change to the record.</param>
     public sealed record WriteRecord(EtcdRecord Record, string Reason) : EtcdStep
     {
         /// <summary>
@@ -113,10 +112,8 @@ public abstract partial record EtcdStep
         {
             var requestedFile = live.RequestedSnapshot;
             var isScheduled = requestedFile is not null && BackupSchedule.ParseStartTime(requestedFile) is not null;
-            if (
-                requestedFile is not null
-                && (isScheduled ? Record.Accepted?.Spec.Backup is not null : Record.LastRequestResult?.File != requestedFile)
-            )
+            var isPending = isScheduled ? Record.Accepted?.Spec.Backup is not null : Record.LastRequestResult?.File != requestedFile;
+            if (requestedFile is not null && isPending)
             {
                 return requestedFile;
             }

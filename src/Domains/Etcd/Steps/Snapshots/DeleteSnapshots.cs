@@ -24,13 +24,8 @@ public abstract partial record EtcdStep
         internal override async Task<StepOutcome> ExecuteAsync(EtcdExecution execution, CancellationToken cancellationToken)
         {
             execution.EnsureFresh();
-            await execution.Objects.DeleteAsync(
-                execution.Objects.Kinds.Claims,
-                execution.GetKey(execution.Names.SnapshotClaim),
-                execution.Owner,
-                ClaimUid,
-                cancellationToken
-            );
+            var claimKey = execution.GetKey(execution.Names.SnapshotClaim);
+            await execution.Objects.DeleteAsync(execution.Objects.Kinds.Claims, claimKey, execution.Owner, ClaimUid, cancellationToken);
             return Done;
         }
 

@@ -30,13 +30,8 @@ public abstract partial record EtcdStep
 
         internal override async Task<StepOutcome> ExecuteAsync(EtcdExecution execution, CancellationToken cancellationToken)
         {
-            await execution.Objects.DeleteAsync(
-                execution.Objects.Kinds.Pods,
-                execution.GetKey(execution.Names.RestorePod),
-                execution.Owner,
-                PodUid,
-                cancellationToken
-            );
+            var podKey = execution.GetKey(execution.Names.RestorePod);
+            await execution.Objects.DeleteAsync(execution.Objects.Kinds.Pods, podKey, execution.Owner, PodUid, cancellationToken);
             return Done;
         }
 

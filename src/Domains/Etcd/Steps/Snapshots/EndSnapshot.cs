@@ -29,9 +29,10 @@ public abstract partial record EtcdStep
 
         internal override async Task<StepOutcome> ExecuteAsync(EtcdExecution execution, CancellationToken cancellationToken)
         {
+            var podKey = execution.GetKey(execution.Names.SnapshotPod);
             await execution.Objects.DeleteAsync(
                 execution.Objects.Kinds.Pods,
-                execution.GetKey(execution.Names.SnapshotPod),
+                podKey,
                 execution.Owner,
                 PodUid,
                 cancellationToken,

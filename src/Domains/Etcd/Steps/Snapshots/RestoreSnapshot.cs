@@ -8,7 +8,6 @@ namespace GitOpsOperator.Domains.Etcd.Steps;
 public abstract partial record EtcdStep
 {
     /// <summary>Creates the PVC of a cluster's first member and starts the pod that restores a snapshot to that PVC.</summary>
-    /// <param name="Index">The index of the first member.</param>
     /// <param name="Incarnation">The UID of the restored cluster.</param>
     public sealed record RestoreSnapshot(int Index, string Incarnation, EtcdRestore From) : EtcdStep
     {

@@ -28,7 +28,8 @@ public abstract partial record EtcdStep
                 Symbol = StepSymbol.Add,
                 Subject = File,
                 Sentence =
-                    $"take and verify a snapshot of {GetNames(before).GetMemberName(Index)} ({Location} on PVC {GetNames(before).SnapshotClaim})",
+                    $"take and verify a snapshot of {GetNames(before).GetMemberName(Index)} "
+                    + $"({Location} on PVC {GetNames(before).SnapshotClaim})",
                 ClientImpact = ClientImpact.NoneBecause("the only extra load is a full read of one member's database"),
                 Risk = RiskClass.None,
                 Undo = "not needed, because a later snapshot overwrites the file",

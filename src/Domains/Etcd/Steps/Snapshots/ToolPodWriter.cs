@@ -4,7 +4,6 @@ using k8s.Models;
 
 namespace GitOpsOperator.Domains.Etcd.Steps;
 
-/// <summary>Creates snapshot and restore pods.</summary>
 internal static class ToolPodWriter
 {
     /// <summary>

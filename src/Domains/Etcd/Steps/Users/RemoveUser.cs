@@ -5,7 +5,6 @@ namespace GitOpsOperator.Domains.Etcd.Steps;
 
 public abstract partial record EtcdStep
 {
-    /// <summary>Deletes an etcd user that the manifest does not declare.</summary>
     public sealed record RemoveUser(string User) : EtcdStep
     {
         public override StepDescription Describe(EtcdLive before) =>
