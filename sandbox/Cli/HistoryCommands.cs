@@ -92,7 +92,8 @@ internal static class HistoryCommands
                     )
                 );
                 Console.WriteLine(
-                    $"acknowledged writes: {histories.Puts.Acknowledged}, lost: {lost.Count}, longest pause: {histories.Puts.MaxPause()} ms; "
+                    $"acknowledged writes: {histories.Puts.Acknowledged}, lost: {lost.Count}, "
+                        + $"longest pause: {histories.Puts.MaxPause()} ms; "
                         + string.Join("; ", verdict.Lines)
                 );
                 return lost.Count == 0 && verdict.Holds ? Success : Violated;

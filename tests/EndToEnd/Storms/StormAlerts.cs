@@ -83,7 +83,8 @@ internal sealed class StormAlerts(
     private static string EarlierTick(int back) => $"count_values(\"tick\", floor(vector(time() / {TickSeconds})) - {back})";
 
     private static string Describe(Alert alert) =>
-        $"due at {alert.At:HH:mm:ss}, sent: [{string.Join(", ", alert.Arrivals.Select(arrival => $"{arrival.At:HH:mm:ss.f} by {arrival.Sender}"))}]";
+        $"due at {alert.At:HH:mm:ss}, "
+        + $"sent: [{string.Join(", ", alert.Arrivals.Select(arrival => $"{arrival.At:HH:mm:ss.f} by {arrival.Sender}"))}]";
 
     /// <summary>
     /// Returns true if an Alertmanager outage explains a duplicate. The unresponsive replica must have been unable to learn of the first

@@ -4,8 +4,8 @@ using GitOpsOperator.Reconcile.Tests.ModelChecks;
 namespace GitOpsOperator.Monitoring.Tests.ModelChecks;
 
 /// <summary>
-/// Model-checks the logic in <c>src/Monitoring</c> for each domain that uses it. Explores every state that is reachable from an empty cluster.
-/// The transitions are operator steps, spontaneous events, one fault at a time, and commits at any point.
+/// Model-checks the logic in <c>src/Monitoring</c> for each domain that uses it. Explores every state that is reachable from an empty
+/// cluster. The transitions are operator steps, spontaneous events, one fault at a time, and commits at any point.
 /// </summary>
 /// <param name="beginning">The initial desired state.</param>
 /// <param name="next">The planner.</param>

@@ -55,7 +55,8 @@ public sealed class WhichClusterTests
         var access = world.Api.KubeconfigYaml;
         var contexts = world.Write(
             "contexts",
-            $"contexts: [{{name: chosen, context: {{cluster: {GetKubeconfigValue(world.Api, "cluster")}, user: {GetKubeconfigValue(world.Api, "user")}}}}}]\n"
+            $"contexts: [{{name: chosen, context: {{cluster: {GetKubeconfigValue(world.Api, "cluster")}, "
+                + $"user: {GetKubeconfigValue(world.Api, "user")}}}}}]\n"
         );
         string[] variables =
         [

@@ -3,8 +3,8 @@ using GitOpsOperator.TestKit;
 namespace GitOpsOperator.Domains.Etcd.Tests.ModelChecks;
 
 /// <summary>
-/// Reads and writes the traces in <c>ModelChecks/ways</c>. The trace <c>MUTANT/PROPERTY.txt</c> makes a faulty planner violate that property.
-/// The folder <c>found/</c> holds regression traces for bugs in the real planner.
+/// Reads and writes the traces in <c>ModelChecks/ways</c>. The trace <c>MUTANT/PROPERTY.txt</c> makes a faulty planner violate that
+/// property. The folder <c>found/</c> holds regression traces for bugs in the real planner.
 /// </summary>
 internal static class StoredWays
 {

@@ -4,8 +4,8 @@ using System.Globalization;
 namespace GitOpsOperator.Domains.Etcd.Tests.ModelChecks;
 
 /// <summary>
-/// A trace through the model. The text format has one line for each turn, which names an actor or an event. <c>ModelChecks/ways</c> holds the
-/// traces that the tests replay.
+/// A trace through the model. The text format has one line for each turn, which names an actor or an event. <c>ModelChecks/ways</c> holds
+/// the traces that the tests replay.
 /// </summary>
 /// <param name="Ephemeral">Whether the members use ephemeral storage instead of PVCs.</param>
 internal sealed record Way(Scope Scope, bool Ephemeral, ImmutableArray<string> Turns)

@@ -433,13 +433,19 @@ public sealed class EtcdPlannerTests
         ),
         ["a member forced to be alone, and one that was joining is silent"] = new(
             2,
-            Recorded(ModelChecks.Moves.SeenBy(Scene.Running(2), 0, m => m.AsUnresponsive(true)), r => r with { Intent = new EtcdIntent.Add(1) }),
+            Recorded(
+                ModelChecks.Moves.SeenBy(Scene.Running(2), 0, m => m.AsUnresponsive(true)),
+                r => r with { Intent = new EtcdIntent.Add(1) }
+            ),
             "departure-unconfirmed",
             "Blocked departure-unconfirmed"
         ),
         ["a member forced to be alone, and one that was being restarted is silent"] = new(
             2,
-            Recorded(ModelChecks.Moves.SeenBy(Scene.Running(2), 0, m => m.AsUnresponsive()), r => r with { Intent = new EtcdIntent.Update(0) }),
+            Recorded(
+                ModelChecks.Moves.SeenBy(Scene.Running(2), 0, m => m.AsUnresponsive()),
+                r => r with { Intent = new EtcdIntent.Update(0) }
+            ),
             "departure-unconfirmed",
             "Blocked departure-unconfirmed"
         ),
@@ -1147,7 +1153,8 @@ public sealed class EtcdPlannerTests
     /// Returns a three-member cluster whose observed member list comes from one member that lists only itself. <paramref name="others"/>
     /// sets the state of the other members.
     /// </summary>
-    private static EtcdLive Alone(int index, Func<MemberLive, MemberLive> others) => ModelChecks.Moves.SeenBy(Scene.Running(3), index, others);
+    private static EtcdLive Alone(int index, Func<MemberLive, MemberLive> others) =>
+        ModelChecks.Moves.SeenBy(Scene.Running(3), index, others);
 
     private static MemberLive CannotStart(MemberLive member) =>
         member.HeldUp(pod => pod with { Phase = PodPhase.Pending, WaitingReason = "ErrImagePull" });

@@ -72,7 +72,8 @@ public sealed class PlacementTests
     {
         var specified = fields.Replace("APART", RenderAntiAffinity("{matchLabels: {app: orders}}"), StringComparison.Ordinal);
         var text =
-            $"{{apiVersion: {apiVersion}, kind: EtcdCluster, metadata: {{name: orders}}, spec: {{size: 3, version: v3.5.33, {specified}}}}}";
+            $"{{apiVersion: {apiVersion}, kind: EtcdCluster, metadata: {{name: orders}}, "
+            + $"spec: {{size: 3, version: v3.5.33, {specified}}}}}";
         var state = new DocumentReader(new EtcdModule().ForeignKinds).Read([Documents.File("input.yaml", text)]);
         var desired = Scene.Desired(3).Changed(_ => Assert.IsType<EtcdClusterDocument>(Assert.Single(state.Documents)).Spec);
 

@@ -58,7 +58,8 @@ internal static class DayTruth
     }
 
     private static string DescribeReport(ClusterReport report) =>
-        $"{report.Phase}: {(report.Activity.Length > 0 ? report.Activity : report.Summary)}{(report.Remedy is { } remedy ? $". {remedy}" : "")}";
+        $"{report.Phase}: {(report.Activity.Length > 0 ? report.Activity : report.Summary)}"
+        + $"{(report.Remedy is { } remedy ? $". {remedy}" : "")}";
 
     private static string? Deleted(SimulatedDay day, EtcdClusterDocument document)
     {

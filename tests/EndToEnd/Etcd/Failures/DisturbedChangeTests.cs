@@ -40,7 +40,8 @@ public sealed class DisturbedChangeTests
         var healed = EtcdRun.Now();
         var after = await run.ConvergedAsync(commit, how.To, Token);
         TestContext.Current.TestOutputHelper?.WriteLine(
-            $"{injectedFault} of {victim} during {change}: in effect at {effective}, healed at {healed}, the change was over by {EtcdRun.Now()}"
+            $"{injectedFault} of {victim} during {change}: in effect at {effective}, healed at {healed}, "
+                + $"the change was over by {EtcdRun.Now()}"
         );
 
         await how.IsDoneAsync(run, after, Token);
