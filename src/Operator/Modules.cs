@@ -3,9 +3,9 @@ using GitOpsOperator.Domains.Alertmanager.Migration;
 using GitOpsOperator.Domains.Etcd;
 using GitOpsOperator.Domains.Etcd.Cli;
 using GitOpsOperator.Domains.Prometheus;
+using GitOpsOperator.Monitoring.Migration;
 using GitOpsOperator.Reconcile.Commands;
 using GitOpsOperator.Reconcile.Modules;
-using GitOpsOperator.Monitoring.Migration;
 
 namespace GitOpsOperator.Operator;
 
@@ -43,7 +43,6 @@ internal static class Modules
     public static IEnumerable<DocumentKind> ListForeignKinds(IEnumerable<IDomainModule> modules, IEnumerable<string> groups) =>
         modules.SelectMany(module => module.ForeignKinds).Where(kind => groups.Contains(kind.ApiGroup));
 
-    /// <summary>Returns the API groups of other operators whose manifests the modules can read.</summary>
     public static ImmutableArray<string> ListForeignGroups(IEnumerable<IDomainModule> modules) =>
         [.. modules.SelectMany(module => module.ForeignKinds).Select(kind => kind.ApiGroup).Distinct()];
 }

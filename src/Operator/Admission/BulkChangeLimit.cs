@@ -39,7 +39,8 @@ internal sealed class BulkChangeLimit(int limit)
         }
 
         return new(
-            $"{DescribeCounts(changedManifests.Count, removedClusters.Count)} at the same time, which exceeds the limit of {limit} (limits.clustersChangedAtOnce)",
+            $"{DescribeCounts(changedManifests.Count, removedClusters.Count)} at the same time, "
+                + $"which exceeds the limit of {limit} (limits.clustersChangedAtOnce)",
             "The operator does not apply these changes without an approval. To approve them, "
                 + $"add the annotation {ClusterDocument.ApprovalAnnotation}: \"{digest}\" to any manifest in the repository. "
                 + "The approval is valid only for these exact changes"

@@ -95,7 +95,7 @@ internal sealed class DisruptionLimiter(int limit, ChangeSignal changes, TimePro
                 return null;
             }
 
-            return $"its turn: only {limit} {(limit == 1 ? "cluster" : "clusters")} can be {(urgent ? "repaired" : "changed")} at a time"
+            return $"its turn: only {Plural.Format(limit, "cluster")} can be {(urgent ? "repaired" : "changed")} at a time"
                 + (holders.Count > 0 ? $" (in progress: {string.Join(", ", holders)})" : "");
         }
     }

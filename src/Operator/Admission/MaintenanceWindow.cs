@@ -43,7 +43,6 @@ internal sealed record MaintenanceWindow(Func<DateTimeOffset, DateTimeOffset?> N
 
     public bool IsOpen(DateTimeOffset now) => NextOpening(now - Duration) <= now;
 
-    /// <summary>Formats a timestamp in the window's time zone.</summary>
     public string FormatLocalTime(DateTimeOffset moment) =>
         string.Create(CultureInfo.InvariantCulture, $"{TimeZoneInfo.ConvertTime(moment, TimeZone):yyyy-MM-dd HH:mm} {TimeZone.Id}");
 }

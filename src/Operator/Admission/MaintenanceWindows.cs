@@ -9,7 +9,6 @@ internal sealed class MaintenanceWindows(IEnumerable<MaintenanceWindow> windows,
 {
     private readonly ImmutableArray<MaintenanceWindow> _windows = [.. windows];
 
-    /// <summary>The cluster name patterns of all maintenance windows.</summary>
     public IEnumerable<string> Patterns => _windows.SelectMany(window => window.Clusters);
 
     /// <returns>The reason to wait, or null if the cluster may be disrupted now.</returns>

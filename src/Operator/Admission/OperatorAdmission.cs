@@ -9,7 +9,9 @@ namespace GitOpsOperator.Operator.Admission;
 /// A superseded manifest has the same effect as a closed window.
 /// </summary>
 /// <param name="findStop">Returns the reason why a user stopped the operator, or null if the operator is not stopped.</param>
-/// <param name="findWindows">Returns the maintenance windows of the cluster's repository, or null if no repository owns the cluster.</param>
+/// <param name="findWindows">
+/// Returns the maintenance windows of the cluster's repository, or null if no repository owns the cluster.
+/// </param>
 /// <param name="changes">The signal to notify when a postponed step may be able to run.</param>
 internal sealed class OperatorAdmission(
     Func<Denied?> findStop,

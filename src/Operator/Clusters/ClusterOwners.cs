@@ -17,15 +17,13 @@ internal sealed class ClusterOwners(
     ClusterReportStore reports
 )
 {
-    /// <summary>
-    /// Returns a user-facing reason why the repository is not allowed to own the cluster, or null if there is no conflict.
-    /// </summary>
+    /// <summary>Returns null if the repository may own the cluster.</summary>
     /// <param name="repository">The name of the repository.</param>
-    public string? FindOwnershipConflict(ClusterKey cluster, string repository)
+    public OwnershipConflict? FindOwnershipConflict(ClusterKey cluster, string repository)
     {
         if (managers.TryGetValue(cluster, out var manager))
         {
-            return manager == repository ? null : DescribeOwner(cluster, manager);
+            return manager == repository ? null : new OwnershipConflict(ConflictCause.Owned, manager);
         }
 
         if (!origins.TryGetValue(cluster, out var origin))
@@ -35,11 +33,9 @@ internal sealed class ClusterOwners(
 
         return scopes.Find(origin, cluster) switch
         {
-            null => $"{cluster} was created from {origin.Repository}, which is not one of this operator's repositories. "
-                + "If the repository has moved, or if you want to take over the cluster, "
-                + $"add that URL to formerUrls under repository '{repository}' in the operator's configuration",
+            null => new OwnershipConflict(ConflictCause.UnknownOrigin, origin.Repository),
             var owner when owner.Name == repository || reports.IsFullyListed(owner.Name) => null,
-            var owner => DescribeOwner(cluster, owner.Name),
+            var owner => new OwnershipConflict(ConflictCause.Owned, owner.Name),
         };
     }
 
@@ -52,7 +48,7 @@ internal sealed class ClusterOwners(
         clusters
             .Select(cluster => (Cluster: cluster, Reason: FindOwnershipConflict(cluster, repository)))
             .Where(conflict => conflict.Reason is not null)
-            .ToDictionary(conflict => conflict.Cluster, conflict => conflict.Reason!);
+            .ToDictionary(conflict => conflict.Cluster, conflict => conflict.Reason!.Describe(conflict.Cluster, repository));
 
     /// <summary>
     /// Returns true if the annotations that record the cluster's repository and manifest file are out of date. The annotations must name
@@ -68,7 +64,6 @@ internal sealed class ClusterOwners(
             || (document.Origin is not null && origin.Path != document.Entry.Path)
         );
 
-    /// <summary>Returns a message that names the owner of a cluster and explains how to transfer ownership.</summary>
     public static string DescribeOwner(ClusterKey cluster, string owner) =>
         $"{cluster} belongs to repository '{owner}'. To transfer the cluster, remove its manifest from '{owner}'. "
         + "The operator accepts the new manifest as soon as it detects the removal";

@@ -25,7 +25,6 @@ internal sealed class ClusterSupervisor(
     private readonly Lock _lock = new();
     private bool _isDisposed;
 
-    /// <summary>A snapshot of the current owner of each cluster.</summary>
     public ClusterOwners Owners
     {
         get
@@ -116,7 +115,6 @@ internal sealed class ClusterSupervisor(
     /// <summary>Returns true if this process has found that the repository no longer defines the running cluster.</summary>
     public bool IsOrphaned(string repository, ClusterKey cluster) => reports.Find(repository, cluster) is { Phase: ClusterPhase.Orphaned };
 
-    /// <summary>Returns true if the cluster is assigned to another shard with the same operator ID.</summary>
     public bool BelongsToAnotherShard(ClusterKey cluster) => !shard.Contains(cluster);
 
     /// <summary>Returns the last manifest that a cluster received from this process, or null if it has received none.</summary>
@@ -246,8 +244,8 @@ internal sealed class ClusterSupervisor(
     }
 
     /// <summary>
-    /// Stops managing the repository's clusters that are not in <paramref name="definedClusters"/>. Their reconcile loops stop, and their Kubernetes
-    /// objects are left unchanged.
+    /// Stops managing the repository's clusters that are not in <paramref name="definedClusters"/>. Their reconcile loops stop, and their
+    /// Kubernetes objects are left unchanged.
     /// </summary>
     public async Task ReleaseOthersAsync(string repository, IReadOnlySet<ClusterKey> definedClusters)
     {

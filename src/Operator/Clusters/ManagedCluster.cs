@@ -28,13 +28,14 @@ internal sealed class ManagedCluster(
     /// </summary>
     public ClusterOrigin? Origin { get; set; }
 
-    /// <summary>True if the cluster's desired state is known.</summary>
     public bool HasDesiredState { get; set; }
 
     /// <summary>The last accepted manifest, or null if no manifest has been accepted yet.</summary>
     public ClusterDocument? LastManifest { get; set; }
 
-    /// <summary>Starts a task that impersonates the repository's service account. The task is canceled by <see cref="StopAsync"/>.</summary>
+    /// <summary>
+    /// Starts a task that impersonates the repository's service account. The task is canceled by <see cref="StopAsync"/>.
+    /// </summary>
     public void Start(Func<CancellationToken, Task> work)
     {
         var token = _stop.Token;

@@ -11,7 +11,6 @@ internal sealed record RepositoryScope(string Name, string Url, string Path, Imm
     /// </summary>
     public string? ServiceAccount { get; init; }
 
-    /// <summary>The restrictions on the repository's manifests.</summary>
     public DocumentPolicy Policy { get; init; } = DocumentPolicy.Everything;
 
     /// <summary>Returns whether a file is inside the folder. The file's path is relative to the repository's root.</summary>

@@ -32,8 +32,8 @@ public readonly record struct Shard(int Index, int Of)
     public string CommonHolder => string.Create(CultureInfo.InvariantCulture, $"{Of}{HolderSuffix}");
 
     /// <summary>
-    /// Lists the operator's shards, based on the shard count in the shared Lease's holder identity. Returns only <c>Unsharded</c> if the holder
-    /// is a replica of an unsharded operator.
+    /// Lists the operator's shards, based on the shard count in the shared Lease's holder identity. Returns only <c>Unsharded</c> if the
+    /// holder is a replica of an unsharded operator.
     /// </summary>
     /// <param name="holder">The Lease's <c>holderIdentity</c>.</param>
     public static IEnumerable<Shard> ListFromHolder(string? holder) =>

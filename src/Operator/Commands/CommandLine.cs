@@ -7,7 +7,6 @@ using GitOpsOperator.Reconcile.Commands;
 
 namespace GitOpsOperator.Operator.Commands;
 
-/// <summary>Parses the command-line arguments, runs the command and returns its exit code.</summary>
 internal static class CommandLine
 {
     public static async Task<int> RunAsync(

@@ -4,7 +4,6 @@ using GitOpsOperator.Reconcile.Commands;
 
 namespace GitOpsOperator.Operator.Commands;
 
-/// <summary>Defines the options that several commands share.</summary>
 internal static class CommonOptions
 {
     /// <summary>Adds <c>--output</c>. Every command that has this option supports the formats <c>text</c> and <c>json</c>.</summary>
@@ -51,7 +50,6 @@ internal static class CommonOptions
     public static Option<string?> AddContext(this Command command) =>
         command.FindOrAdd("--context", "Kubeconfig context. Defaults to the current context");
 
-    /// <summary>Adds <c>--timeout</c> to a command that only queries the operator.</summary>
     public static Option<TimeSpan> AddQueryTimeout(this Command command) =>
         command.AddTimeout(KubernetesAccess.Timeout, "How long to wait for a response");
 

@@ -4,7 +4,6 @@ using GitOpsOperator.Specs.Yaml;
 
 namespace GitOpsOperator.Operator.Commands;
 
-/// <summary>Defines the flags that locate and override a command's configuration.</summary>
 internal sealed class ConfigurationOptions(Command command, ModuleFactory modules)
 {
     private readonly Option<string> _config = command
@@ -38,7 +37,8 @@ internal sealed class ConfigurationOptions(Command command, ModuleFactory module
 
     /// <summary>Reads an optional configuration file and uses fallback settings for the options that the file omits.</summary>
     /// <param name="settings">
-    /// The fallback settings. See <see cref="ConfigurationReader.ReadWithFallback"/> for this parameter and for <paramref name="differingKeys"/>.
+    /// The fallback settings. See <see cref="ConfigurationReader.ReadWithFallback"/> for this parameter and for
+    /// <paramref name="differingKeys"/>.
     /// </param>
     /// <param name="requireComplete">True to validate the merged configuration, so that a missing required option is an error.</param>
     public OperatorConfiguration ReadWithFallback(
@@ -57,13 +57,11 @@ internal sealed class ConfigurationOptions(Command command, ModuleFactory module
             requireComplete
         );
 
-    /// <summary>Returns whether a flag or an environment variable specifies a configuration file.</summary>
     public bool IsSpecified(ParseResult parsed) => parsed.GetResult(_config) is { Implicit: false } || PathInEnvironment is not null;
 
     /// <summary>Returns whether a configuration file is specified or exists at the default path.</summary>
     public bool HasFile(ParseResult parsed) => IsSpecified(parsed) || File.Exists(GetPath(parsed));
 
-    /// <summary>Returns whether a configuration file exists and contains the given section.</summary>
     public bool HasConfiguredSection(ParseResult parsed, string section) =>
         HasFile(parsed) && ConfigurationReader.Load(GetPath(parsed), modules).FileContent?[section] is YamlMapping;
 

@@ -3,7 +3,6 @@ using GitOpsOperator.Reconcile.Commands;
 
 namespace GitOpsOperator.Operator.Commands;
 
-/// <summary>Implements <c>diff</c>, which shows how the live clusters differ from Git and who changed them.</summary>
 internal static class DiffCommand
 {
     public static Command Create(ModuleFactory modules)

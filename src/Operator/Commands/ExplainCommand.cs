@@ -44,10 +44,11 @@ internal sealed class ExplainCommand(string clusterName, ParseResult parsed, Ter
             {
                 var clusterName = parsed.GetRequiredValue(cluster);
                 var isJson = parsed.GetValue(output) == "json";
+                var colors = isJson ? TerminalColors.Disabled : terminal.Colors;
                 var run = new ExplainCommand(clusterName, parsed, terminal);
                 var (text, isUsable) = parsed.GetValue(path) is { } folder
                     ? await run.ExplainManifestAsync(allModules, new(folder, allModules, render.Read(parsed)), cancellationToken)
-                    : (await run.ExplainClusterAsync(options, isJson ? TerminalColors.Disabled : terminal.Colors, cancellationToken), true);
+                    : (await run.ExplainClusterAsync(options, colors, cancellationToken), true);
                 if (isJson)
                 {
                     terminal.PrintJson(ResultJson.Write(run._findings, ("cluster", clusterName), ("explanation", text.TrimEnd('\n'))));

@@ -15,7 +15,6 @@ internal static class IgnoredManifests
         "The operator ignores the manifest because it is outside the folder that repositories[].path specifies."
     );
 
-    /// <summary>Finds the manifests whose workload type (etcd, Prometheus or Alertmanager) is disabled.</summary>
     public static IEnumerable<Finding> FindDisabled(ImmutableArray<SourceFile> files, ImmutableArray<IDomainModule> modules) =>
         from module in modules
         where !module.IsEnabled

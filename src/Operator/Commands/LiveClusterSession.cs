@@ -64,7 +64,6 @@ internal sealed class LiveClusterSession : IAsyncDisposable
         }
     }
 
-    /// <summary>Fetches the configured repositories and returns their current manifests.</summary>
     public async Task<RevisionDocuments> ReadRepositoriesAsync(CancellationToken cancellationToken)
     {
         var revisions = new List<RevisionDocuments>();

@@ -20,7 +20,6 @@ internal sealed class LiveResults(LiveClusterSession session, CommandResult resu
     /// <summary>The location of the local folder that contains the manifests. Null if the location is unknown.</summary>
     public FolderLocation? Location { get; init; }
 
-    /// <summary>Adds the results for the current manifests of the configured repositories.</summary>
     public async Task AddRepositoriesAsync(OperatorShards shards, CancellationToken cancellationToken)
     {
         var (documents, findings) = await session.ReadRepositoriesAsync(cancellationToken);

@@ -4,7 +4,6 @@ using GitOpsOperator.Reconcile.Plans;
 
 namespace GitOpsOperator.Operator.Commands;
 
-/// <summary>Implements <c>plan</c>, which shows the pending steps and blockers without making changes.</summary>
 internal static class PlanCommand
 {
     private static readonly Dictionary<string, Loss> Losses = new()

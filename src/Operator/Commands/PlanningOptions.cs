@@ -140,7 +140,6 @@ internal sealed class PlanningOptions(Command command, ModuleFactory modules)
         return configuration;
     }
 
-    /// <summary>Reads the settings for validating manifests without contacting the operator.</summary>
     public OperatorConfiguration ReadWithoutOperator(ParseResult parsed) =>
         _configuration.ReadWithFallback(parsed, ToYaml(FindAssumedSections(parsed)), differingKeys: []);
 

@@ -6,7 +6,6 @@ using GitOpsOperator.Reconcile.Commands;
 
 namespace GitOpsOperator.Operator.Commands;
 
-/// <summary>Implements <c>run</c>, which runs the operator until the process is stopped.</summary>
 internal static class RunCommand
 {
     public static Command Create(ModuleFactory modules)

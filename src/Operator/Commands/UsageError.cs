@@ -6,7 +6,6 @@ using GitOpsOperator.Specs.Reading;
 
 namespace GitOpsOperator.Operator.Commands;
 
-/// <summary>Describes an invalid command line in a one-line message.</summary>
 internal static partial class UsageError
 {
     /// <returns>The error message, or null if the command line is valid.</returns>

@@ -70,82 +70,143 @@ internal static class ValidateCommand
             {
                 Identity = new([.. parsed.GetValue(urls) ?? []], Ref: null) { ArgoDestinations = parsed.GetValue(destinations) ?? [] },
             };
-            var (path, config, repository) = (folder.Path, parsed.GetValue(configOption), parsed.GetValue(repositoryOption));
-            var configuration = config is null
-                ? new OperatorConfiguration(factory())
-                : ConfigurationReader.ReadWithoutCredentials(config, Environment.GetEnvironmentVariable, factory);
-            var modules = configuration.Modules;
-            if (repository is not null)
-            {
-                configuration.Repositories = [RevisionPlan.SelectRepository(configuration, repository)];
-            }
-
-            // Validate every workload type unless the configuration file explicitly disables it. The operator's environment may enable a
-            // type that the file does not mention.
-            var settings = configuration.FileContent;
-            var kinds = Modules.ListKinds([
-                .. modules.Where(module => module.IsEnabled || !SettingsTree.HasOption(settings, $"{module.Options?.Section}", "enabled")),
-            ]);
-            var location = config is null ? null : FolderLocation.Find(path, configuration.Repositories, [], []);
-            var (manifests, pathWarnings) = FolderDocuments.SplitByTrackedPath(folder.Read(configuration, location), location, [.. kinds]);
-            if (repository is not null && manifests.Files.IsEmpty && !pathWarnings.IsEmpty)
-            {
-                throw new ConfigurationException([
-                    $"--repository {repository}: {path} has no manifests under {location!.TrackedFolders}, the repository's configured path",
-                ]);
-            }
-
-            // With --repository, do not warn about files outside that repository's folder. Another configured repository may read them.
-            pathWarnings = repository is null ? pathWarnings : [];
-            var foreignKinds = Modules.ListForeignKinds(modules, parsed.GetValue(alsoRead) ?? []);
-            var validation = manifests.Validate([.. kinds, .. foreignKinds], configuration, location);
-            var state = validation.State;
-            var results = await Task.WhenAll(checks.Select(check => check.CheckAsync(state, manifests.Files, parsed, cancellationToken)));
-            var checkFindings = results.SelectMany(result => result.Findings).ToList();
-            var replacedWarnings = checkFindings.Select(finding => finding with { Severity = FindingSeverity.Warning }).ToHashSet();
-            var findings = state.Findings.RemoveAll(replacedWarnings.Contains).AddRange(checkFindings);
-            findings = config is null
-                ? findings
-                : [.. findings, .. pathWarnings, .. IgnoredManifests.FindDisabled(manifests.Files, modules)];
-            findings = parsed.GetValue(verbose) ? [.. WarningGroups.Split(findings)] : findings;
-            var summary = new ValidationSummary(state, manifests.Files, findings, kinds);
-            string[] notChecked =
-            [
-                .. results.Select(result => result.SkippedChecks).OfType<string>(),
-                .. summary.ListNotChecked(),
-                .. from document in state.Documents
-                where document.AwaitsSpec
-                select $"Not checked: the spec of {document.Key}, which comes from Kubernetes. Use plan --chart-output to check it.",
-            ];
-            if (parsed.GetValue(output) == "json")
-            {
-                terminal.PrintJson(
-                    ResultJson.Write(
-                        findings,
-                        ("clusters", ResultJson.ToArray(state.Documents.Select(document => document.Key.ToString()))),
-                        ("counts", summary.ToJson()),
-                        ("notChecked", ResultJson.ToArray(notChecked)),
-                        ("repositories", ResultJson.ToArray(validation.Repositories)),
-                        ("repositoryGuessed", validation.IsGuessed)
-                    )
-                );
-            }
-            else
-            {
-                terminal.Print(findings.Select(finding => ColoredText.Format(finding, terminal.Colors)));
-                terminal.Print([.. notChecked, validation.Describe(), summary.ToText()]);
-            }
-
-            // A folder without manifests usually means that the path is wrong. A file without manifests is accepted, because a pre-commit
-            // hook passes every changed file.
-            if (Directory.Exists(path) && summary.ExplainNoManifests() is { } cause)
-            {
-                throw new CommandException($"cannot validate {path}: {cause}");
-            }
-
-            return manifests.Files.IsEmpty && !pathWarnings.IsEmpty
-                ? throw new CommandException($"cannot validate {path}: the path is outside the folders that the operator reads")
-                : Verdicts.Combine(findings.Select(Verdicts.From));
+            var request = new Request(
+                folder,
+                parsed.GetValue(configOption),
+                parsed.GetValue(repositoryOption),
+                parsed.GetValue(alsoRead) ?? [],
+                IsVerbose: parsed.GetValue(verbose),
+                IsJson: parsed.GetValue(output) == "json"
+            );
+            return await ValidateAsync(request, factory, checks, parsed, terminal, cancellationToken);
         }
     }
+
+    private static async Task<Verdict> ValidateAsync(
+        Request request,
+        ModuleFactory factory,
+        List<IDocumentCheck> checks,
+        ParseResult parsed,
+        Terminal terminal,
+        CancellationToken cancellationToken
+    )
+    {
+        var (path, config, repository) = (request.Folder.Path, request.ConfigFile, request.Repository);
+        var configuration = ReadConfiguration(config, repository, factory);
+        var modules = configuration.Modules;
+        var kinds = ListValidatedKinds(configuration);
+
+        var location = config is null ? null : FolderLocation.Find(path, configuration.Repositories, [], []);
+        var (manifests, pathWarnings) = FolderDocuments.SplitByTrackedPath(
+            request.Folder.Read(configuration, location),
+            location,
+            [.. kinds]
+        );
+        if (repository is not null && manifests.Files.IsEmpty && !pathWarnings.IsEmpty)
+        {
+            throw new ConfigurationException([
+                $"--repository {repository}: {path} has no manifests under {location!.TrackedFolders}, the repository's configured path",
+            ]);
+        }
+
+        // With --repository, do not warn about files outside that repository's folder. Another configured repository may read them.
+        pathWarnings = repository is null ? pathWarnings : [];
+        var foreignKinds = Modules.ListForeignKinds(modules, request.ForeignGroups);
+        var validation = manifests.Validate([.. kinds, .. foreignKinds], configuration, location);
+        var state = validation.State;
+        var results = await Task.WhenAll(checks.Select(check => check.CheckAsync(state, manifests.Files, parsed, cancellationToken)));
+        var findings = MergeFindings(state.Findings, [.. results.SelectMany(result => result.Findings)]);
+        if (config is not null)
+        {
+            findings = [.. findings, .. pathWarnings, .. IgnoredManifests.FindDisabled(manifests.Files, modules)];
+        }
+
+        findings = request.IsVerbose ? [.. WarningGroups.Split(findings)] : findings;
+        var summary = new ValidationSummary(state, manifests.Files, findings, kinds);
+        string[] notChecked =
+        [
+            .. results.Select(result => result.SkippedChecks).OfType<string>(),
+            .. summary.ListNotChecked(),
+            .. from document in state.Documents
+            where document.AwaitsSpec
+            select $"Not checked: the spec of {document.Key}, which comes from Kubernetes. Use plan --chart-output to check it.",
+        ];
+        if (request.IsJson)
+        {
+            PrintJson(terminal, validation, findings, summary, notChecked);
+        }
+        else
+        {
+            terminal.Print(findings.Select(finding => ColoredText.Format(finding, terminal.Colors)));
+            terminal.Print([.. notChecked, validation.Describe(), summary.ToText()]);
+        }
+
+        // A folder without manifests usually means that the path is wrong. A file without manifests is accepted, because a pre-commit
+        // hook passes every changed file.
+        if (Directory.Exists(path) && summary.ExplainNoManifests() is { } cause)
+        {
+            throw new CommandException($"cannot validate {path}: {cause}");
+        }
+
+        return manifests.Files.IsEmpty && !pathWarnings.IsEmpty
+            ? throw new CommandException($"cannot validate {path}: the path is outside the folders that the operator reads")
+            : Verdicts.Combine(findings.Select(Verdicts.From));
+    }
+
+    private static OperatorConfiguration ReadConfiguration(string? config, string? repository, ModuleFactory factory)
+    {
+        var configuration = config is null
+            ? new OperatorConfiguration(factory())
+            : ConfigurationReader.ReadWithoutCredentials(config, Environment.GetEnvironmentVariable, factory);
+        if (repository is not null)
+        {
+            configuration.Repositories = [RevisionPlan.SelectRepository(configuration, repository)];
+        }
+
+        return configuration;
+    }
+
+    private static ImmutableArray<DocumentKind> ListValidatedKinds(OperatorConfiguration configuration)
+    {
+        // Validate every workload type unless the configuration file explicitly disables it. The operator's environment may enable a
+        // type that the file does not mention.
+        var settings = configuration.FileContent;
+        var modules = configuration.Modules;
+        return Modules.ListKinds([
+            .. modules.Where(module => module.IsEnabled || !SettingsTree.HasOption(settings, $"{module.Options?.Section}", "enabled")),
+        ]);
+    }
+
+    private static ImmutableArray<Finding> MergeFindings(ImmutableArray<Finding> findings, List<Finding> checkFindings)
+    {
+        var replacedWarnings = checkFindings.Select(finding => finding with { Severity = FindingSeverity.Warning }).ToHashSet();
+        return findings.RemoveAll(replacedWarnings.Contains).AddRange(checkFindings);
+    }
+
+    private static void PrintJson(
+        Terminal terminal,
+        ValidatedFolder validation,
+        ImmutableArray<Finding> findings,
+        ValidationSummary summary,
+        string[] notChecked
+    ) =>
+        terminal.PrintJson(
+            ResultJson.Write(
+                findings,
+                ("clusters", ResultJson.ToArray(validation.State.Documents.Select(document => document.Key.ToString()))),
+                ("counts", summary.ToJson()),
+                ("notChecked", ResultJson.ToArray(notChecked)),
+                ("repositories", ResultJson.ToArray(validation.Repositories)),
+                ("repositoryGuessed", validation.IsGuessed)
+            )
+        );
+
+    private sealed record Request(
+        LocalFolder Folder,
+        string? ConfigFile,
+        string? Repository,
+        string[] ForeignGroups,
+        bool IsVerbose,
+        bool IsJson
+    );
 }

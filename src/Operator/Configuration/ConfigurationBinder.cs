@@ -87,18 +87,32 @@ internal sealed class ConfigurationBinder
     }
 
     /// <returns>The value, or null if the node is empty or invalid.</returns>
-    private object? ReadValue(YamlNode node, Type type, string field) =>
-        node switch
+    private object? ReadValue(YamlNode node, Type type, string field)
+    {
+        if (IsEmpty(node))
         {
-            _ when IsEmpty(node) => null,
-            _ when type.IsValueType || type == typeof(string) => ReadScalar(node, Nullable.GetUnderlyingType(type) ?? type, field),
-            _ when type == typeof(IDictionary<string, string>) => node is YamlMapping map
+            return null;
+        }
+
+        if (type.IsValueType || type == typeof(string))
+        {
+            return ReadScalar(node, Nullable.GetUnderlyingType(type) ?? type, field);
+        }
+
+        if (type == typeof(IDictionary<string, string>))
+        {
+            return node is YamlMapping map
                 ? map.Entries.ToDictionary(entry => entry.Key.Text, entry => (string?)ReadValue(entry.Value, typeof(string), field))
-                : RejectValue(node, field, "Specify a mapping of names to values"),
-            _ when !type.IsAssignableTo(typeof(IEnumerable)) => BindSection(node, Activator.CreateInstance(type)!, field),
-            YamlSequence list => ReadList(list, type, field),
-            _ => RejectValue(node, field, "Specify a list"),
-        };
+                : RejectValue(node, field, "Specify a mapping of names to values");
+        }
+
+        if (!type.IsAssignableTo(typeof(IEnumerable)))
+        {
+            return BindSection(node, Activator.CreateInstance(type)!, field);
+        }
+
+        return node is YamlSequence list ? ReadList(list, type, field) : RejectValue(node, field, "Specify a list");
+    }
 
     private IList ReadList(YamlSequence sequence, Type type, string field)
     {

@@ -42,7 +42,9 @@ public static class ConfigurationReader
     /// </summary>
     /// <param name="path">The configuration file, or null if there is no file.</param>
     /// <param name="settings">The fallback settings, as YAML in the format of the file. Unknown options are ignored.</param>
-    /// <param name="differingPaths">Receives the paths of the options whose values differ between the file and the fallback settings.</param>
+    /// <param name="differingPaths">
+    /// Receives the paths of the options whose values differ between the file and the fallback settings.
+    /// </param>
     /// <param name="validates">True to validate the merged configuration, so that a missing required option is an error.</param>
     internal static OperatorConfiguration ReadWithFallback(
         string? path,

@@ -45,13 +45,16 @@ public sealed class HttpConfiguration
     public string Address { get; set; } = "";
 
     /// <summary>The endpoint for metrics and the web UI. Null if <see cref="Listen"/> is empty or invalid.</summary>
-    internal IPEndPoint? Endpoint =>
-        IPEndPoint.TryParse(
-            (Listen is ['*', .. var port] ? port : Listen) is [':', >= '0' and <= '9', ..] portSuffix ? "[::]" + portSuffix : Listen,
-            out var endpoint
-        ) && Listen.Contains(':', StringComparison.Ordinal)
-            ? endpoint
-            : null;
+    internal IPEndPoint? Endpoint
+    {
+        get
+        {
+            var withoutWildcard = Listen is ['*', .. var port] ? port : Listen;
+            var isPortOnly = withoutWildcard is [':', >= '0' and <= '9', ..];
+            var address = isPortOnly ? "[::]" + withoutWildcard : Listen;
+            return IPEndPoint.TryParse(address, out var endpoint) && Listen.Contains(':', StringComparison.Ordinal) ? endpoint : null;
+        }
+    }
 
     /// <summary>
     /// The endpoint for the probes. Null if HTTP is disabled, or if the port is invalid or equals the main port. If the main port is 0 (any

@@ -45,6 +45,7 @@ internal sealed class LeaseCalls(IKubernetes client, LeaseOptions options, TimeP
     {
         var now = time.GetUtcNow().UtcDateTime;
         var isNewHolder = before?.Spec?.HolderIdentity != holder;
+        var isTakeover = isNewHolder && holder.Length > 0 && before is not null;
         var lease = new V1Lease
         {
             ApiVersion = "coordination.k8s.io/v1",
@@ -56,7 +57,7 @@ internal sealed class LeaseCalls(IKubernetes client, LeaseOptions options, TimeP
                 LeaseDurationSeconds = (int)Math.Ceiling(options.Duration.TotalSeconds),
                 AcquireTime = isNewHolder ? now : before?.Spec?.AcquireTime,
                 RenewTime = now,
-                LeaseTransitions = (before?.Spec?.LeaseTransitions ?? 0) + (isNewHolder && holder.Length > 0 && before is not null ? 1 : 0),
+                LeaseTransitions = (before?.Spec?.LeaseTransitions ?? 0) + (isTakeover ? 1 : 0),
             },
         };
         lease.Metadata.ManagedFields = null;
@@ -97,7 +98,6 @@ internal sealed class LeaseCalls(IKubernetes client, LeaseOptions options, TimeP
         }
     }
 
-    /// <summary>Returns whether a request failed for a reason that may be temporary.</summary>
     public static bool IsTransient(Exception error) =>
         error is HttpOperationException or HttpRequestException or IOException or TimeoutException;
 

@@ -27,7 +27,6 @@ internal sealed partial class LeaseElection(
     /// </summary>
     public Uri? PageUrl { get; set; }
 
-    /// <summary>Waits until this process holds the Lease.</summary>
     public async Task AcquireAsync(CancellationToken cancellationToken)
     {
         V1Lease? lastLease = null;

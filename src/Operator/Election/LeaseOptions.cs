@@ -45,6 +45,5 @@ internal sealed record LeaseOptions(
     /// </summary>
     public TimeSpan RenewRetryInterval => RenewDeadline / 10;
 
-    /// <summary>The timeout for one request to the API server.</summary>
     public TimeSpan CallTimeout => RenewDeadline / 4;
 }

@@ -9,7 +9,6 @@ using k8s;
 
 namespace GitOpsOperator.Operator.Hosting;
 
-/// <summary>Registers the services for Kubernetes access and leader election.</summary>
 internal static class KubernetesServices
 {
     /// <summary>Registers a single API connection and a single cache of Kubernetes objects.</summary>

@@ -4,7 +4,6 @@ using Microsoft.Extensions.Logging.Console;
 
 namespace GitOpsOperator.Operator.Hosting;
 
-/// <summary>Formats each log event as one line with the time, level, category and message.</summary>
 internal sealed class LineFormatter(TimeProvider time) : ConsoleFormatter(FormatterName)
 {
     public const string FormatterName = "line";

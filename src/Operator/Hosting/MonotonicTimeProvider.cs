@@ -9,16 +9,12 @@ internal sealed class MonotonicTimeProvider(TimeProvider inner) : TimeProvider
     private readonly DateTimeOffset _startTime = inner.GetUtcNow();
     private readonly long _startTimestamp = inner.GetTimestamp();
 
-    /// <inheritdoc/>
     public override long TimestampFrequency => inner.TimestampFrequency;
 
-    /// <inheritdoc/>
     public override DateTimeOffset GetUtcNow() => _startTime + inner.GetElapsedTime(_startTimestamp);
 
-    /// <inheritdoc/>
     public override long GetTimestamp() => inner.GetTimestamp();
 
-    /// <inheritdoc/>
     public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period) =>
         inner.CreateTimer(callback, state, dueTime, period);
 }

@@ -17,7 +17,6 @@ using k8s.Models;
 
 namespace GitOpsOperator.Operator.Hosting;
 
-/// <summary>Registers the services that publish the operator's state.</summary>
 internal static class OutputServices
 {
     /// <summary>
@@ -131,7 +130,6 @@ internal static class OutputServices
         return clusterUid is not null && mayBeShared ? $"{clusterUid} shard {configuration.Shard.Index}" : clusterUid;
     }
 
-    /// <summary>Registers the HTTP endpoints for probes, metrics and the web UI.</summary>
     public static IServiceCollection AddHttp(this IServiceCollection services, OperatorConfiguration configuration)
     {
         var (@namespace, name) = configuration.LeaseKey;

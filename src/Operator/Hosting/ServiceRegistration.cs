@@ -2,7 +2,6 @@ using GitOpsOperator.Operator.Configuration;
 
 namespace GitOpsOperator.Operator.Hosting;
 
-/// <summary>Helpers for services that need configuration values or exist once for each repository.</summary>
 internal static class ServiceRegistration
 {
     /// <summary>Calls a constructor with the given arguments, which are matched by type. All other parameters are injected.</summary>

@@ -14,13 +14,11 @@ internal sealed partial class StartReport(
     ILogger<StartReport> logger
 ) : IHostedService
 {
-    /// <summary>The delay between attempts to reach the API server.</summary>
     private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(2);
 
     private readonly TaskCompletionSource _connected = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private Task<string>? _query;
 
-    /// <summary>Completes when the API server has responded.</summary>
     public Task Connected => _connected.Task;
 
     /// <summary>

@@ -16,14 +16,12 @@ internal sealed class ClusterDebouncer(TimeSpan window, TimeProvider time)
     private ImmutableSortedSet<ClusterKey> _clusters = [];
     private bool _allChanged;
 
-    /// <summary>Marks a cluster as changed and wakes the consumer.</summary>
     public void Notify(ClusterKey cluster)
     {
         Defer([cluster]);
         Notify();
     }
 
-    /// <summary>Marks all clusters as changed and wakes the consumer.</summary>
     public void NotifyAll()
     {
         lock (_lock)

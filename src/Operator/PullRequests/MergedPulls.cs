@@ -24,8 +24,8 @@ internal sealed class MergedPulls(
     private const int MaxResumed = 10;
 
     /// <summary>
-    /// True if <c>ResumeTrackingAsync</c> has finished its search. The search finds pull requests that were merged before the operator started and
-    /// still need comment updates.
+    /// True if <c>ResumeTrackingAsync</c> has finished its search. The search finds pull requests that were merged before the operator
+    /// started and still need comment updates.
     /// </summary>
     private bool _hasResumed;
 

@@ -32,16 +32,16 @@ internal sealed partial record PlanComment(string MarkerPrefix, string Text)
     public static string? FindValidDigest(string prefix, string body)
     {
         var text = body.ReplaceLineEndings("\n");
-        return
-            text.StartsWith(prefix, StringComparison.Ordinal)
-            && MarkerRegex().Match(text[prefix.Length..]) is { Success: true } marker
-            && marker.Groups[1].Value is var digest
-            && ComputeDigest(text[(prefix.Length + marker.Length)..]) == digest
-            ? digest
-            : null;
+        if (!text.StartsWith(prefix, StringComparison.Ordinal))
+        {
+            return null;
+        }
+
+        var marker = MarkerRegex().Match(text[prefix.Length..]);
+        var digest = marker.Groups[1].Value;
+        return marker.Success && ComputeDigest(text[(prefix.Length + marker.Length)..]) == digest ? digest : null;
     }
 
-    /// <summary>Returns the text of a comment without the marker line.</summary>
     public static string GetText(string body)
     {
         var text = body.ReplaceLineEndings("\n");

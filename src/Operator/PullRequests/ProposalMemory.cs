@@ -23,7 +23,6 @@ internal sealed class ProposalMemory(BudgetAccount account, TimeSpan maxReadTime
     private readonly BudgetClaim _target = account.CreateClaim();
     private readonly BudgetClaim _proposals = account.CreateClaim();
 
-    /// <summary>Records the total size of the cached changes of all pull requests, in bytes.</summary>
     public void SetCachedBytes(long bytes) => _proposals.Set(bytes);
 
     public ReadingMeter CreateTargetMeter(string revision) =>

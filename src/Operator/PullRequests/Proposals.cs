@@ -157,7 +157,9 @@ internal sealed class Proposals(GitMirror mirror, ImmutableArray<DocumentKind> k
     public IReadOnlyDictionary<ClusterKey, ClusterDocument> ReadManifests(string revision) =>
         ReadState(revision).Documents.ToDictionary(document => document.Key);
 
-    /// <summary>Returns the same result as <see cref="ReadManifests"/>, or no manifests if the local Git mirror lacks the revision.</summary>
+    /// <summary>
+    /// Returns the same result as <see cref="ReadManifests"/>, or no manifests if the local Git mirror lacks the revision.
+    /// </summary>
     public IReadOnlyDictionary<ClusterKey, ClusterDocument> FindManifests(string revision) =>
         mirror.HasCommit(revision) ? ReadManifests(revision) : ImmutableDictionary<ClusterKey, ClusterDocument>.Empty;
 
@@ -169,8 +171,8 @@ internal sealed class Proposals(GitMirror mirror, ImmutableArray<DocumentKind> k
     public bool IsWithdrawn(string revision, ClusterKey cluster) => ReadState(revision).IsRemovedFromGit(cluster);
 
     /// <summary>
-    /// Extends a pull request's changes with the unapplied changes on the target branch. <c>effectiveRevision</c> is the revision that the clusters
-    /// still run.
+    /// Extends a pull request's changes with the unapplied changes on the target branch. <c>effectiveRevision</c> is the revision that the
+    /// clusters still run.
     /// </summary>
     /// <exception cref="IOException">A revision is missing, or the local Git mirror is damaged.</exception>
     public Proposal IncludeChangesSince(string effectiveRevision, Proposal proposal)

@@ -2,7 +2,6 @@ using GitOpsOperator.Reconcile.Reviews;
 
 namespace GitOpsOperator.Operator.PullRequests;
 
-/// <summary>Lists the clusters that a merge adds, changes or removes.</summary>
 internal static class ProposedChanges
 {
     /// <param name="paths">The manifest file of each cluster that the target branch defines.</param>

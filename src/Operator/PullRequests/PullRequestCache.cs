@@ -32,7 +32,6 @@ internal sealed class PullRequestCache
     /// <summary>The alert preview of <see cref="Proposal"/> and the time when it was computed, or null if there is none yet.</summary>
     public (AlertPreview Alerts, DateTimeOffset Time)? Preview { get; set; }
 
-    /// <summary>The published text of the review.</summary>
     public string? ReviewText { get; set; }
 
     /// <summary>True if the operator has already searched the pull request for its own comment.</summary>
@@ -43,10 +42,8 @@ internal sealed class PullRequestCache
     /// <summary>The digest of the current comment. Null if it is not known.</summary>
     public string? Digest { get; set; }
 
-    /// <summary>The time when the comment was last written or checked for edits.</summary>
     public DateTimeOffset CommentCheckedAt { get; set; }
 
-    /// <summary>Whether the Git provider reports the conversation as locked.</summary>
     public bool IsLocked { get; private set; }
 
     /// <summary>
@@ -57,7 +54,6 @@ internal sealed class PullRequestCache
 
     public (string Commit, CommitStatus Status)? Status { get; set; }
 
-    /// <summary>The last result of <see cref="IForge.FindStatusTargetAsync"/>.</summary>
     public string? StatusTarget { get; private set; }
 
     /// <summary>The value from <see cref="IForge.ReadStatusActivityAsync"/> when the target was last read.</summary>

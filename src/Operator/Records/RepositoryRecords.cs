@@ -8,12 +8,10 @@ using k8s.Models;
 
 namespace GitOpsOperator.Operator.Records;
 
-/// <summary>The result of writing a record.</summary>
 internal enum RecordWrite
 {
     Stored,
 
-    /// <summary>This replica is not active.</summary>
     Inactive,
 
     /// <summary>The API server rejected the request because of a missing permission, a ResourceQuota or a missing namespace.</summary>

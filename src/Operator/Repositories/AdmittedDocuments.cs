@@ -19,7 +19,6 @@ internal sealed class AdmittedDocuments(string repository, RepositoryRecords rec
     /// </summary>
     private (string Revision, ImmutableDictionary<ClusterKey, ClusterDocument> Documents)? _pendingWrite;
 
-    /// <summary>Returns the ConfigMap key that stores the last revision that passed the bulk change limit.</summary>
     public static string GetRecordKey(string repository) => $"{repository}.admitted";
 
     /// <summary>

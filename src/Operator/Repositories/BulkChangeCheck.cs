@@ -4,7 +4,6 @@ using GitOpsOperator.Operator.Rollouts;
 
 namespace GitOpsOperator.Operator.Repositories;
 
-/// <summary>Compares the clusters that a revision changes or removes with the bulk change limit.</summary>
 internal sealed class BulkChangeCheck(BulkChangeLimit limit, ClusterSupervisor clusters)
 {
     /// <summary>Returns the clusters that the revision no longer defines, each with the file that contained its manifest.</summary>

@@ -11,7 +11,9 @@ namespace GitOpsOperator.Operator.Repositories;
 /// </summary>
 internal static class LostManifests
 {
-    /// <param name="previousPaths">The file that defined each of the repository's clusters. The path is empty if the file is unknown.</param>
+    /// <param name="previousPaths">
+    /// The file that defined each of the repository's clusters. The path is empty if the file is unknown.
+    /// </param>
     /// <param name="files">The files that were read from the revision.</param>
     /// <param name="documents">The valid manifests in those files.</param>
     /// <param name="findings">The findings for those files. An invalid manifest still counts as defining its cluster.</param>
@@ -33,10 +35,8 @@ internal static class LostManifests
         Func<ClusterKey, ManifestOrigin?> findOrigin
     )
     {
-        var fileErrors = findings
-            .Where(finding => finding is { Severity: FindingSeverity.Error, Subject: null } || RevisionFiles.Read.IsSkipped(finding))
-            .DistinctBy(finding => finding.Location.Path)
-            .ToList();
+        var errors = findings.Where(finding => finding.Severity == FindingSeverity.Error);
+        var fileErrors = findings.Where(IsUnreadableFile).DistinctBy(finding => finding.Location.Path).ToList();
         var manifestPaths = documents.Select(document => document.Location.Path).ToHashSet();
         var definedKeys = documents
             .Select(document => document.Key)
@@ -69,10 +69,8 @@ internal static class LostManifests
             }
 
             var cause =
-                fileErrors.Find(finding => $"{file}/".StartsWith($"{finding.Location.Path}/", StringComparison.Ordinal))
-                ?? findings.FirstOrDefault(finding =>
-                    finding.Severity == FindingSeverity.Error && (finding.Location.Path == file || sources.Contains(finding.Location.Path))
-                );
+                fileErrors.Find(error => CoversFile(error, file))
+                ?? errors.FirstOrDefault(error => error.Location.Path == file || sources.Contains(error.Location.Path));
             if (cause is not null && !isReleased(cluster))
             {
                 return CreateInvalidFileError(cluster, file, cause);
@@ -80,7 +78,8 @@ internal static class LostManifests
 
             // A Kustomize base is normally outside the configured folder, and it remains in the repository after an overlay stops including
             // it.
-            return origin is null && !scope.Contains(file) && exists(file) ? CreateOutsidePathError(cluster, file, scope.Path) : null;
+            var isOutsidePath = origin is null && !scope.Contains(file) && exists(file);
+            return isOutsidePath ? CreateOutsidePathError(cluster, file, scope.Path) : null;
         }
 
         // Treat a managed cluster as affected if the truncated file lost any manifest of the same workload type. The names do not have to
@@ -111,6 +110,12 @@ internal static class LostManifests
             .Order()
             .Select(cluster => CreateMovedError(cluster, fileError));
     }
+
+    private static bool IsUnreadableFile(Finding finding) =>
+        finding is { Severity: FindingSeverity.Error, Subject: null } || RevisionFiles.Read.IsSkipped(finding);
+
+    private static bool CoversFile(Finding error, string file) =>
+        $"{file}/".StartsWith($"{error.Location.Path}/", StringComparison.Ordinal);
 
     private static Finding CreateMovedError(ClusterKey cluster, Finding cause) =>
         new(

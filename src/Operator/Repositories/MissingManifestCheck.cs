@@ -4,7 +4,6 @@ using GitOpsOperator.Sync.Git.Mirror;
 
 namespace GitOpsOperator.Operator.Repositories;
 
-/// <summary>Reports the running clusters whose manifests a revision has lost or renamed.</summary>
 internal sealed class MissingManifestCheck(RepositoryScope scope, GitMirror mirror, ClusterSupervisor clusters)
 {
     /// <param name="definedKeys">The clusters that the revision defines, including clusters with invalid manifests.</param>

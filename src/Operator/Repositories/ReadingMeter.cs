@@ -6,7 +6,9 @@ namespace GitOpsOperator.Operator.Repositories;
 /// <summary>
 /// Aborts a read operation that exceeds its memory or CPU time budget. Disposing of the meter releases its reserved memory.
 /// </summary>
-/// <param name="subject">The name of the content that is being read. The name must be capitalized, because it starts an error message.</param>
+/// <param name="subject">
+/// The name of the content that is being read. The name must be capitalized, because it starts an error message.
+/// </param>
 internal sealed class ReadingMeter(string subject, BudgetAccount account) : IReadingMeter, IDisposable
 {
     /// <summary>CLOCK_THREAD_CPUTIME_ID, whose value differs between macOS and Linux.</summary>

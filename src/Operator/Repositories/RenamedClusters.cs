@@ -37,7 +37,6 @@ internal static class RenamedClusters
         $"clusters cannot be renamed, so {added} will be a new, empty cluster. {former} keeps running with its data, but is no longer "
         + "managed. To migrate the data, see docs/git/removed-manifests.md#rename-a-cluster";
 
-    /// <summary>Returns a warning that explains the attempted rename to the author of the commit.</summary>
     public static Finding CreateWarning(ClusterDocument added, ClusterKey former) =>
         new(
             FindingSeverity.Warning,

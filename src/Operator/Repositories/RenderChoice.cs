@@ -19,7 +19,6 @@ internal sealed class RenderChoice(
     RepositoryRecords records
 )
 {
-    /// <summary>The stored name of each mode.</summary>
     private static readonly Dictionary<string, RenderMode> RecordedModes = new()
     {
         ["plain"] = RenderMode.Plain,
@@ -133,7 +132,8 @@ internal sealed class RenderChoice(
                     ? ("plain", "kustomize", RepositoryValidationRules.PlainReadingKept)
                     : ("kustomizeV1", "kustomizeV2", RepositoryValidationRules.PreviousReadingKept);
             var message =
-                $"the operator keeps the render mode {oldMode} from before its upgrade. With {newMode}, {DescribeDifference(revision, meter)}. "
+                $"the operator keeps the render mode {oldMode} from before its upgrade. "
+                + $"With {newMode}, {DescribeDifference(revision, meter)}. "
                 + $"Preview the change with \"plan PATH --render {newMode}\". Then set \"render: {newMode}\" for the repository in the "
                 + $"operator's configuration, or set \"render: {oldMode}\" to keep the current mode";
             var folder = mirror.Options.Path.Length == 0 ? "." : mirror.Options.Path;

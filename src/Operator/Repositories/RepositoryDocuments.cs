@@ -10,7 +10,6 @@ using GitOpsOperator.Sync.Rendering;
 
 namespace GitOpsOperator.Operator.Repositories;
 
-/// <summary>The cluster manifests of a repository at one revision, with their validation errors and warnings.</summary>
 internal sealed record RevisionDocuments(ImmutableArray<SourcedDocument> Documents, ImmutableArray<Finding> Findings)
 {
     /// <summary>The revision that was read, or null if the caller does not need it.</summary>
@@ -132,7 +131,6 @@ internal sealed class RepositoryDocuments(
     public bool WasManaged(ClusterKey cluster) =>
         _statuses.Find(cluster) is not null || _statuses.FindReport(cluster) is { Phase: not ClusterPhase.Orphaned };
 
-    /// <summary>Returns whether the status branch lists the cluster as orphaned.</summary>
     public bool WasOrphaned(ClusterKey cluster) => _statuses.FindReport(cluster) is { Phase: ClusterPhase.Orphaned };
 
     /// <summary>Returns the manifests of an earlier revision. The result is empty if the revision is missing or unreadable.</summary>

@@ -55,6 +55,8 @@ internal sealed partial class RepositoryFollower(
 
     public RepositoryReport Report => snapshots[Name].Report;
 
+    private bool MustReapply => documents.StatusReadError is not null || handover.Rollout is not null || handover.HaveConflictsChanged;
+
     public async Task SyncAsync(CancellationToken cancellationToken)
     {
         var startedAt = time.GetTimestamp();
@@ -62,16 +64,9 @@ internal sealed partial class RepositoryFollower(
         var after = before;
         var failure = await PollAsync(isApplied: true, cancellationToken);
         var error = failure?.ToString();
+        var errorKind = failure?.Kind;
         var revision = _isRevisionLoaded ? mirror.Revision : null;
-        if (
-            revision is not null
-            && (
-                revision != before.Applied?.Revision
-                || documents.StatusReadError is not null
-                || handover.Rollout is not null
-                || handover.HaveConflictsChanged
-            )
-        )
+        if (revision is not null && (revision != before.Applied?.Revision || MustReapply))
         {
             await ReadStatusesAsync(cancellationToken);
             try
@@ -82,7 +77,11 @@ internal sealed partial class RepositoryFollower(
 
                 // If the history was rewritten, report that error instead of the error in the unusable revision. The user may have
                 // force-pushed to undo that revision.
-                error = failure?.Kind == SyncErrorKind.Rewritten ? error : revisionError ?? error;
+                if (revisionError is not null && errorKind != SyncErrorKind.Rewritten)
+                {
+                    error = revisionError;
+                    errorKind = null;
+                }
             }
             catch (IOException exception)
             {
@@ -116,6 +115,7 @@ internal sealed partial class RepositoryFollower(
                 {
                     Revision = revision,
                     Error = error,
+                    ErrorKind = errorKind,
                     IsReadPlain = mirror.Mode == RenderMode.Plain,
                     IsReadAsKustomizeV1 = mirror.Mode == RenderMode.KustomizeV1,
                 },

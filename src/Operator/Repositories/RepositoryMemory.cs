@@ -46,7 +46,8 @@ internal sealed class RepositoryMemory(
     public void ReserveForRunningClusters() => _revisionClaim.Set(clusters.ListRunning(repository).Count() * BytesPerCluster);
 
     /// <summary>
-    /// Reserves the memory that the manifests used before the restart. Call this method once, after <see cref="ReserveForRunningClusters"/>.
+    /// Reserves the memory that the manifests used before the restart. Call this method once, after
+    /// <see cref="ReserveForRunningClusters"/>.
     /// </summary>
     /// <exception cref="IOException">The API server does not respond.</exception>
     public async Task RestoreReservationAsync(CancellationToken cancellationToken)

@@ -3,6 +3,7 @@ using GitOpsOperator.Operator.Clusters;
 using GitOpsOperator.Operator.Records;
 using GitOpsOperator.Operator.Rollouts;
 using GitOpsOperator.Operator.State;
+using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Modules;
 using GitOpsOperator.Sync.Files;
 using GitOpsOperator.Sync.Git.Mirror;
@@ -33,7 +34,7 @@ internal sealed class RevisionHandover(
     /// <summary>
     /// The clusters that the last revision defines but that this repository was not allowed to own, each with the reason.
     /// </summary>
-    private IReadOnlyDictionary<ClusterKey, string> _conflicts = ImmutableDictionary<ClusterKey, string>.Empty;
+    private Dictionary<ClusterKey, OwnershipConflict> _conflicts = [];
 
     /// <summary>The progress of the commit that is being rolled out in waves, or null if no rollout is in progress.</summary>
     public RolloutReport? Rollout => rollout.Report;
@@ -44,9 +45,6 @@ internal sealed class RevisionHandover(
     public bool HaveConflictsChanged =>
         _conflicts.Count > 0 && clusters.Owners is var owners && _conflicts.Any(entry => FindConflict(owners, entry.Key) != entry.Value);
 
-    /// <param name="files">The files of the revision.</param>
-    /// <param name="manifests">The manifests and findings from those files.</param>
-    /// <param name="documents">The manifest reader of the same repository.</param>
     /// <param name="previousMode">
     /// The render mode in which the clusters were last read, or null if the <c>render</c> setting has not changed.
     /// </param>
@@ -61,12 +59,58 @@ internal sealed class RevisionHandover(
         CancellationToken cancellationToken
     )
     {
+        var assignments = ClassifyClusters(revision, files, manifests, documents);
+
+        // Only existing clusters take part in a rollout, so exclude invalid manifests of new clusters, monitors and rules.
+        ImmutableArray<ClusterKey> invalidKeys = [.. assignments.Blockers.Keys.Where(assignments.WasAccepted)];
+        ReportUnusedPatterns(assignments, manifests);
+        var validManifests = await EnforceBulkChangeLimitAsync(
+            assignments,
+            revision,
+            manifests,
+            documents,
+            previousMode,
+            cancellationToken
+        );
+
+        // No request may fail after the decision. The rollout would otherwise treat a cluster's old report as the result of the change.
+        var holds = await rollout.DecideAsync(
+            new(
+                revision,
+                validManifests,
+                invalidKeys,
+                assignments.AllFilesReadable && assignments.Blockers.Count == 0,
+                commit => documents.ReadManifests(commit),
+                clusters.IsChange,
+                new InvalidFiles(mirror, revision, assignments.Findings).HaveChanged
+            ),
+            cancellationToken
+        );
+        AssignManifests(assignments, validManifests, holds);
+        KeepBlockedClusters(assignments, revision, manifests, documents);
+        if (assignments.AllFilesReadable)
+        {
+            await clusters.ReleaseOthersAsync(scope.Name, assignments.DefinedKeys.Concat(assignments.Blockers.Keys).ToHashSet());
+        }
+
+        _conflicts = assignments.Conflicts;
+        return assignments.Findings.RemoveAll(finding => finding.Subject is { } subject && clusters.BelongsToAnotherShard(subject));
+    }
+
+    private Assignments ClassifyClusters(
+        string revision,
+        RevisionFiles.Read files,
+        RevisionDocuments manifests,
+        RepositoryDocuments documents
+    )
+    {
         var owners = clusters.Owners;
         var conflicts = manifests
             .Documents.Select(document => (document.Cluster, Reason: FindConflict(owners, document.Cluster)))
             .Where(entry => entry.Reason is not null)
             .ToDictionary(entry => entry.Cluster, entry => entry.Reason!);
-        var (desired, findings) = manifests.WithoutConflicts(conflicts);
+        var reasons = conflicts.ToDictionary(entry => entry.Key, entry => entry.Value.Describe(entry.Key, scope.Name));
+        var (desired, findings) = manifests.WithoutConflicts(reasons);
         var managedPaths = clusters.ListByRepository(scope.Name);
         findings = findings.AddRange(_missingCheck.FindLost(revision, files, manifests, managedPaths, documents, findings));
 
@@ -76,31 +120,45 @@ internal sealed class RevisionHandover(
         var allFilesReadable = !findings.Any(finding => finding.Severity == FindingSeverity.Error && finding.Subject is null);
         var definedKeys = desired.Select(document => document.Cluster).ToHashSet();
         var runningKeys = clusters.ListRunning(scope.Name).Select(entry => entry.Key).ToHashSet();
-        bool WasAccepted(ClusterKey cluster) => runningKeys.Contains(cluster) || managedPaths.GetValueOrDefault(cluster) is not null;
-        var blockers = KeptClusters.FromFindings(findings, WasAccepted);
-        foreach (
-            var cluster in blockers
-                .Keys.Where(cluster => definedKeys.Contains(cluster) || FindConflict(owners, cluster) is not null)
-                .ToList()
-        )
+        var assignments = new Assignments(owners, desired, conflicts, managedPaths, definedKeys, runningKeys, allFilesReadable)
         {
-            blockers.Remove(cluster);
+            Findings = findings,
+        };
+        assignments.Blockers = KeptClusters.FromFindings(findings, assignments.WasAccepted);
+        var unblockedKeys = assignments.Blockers.Keys.Where(key => definedKeys.Contains(key) || FindConflict(owners, key) is not null);
+        foreach (var cluster in unblockedKeys.ToList())
+        {
+            assignments.Blockers.Remove(cluster);
         }
 
-        // Only existing clusters take part in a rollout, so exclude invalid manifests of new clusters, monitors and rules.
-        ImmutableArray<ClusterKey> invalidKeys = [.. blockers.Keys.Where(WasAccepted)];
-        if (allFilesReadable)
+        return assignments;
+    }
+
+    private void ReportUnusedPatterns(Assignments assignments, RevisionDocuments manifests)
+    {
+        if (assignments.AllFilesReadable)
         {
-            findings = findings.AddRange(
+            assignments.Findings = assignments.Findings.AddRange(
                 UnusedPatterns.Find(
                     rollout.Waves,
                     windows,
                     [.. manifests.Documents.Select(document => document.Document)],
-                    [.. blockers.Keys]
+                    [.. assignments.Blockers.Keys]
                 )
             );
         }
+    }
 
+    /// <returns>The manifests that are valid and within the limit.</returns>
+    private async Task<ImmutableArray<SourcedDocument>> EnforceBulkChangeLimitAsync(
+        Assignments assignments,
+        string revision,
+        RevisionDocuments manifests,
+        RepositoryDocuments documents,
+        RenderMode? previousMode,
+        CancellationToken cancellationToken
+    )
+    {
         var baseline = await _baseline.ReadAsync(
             commit =>
                 commit == revision && previousMode is null
@@ -108,26 +166,32 @@ internal sealed class RevisionHandover(
                     : documents.ReadManifests(commit, previousMode),
             cancellationToken
         );
-        var removedClusters = allFilesReadable
-            ? BulkChangeCheck.FindRemovedClusters(baseline, managedPaths, [.. definedKeys, .. blockers.Keys, .. conflicts.Keys])
+        var removedClusters = assignments.AllFilesReadable
+            ? BulkChangeCheck.FindRemovedClusters(
+                baseline,
+                assignments.ManagedPaths,
+                [.. assignments.DefinedKeys, .. assignments.Blockers.Keys, .. assignments.Conflicts.Keys]
+            )
             : [];
         var bulkErrors = _bulkCheck.FindErrors(
-            desired,
+            assignments.Desired,
             baseline,
             removedClusters,
             manifests,
             usesWaves: previousMode is null && !rollout.Waves.IsEmpty
         );
-        findings = findings.AddRange(bulkErrors).AddRange(_missingCheck.FindRenamed(desired, [.. definedKeys, .. blockers.Keys]));
+        assignments.Findings = assignments
+            .Findings.AddRange(bulkErrors)
+            .AddRange(_missingCheck.FindRenamed(assignments.Desired, [.. assignments.DefinedKeys, .. assignments.Blockers.Keys]));
 
         // With waves, a cluster may run a manifest that is older than the admitted one.
-        var uneditedKeys = bulkErrors.IsEmpty || !rollout.Waves.IsEmpty ? [] : _bulkCheck.FindUnedited(desired, baseline);
-        foreach (var (cluster, blocker) in KeptClusters.FromFindings(bulkErrors, WasAccepted))
+        var uneditedKeys = bulkErrors.IsEmpty || !rollout.Waves.IsEmpty ? [] : _bulkCheck.FindUnedited(assignments.Desired, baseline);
+        foreach (var (cluster, blocker) in KeptClusters.FromFindings(bulkErrors, assignments.WasAccepted))
         {
-            blockers[cluster] = blocker with { SupersedesManifest = !uneditedKeys.Contains(cluster) };
+            assignments.Blockers[cluster] = blocker with { SupersedesManifest = !uneditedKeys.Contains(cluster) };
         }
 
-        var validManifests = desired.RemoveAll(document => blockers.ContainsKey(document.Cluster));
+        var validManifests = assignments.Desired.RemoveAll(document => assignments.Blockers.ContainsKey(document.Cluster));
         if (bulkErrors.IsEmpty)
         {
             await _baseline.SetBaselineAsync(
@@ -142,19 +206,15 @@ internal sealed class RevisionHandover(
             _baseline.DropPendingWrite();
         }
 
-        // No request may fail after the decision. The rollout would otherwise treat a cluster's old report as the result of the change.
-        var holds = await rollout.DecideAsync(
-            new(
-                revision,
-                validManifests,
-                invalidKeys,
-                allFilesReadable && blockers.Count == 0,
-                commit => documents.ReadManifests(commit),
-                clusters.IsChange,
-                new InvalidFiles(mirror, revision, findings).HaveChanged
-            ),
-            cancellationToken
-        );
+        return validManifests;
+    }
+
+    private void AssignManifests(
+        Assignments assignments,
+        ImmutableArray<SourcedDocument> validManifests,
+        IReadOnlyDictionary<ClusterKey, HeldCluster> holds
+    )
+    {
         foreach (var manifest in validManifests)
         {
             var effective = holds.TryGetValue(manifest.Cluster, out var hold)
@@ -162,18 +222,25 @@ internal sealed class RevisionHandover(
                 : rollout.RestoreReview(manifest);
             if (effective is null)
             {
-                blockers[manifest.Cluster] = hold!.Reason;
+                assignments.Blockers[manifest.Cluster] = hold!.Reason;
             }
-            else if (!TryAssignManifest(effective, owners))
+            else if (!TryAssignManifest(effective, assignments.Owners))
             {
-                definedKeys.Remove(manifest.Cluster);
-                conflicts[manifest.Cluster] = $"{manifest.Cluster} is now managed by another repository";
-                findings = findings.Add(RepositoryValidationRules.CreateOwnershipConflict(manifest.Document, conflicts[manifest.Cluster]));
+                assignments.DefinedKeys.Remove(manifest.Cluster);
+                var conflict = new OwnershipConflict(ConflictCause.ClaimedConcurrently, OtherRepository: "");
+                var reason = conflict.Describe(manifest.Cluster, scope.Name);
+                assignments.Conflicts[manifest.Cluster] = conflict;
+                assignments.Findings = assignments.Findings.Add(
+                    RepositoryValidationRules.CreateOwnershipConflict(manifest.Document, reason)
+                );
             }
         }
+    }
 
+    private void KeepBlockedClusters(Assignments assignments, string revision, RevisionDocuments manifests, RepositoryDocuments documents)
+    {
         ImmutableArray<string> approvals = [.. manifests.Documents.SelectMany(document => document.Document.Approvals)];
-        foreach (var (cluster, blocker) in blockers)
+        foreach (var (cluster, blocker) in assignments.Blockers)
         {
             // KeepAccepted makes this repository the cluster's owner. An invalid manifest must not let the repository claim a cluster whose
             // namespace or kind is not allowed.
@@ -181,19 +248,11 @@ internal sealed class RevisionHandover(
             {
                 HoldReason = blocker,
             };
-            if (documents.MayDefine(cluster) || runningKeys.Contains(cluster) || managedPaths.ContainsKey(cluster))
+            if (documents.MayDefine(cluster) || assignments.RunningKeys.Contains(cluster) || assignments.ManagedPaths.ContainsKey(cluster))
             {
                 clusters.KeepAccepted(cluster, scope.Name, source);
             }
         }
-
-        if (allFilesReadable)
-        {
-            await clusters.ReleaseOthersAsync(scope.Name, definedKeys.Concat(blockers.Keys).ToHashSet());
-        }
-
-        _conflicts = conflicts;
-        return findings.RemoveAll(finding => finding.Subject is { } subject && clusters.BelongsToAnotherShard(subject));
     }
 
     /// <summary>
@@ -208,10 +267,10 @@ internal sealed class RevisionHandover(
     /// same new cluster, the repository that is listed first in the configuration wins. At startup, a repository therefore claims new
     /// clusters only after all repositories listed before it have been polled.
     /// </summary>
-    private string? FindConflict(ClusterOwners owners, ClusterKey cluster) =>
+    private OwnershipConflict? FindConflict(ClusterOwners owners, ClusterKey cluster) =>
         owners.IsNew(cluster)
         && snapshots.All.TakeWhile(other => other.Name != scope.Name).FirstOrDefault(other => !other.IsPolled) is { } first
-            ? $"cannot create {cluster} until repository '{first.Name}' has synced, because that repository might define the same cluster"
+            ? new OwnershipConflict(ConflictCause.NotSynced, first.Name)
             : owners.FindOwnershipConflict(cluster, scope.Name);
 
     /// <summary>
@@ -244,5 +303,24 @@ internal sealed class RevisionHandover(
             ? new ClusterOrigin(source.Repository, document.Entry.Path)
             : null;
         return clusters.TrySetDesired(scope.Name, document, source, origin);
+    }
+
+    /// <summary>The outcome for each cluster, which the stages of <see cref="ApplyAsync"/> refine.</summary>
+    private sealed record Assignments(
+        ClusterOwners Owners,
+        ImmutableArray<SourcedDocument> Desired,
+        Dictionary<ClusterKey, OwnershipConflict> Conflicts,
+        IReadOnlyDictionary<ClusterKey, string?> ManagedPaths,
+        HashSet<ClusterKey> DefinedKeys,
+        HashSet<ClusterKey> RunningKeys,
+        bool AllFilesReadable
+    )
+    {
+        public required ImmutableArray<Finding> Findings { get; set; }
+
+        /// <summary>The clusters that keep their last accepted manifest.</summary>
+        public Dictionary<ClusterKey, Blocker> Blockers { get; set; } = [];
+
+        public bool WasAccepted(ClusterKey cluster) => RunningKeys.Contains(cluster) || ManagedPaths.GetValueOrDefault(cluster) is not null;
     }
 }

@@ -17,8 +17,8 @@ internal sealed class PollRoutes(OnDemandPolls polls, OperatorState state, Viewe
 
     /// <summary>
     /// The query parameter that a client uses when it retries. The value is the time in milliseconds from the client's first request until
-    /// now. Any poll that started within that time satisfies the request. By retrying, a client can wait longer than <see cref="PollTimeout"/>
-    /// for a slow Git server.
+    /// now. Any poll that started within that time satisfies the request. By retrying, a client can wait longer than
+    /// <see cref="PollTimeout"/> for a slow Git server.
     /// </summary>
     public const string WaitedParameter = "waited";
 

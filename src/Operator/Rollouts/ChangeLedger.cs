@@ -136,11 +136,10 @@ internal static class ChangeLedger
             if (newEdits.Count > 0)
             {
                 var newPart = CreatePart(member, newEdits);
+                var ownCommits = ownEdits.IsEmpty ? [] : part!.Commits;
                 parts[member.Key] = newPart with
                 {
-                    Commits = part is { IsUnreadable: true }
-                        ? part.Commits
-                        : [.. newPart.Commits.Union(ownEdits.IsEmpty ? [] : part!.Commits)],
+                    Commits = part is { IsUnreadable: true } ? part.Commits : [.. newPart.Commits.Union(ownCommits)],
                     Edits = [.. newPart.Edits.UnionBy(ownEdits, edit => edit.Field)],
                 };
             }

@@ -4,7 +4,6 @@ using GitOpsOperator.Reconcile.Reporting;
 
 namespace GitOpsOperator.Operator.Rollouts;
 
-/// <summary>The result of rolling out a change to a cluster.</summary>
 internal enum ClusterOutcome
 {
     /// <summary>The cluster is being updated, is waiting, or has not been reconciled yet.</summary>

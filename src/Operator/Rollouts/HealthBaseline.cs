@@ -7,7 +7,6 @@ namespace GitOpsOperator.Operator.Rollouts;
 /// <summary>What worked and what failed in a cluster before it received a change. The rollout record stores it as digests.</summary>
 internal sealed class HealthBaseline(ImmutableArray<string> digests)
 {
-    /// <summary>The maximum number of problems for one check.</summary>
     private const int MaxProblems = 100;
 
     /// <summary>The maximum number of working items for one check. A larger cluster stores a sample.</summary>
@@ -77,10 +76,18 @@ internal sealed class HealthBaseline(ImmutableArray<string> digests)
             select problem.State == ProblemState.Unresolved ? UnresolvedPrefix + problem.Key : problem.Key
         ).ToList();
         var keys = problems.Count <= MaxProblems ? problems : [AnyProblem];
-        keys.AddRange(result.HasVerdict ? [Observed] : []);
+        if (result.HasVerdict)
+        {
+            keys.Add(Observed);
+        }
+
         if (!result.Working.IsEmpty)
         {
-            keys.AddRange(result.Working.Count <= maxWorking ? [AllWork] : []);
+            if (result.Working.Count <= maxWorking)
+            {
+                keys.Add(AllWork);
+            }
+
             keys.AddRange(Enumerable.Range(1, result.KindsOfWork).Select(number => $"{KindPrefix}{number}"));
             keys.AddRange(
                 result

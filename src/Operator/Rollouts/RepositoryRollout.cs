@@ -49,7 +49,6 @@ internal sealed class RepositoryRollout(
         || _lastDecision.Waiting.Any(cluster => ClusterOutcomes.IsBlocked(FindReport(cluster)))
         || _lastDecision.Invalid.Any(cluster => FindReport(cluster)?.Phase == ClusterPhase.Suspended);
 
-    /// <summary>Returns whether the cluster's outcome can affect the rollout.</summary>
     public bool DependsOn(ClusterKey cluster) =>
         _lastDecision.Outcomes.ContainsKey(cluster) || _lastDecision.Waiting.Contains(cluster) || _lastDecision.Invalid.Contains(cluster);
 

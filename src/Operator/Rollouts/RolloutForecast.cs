@@ -4,7 +4,9 @@ namespace GitOpsOperator.Operator.Rollouts;
 
 /// <summary>Describes for a reviewer what the planner would decide after a merge.</summary>
 /// <param name="Lines">The description of the waves.</param>
-/// <param name="BlockedReason">The reason why a cluster that the merge changes cannot start until a person acts, or null if all can.</param>
+/// <param name="BlockedReason">
+/// The reason why a cluster that the merge changes cannot start until a person acts, or null if all can.
+/// </param>
 internal sealed record RolloutForecast(ImmutableArray<string> Lines, string? BlockedReason)
 {
     public static readonly RolloutForecast None = new([], null);

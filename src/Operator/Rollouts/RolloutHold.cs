@@ -14,7 +14,6 @@ internal sealed record RolloutHold(Blocker Blocker, bool NeedsPerson)
 
     public string Text => $"{Blocker.Reason}. {Blocker.Remediation}";
 
-    /// <summary>The hold of all clusters on a replica that is not active.</summary>
     public static RolloutHold CreateForInactiveReplica() =>
         new(
             new(

@@ -83,6 +83,7 @@ internal sealed class RolloutInput(
         var wave = waves.IndexOf(document, settled);
         var isRetested = runningSpec is null && wave < RetestedWaves;
         var isUnreadable = desired.Spec != ManifestDigest.FromDocument(document).Spec;
+        var settledManifest = entry?.SettledRevision is null ? before : FindSettled(document.Key);
         var member = CreateMember(document.Key, wave, desired, isRetested ? RolloutEntry.UnknownSpec : runningSpec, before) with
         {
             IsSuspended = document.IsSuspended,
@@ -90,7 +91,7 @@ internal sealed class RolloutInput(
             // A typo in the name of a canary creates a new cluster. Later waves then wait for that cluster instead of the original.
             StartsImmediately =
                 isRetested || (entry is null && before is not null && before.Key != document.Key && !target.IsLive(document)),
-            Settled = entry is null ? null : ComputeDigest(entry.SettledRevision is null ? before : FindSettled(document.Key), before),
+            Settled = entry is null ? null : ComputeDigest(settledManifest, before),
             HasMoved = settled is not null && waves.IndexOf(settled) != waves.IndexOf(document),
             IsUnreadable = isUnreadable,
         };
@@ -253,8 +254,15 @@ internal sealed class RolloutInput(
     }
 
     /// <summary>A selected resource that is invalid in a revision keeps its content from the base revision.</summary>
-    private static ManifestDigest? ComputeDigest(ClusterDocument? document, ClusterDocument? before) =>
-        document is null ? null : ManifestDigest.FromDocument(before?.Key == document.Key ? document.WithLastKnownGood(before) : document);
+    private static ManifestDigest? ComputeDigest(ClusterDocument? document, ClusterDocument? before)
+    {
+        if (document is null)
+        {
+            return null;
+        }
+
+        return ManifestDigest.FromDocument(before?.Key == document.Key ? document.WithLastKnownGood(before) : document);
+    }
 
     private IReadOnlyDictionary<ClusterKey, SourcedDocument> ReadRevision(string? revision)
     {

@@ -141,7 +141,6 @@ internal sealed record RolloutMember(ClusterKey Key, int WaveIndex, ManifestDige
     /// <summary>True if the cluster's current spec has passed its soak time without a later failure, or predates the rollout.</summary>
     public bool RunsKnownGoodSpec => Entry?.Kind == EntryKind.Done ? !HasFailed : Entry?.Kind != EntryKind.Started;
 
-    /// <summary>True if Git returns the cluster to a known good spec.</summary>
     public bool IsRollback => FormerSpecs.Any(IsDesiredSpec);
 
     /// <summary>
@@ -157,11 +156,23 @@ internal sealed record RolloutMember(ClusterKey Key, int WaveIndex, ManifestDige
     /// True if the running manifest of a pending cluster may contain an unapplied change that Git no longer has. Such a change can be
     /// waiting for a maintenance window or a disruption slot. A rollback remains in effect unless Git applies an undone edit again.
     /// </summary>
-    public bool IsSuperseded =>
-        Running.Value is not { Tombstone: null } running
-        || running.HasApprovalMissingFrom(Desired!)
-        || (Entry?.Kind == EntryKind.RollingBack && (Undone is null || Undone.ListEditsSince(running).Any(MayContainEdit)))
-        || (Entry?.Kind == EntryKind.Started && (LastApplied is not { } applied || !running.ListEditsSince(applied).All(Desired!.HasEdit)));
+    public bool IsSuperseded
+    {
+        get
+        {
+            if (Running.Value is not { Tombstone: null } running || running.HasApprovalMissingFrom(Desired!))
+            {
+                return true;
+            }
+
+            return Entry?.Kind switch
+            {
+                EntryKind.RollingBack => Undone is null || Undone.ListEditsSince(running).Any(MayContainEdit),
+                EntryKind.Started => LastApplied is not { } applied || !running.ListEditsSince(applied).All(Desired!.HasEdit),
+                _ => false,
+            };
+        }
+    }
 
     /// <summary>The manifest from which a started cluster's change began, or null if it is unknown.</summary>
     private ManifestDigest? LastApplied =>

@@ -58,20 +58,13 @@ internal sealed class WaitingReviews(string repository, RepositoryRecords record
 
     private static Dictionary<string, ReviewedPlan> Parse(string? text)
     {
-        try
-        {
-            var groups = JsonSerializer.Deserialize<PlanGroup?[]>(text ?? "[]") ?? [];
-            return IndexByDigest(
-                groups
-                    .Where(group => group is { Plan: not null, Manifests: not null })
-                    .SelectMany(group => group!.Manifests.OfType<string>().Select(digest => (digest, group.Plan)))
-            );
-        }
-        catch (JsonException)
-        {
-            // A damaged record counts as missing, like every other record. The next write replaces it.
-            return [];
-        }
+        // A damaged record counts as missing, like every other record. The next write replaces it.
+        var groups = StoredJson.TryDeserialize<PlanGroup?[]>(text) ?? [];
+        return IndexByDigest(
+            groups
+                .Where(group => group is { Plan: not null, Manifests: not null })
+                .SelectMany(group => group!.Manifests.OfType<string>().Select(digest => (digest, group.Plan)))
+        );
     }
 
     private static Dictionary<string, ReviewedPlan> IndexByDigest(IEnumerable<(string Digest, ReviewedPlan Plan)> plans) =>

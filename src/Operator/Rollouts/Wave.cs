@@ -28,7 +28,6 @@ internal sealed class Waves(IEnumerable<Wave> waves, int stopAfterFailures)
     /// <summary>True if no waves are configured. Without waves, all clusters receive a commit at the same time.</summary>
     public bool IsEmpty => All.Length == 1;
 
-    /// <summary>Returns the index of the cluster's wave.</summary>
     public int IndexOf(ClusterDocument document) => All.IndexOf(All.First(wave => wave.Matches(document)));
 
     /// <summary>

@@ -1,6 +1,5 @@
 namespace GitOpsOperator.Operator.Rollouts;
 
-/// <summary>The progress of one cluster's test of a change.</summary>
 internal enum TestState
 {
     /// <summary>The cluster has run the change through its soak time.</summary>
@@ -54,7 +53,6 @@ internal sealed class WaveEvidence(
     /// <summary>Clusters with the same edited fields get the same answer, so the work is linear in the size of a fleet.</summary>
     private readonly Dictionary<(int Change, string Domain, int Wave, string Fields, bool IsRetry), List<MissingEvidence>> _cache = [];
 
-    /// <summary>Returns the evidence that is missing for a pending cluster to start.</summary>
     public List<MissingEvidence> FindMissing(RolloutMember member)
     {
         List<MissingEvidence> missing = [];

@@ -130,7 +130,6 @@ internal sealed class ClusterReportStore
         }
     }
 
-    /// <summary>Returns true if the operator has the complete list of clusters that the repository defines.</summary>
     public bool IsFullyListed(string repository)
     {
         lock (_lock)
@@ -195,7 +194,6 @@ internal sealed class ClusterReportStore
         }
     }
 
-    /// <summary>Replaces the validation errors and warnings of a repository.</summary>
     public void SetFindings(string repository, ImmutableArray<Finding> findings)
     {
         List<ClusterKey> changedClusters;

@@ -17,7 +17,6 @@ internal sealed class OpenPullRequests
 
     public IEnumerable<OpenPull> All => Volatile.Read(ref _byRepository).Values.SelectMany(pulls => pulls);
 
-    /// <summary>Replaces the open pull requests of a repository.</summary>
     public void Set(string repository, ImmutableArray<OpenPull> pulls) =>
         ImmutableInterlocked.Update(ref _byRepository, byRepository => byRepository.SetItem(repository, pulls));
 }

@@ -1,3 +1,5 @@
+using GitOpsOperator.Sync.Git;
+
 namespace GitOpsOperator.Operator.State;
 
 /// <summary>The status of a whole repository.</summary>
@@ -24,7 +26,9 @@ public sealed record RepositoryReport(string Repository, string? Revision, strin
     /// <summary>The progress of rolling out <see cref="Revision"/> in waves, or null if no rollout is in progress.</summary>
     public RolloutReport? Rollout { get; init; }
 
-    /// <summary>True if the YAML files are read as plain manifests, without Kustomize.</summary>
+    /// <summary>Null unless <see cref="Error"/> describes a failed poll.</summary>
+    public SyncErrorKind? ErrorKind { get; init; }
+
     public bool IsReadPlain { get; init; }
 
     public bool IsReadAsKustomizeV1 { get; init; }

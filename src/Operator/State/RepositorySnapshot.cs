@@ -21,7 +21,6 @@ internal sealed record RepositorySnapshot(string Name, string Url)
     /// <summary>The monotonic start time of the poll that produced this snapshot, or null before the first poll.</summary>
     public long? PollStartedAt { get; init; }
 
-    /// <summary>The size of the local Git mirror on disk, in bytes.</summary>
     public long MirrorBytes { get; init; }
 
     /// <summary>

@@ -60,7 +60,15 @@ internal sealed class PollHints(ISchedulerFactory schedulers, TimeProvider time)
         {
             var now = time.GetUtcNow();
             var lastPoll = _pollTimes.GetValueOrDefault(repository);
-            return lastPoll > now ? null : _pollTimes[repository] = lastPoll + MinInterval > now ? lastPoll + MinInterval : now;
+            if (lastPoll > now)
+            {
+                return null;
+            }
+
+            var earliest = lastPoll + MinInterval;
+            var nextPoll = earliest > now ? earliest : now;
+            _pollTimes[repository] = nextPoll;
+            return nextPoll;
         }
     }
 }

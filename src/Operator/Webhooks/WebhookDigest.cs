@@ -3,7 +3,6 @@ using System.Text;
 
 namespace GitOpsOperator.Operator.Webhooks;
 
-/// <summary>Computes and compares HMAC-SHA256 digests of request bodies.</summary>
 internal static class WebhookDigest
 {
     private const int BufferBytes = 16 * 1024;

@@ -54,10 +54,14 @@ internal sealed class AccessReviews(IKubernetes client, string? account, bool is
         var permissions = namespaces.DefaultIfEmpty().Select(name => listSecrets with { Namespace = name });
         try
         {
-            return await FindDeniedAsync(permissions, cancellationToken) is [var denied, ..]
-                ? $"the current user cannot list Secrets in {(denied.Namespace is { } name ? $"namespace {name}" : "all namespaces")}. "
-                    + "Grant the permissions listed in deploy/plan/secrets.yaml, or run the command inside the Kubernetes cluster"
-                : null;
+            if (await FindDeniedAsync(permissions, cancellationToken) is not [var denied, ..])
+            {
+                return null;
+            }
+
+            var deniedScope = denied.Namespace is null ? "all namespaces" : $"namespace {denied.Namespace}";
+            return $"the current user cannot list Secrets in {deniedScope}. "
+                + "Grant the permissions listed in deploy/plan/secrets.yaml, or run the command inside the Kubernetes cluster";
         }
         catch (HttpOperationException exception) when (IsReviewRejected(exception))
         {

@@ -10,7 +10,6 @@ using k8s;
 
 namespace GitOpsOperator.Operator.Commands.Checking;
 
-/// <summary>Implements <c>check</c>, which verifies the operator's prerequisites.</summary>
 internal static class CheckCommand
 {
     public static Command Create(ModuleFactory modules)

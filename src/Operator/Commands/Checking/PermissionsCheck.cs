@@ -42,7 +42,8 @@ internal sealed class PermissionsCheck(AccessReviews reviews, OperatorConfigurat
         return new(
             IsOptional(permission) ? CheckSeverity.Warning : CheckSeverity.Error,
             Check,
-            $"{reviews.Subject} cannot {AccessReviews.Format(denied, permission.FullResource)} in {permission.Namespace ?? "all namespaces"}",
+            $"{reviews.Subject} cannot {AccessReviews.Format(denied, permission.FullResource)} "
+                + $"in {permission.Namespace ?? "all namespaces"}",
             DescribeFix(permission.File, permission.Namespace)
         );
     }

@@ -79,7 +79,6 @@ internal sealed class RepositoryChecks(OperatorConfiguration configuration, Repo
         return [CheckResult.Ok(_check, $"{repository.Url} {repository.Ref} is at {mirror.Revision}"), .. warnings];
     }
 
-    /// <summary>Finds rollout waves and maintenance windows that match no cluster in the repository.</summary>
     private IEnumerable<Finding> FindUnusedPatterns(RevisionFiles.Read revision)
     {
         var reader = new DocumentReader(configuration.GetKinds(repository), policy: configuration.GetPolicy(repository));

@@ -15,7 +15,6 @@ internal sealed record RbacPermission(string Group, string Resource, string Verb
     /// <summary>The RBAC file that grants the permission.</summary>
     public string File { get; init; } = "";
 
-    /// <summary>True if the resource is cluster-scoped.</summary>
     public bool IsClusterScoped => Resource is "nodes" or "namespaces";
 
     /// <summary>The resource name with its API group, in the format that kubectl uses.</summary>
@@ -38,11 +37,9 @@ internal static class RoleFiles
                 .Where(file => typeof(RoleFiles).Assembly.GetManifestResourceInfo(file) is not null),
         ];
 
-    /// <summary>Returns the permissions from the ClusterRoles in an RBAC file.</summary>
     public static IEnumerable<RbacPermission> ReadClusterRoles(string file) =>
         ListPermissions(file, Read(file).OfType<V1ClusterRole>().SelectMany(role => role.Rules));
 
-    /// <summary>Returns the permissions from the Roles in an RBAC file.</summary>
     public static IEnumerable<RbacPermission> ReadRoles(string file) =>
         ListPermissions(file, Read(file).OfType<V1Role>().SelectMany(role => role.Rules));
 

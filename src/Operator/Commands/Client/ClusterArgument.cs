@@ -70,11 +70,9 @@ internal sealed record ClusterSelection(ClusterKey? Cluster, string? Namespace)
             return [report];
         }
 
-        var hint =
-            reports.Count == 0
-                ? "The operator reports no clusters"
-                : $"Known clusters: {string.Join(", ", reports.Take(5).Select(cluster => cluster.Cluster))}"
-                    + (reports.Count > 5 ? $" and {reports.Count - 5} more" : "");
+        var firstNames = string.Join(", ", reports.Take(5).Select(cluster => cluster.Cluster));
+        var remainder = reports.Count > 5 ? $" and {reports.Count - 5} more" : "";
+        var hint = reports.Count == 0 ? "The operator reports no clusters" : $"Known clusters: {firstNames}{remainder}";
         var syncProblems = string.Concat(
             (status.Repositories ?? [])
                 .Where(repository => repository.Error is not null || repository.Polled is null)

@@ -22,7 +22,6 @@ namespace GitOpsOperator.Operator.Commands.Running;
 internal sealed partial class OperatorClient(string operatorName, Uri? server, string kubeconfig, string? context, TimeProvider time)
     : IDisposable
 {
-    /// <summary>The polling interval while a command waits.</summary>
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(500);
 
     private Kubernetes? _client;
@@ -43,7 +42,6 @@ internal sealed partial class OperatorClient(string operatorName, Uri? server, s
     /// </summary>
     public bool IsFoundByLease => server is null;
 
-    /// <summary>The timeout for each request to the operator or the API server.</summary>
     public TimeSpan ResponseTimeout { get; init; } = KubernetesAccess.Timeout;
 
     /// <summary>
@@ -69,7 +67,6 @@ internal sealed partial class OperatorClient(string operatorName, Uri? server, s
                 $"--operator: invalid value '{operatorName}'. Use NAMESPACE/ID, such as gitops-operator-system/default"
             );
 
-    /// <summary>Creates a client for the operator that runs with the given configuration.</summary>
     public static OperatorClient FromConfiguration(OperatorConfiguration configuration)
     {
         var election = configuration.LeaderElection;
@@ -199,10 +196,11 @@ internal sealed partial class OperatorClient(string operatorName, Uri? server, s
     /// to support the query.
     /// </summary>
     /// <param name="query"><see cref="CommandRoutes.Plan"/> or <see cref="CommandRoutes.Drift"/>.</param>
-    public async Task<CommandResponse?> QueryAsync(ClusterKey cluster, string query, bool isVerbose, CancellationToken cancellationToken) =>
-        await QueryAsync(CommandRoutes.GetPath(cluster, query) + (isVerbose ? "?verbose=true" : ""), cancellationToken) is { } response
-            ? JsonSerializer.Deserialize<CommandResponse>(response, OperatorStatusDto.Json)
-            : null;
+    public async Task<CommandResponse?> QueryAsync(ClusterKey cluster, string query, bool isVerbose, CancellationToken cancellationToken)
+    {
+        var response = await QueryAsync(CommandRoutes.GetPath(cluster, query) + (isVerbose ? "?verbose=true" : ""), cancellationToken);
+        return response is null ? null : JsonSerializer.Deserialize<CommandResponse>(response, OperatorStatusDto.Json);
+    }
 
     /// <summary>Returns a client for each shard. For an unsharded operator, returns only this client.</summary>
     /// <exception cref="CommandException">The operator has never run, or the user lacks permission to read its Lease.</exception>

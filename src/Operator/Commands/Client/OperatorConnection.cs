@@ -45,10 +45,12 @@ internal sealed class OperatorConnection(OperatorClient owner, Uri? server, Func
 
             // An older operator lacks some routes, and rejects a request to poll in several ways. The caller handles these responses.
             var isExpected = method == HttpMethod.Post || response.StatusCode == HttpStatusCode.NotFound;
-            return (
-                response.StatusCode,
-                await (isExpected ? response : response.EnsureSuccessStatusCode()).Content.ReadAsStringAsync(linkedSource.Token)
-            );
+            if (!isExpected)
+            {
+                response.EnsureSuccessStatusCode();
+            }
+
+            return (response.StatusCode, await response.Content.ReadAsStringAsync(linkedSource.Token));
         }
         catch (Exception exception)
             when (!cancellationToken.IsCancellationRequested

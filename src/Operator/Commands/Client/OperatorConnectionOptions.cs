@@ -4,7 +4,6 @@ using GitOpsOperator.Operator.Hosting;
 
 namespace GitOpsOperator.Operator.Commands.Running;
 
-/// <summary>Defines the flags that a command uses to locate the running operator.</summary>
 internal sealed class OperatorConnectionOptions(Command command)
 {
     /// <summary>The default namespace of the operator, which matches the manifests in <c>deploy/</c>.</summary>
@@ -32,7 +31,6 @@ internal sealed class OperatorConnectionOptions(Command command)
     private readonly Option<string?> _kubeconfig = command.AddKubeconfig();
     private readonly Option<string?> _context = command.AddContext();
 
-    /// <summary>Returns whether a flag or an environment variable explicitly identifies the operator.</summary>
     public bool IsOperatorSpecified(ParseResult parsed) =>
         parsed.GetResult(_operator) is { Implicit: false }
         || parsed.GetResult(_server) is { Implicit: false }

@@ -80,7 +80,7 @@ internal static class OperatorQueries
     /// <summary>Adds the commit that the operator has read, and states whether a newer commit may exist.</summary>
     private static void AddRepository(CommandResult result, RepositoryStatusDto repository, DateTimeOffset now, bool isFresh)
     {
-        result.Findings.AddRange((repository.Findings ?? []).Select(FindingLine.Parse));
+        result.Findings.AddRange(repository.ListFindings().Select(entry => entry.Finding));
         if (repository.Revision is { } revision)
         {
             var age = DriftTime.Parse(repository.Polled) is { } polledAt ? $", last polled {AgeText.Format(now - polledAt)} ago" : "";

@@ -38,16 +38,18 @@ internal sealed class OperatorShards(OperatorClient sharedClient) : IDisposable
         foreach (var repository in merged.Repositories ?? [])
         {
             var copies = statuses.SelectMany(status => status.Repositories ?? []).Where(copy => copy.Name == repository.Name).ToList();
-            repository.Error ??= copies.Select(copy => copy.Error).FirstOrDefault(error => error is not null);
+            var failedCopy = repository.Error is null ? copies.Find(copy => copy.Error is not null) : repository;
+            repository.Error = failedCopy?.Error;
+            repository.ErrorKind = failedCopy?.ErrorKind;
             repository.StatusError ??= copies.Select(copy => copy.StatusError).FirstOrDefault(error => error is not null);
             repository.Polled = copies.Exists(copy => copy.Polled is null) ? null : repository.Polled;
             repository.Findings = [.. copies.SelectMany(copy => copy.Findings ?? []).Distinct()];
+            repository.FindingDetails = [.. copies.SelectMany(copy => copy.FindingDetails ?? []).Distinct()];
         }
 
         return merged;
     }
 
-    /// <summary>Returns the shard that manages a cluster.</summary>
     public async Task<OperatorClient> FindShardAsync(ClusterKey cluster, CancellationToken cancellationToken) =>
         (_shards ??= await sharedClient.FindShardsAsync(cancellationToken)).First(entry => entry.Shard.Contains(cluster)).Operator;
 

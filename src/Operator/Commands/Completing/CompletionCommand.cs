@@ -3,7 +3,6 @@ using GitOpsOperator.Reconcile.Commands;
 
 namespace GitOpsOperator.Operator.Commands.Completing;
 
-/// <summary>Implements <c>completion</c>, which prints a shell completion script.</summary>
 internal static class CompletionCommand
 {
     private const string Bash = """

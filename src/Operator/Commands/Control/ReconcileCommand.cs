@@ -78,7 +78,8 @@ internal sealed class ReconcileCommand(string? target, Verdict failedPass, Termi
         if (!isHandled)
         {
             terminal.Warn(
-                $"The request was saved in ConfigMap {configMap}, but the operator did not complete it in {ResponseTimeout.TotalSeconds:0} s. "
+                $"The request was saved in ConfigMap {configMap}, "
+                    + $"but the operator did not complete it in {ResponseTimeout.TotalSeconds:0} s. "
                     + "The operator may be busy with an earlier request, or a newer request may have replaced yours"
             );
             return Verdict.Waiting;
@@ -126,7 +127,11 @@ internal sealed class ReconcileCommand(string? target, Verdict failedPass, Termi
             problems.Add(new(entry.Pending == true ? Verdict.Waiting : failedPass, $"{entry.Cluster}: not reconciled yet{cause}"));
         }
 
-        problems.AddRange(outcome.GoesOn == true ? [new(Verdict.Waiting, $"{outcome.Error}")] : []);
+        if (outcome.GoesOn == true)
+        {
+            problems.Add(new(Verdict.Waiting, $"{outcome.Error}"));
+        }
+
         var verdict = Problem.Report(terminal, problems);
         return repositories.Exists(repository => repository.Error is not null) ? Verdict.Unknown : verdict;
     }

@@ -57,7 +57,6 @@ internal sealed record FolderLocation(string Path, bool IsFile, ImmutableArray<R
         return new(path, File.Exists(folder), repositories) { IsGuessed = isGuessed };
     }
 
-    /// <summary>Returns whether the operator would read the given file in the folder.</summary>
     public bool IsTracked(string file) => FindRepository(file) is not null;
 
     /// <summary>
@@ -66,7 +65,6 @@ internal sealed record FolderLocation(string Path, bool IsFile, ImmutableArray<R
     public RepositoryConfiguration? FindRepository(string file) =>
         Repositories.FirstOrDefault(repository => repository.Scope.Contains(ToRepositoryPath(file)));
 
-    /// <summary>Converts a path that is relative to the folder into a path from the repository's root.</summary>
     public string ToRepositoryPath(string file) => IsFile ? Path : TreePath.Join(Path, file) ?? file;
 
     /// <summary>Returns whether a live cluster's manifest is expected to be in this folder.</summary>

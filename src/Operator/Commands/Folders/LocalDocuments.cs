@@ -10,7 +10,6 @@ namespace GitOpsOperator.Operator.Commands;
 /// <param name="Findings">Errors and warnings for entries that are not manifest files, such as symbolic links.</param>
 internal sealed record LocalDocuments(ImmutableArray<SourceFile> Files, ImmutableArray<Finding> Findings)
 {
-    /// <summary>Returns the desired state that the manifests define, including all validation errors and warnings.</summary>
     public DesiredState Interpret(DocumentReader reader)
     {
         var state = reader.Read(Files);

@@ -22,7 +22,6 @@ internal sealed class WorkingCopy(string root)
         return null;
     }
 
-    /// <summary>Returns whether a repository URL matches one of the checkout's remotes or the checkout's own path.</summary>
     public bool MatchesUrl(string url) =>
         ReadRemotes().Append(root).Any(remote => RepositoryUrl.GetIdentity(remote) == RepositoryUrl.GetIdentity(url));
 

@@ -42,7 +42,6 @@ internal static class HelpText
         return text.Append(Footer).Append('\n').ToString();
     }
 
-    /// <summary>Appends a command's example to the help that System.CommandLine generated for the command.</summary>
     public static string AppendExample(string help, Command command) =>
         CommandCatalog.Find(command.Name) is { } entry ? $"{help.TrimEnd()}\n\nExample:\n  {entry.Example}\n" : help;
 

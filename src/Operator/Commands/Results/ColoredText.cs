@@ -3,7 +3,6 @@ using GitOpsOperator.Reconcile.Reporting;
 
 namespace GitOpsOperator.Operator.Commands;
 
-/// <summary>Adds colors to the parts of a command's output that indicate a status.</summary>
 internal static class ColoredText
 {
     public static TextColor GetColor(ClusterReport report) =>

@@ -15,7 +15,6 @@ internal sealed record ClusterResult(Verdict Verdict, string Text, string Markdo
 /// <summary>Collects the result of <c>plan</c> or <c>diff</c>, whether it comes from the operator, a folder or a Git revision.</summary>
 internal sealed class CommandResult
 {
-    /// <summary>True for <c>diff</c>, and false for <c>plan</c>.</summary>
     public bool IsDiff { get; init; }
 
     /// <summary>True if the text of a plan includes the details of the fault analysis.</summary>

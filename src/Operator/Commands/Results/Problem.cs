@@ -36,7 +36,6 @@ internal sealed record Problem(Verdict Verdict, string Text)
         }
     }
 
-    /// <summary>Prints problems to standard error and returns their combined verdict.</summary>
     public static Verdict Report(Terminal terminal, params IReadOnlyCollection<Problem> problems)
     {
         terminal.Warn(problems.Distinct().Select(problem => problem.Text));

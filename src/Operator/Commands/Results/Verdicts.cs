@@ -7,7 +7,6 @@ using GitOpsOperator.Reconcile.Reviews;
 
 namespace GitOpsOperator.Operator.Commands;
 
-/// <summary>Derives verdicts from findings, plans and reports.</summary>
 internal static class Verdicts
 {
     /// <summary>Blockers that only a new commit can resolve. Blockers that need an approval are checked separately.</summary>
@@ -22,17 +21,26 @@ internal static class Verdicts
     public static Verdict From(Review review) => Enum.GetValues<Verdict>().Single(verdict => ExitCodes.From(verdict) == review.ExitCode);
 
     /// <param name="needsCommit">True if an approval is missing or the cluster skips a selected resource.</param>
-    public static Verdict From(PlanVerdict plan, bool needsCommit) =>
-        plan switch
+    public static Verdict From(PlanVerdict plan, bool needsCommit)
+    {
+        // A newer operator can return a value that this CLI does not know.
+        if (plan == PlanVerdict.Unknown || !Enum.IsDefined(plan))
         {
-            // A newer operator can return a value that this CLI does not know.
-            _ when plan == PlanVerdict.Unknown || !Enum.IsDefined(plan) => Verdict.Unknown,
-            _ when needsCommit => Verdict.Blocked,
-            PlanVerdict.Refused => Verdict.Blocked,
+            return Verdict.Unknown;
+        }
+
+        if (needsCommit || plan == PlanVerdict.Refused)
+        {
+            return Verdict.Blocked;
+        }
+
+        return plan switch
+        {
             PlanVerdict.Changes or PlanVerdict.ReportOnly => Verdict.Changes,
             PlanVerdict.Waits => Verdict.Waiting,
             _ => Verdict.Done,
         };
+    }
 
     /// <summary>
     /// Returns the verdict of a command that has stopped waiting for a cluster. If the operator is not allowed to change the cluster, the

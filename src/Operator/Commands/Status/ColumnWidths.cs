@@ -1,6 +1,5 @@
 namespace GitOpsOperator.Operator.Commands.Running;
 
-/// <summary>Chooses column widths so that a table fits in a terminal.</summary>
 internal static class ColumnWidths
 {
     /// <summary>The number of spaces between two columns.</summary>

@@ -7,7 +7,6 @@ using GitOpsOperator.Reconcile.Reporting;
 
 namespace GitOpsOperator.Operator.Commands.Running;
 
-/// <summary>Implements <c>events</c>, which prints the cluster history that the running operator has recorded.</summary>
 internal static class EventsCommand
 {
     public static Command Create()
@@ -53,7 +52,8 @@ internal static class EventsCommand
                 if (DriftTime.Parse(status.Operator?.Started) is { } startedAt)
                 {
                     terminal.Warn(
-                        $"The operator started {AgeText.Format(status.Timestamp - startedAt)} ago. Earlier events are shown only if they were "
+                        $"The operator started {AgeText.Format(status.Timestamp - startedAt)} ago. "
+                            + "Earlier events are shown only if they were "
                             + "written to the status branch in Git"
                     );
                 }

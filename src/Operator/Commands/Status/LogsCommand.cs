@@ -7,7 +7,6 @@ using k8s.Models;
 
 namespace GitOpsOperator.Operator.Commands.Running;
 
-/// <summary>Implements <c>logs</c>, which prints the logs of the operator's pods or of a cluster's members.</summary>
 internal static class LogsCommand
 {
     public static Command Create()
@@ -131,7 +130,8 @@ internal static class LogsCommand
             errors.Add(
                 allPods.Count == 0
                     ? $"{cluster} has no pods"
-                    : $"{cluster} has no pod for member '{member}'. Found pods: {string.Join(", ", allPods.Select(pod => pod.Metadata.Name))}"
+                    : $"{cluster} has no pod for member '{member}'. "
+                        + $"Found pods: {string.Join(", ", allPods.Select(pod => pod.Metadata.Name))}"
             );
         }
 

@@ -6,7 +6,6 @@ using GitOpsOperator.Reconcile.Reporting;
 
 namespace GitOpsOperator.Operator.Commands.Running;
 
-/// <summary>Implements <c>status</c>, which prints the status of the clusters as the running operator reports it.</summary>
 internal sealed class StatusCommand(ClusterSelection selection, Terminal terminal)
 {
     private static readonly TimeSpan WatchInterval = TimeSpan.FromSeconds(1);
@@ -67,7 +66,6 @@ internal sealed class StatusCommand(ClusterSelection selection, Terminal termina
         );
     }
 
-    /// <summary>Returns a problem for each repository that the operator has not read yet.</summary>
     internal static List<Problem> FindUnreadRepositories(OperatorStatusDto status) =>
         [
             .. from repository in status.Repositories ?? []

@@ -15,11 +15,11 @@ internal static class StatusFindings
 
     public static bool HasSeveralRepositories(OperatorStatusDto status) => status.Repositories is { Count: > 1 };
 
-    /// <summary>Returns the validation errors or the validation warnings for a repository's manifests.</summary>
     public static IEnumerable<string> List(OperatorStatusDto status, RepositoryStatusDto repository, FindingSeverity severity) =>
-        (repository.Findings ?? [])
-            .Where(line => FindingLine.Parse(line).Severity == severity)
-            .Select(line => FormatPrefix(status, repository) + line);
+        repository
+            .ListFindings()
+            .Where(entry => entry.Finding.Severity == severity)
+            .Select(entry => FormatPrefix(status, repository) + entry.Text);
 
     /// <summary>
     /// Returns an error for each monitor, rule or other selected resource that the repository's clusters skipped. Duplicates are removed.

@@ -7,7 +7,6 @@ using GitOpsOperator.Reconcile.Reporting;
 
 namespace GitOpsOperator.Operator.Commands.Running;
 
-/// <summary>Formats the operator's status for a terminal.</summary>
 internal static class StatusText
 {
     private static readonly TextCell Warning = new("Warning", TextColor.Yellow);
@@ -134,7 +133,6 @@ internal static class StatusText
         }
     }
 
-    /// <summary>Formats a cluster's phase, summary and activity as one line.</summary>
     public static string Summarize(ClusterReport report) =>
         $"{report.Cluster}: {report.PhaseText}: {report.Summary}{(report.Activity.Length > 0 ? $", {report.Activity}" : "")}";
 

@@ -50,7 +50,6 @@ internal static class TextTable
     }
 }
 
-/// <summary>The text and color of a table cell.</summary>
 internal readonly record struct TextCell(string Text, TextColor Color = TextColor.None)
 {
     public static implicit operator TextCell(string text) => new(text);

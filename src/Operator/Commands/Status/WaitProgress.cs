@@ -14,7 +14,6 @@ internal sealed record WaitProgress(bool IsFinal, Verdict Verdict, string Text, 
     /// <summary>The error of each monitor, rule or other selected resource that the cluster skipped.</summary>
     public ImmutableArray<string> SkippedErrors { get; init; } = [];
 
-    /// <summary>Returns the progress to show while the operator is polling its repositories.</summary>
     public static WaitProgress CreatePolling(ClusterKey cluster) =>
         CreateWaiting(cluster, "the operator is still polling its repositories");
 

@@ -68,12 +68,16 @@ internal sealed class SyncRun(
         foreach (var (name, report) in repositories.Values.Select(repository => (repository.Name, repository.Report)))
         {
             problems.AddRange(report.Findings.Select(finding => new Problem(Verdicts.From(finding), finding.ToString())));
-            problems.AddRange(report.Error is null ? [] : [new(Verdict.Unknown, $"repository {name}: {report.Error}")]);
-            problems.AddRange(
-                state.StatusWriteErrors.TryGetValue(name, out var error)
-                    ? [new(Verdict.Unknown, $"repository {name}: cannot write the status: {error}")]
-                    : []
-            );
+            if (report.Error is not null)
+            {
+                problems.Add(new(Verdict.Unknown, $"repository {name}: {report.Error}"));
+            }
+
+            if (state.StatusWriteErrors.TryGetValue(name, out var error))
+            {
+                problems.Add(new(Verdict.Unknown, $"repository {name}: cannot write the status: {error}"));
+            }
+
             problems.AddRange(Problem.FromRollout(name, RolloutReportDto.FromReport(report.Rollout)));
         }
 
@@ -102,7 +106,7 @@ internal sealed class SyncRun(
     {
         // Check the clusters before the rollouts. Otherwise, the last cluster of a wave could finish unnoticed between the two checks.
         var isBusy = !IsIdle;
-        foreach (var repository in repositories.Values.Where(entry => entry.Report.Rollout is not null && MayContinue(entry.Report.Error)))
+        foreach (var repository in repositories.Values.Where(entry => entry.Report.Rollout is not null && MayContinue(entry.Report)))
         {
             var rollout = rollouts[repository.Name];
             if (rollout.HasOutcomeChanged || rollout.DueAt <= Now)
@@ -119,8 +123,8 @@ internal sealed class SyncRun(
     }
 
     /// <summary>A rollout continues while the Git server is unavailable. Polling again does not clear other errors.</summary>
-    private static bool MayContinue(string? error) =>
-        error?.Split(':')[0] is null or nameof(SyncErrorKind.Unreachable) or nameof(SyncErrorKind.TimedOut) or nameof(SyncErrorKind.Busy);
+    private static bool MayContinue(RepositoryReport report) =>
+        report.Error is null || report.ErrorKind is SyncErrorKind.Unreachable or SyncErrorKind.TimedOut or SyncErrorKind.Busy;
 
     /// <summary>Suspended and orphaned clusters count as done, because the user excluded them from reconciliation in Git.</summary>
     private static Verdict GetVerdict(ClusterReport report) =>

@@ -84,7 +84,6 @@ internal sealed class CommandRoutes(
     private string RenderSettings(Viewer viewer) =>
         settings(viewer.CanView, viewer.Repositories is { } names ? ListNamespaces(names) : null);
 
-    /// <summary>Returns the namespaces that contain clusters of the given repositories.</summary>
     private HashSet<string> ListNamespaces(IEnumerable<string> repositories) =>
         [
             .. repositories

@@ -7,7 +7,6 @@ using k8s.Models;
 
 namespace GitOpsOperator.Operator.Outputs.CustomResources;
 
-/// <summary>Wraps the API requests that modify the custom resources of one kind.</summary>
 internal sealed class CustomResourceCalls(IKubernetes client, ProjectedKind kind)
 {
     public ApiResource Resource => ApiResources.CreateCustom(kind.Name, ProjectedKind.Group, ProjectedKind.Version, kind.Plural);

@@ -83,7 +83,6 @@ internal sealed partial class CustomResourceMirror
         state.Repositories.Polled += _ => _debouncer.NotifyAll();
     }
 
-    /// <summary>Raised when the list of manual edits to a cluster's custom resource changes.</summary>
     public event Action<ClusterChangeNotice>? ManualEditsChanged;
 
     /// <summary>Returns the manual edits to the cluster's custom resource.</summary>

@@ -36,7 +36,6 @@ internal sealed partial class EventWriter(
     );
     private bool _isFailing;
 
-    /// <summary>Queues an event without blocking.</summary>
     public void Write(ClusterEvent clusterEvent) => _pending.Writer.TryWrite(clusterEvent);
 
     /// <summary>Closes the queue. <see cref="RunAsync"/> returns after it has written the remaining events.</summary>

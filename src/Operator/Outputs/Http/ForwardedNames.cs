@@ -37,10 +37,16 @@ internal static class ForwardedNames
         );
 
     /// <summary>Returns whether the connection is from a loopback address, which is how port-forwarded traffic reaches the pod.</summary>
-    private static bool IsForwarded(ConnectionInfo connection) =>
-        connection.RemoteIpAddress is { } address
-        && (address.IsIPv4MappedToIPv6 ? address.MapToIPv4() : address) is var caller
-        && (caller.Equals(IPAddress.Loopback) || caller.Equals(IPAddress.IPv6Loopback));
+    private static bool IsForwarded(ConnectionInfo connection)
+    {
+        if (connection.RemoteIpAddress is not { } address)
+        {
+            return false;
+        }
+
+        var caller = address.IsIPv4MappedToIPv6 ? address.MapToIPv4() : address;
+        return caller.Equals(IPAddress.Loopback) || caller.Equals(IPAddress.IPv6Loopback);
+    }
 
     private static bool IsKnownHost(string host, string? publicHost) =>
         host.Length == 0

@@ -3,7 +3,6 @@ using Microsoft.Extensions.Diagnostics.HealthChecks;
 
 namespace GitOpsOperator.Operator.Outputs.Http;
 
-/// <summary>Checks that the operator has loaded the live state from the API server.</summary>
 internal sealed class LiveStateCheck(OperatorState state) : IHealthCheck
 {
     public Task<HealthCheckResult> CheckHealthAsync(HealthCheckContext context, CancellationToken cancellationToken = default) =>
@@ -52,8 +51,11 @@ internal sealed class RepositoryCheck(OperatorState state, string repository) : 
             return HealthCheckResult.Healthy("the active replica polls this repository");
         }
 
-        return state.Repositories[repository] is { IsPolled: true } snapshot
-            ? HealthCheckResult.Healthy(snapshot.Report.Error is null ? null : "sync failed. See the web UI or the log for the cause")
-            : HealthCheckResult.Unhealthy("has not been polled yet");
+        if (state.Repositories[repository] is not { IsPolled: true } snapshot)
+        {
+            return HealthCheckResult.Unhealthy("has not been polled yet");
+        }
+
+        return HealthCheckResult.Healthy(snapshot.Report.Error is null ? null : "sync failed. See the web UI or the log for the cause");
     }
 }

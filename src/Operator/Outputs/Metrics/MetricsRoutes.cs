@@ -71,7 +71,6 @@ internal sealed class MetricsRoutes(IEnumerable<string> extraMeters) : IDisposab
         }
     }
 
-    /// <summary>Disposes of a replaced exporter after all scrapes that use it have finished.</summary>
     private void DisposeUnused(Exporter exporter)
     {
         if (exporter != _current && exporter.Scrapes == 0)

@@ -27,28 +27,18 @@ public sealed record ClusterList(
     public static ClusterList Create(ImmutableArray<ReportedCluster> clusters, OverviewFilter filter)
     {
         var matches = clusters.Where(filter.Matches).OrderBy(cluster => cluster.Report, ReportOrder.BySeverity).ToList();
-        return new(
-            clusters.Length,
-            [
-                .. ReportOrder
-                    .Phases.Select(phase => (phase, clusters.Count(cluster => cluster.Report.Phase == phase)))
-                    .Where(entry => entry.Item2 > 0),
-            ],
-            matches.Count,
-            matches.Count <= MaxSingleRows
-                ? [.. matches.Select(cluster => new ClusterRow([cluster]))]
-                :
-                [
-                    // The position of a group in the table is determined by the group's first cluster.
-                    .. matches
-                        .GroupBy(GetGroupKey)
-                        .SelectMany(group =>
-                            group.Count() < MinGroupSize ? group.Select(cluster => new ClusterRow([cluster])) : [new ClusterRow([.. group])]
-                        ),
-                ],
-            filter
-        );
+        var phases = ReportOrder.Phases.Select(phase => (Phase: phase, Count: clusters.Count(cluster => cluster.Report.Phase == phase)));
+
+        // The position of a group in the table is determined by the group's first cluster.
+        var rows = matches.Count <= MaxSingleRows ? CreateSingleRows(matches) : matches.GroupBy(GetGroupKey).SelectMany(CreateGroupRows);
+        return new(clusters.Length, [.. phases.Where(entry => entry.Count > 0)], matches.Count, [.. rows], filter);
     }
+
+    private static IEnumerable<ClusterRow> CreateSingleRows(IEnumerable<ReportedCluster> clusters) =>
+        clusters.Select(cluster => new ClusterRow([cluster]));
+
+    private static IEnumerable<ClusterRow> CreateGroupRows(IEnumerable<ReportedCluster> clusters) =>
+        clusters.Count() < MinGroupSize ? CreateSingleRows(clusters) : [new ClusterRow([.. clusters])];
 
     /// <summary>
     /// Returns the key for grouping clusters into one row. The key contains every column except the name, timestamps and commit.

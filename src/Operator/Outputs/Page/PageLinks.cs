@@ -2,7 +2,6 @@ using GitOpsOperator.Operator.State;
 
 namespace GitOpsOperator.Operator.Outputs.Page;
 
-/// <summary>The URL paths of the web UI.</summary>
 internal static class PageLinks
 {
     public const string Overview = "/";

@@ -103,9 +103,15 @@ internal sealed class RepositoryStatusDto
     /// <summary>The current sync error, or null if the repository is in sync.</summary>
     public string? Error { get; set; }
 
-    /// <summary>True if the operator rejects the branch's rewritten history. <see cref="Error"/> starts with the kind of error.</summary>
+    /// <summary>The name of a <see cref="SyncErrorKind"/>. Null unless <see cref="Error"/> describes a failed poll.</summary>
+    public string? ErrorKind { get; set; }
+
+    /// <summary>Older operators report the kind only as a prefix of <see cref="Error"/>.</summary>
     [JsonIgnore, YamlIgnore]
-    public bool IsRewritten => Error?.StartsWith($"{SyncErrorKind.Rewritten}:", StringComparison.Ordinal) == true;
+    public bool IsRewritten =>
+        ErrorKind is null
+            ? Error?.StartsWith($"{SyncErrorKind.Rewritten}:", StringComparison.Ordinal) == true
+            : ErrorKind == nameof(SyncErrorKind.Rewritten);
 
     /// <summary>True if the YAML files are read as plain manifests. Null if the folder is rendered with Kustomize.</summary>
     public bool? ReadPlain { get; set; }
@@ -118,8 +124,17 @@ internal sealed class RepositoryStatusDto
 
     public List<string>? Findings { get; set; }
 
+    /// <summary>The fields of each entry in <see cref="Findings"/>. Older operators omit this list.</summary>
+    public List<RepositoryFindingDto>? FindingDetails { get; set; }
+
     /// <summary>The progress of the commit that is being rolled out in waves, or null if no rollout is in progress.</summary>
     public RolloutReportDto? Rollout { get; set; }
+
+    public IEnumerable<(string Text, Finding Finding)> ListFindings()
+    {
+        var details = (FindingDetails ?? []).ToLookup(detail => detail.Text);
+        return (Findings ?? []).Select(text => (text, details[text].FirstOrDefault()?.ToFinding() ?? FindingLine.Parse(text)));
+    }
 }
 
 /// <summary>The status of a commit that is being rolled out in waves.</summary>

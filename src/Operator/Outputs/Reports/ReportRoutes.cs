@@ -69,11 +69,13 @@ internal sealed class ReportRoutes(string operatorId, string version, string con
                             : repository.Commits.Any(commit => commit.StartsWith(revision, StringComparison.OrdinalIgnoreCase)),
                         Polled = repository.LastPolled is { } polledAt ? DriftTime.ToText(now - time.GetElapsedTime(polledAt)) : null,
                         Error = repository.Report.Error,
+                        ErrorKind = repository.Report.ErrorKind?.ToString(),
                         ReadPlain = repository.Report.IsReadPlain ? true : null,
                         ReadAsKustomizeV1 = repository.Report.IsReadAsKustomizeV1,
                         StatusError = state.StatusWriteErrors.GetValueOrDefault(repository.Name),
                         Rollout = RolloutReportDto.FromReport(repository.Report.Rollout),
                         Findings = [.. repository.Report.ListedFindings.Select(finding => finding.ToString())],
+                        FindingDetails = [.. repository.Report.ListedFindings.Select(RepositoryFindingDto.FromFinding)],
                     }),
             ],
             // Read the clusters after the repositories. A revision is published only after its clusters have been marked as pending.

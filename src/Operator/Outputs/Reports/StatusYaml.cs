@@ -7,7 +7,6 @@ using YamlDotNet.Serialization.NamingConventions;
 
 namespace GitOpsOperator.Operator.Outputs.Reports;
 
-/// <summary>Writes a status as YAML.</summary>
 internal static class StatusYaml
 {
     public static SerializerBuilder CreateBuilder() =>

@@ -50,7 +50,7 @@ internal static class DriftFiles
         report.Drifts.Count(entry => entry.IsOpen) switch
         {
             0 => report.Drifts.Any(entry => entry.ResolvedAt is not null) ? ", drift corrected" : "",
-            var count => $", {count} {(count == 1 ? "difference" : "differences")} from Git",
+            var count => $", {Plural.Format(count, "difference")} from Git",
         };
 
     /// <param name="isConverged">Whether the operator has applied all changes from Git.</param>
@@ -70,7 +70,8 @@ internal static class DriftFiles
                 ? "| unknown |"
                 : $"{FormatValue(fact.Git)} | {FormatValue(fact.Live)} | {MarkdownText.Escape(entry.ChangedBy)}";
             text.Append(
-                $"| {MarkdownText.Escape(fact.Location)} | {FormatClass(fact)} | {details} | {MarkdownText.Escape(DescribeAction(entry))} |\n"
+                $"| {MarkdownText.Escape(fact.Location)} | {FormatClass(fact)} "
+                    + $"| {details} | {MarkdownText.Escape(DescribeAction(entry))} |\n"
             );
         }
 

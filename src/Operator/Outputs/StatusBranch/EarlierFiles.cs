@@ -22,7 +22,6 @@ internal sealed class EarlierFiles(IReadOnlyDictionary<string, string> files)
     /// <param name="isUnobserved">Returns true for a cluster that this process has not observed yet.</param>
     public ImmutableArray<ClusterKey> ListUnobserved(Func<ClusterKey, bool> isUnobserved) => [.. _basePaths.Keys.Where(isUnobserved)];
 
-    /// <summary>Returns the previously written files and summary rows of a cluster.</summary>
     public RenderedCluster GetCluster(ClusterKey cluster)
     {
         var basePath = _basePaths[cluster];

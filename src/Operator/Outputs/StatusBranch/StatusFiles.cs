@@ -18,6 +18,18 @@ public static class StatusFiles
 
     private const string Banner = "**Cannot sync the repository:** ";
 
+    /// <summary>Ends each paragraph of the banner. At the start of a line, an HTML comment would disable Markdown for that line.</summary>
+    private const string BannerMarker = " <!-- sync-error -->";
+
+    /// <summary>Older releases wrote the banner without a marker, so this wording must not change.</summary>
+    private static readonly string[] UnmarkedBannerPrefixes =
+    [
+        "**Cannot sync the repository:** ",
+        "**The status below may be out of date.** ",
+        "**The repository cannot be followed:** ",
+        "**What follows may be out of date:** ",
+    ];
+
     /// <summary>
     /// The maximum number of skipped resources, such as invalid monitors and rules, to list in <c>status/README.md</c>. Git providers do
     /// not render longer lists. Each cluster's own status file has the full list for that cluster.
@@ -54,7 +66,6 @@ public static class StatusFiles
         }
     }
 
-    /// <summary>Returns a cluster's row in the summary table.</summary>
     public static string RenderRow(ClusterReport report, string file) =>
         $"| [{report.Cluster}]({file}.yaml) | {report.PhaseText} | {DriftTime.ToText(report.PhaseTextSince)} "
         + $"| {Escape(report.Summary)} | {Escape(report.Desired)} | {Escape(report.ActivityInTable)} |\n";
@@ -62,8 +73,8 @@ public static class StatusFiles
     /// <summary>
     /// Returns the base path of a cluster's status files, without the top-level folder and extension. The path of an etcd cluster normally
     /// has no <c>etcd</c> prefix, because users and scripts depend on that format. If the path collides with another cluster's path (see
-    /// <see cref="GetCollidingKey"/>), an alternative path is used. The alternative path cannot collide, because it contains a dot and cluster
-    /// names cannot contain dots.
+    /// <see cref="GetCollidingKey"/>), an alternative path is used. The alternative path cannot collide, because it contains a dot and
+    /// cluster names cannot contain dots.
     /// </summary>
     internal static string GetBasePath(ClusterKey cluster, bool hasCollision = false) =>
         (cluster.Domain, hasCollision) switch
@@ -118,7 +129,7 @@ public static class StatusFiles
         );
         if (repository.Error is { } error)
         {
-            text.Append(Banner).Append(Escape(error)).Append("\n\n");
+            text.Append(Banner).Append(Escape(error)).Append(BannerMarker).Append("\n\n");
         }
 
         if (repository.Rollout is { } rollout)
@@ -160,16 +171,15 @@ public static class StatusFiles
         const int TitleAndIntroduction = 2;
         const string Outdated = "**The status below may be out of date.** It was written before the operator last restarted.";
 
-        // Older releases wrote the banner's two paragraphs with the following wording.
-        const string FormerBanner = "**The repository cannot be followed:** ";
-        const string FormerOutdated = "**What follows may be out of date:** it was written before the operator was last started.";
         var paragraphs = summary.Split("\n\n").ToList();
         paragraphs.RemoveAll(paragraph =>
-            paragraph is Outdated or FormerOutdated
-            || paragraph.StartsWith(Banner, StringComparison.Ordinal)
-            || paragraph.StartsWith(FormerBanner, StringComparison.Ordinal)
+            paragraph.EndsWith(BannerMarker, StringComparison.Ordinal)
+            || UnmarkedBannerPrefixes.Any(prefix => paragraph.StartsWith(prefix, StringComparison.Ordinal))
         );
-        paragraphs.InsertRange(Math.Min(TitleAndIntroduction, paragraphs.Count), [Banner + Escape(error), Outdated]);
+        paragraphs.InsertRange(
+            Math.Min(TitleAndIntroduction, paragraphs.Count),
+            [Banner + Escape(error) + BannerMarker, Outdated + BannerMarker]
+        );
         return string.Join("\n\n", paragraphs);
     }
 }

@@ -29,7 +29,6 @@ internal sealed class StatusTree(string repository, ClusterReportStore reports, 
     /// <summary>Keeps each cluster's status files from before the restart until this process has a report for that cluster.</summary>
     public void SetEarlierFiles(EarlierFiles files) => _earlierFiles = files;
 
-    /// <summary>Renders the changed clusters.</summary>
     public void Update(IEnumerable<ClusterKey> changedClusters, FirstSeen firstSeen)
     {
         foreach (var cluster in WithCollidingClusters(changedClusters))
