@@ -7,24 +7,16 @@ public static partial class Duration
 {
     public static bool TryParse(string text, out TimeSpan duration)
     {
-        duration = TimeSpan.Zero;
-        var match = DurationRegex().Match(text);
-        if (!match.Success || text.Length == 0)
-        {
-            return false;
-        }
-
-        duration =
-            ParseUnit("d", TimeSpan.FromDays(1))
-            + ParseUnit("h", TimeSpan.FromHours(1))
-            + ParseUnit("m", TimeSpan.FromMinutes(1))
-            + ParseUnit("s", TimeSpan.FromSeconds(1))
-            + ParseUnit("ms", TimeSpan.FromMilliseconds(1));
-        return true;
-
-        TimeSpan ParseUnit(string unit, TimeSpan size) =>
-            match.Groups[unit] is { Success: true } group ? size * int.Parse(group.ValueSpan, CultureInfo.InvariantCulture) : TimeSpan.Zero;
+        var isValid = text.Length > 0 && DurationRegex().IsMatch(text);
+        duration = isValid ? TimeSpan.FromMilliseconds((long)SumMilliseconds(text)) : TimeSpan.Zero;
+        return isValid;
     }
+
+    /// <summary>Each program has its own grammar for durations, so the caller must validate the text first.</summary>
+    public static decimal SumMilliseconds(string text) =>
+        TermRegex()
+            .Matches(text)
+            .Sum(term => decimal.Parse(term.Groups[1].ValueSpan, CultureInfo.InvariantCulture) * ToMilliseconds(term.Groups[2].Value));
 
     /// <summary>
     /// Formats a duration in the largest unit that produces a whole number, such as <c>90m</c> for 1.5 hours. The smallest unit is
@@ -47,8 +39,21 @@ public static partial class Duration
             : string.Create(CultureInfo.InvariantCulture, $"{duration.TotalHours:0}h");
     }
 
-    [GeneratedRegex(
-        @"\A(?:(?<d>[0-9]{1,4})d)?(?:(?<h>[0-9]{1,5})h)?(?:(?<m>[0-9]{1,6})m)?(?:(?<s>[0-9]{1,7})s)?(?:(?<ms>[0-9]{1,7})ms)?\z"
-    )]
+    private static long ToMilliseconds(string unit) =>
+        unit switch
+        {
+            "ms" => 1,
+            "s" => 1000,
+            "m" => 60_000,
+            "h" => 3_600_000,
+            "d" => 86_400_000,
+            "w" => 7 * 86_400_000L,
+            _ => 365 * 86_400_000L,
+        };
+
+    [GeneratedRegex("([0-9.]+)([a-z]+)")]
+    private static partial Regex TermRegex();
+
+    [GeneratedRegex(@"\A(?:[0-9]{1,4}d)?(?:[0-9]{1,5}h)?(?:[0-9]{1,6}m)?(?:[0-9]{1,7}s)?(?:[0-9]{1,7}ms)?\z")]
     private static partial Regex DurationRegex();
 }

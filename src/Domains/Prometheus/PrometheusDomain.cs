@@ -27,7 +27,6 @@ using Microsoft.Extensions.Logging;
 
 namespace GitOpsOperator.Domains.Prometheus;
 
-/// <summary>Connects the components that watch, observe, plan and update Prometheus servers or agents.</summary>
 public sealed class PrometheusDomain : ServerDomain<PrometheusDesired, PrometheusLive, PrometheusComparison>, IAlertSource
 {
     private readonly PrometheusMode _mode;
@@ -82,25 +81,19 @@ public sealed class PrometheusDomain : ServerDomain<PrometheusDesired, Prometheu
         );
     }
 
-    /// <inheritdoc/>
     public override string Domain { get; }
 
-    /// <inheritdoc/>
     protected override ServerObserver<PrometheusLive> Observer { get; }
 
-    /// <inheritdoc/>
     protected override ProcessOutput Output { get; }
 
-    /// <inheritdoc/>
     protected override string Application => _mode.Application;
 
-    /// <inheritdoc/>
     public override ImmutableArray<Func<CancellationToken, Task>> BackgroundTasks =>
         _kubelets is null
             ? [.. base.BackgroundTasks, _bindings.RunAsync]
             : [.. base.BackgroundTasks, _bindings.RunAsync, _kubelets.RunAsync];
 
-    /// <inheritdoc/>
     public async Task<AlertSourceState> ReadRulesAsync(ClusterDocument document, CancellationToken cancellationToken)
     {
         if (_mode.IsAgent)
@@ -112,7 +105,6 @@ public sealed class PrometheusDomain : ServerDomain<PrometheusDesired, Prometheu
         return _rules.Read(desired.Document, live);
     }
 
-    /// <inheritdoc/>
     public override ValueTask DisposeAsync()
     {
         _endpoints.Dispose();
@@ -121,21 +113,17 @@ public sealed class PrometheusDomain : ServerDomain<PrometheusDesired, Prometheu
         return base.DisposeAsync();
     }
 
-    /// <inheritdoc/>
     protected override PrometheusDesired CreateDesired(ClusterDocument document, DocumentSource source) =>
         new(document.Key, Services.Owner, source.Repository, source.Commit, (PrometheusDocument)document, source.Mode)
         {
             ResourceCommits = source.ResourceCommits,
         };
 
-    /// <inheritdoc/>
     protected override ServerNames GetNames(ClusterKey cluster) => new PrometheusNames(cluster);
 
-    /// <inheritdoc/>
     protected override ClusterDocument RestoreManifest(ClusterKey cluster, FollowedDocument storedManifest) =>
         RestoreDocument(cluster, storedManifest);
 
-    /// <inheritdoc/>
     protected override PolicyViolations ValidateStoredManifest(DocumentPolicy policy, PrometheusDesired accepted, PrometheusLive live) =>
         new(policy, accepted.Kind, accepted.Document.Prometheus);
 
@@ -160,10 +148,8 @@ public sealed class PrometheusDomain : ServerDomain<PrometheusDesired, Prometheu
         return new(cluster, location, storedManifest.BlobId, labels, annotations, prometheus, []) { Unread = UnreadFiles.All };
     }
 
-    /// <inheritdoc/>
     protected override bool? SelectsFromCluster(PrometheusDesired desired) => desired.Document.SelectsFromCluster;
 
-    /// <inheritdoc/>
     protected override async Task<PrometheusLive> RenderAsync(
         PrometheusDesired desired,
         PrometheusLive live,
@@ -175,37 +161,30 @@ public sealed class PrometheusDomain : ServerDomain<PrometheusDesired, Prometheu
         return live with { Rendered = await _assembly.RenderAsync(desired.Document, shards, live, cancellationToken) };
     }
 
-    /// <inheritdoc/>
     protected override Task<PrometheusLive> ObserveHealthAsync(
         PrometheusDesired desired,
         PrometheusLive live,
         CancellationToken cancellationToken
     ) => _health.ObserveAsync(desired, live, cancellationToken);
 
-    /// <inheritdoc/>
     protected override PrometheusComparison Compare(PrometheusDesired desired, PrometheusLive live) =>
         new(desired.AdjustTo(live), live, PrometheusHashes.Rendered);
 
-    /// <inheritdoc/>
     protected override ServerRendering CreateRendering(PrometheusComparison context) =>
         new PrometheusObjects(context.Desired, context.Live, Output);
 
-    /// <inheritdoc/>
     protected override ServerDrift CreateDriftDetection(PrometheusComparison context) =>
         new PrometheusDrift(context, CreateRendering(context), View);
 
-    /// <inheritdoc/>
     protected override (Decision<ServerStep> Decision, string Rule) Decide(PrometheusDesired desired, PrometheusLive live) =>
         PrometheusPlanner.Decide(desired.AdjustTo(live), live, PrometheusHashes.Rendered);
 
-    /// <inheritdoc/>
     protected override Decision<ServerStep>? DecideInstead(
         PrometheusComparison context,
         ServerStep postponed,
         Func<ServerStep, bool> mayRun
     ) => PrometheusPlanner.DecideInstead(context, postponed, mayRun);
 
-    /// <inheritdoc/>
     protected override ClusterReport CreateReport(
         PrometheusDesired desired,
         PrometheusLive live,
@@ -223,7 +202,6 @@ public sealed class PrometheusDomain : ServerDomain<PrometheusDesired, Prometheu
         return PrometheusReport.Create(desired.AdjustTo(live), live, decision, note);
     }
 
-    /// <inheritdoc/>
     protected override PlanForecast Plan(PrometheusDesired desired, PrometheusLive live) =>
         PrometheusForecast.ComputeForecast(desired.AdjustTo(live), live);
 

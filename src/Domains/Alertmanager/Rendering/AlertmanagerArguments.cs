@@ -3,6 +3,7 @@ using GitOpsOperator.Domains.Alertmanager.Live;
 using GitOpsOperator.Domains.Alertmanager.Live.Access;
 using GitOpsOperator.Domains.Alertmanager.Spec;
 using GitOpsOperator.Monitoring.Pods;
+using GitOpsOperator.Monitoring.Spec;
 
 namespace GitOpsOperator.Domains.Alertmanager.Rendering;
 
@@ -59,8 +60,9 @@ internal static class AlertmanagerArguments
         }
 
         // prometheus-operator uses a different flag name for this setting, but no Alertmanager release accepts prometheus-operator's name.
-        if (version.Minor >= 28 && ByteSize.Parse(spec["limits"]["maxPerSilenceBytes"].NonEmptyText) is { } bytes)
+        if (version.Minor >= 28 && spec["limits"]["maxPerSilenceBytes"].NonEmptyText is { } size)
         {
+            var bytes = PrometheusSize.ParseValidated(size);
             yield return string.Create(CultureInfo.InvariantCulture, $"--silences.max-silence-size-bytes={bytes}");
         }
 

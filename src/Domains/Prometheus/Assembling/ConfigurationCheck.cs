@@ -33,10 +33,14 @@ internal sealed class ConfigurationCheck(PromtoolCheck promtool, RenderingInput 
         var configText = ShardConfiguration.RenderText(isBatched ? configuration.Without("scrape_configs") : configuration, 0, input.Spec);
         var result = await RunPromtoolAsync([configText], () => configText, cancellationToken);
         var global = configuration["global"]!;
-        if (result is ToolResult.Valid ? !isBatched : await RunPromtoolAsync(global, [], cancellationToken) is not ToolResult.Valid)
+        if (result is ToolResult.Valid && !isBatched)
         {
-            // No search for invalid monitors is needed: either the configuration is valid or its global section is invalid. Every batch
-            // includes the global section, so an error in that section would make every monitor appear invalid.
+            return (result, monitorErrors);
+        }
+
+        // Every batch includes the global section, so an error in that section would make every monitor appear invalid.
+        if (result is not ToolResult.Valid && await RunPromtoolAsync(global, [], cancellationToken) is not ToolResult.Valid)
+        {
             return (result, monitorErrors);
         }
 
@@ -63,7 +67,7 @@ internal sealed class ConfigurationCheck(PromtoolCheck promtool, RenderingInput 
         return jobs.GroupBy(job => JobText.Render(job).MonitorHash % count).Select(batch => batch.ToArray());
     }
 
-    private static (string Monitor, ConfigNode[] RenderJobs)[] GroupByMonitor(IEnumerable<ConfigNode> jobs) =>
+    private static (string Monitor, ConfigNode[] Jobs)[] GroupByMonitor(IEnumerable<ConfigNode> jobs) =>
         [
             .. jobs.GroupBy(job => RenderingWithValues.FindMonitor(JobText.GetName(job)))
                 .Where(group => group.Key is not null)
@@ -75,12 +79,12 @@ internal sealed class ConfigurationCheck(PromtoolCheck promtool, RenderingInput 
     /// </summary>
     private async Task BisectMonitorsAsync(
         ConfigNode global,
-        (string Monitor, ConfigNode[] RenderJobs)[] monitors,
+        (string Monitor, ConfigNode[] Jobs)[] monitors,
         Dictionary<string, string> errors,
         CancellationToken cancellationToken
     )
     {
-        var jobs = monitors.SelectMany(monitor => monitor.RenderJobs);
+        var jobs = monitors.SelectMany(monitor => monitor.Jobs);
         var result = monitors.Length == 0 ? null : await RunPromtoolAsync(global, jobs, cancellationToken);
         if (result is null or ToolResult.Valid)
         {

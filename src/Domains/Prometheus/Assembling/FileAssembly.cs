@@ -3,8 +3,8 @@ using GitOpsOperator.Domains.Prometheus.Checking;
 using GitOpsOperator.Domains.Prometheus.Configuration;
 using GitOpsOperator.Domains.Prometheus.Live;
 using GitOpsOperator.Domains.Prometheus.Spec;
-using GitOpsOperator.Reconcile.Checking;
 using GitOpsOperator.Monitoring.Selection;
+using GitOpsOperator.Reconcile.Checking;
 using GitOpsOperator.Specs.Kubernetes;
 
 namespace GitOpsOperator.Domains.Prometheus.Assembling;
@@ -80,10 +80,9 @@ internal sealed class FileAssembly(PromtoolCheck promtool, IReferencedObjects? r
         var allJobs = (ConfigSequence)configuration["scrape_configs"]!;
         var bytes =
             Encoding.UTF8.GetByteCount(ConfigWriter.Write(baseConfig)) + allJobs.Sum(job => (long)JobText.Render(job).Bytes) + assetBytes;
+        var needsJobFiles = bytes > PrometheusLimits.ConfigurationBytes || live?.Confirmed?.Jobs.IsEmpty == false;
         ImmutableArray<MarkedJobs> jobs =
-            canSplit && (bytes > PrometheusLimits.ConfigurationBytes || live?.Confirmed?.Jobs.IsEmpty == false)
-                ? RenderedJobs.Create(input).SplitIntoFiles(allJobs, live?.Confirmed?.Jobs.Length ?? 0)
-                : [];
+            canSplit && needsJobFiles ? RenderedJobs.Create(input).SplitIntoFiles(allJobs, live?.Confirmed?.Jobs.Length ?? 0) : [];
         if (!jobs.IsEmpty)
         {
             configuration = baseConfig;
@@ -124,7 +123,10 @@ internal sealed class FileAssembly(PromtoolCheck promtool, IReferencedObjects? r
             Settings = new(input.Spec, rendering.OwnValues),
             Sources = ledger.Sources,
         };
-        return ledger.RejectAll(FindSuspects(files, live).Where(suspect => ledger.GetForm(suspect.Key) == ResourceForm.Current))
+        var hasNewRejections = ledger.RejectAll(
+            FindSuspects(files, live).Where(suspect => ledger.GetForm(suspect.Key) == ResourceForm.Current)
+        );
+        return hasNewRejections
             ? await RenderConfigurationAsync(input, ledger, rules, shards, live, cancellationToken)
             : new(files, null, ledger.Selection, notes) { Validation = validation };
 
@@ -173,7 +175,7 @@ internal sealed class FileAssembly(PromtoolCheck promtool, IReferencedObjects? r
 
         if (allBytes > PrometheusLimits.AllFilesBytes)
         {
-            return $"the configuration and rule files for {shards} {(shards == 1 ? "shard" : "shards")} exceed the "
+            return $"the configuration and rule files for {Plural.Format(shards, "shard")} exceed the "
                 + $"{PrometheusLimits.AllFilesBytes >> 20} MiB that the operator can store for a rollback. Use fewer shards or rules";
         }
 

@@ -38,9 +38,6 @@ internal static class MonitorRules
         ("linodeSDConfigs", "region", PrometheusVersion.Parse("2.52.0")),
     ];
 
-    /// <summary>
-    /// The relabeling actions that early Prometheus 2 releases reject, each with the first version that supports the action.
-    /// </summary>
     private static readonly Dictionary<string, PrometheusVersion> ActionsSince = new(StringComparer.OrdinalIgnoreCase)
     {
         ["lowercase"] = PrometheusVersion.Parse("2.36.0"),

@@ -122,12 +122,15 @@ public sealed class PrometheusAssembly(
         var spec = RunningSpec.Find(fallbackSpec, live) ?? fallbackSpec;
         var rendered = await _files.RenderAsync(WithSpec(document, spec), confirmed.Shards.Length, live, settings, cancellationToken);
         var layout = PrometheusLayout.GetMounted(live);
-        return rendered.Files is { } files && files.Jobs.Length <= layout.JobSecrets
-            ? rendered with
-            {
-                Files = WithMountedRules(files, layout),
-            }
-            : null;
+        if (rendered.Files is not { } files || files.Jobs.Length > layout.JobSecrets)
+        {
+            return null;
+        }
+
+        return rendered with
+        {
+            Files = WithMountedRules(files, layout),
+        };
     }
 
     /// <summary>Omits the rule ConfigMaps that the running pods do not mount yet. The remaining rules can be loaded immediately.</summary>

@@ -47,7 +47,6 @@ internal sealed record ValidatedRendering(RenderingWithValues Rendering, ToolRes
         }
     }
 
-    /// <summary>Returns the monitors that failed to render, each with the reason.</summary>
     private static Dictionary<string, string> FindRenderErrors(RenderingResult result) =>
         result
             .Notes.Where(note => note.IsError)

@@ -3,8 +3,8 @@ using GitOpsOperator.Domains.Prometheus.Checking;
 using GitOpsOperator.Domains.Prometheus.Configuration;
 using GitOpsOperator.Domains.Prometheus.Live;
 using GitOpsOperator.Domains.Prometheus.Spec;
-using GitOpsOperator.Reconcile.Checking;
 using GitOpsOperator.Monitoring.Selection;
+using GitOpsOperator.Reconcile.Checking;
 
 namespace GitOpsOperator.Domains.Prometheus.Assembling;
 
@@ -65,9 +65,8 @@ internal static class ValidatedRuleFiles
 
                 var error = (result as ToolResult.Invalid)?.Error;
                 var isSuspect = error is null && form == ResourceForm.Current;
-                if (
-                    (isSuspect ? live?.GetPostponementReason(rule.File, ResourceDigests.ComputeRuleDigest(rule.Text)) : error) is { } reason
-                )
+                var reason = isSuspect ? live?.GetPostponementReason(rule.File, ResourceDigests.ComputeRuleDigest(rule.Text)) : error;
+                if (reason is not null)
                 {
                     ledger.Reject(rule.Name, reason);
                 }

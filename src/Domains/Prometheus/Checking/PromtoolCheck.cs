@@ -34,7 +34,6 @@ public sealed class PromtoolCheck : IDisposable
 
     private const int MaxCacheEntries = 20_000;
 
-    /// <summary>The maximum number of rule files for one promtool process.</summary>
     private const int MaxBatchFiles = 200;
 
     /// <summary>
@@ -112,7 +111,6 @@ public sealed class PromtoolCheck : IDisposable
         }
     }
 
-    /// <summary>Splits the rule files into batches. Each batch is limited in both file count and total size.</summary>
     internal static IEnumerable<string[]> SplitIntoBatches(IEnumerable<string> texts)
     {
         var batch = new List<string>();

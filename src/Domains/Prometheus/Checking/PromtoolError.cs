@@ -2,7 +2,6 @@ using System.Text.RegularExpressions;
 
 namespace GitOpsOperator.Domains.Prometheus.Checking;
 
-/// <summary>Reads promtool's error messages.</summary>
 internal static partial class PromtoolError
 {
     public static string RemovePosition(string error) => RulePositionRegex().Replace(error, "");

@@ -74,10 +74,6 @@ internal sealed class ExpressionCheck : IDocumentCheck
         );
     }
 
-    /// <summary>
-    /// Creates a validation finding for a promtool error. The finding points to the expression of the invalid rule. If the error identifies
-    /// no rule, the finding points to the manifest.
-    /// </summary>
     internal static Finding CreateFinding(MonitoringDocument document, string error)
     {
         var finding = new Finding(
@@ -103,10 +99,6 @@ internal sealed class ExpressionCheck : IDocumentCheck
             : finding;
     }
 
-    /// <summary>
-    /// Returns the version and feature flags of each Prometheus that selects the rule. If no Prometheus selects it, returns the default
-    /// version.
-    /// </summary>
     private static IEnumerable<(PrometheusVersion Version, IEnumerable<string> Features)> ListTargetVersions(
         MonitoringDocument rule,
         MonitoringDocument[] servers

@@ -91,10 +91,8 @@ internal static class AccessSettings
     public static void AddProxy(this ConfigMapping target, RenderingContext context, string namespaceName, SpecNode owner)
     {
         target.Copy("proxy_url", owner["proxyUrl"]);
-        if (
-            !(owner["noProxy"].Exists || owner["proxyFromEnvironment"].Exists || owner["proxyConnectHeader"].Exists)
-            || !context.CheckSupport(VersionGates.Access.ProxySettings)
-        )
+        var hasProxyOptions = owner["noProxy"].Exists || owner["proxyFromEnvironment"].Exists || owner["proxyConnectHeader"].Exists;
+        if (!hasProxyOptions || !context.CheckSupport(VersionGates.Access.ProxySettings))
         {
             return;
         }

@@ -1,7 +1,9 @@
+using System.Text.RegularExpressions;
+
 namespace GitOpsOperator.Domains.Prometheus.Configuration;
 
 /// <summary>Parses the configuration fragments that users store in Secrets in the native Prometheus format.</summary>
-internal static class ConfigReader
+internal static partial class ConfigReader
 {
     /// <param name="field">
     /// The manifest field that refers to the fragment. Error messages name this field and do not quote the fragment, because the fragment
@@ -43,9 +45,19 @@ internal static class ConfigReader
         }
     }
 
+    /// <summary>Parses only the storage section of a rendered configuration, because the scrape jobs can take a megabyte.</summary>
+    public static ConfigMapping? ReadStorage(string text)
+    {
+        var section = StorageRegex().Match(text);
+        return section.Success && Read(section.Value) is ConfigMapping root ? root["storage"] as ConfigMapping : null;
+    }
+
     private static ConfigMapping[] RejectFragment(RenderingContext context, string message)
     {
         context.Refuse(message);
         return [];
     }
+
+    [GeneratedRegex(@"^storage:(?:\n .*)+", RegexOptions.Multiline)]
+    private static partial Regex StorageRegex();
 }

@@ -37,10 +37,8 @@ public static partial class ConfigurationSecrets
         StringComparer.Ordinal
     );
 
-    /// <summary>Returns a copy of the node in which every sensitive value is replaced with a placeholder.</summary>
     public static ConfigNode Mask(ConfigNode node) => Mask(node, inSecret: false);
 
-    /// <summary>Masks a configuration's sensitive values wherever they appear in a message.</summary>
     /// <param name="configuration">The unmasked configuration text.</param>
     public static string MaskMessage(string message, string configuration)
     {

@@ -71,14 +71,14 @@ public static class PrometheusConfiguration
         )
         {
             var rendered = monitors.Select(monitor =>
-                (monitor.Key, RenderJobs: variables.ExpandJobs(cache.GetOrRender(context, monitor.Value, render)))
+                (monitor.Key, Jobs: variables.ExpandJobs(cache.GetOrRender(context, monitor.Value, render)))
             );
             var lastKnownGood = input
                 .LastKnownGood.Where(monitor => monitor.Kind == kind.Name)
                 .Select(monitor =>
                     (
                         Key: monitor.Name,
-                        RenderJobs: monitor.Jobs.Select(job => (ConfigNode)Sharding.UpdateSharding(job, context)).ToImmutableArray()
+                        Jobs: monitor.Jobs.Select(job => (ConfigNode)Sharding.UpdateSharding(job, context)).ToImmutableArray()
                     )
                 )
                 .ToList();
@@ -86,7 +86,7 @@ public static class PrometheusConfiguration
                 lastKnownGood.Count == 0
                     ? rendered
                     : rendered.Concat(lastKnownGood).OrderBy(monitor => monitor.Key, StringComparer.Ordinal);
-            jobs.AddRange(allMonitors.SelectMany(monitor => monitor.RenderJobs));
+            jobs.AddRange(allMonitors.SelectMany(monitor => monitor.Jobs));
         }
     }
 

@@ -44,7 +44,6 @@ public sealed class ReferencedValues
         return _files[content];
     }
 
-    /// <summary>Returns a copy in which each Secret value is replaced with a placeholder, for display to users.</summary>
     public ReferencedValues WithMaskedSecrets() => new(FindMasked) { Original = this };
 
     /// <summary>
@@ -64,8 +63,6 @@ public sealed class ReferencedValues
     }
 }
 
-/// <summary>One key of a Secret or ConfigMap.</summary>
-/// <param name="IsSecret">True for a Secret, and false for a ConfigMap.</param>
 public readonly record struct ValueReference(bool IsSecret, string Namespace, string Name, string Key)
 {
     /// <summary>The key under which the operator stores the value alongside the last known good files.</summary>
@@ -77,6 +74,5 @@ public readonly record struct ValueReference(bool IsSecret, string Namespace, st
 /// <summary>
 /// A reference from a scrape job or configuration section to a Secret or ConfigMap value. The referenced value might be missing.
 /// </summary>
-/// <param name="Job">The job or section that needs the value.</param>
 /// <param name="File">The name of the file that stores the value, or null if the value is inlined in the configuration.</param>
 public sealed record ValueUse(string Job, ValueReference Reference, string? File);

@@ -3,7 +3,6 @@ using GitOpsOperator.Specs.Kubernetes;
 
 namespace GitOpsOperator.Domains.Prometheus.Configuration;
 
-/// <summary>Holds the input for rendering one configuration, and collects the resulting warnings and errors.</summary>
 internal sealed class RenderingContext(RenderingInput input)
 {
     private readonly List<RenderingNote> _notes = [];

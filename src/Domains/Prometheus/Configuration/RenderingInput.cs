@@ -69,7 +69,6 @@ public sealed record RenderingInput
         MonitoringKind kind
     ) => monitors.Select(monitor => ($"{kind.Name} {monitor.Key}", monitor.Value));
 
-    /// <summary>Returns a copy of this input in which the given last known good versions replace the current monitors.</summary>
     public RenderingInput WithLastKnownGood(IEnumerable<KeptMonitor> monitors)
     {
         var replacements = monitors.ToImmutableArray();

@@ -52,7 +52,6 @@ public static class ShardConfiguration
     /// <summary>The feature that makes Prometheus 2 expand variables in external labels. Prometheus 3 always expands them.</summary>
     public const string ExpandFeature = "expand-external-labels";
 
-    /// <summary>Returns the content of the configuration file for one shard.</summary>
     public static string RenderText(ConfigMapping configuration, int shard, SpecNode spec) =>
         ConfigWriter.Write(ExpandForShard(configuration, shard, spec));
 

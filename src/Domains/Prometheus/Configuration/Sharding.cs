@@ -42,7 +42,6 @@ internal static class Sharding
         rules.AddHash("__address__", zones.PerZone, ZoneIndexPlaceholder);
     }
 
-    /// <param name="hashedLabel">The label whose value is hashed.</param>
     public static void AddSharding(this ConfigSequence rules, RenderingContext context, string hashedLabel = "__address__")
     {
         rules.AddActiveShards(context);
@@ -123,7 +122,6 @@ internal static class Sharding
         rules.Add(KeepShardTargets(Hash, placeholder));
     }
 
-    /// <summary>Returns a rule that sets a label from the source labels, unless the label is already set.</summary>
     private static ConfigMapping SetIfEmpty(string label, string regex, params string[] sources) =>
         new()
         {

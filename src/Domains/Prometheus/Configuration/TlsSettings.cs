@@ -69,16 +69,11 @@ internal readonly record struct TlsSettings(SpecNode Tls, SpecNode Defaults, boo
 
     private static void AddAsset(ConfigMapping rendered, RenderingContext context, string namespaceName, string key, SpecNode choice)
     {
-        if (choice["secret"].Exists || choice["configMap"].Exists)
+        var isSecret = choice["secret"].Exists;
+        var selector = isSecret ? choice["secret"] : choice["configMap"];
+        if (selector.Exists)
         {
-            AddValue(
-                rendered,
-                context,
-                key,
-                choice["secret"].Exists,
-                namespaceName,
-                choice["secret"].Exists ? choice["secret"] : choice["configMap"]
-            );
+            AddValue(rendered, context, key, isSecret, namespaceName, selector);
         }
     }
 

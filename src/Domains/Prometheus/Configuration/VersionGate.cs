@@ -7,7 +7,6 @@ namespace GitOpsOperator.Domains.Prometheus.Configuration;
 /// reject the whole file.
 /// </summary>
 /// <param name="Name">The key in the configuration.</param>
-/// <param name="Since">The first version that supports the setting.</param>
 /// <param name="Until">The first version that no longer supports the setting, or null if the setting is still supported.</param>
 public sealed record VersionGate(string Name, PrometheusVersion Since, PrometheusVersion? Until = null)
 {

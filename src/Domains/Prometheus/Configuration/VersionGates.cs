@@ -55,7 +55,6 @@ internal static class VersionGates
         public static readonly VersionGate ScrapeFailureLogFile = FromVersion("scrape_failure_log_file", "2.55.0");
     }
 
-    /// <summary>The version requirements for rule group fields.</summary>
     public static class RuleGroups
     {
         public static readonly VersionGate Labels = FromVersion("labels", "3.0.0");

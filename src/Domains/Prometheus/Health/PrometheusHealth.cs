@@ -1,8 +1,8 @@
 using GitOpsOperator.Domains.Prometheus.Live;
 using GitOpsOperator.Domains.Prometheus.Live.Access;
 using GitOpsOperator.Domains.Prometheus.Spec;
-using GitOpsOperator.Reconcile.Health;
 using GitOpsOperator.Monitoring.Health;
+using GitOpsOperator.Reconcile.Health;
 
 namespace GitOpsOperator.Domains.Prometheus.Health;
 
@@ -12,7 +12,6 @@ public sealed class PrometheusHealth(PrometheusEndpoints endpoints, bool isAgent
     private readonly HealthObserver _observer = new(new PrometheusProbe(endpoints, isAgent), time);
     private readonly TargetDiagnoses _diagnoses = new(endpoints, time);
 
-    /// <summary>Returns the checks that apply to a manifest.</summary>
     public static ImmutableArray<HealthCheck> ListChecks(PrometheusDesired desired)
     {
         var sendsAlerts = desired.Spec["alerting"]["alertmanagers"].Count > 0 || desired.Spec["additionalAlertManagerConfigs"].Exists;
@@ -65,18 +64,12 @@ public sealed class PrometheusHealth(PrometheusEndpoints endpoints, bool isAgent
     }
 
     /// <summary>Replaces the file name that the probe has reported with the PrometheusRule from which the file was rendered.</summary>
-    private static HealthProblem WithResourceName(HealthProblem problem, Dictionary<string, string> rules) =>
-        rules.GetValueOrDefault(problem.Resource!) is { } resource
-            ? problem with
-            {
-                Resource = resource,
-                Text = $"{resource}: {problem.Text}",
-            }
-            : problem with
-            {
-                Resource = null,
-                Text = $"file {HealthText.Quote(problem.Resource!)}: {problem.Text}",
-            };
+    private static HealthProblem WithResourceName(HealthProblem problem, Dictionary<string, string> rules)
+    {
+        var resource = rules.GetValueOrDefault(problem.Resource!);
+        var subject = resource ?? $"file {HealthText.Quote(problem.Resource!)}";
+        return problem with { Resource = resource, Text = $"{subject}: {problem.Text}" };
+    }
 
     /// <summary>Maps the possible file names to each PrometheusRule. In a conflict, the shorter namespace keeps the dash.</summary>
     private static Dictionary<string, string> MapRuleFiles(PrometheusLive live)

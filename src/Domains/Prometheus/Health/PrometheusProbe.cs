@@ -1,13 +1,12 @@
 using GitOpsOperator.Domains.Prometheus.Configuration;
 using GitOpsOperator.Domains.Prometheus.Live;
 using GitOpsOperator.Domains.Prometheus.Live.Access;
-using GitOpsOperator.Reconcile.Health;
 using GitOpsOperator.Monitoring.Access;
 using GitOpsOperator.Monitoring.Health;
+using GitOpsOperator.Reconcile.Health;
 
 namespace GitOpsOperator.Domains.Prometheus.Health;
 
-/// <summary>Reads the health of a Prometheus process.</summary>
 public sealed class PrometheusProbe(PrometheusEndpoints endpoints, bool isAgent) : IHealthProbe
 {
     private const string Targets = "prometheus_target_scrape_pool_targets";
@@ -71,14 +70,8 @@ public sealed class PrometheusProbe(PrometheusEndpoints endpoints, bool isAgent)
 
         // The errors count requests before Prometheus 3.1, and alerts since then. The attempts must have the same unit.
         var attemptMetric = process.Release is { Major: 2 } or { Major: 3, Minor: 0 } ? Requests : SentAlerts;
-        if (
-            await endpoints.GetMetricsAsync(
-                address,
-                [Targets, attemptMetric, SendErrors, LoadedAt, .. RemoteWriteSampler.Metrics],
-                cancellationToken
-            )
-            is not { } metrics
-        )
+        string[] metricNames = [Targets, attemptMetric, SendErrors, LoadedAt, .. RemoteWriteSampler.Metrics];
+        if (await endpoints.GetMetricsAsync(address, metricNames, cancellationToken) is not { } metrics)
         {
             return null;
         }

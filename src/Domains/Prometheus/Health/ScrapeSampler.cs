@@ -1,12 +1,12 @@
 using GitOpsOperator.Domains.Prometheus.Configuration;
 using GitOpsOperator.Domains.Prometheus.Live.Access;
-using GitOpsOperator.Reconcile.Health;
 using GitOpsOperator.Monitoring.Health;
+using GitOpsOperator.Reconcile.Health;
 
 namespace GitOpsOperator.Domains.Prometheus.Health;
 
 /// <summary>
-/// Judges each job by its targets. The <c>upCount</c> series cannot replace the target list, because agents have no query API, and several
+/// Judges each job by its targets. The <c>up</c> series cannot replace the target list, because agents have no query API, and several
 /// jobs can share one <c>job</c> label.
 /// </summary>
 internal static class ScrapeSampler

@@ -45,11 +45,8 @@ public static partial class TargetCause
             }
 
             // The filters for the selector and the port come first. Later rules can depend on labels that other rules have set.
-            if (
-                GetText(rule["action"]) is not ("keep" or "drop")
-                || labels.Count == 0
-                || ApplyFilter(rule, labels, remaining) is not { } keptTargets
-            )
+            var isFilter = GetText(rule["action"]) is "keep" or "drop" && labels.Count > 0;
+            if (!isFilter || ApplyFilter(rule, labels, remaining) is not { } keptTargets)
             {
                 break;
             }

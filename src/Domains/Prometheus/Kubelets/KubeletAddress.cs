@@ -4,8 +4,6 @@ using k8s.Models;
 
 namespace GitOpsOperator.Domains.Prometheus.Kubelets;
 
-/// <summary>The address at which a node's kubelet is scraped.</summary>
-/// <param name="NodeUid">The UID of the Node object.</param>
 public sealed record KubeletAddress(string Ip, string Node, string NodeUid)
 {
     public bool IsV6 => IPAddress.Parse(Ip).AddressFamily == AddressFamily.InterNetworkV6;

@@ -78,7 +78,6 @@ public static class KubeletRendering
     /// Renders the EndpointSlices for Prometheus instances that use the <c>endpointslice</c> discovery role. Each node remains in its
     /// current slice, to minimize the number of slices that must be updated.
     /// </summary>
-    /// <param name="liveSlices">The Service's existing EndpointSlices.</param>
     public static ImmutableArray<V1EndpointSlice> RenderSlices(
         V1Service service,
         ImmutableArray<KubeletAddress> addresses,

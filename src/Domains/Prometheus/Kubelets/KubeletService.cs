@@ -72,10 +72,6 @@ public sealed partial class KubeletService(
         }
     }
 
-    /// <summary>
-    /// Synchronizes the Service, Endpoints and EndpointSlices with the nodes. If the nodes have not changed and no periodic reapply is due,
-    /// this method only lists the nodes.
-    /// </summary>
     /// <returns>A warning, or null if there is no problem. The warning has no trailing period.</returns>
     internal async Task<string?> SyncAsync(CancellationToken cancellationToken)
     {
@@ -154,8 +150,8 @@ public sealed partial class KubeletService(
         string[] duplicates = [.. services.Items.Select(other => other.Metadata.Name).Where(name => name != service.Name)];
         return duplicates.Length == 0
             ? null
-            : $"duplicate kubelet Service {string.Join(", ", duplicates)} has the same labels, so Prometheus scrapes each kubelet more than "
-                + "once. Make sure that prometheus-operator no longer runs with --kubelet-service, and then run: "
+            : $"duplicate kubelet Service {string.Join(", ", duplicates)} has the same labels, so Prometheus scrapes each kubelet more "
+                + "than once. Make sure that prometheus-operator no longer runs with --kubelet-service, and then run: "
                 + $"kubectl -n {service.Namespace} delete service {string.Join(' ', duplicates)}";
     }
 
@@ -236,7 +232,6 @@ public sealed partial class KubeletService(
         }
     }
 
-    /// <summary>Logs each warning unless the previous pass had the same warning.</summary>
     private void LogNewWarnings(params string?[] notes)
     {
         string[] current = [.. notes.OfType<string>()];

@@ -11,9 +11,6 @@ namespace GitOpsOperator.Domains.Prometheus.Live;
 /// </summary>
 public static class ChunkedSecret
 {
-    /// <summary>
-    /// The key suffix of the entry that lists the additional Secrets. Those Secrets contain the parts of an oversized entry.
-    /// </summary>
     private const string PartsSuffix = ".parts";
 
     private static readonly string[] Sets = ["a", "b"];
@@ -101,16 +98,8 @@ public static class ChunkedSecret
             return null;
         }
 
-        try
-        {
-            return JsonSerializer.Deserialize<Parts>(bytes);
-        }
-        catch (JsonException)
-        {
-            // A manual edit corrupted the list of additional Secrets. Treat the entry as missing, although this makes a rollback
-            // impossible.
-            return null;
-        }
+        // If a manual edit corrupted the list, the entry counts as missing, although this makes a rollback impossible.
+        return StoredJson.TryDeserialize<Parts>(bytes.AsSpan());
     }
 
     internal sealed record Parts(

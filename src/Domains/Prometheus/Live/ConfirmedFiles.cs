@@ -32,27 +32,7 @@ public static class ConfirmedFiles
         var data = new Dictionary<string, byte[]>();
         if (confirmed is not null)
         {
-            data[FilesKey] = Compress(
-                JsonSerializer.SerializeToUtf8Bytes(
-                    new Stored(
-                        [
-                            .. confirmed.Shards.Select(shard => new StoredText(
-                                shard.Digest,
-                                shard.Text,
-                                shard.Assets.IsEmpty ? null : new(shard.Assets)
-                            )),
-                        ],
-                        [.. confirmed.Rules.Select(rules => new StoredRules(rules.Digest, new(rules.Files)))],
-                        confirmed.RedactedText
-                    )
-                    {
-                        Jobs = ToStoredJobs(confirmed.Jobs),
-                        JobsOfNewShards = ToStoredJobs(confirmed.JobsOfNewShards),
-                        Own = confirmed.Settings is { } settings ? new(settings.Spec.ToString(), new(settings.Values)) : null,
-                        Sources = confirmed.Sources is null ? null : new(confirmed.Sources),
-                    }
-                )
-            );
+            data[FilesKey] = Compress(JsonSerializer.SerializeToUtf8Bytes(ToStored(confirmed)));
         }
 
         if (rejected is not null)
@@ -71,26 +51,7 @@ public static class ConfirmedFiles
     /// <summary>Returns the last known good files, or null if they are missing or unreadable. A rollback requires these files.</summary>
     /// <param name="findSecret">Looks up another Secret in the same namespace (see <see cref="ChunkedSecret"/>).</param>
     public static PrometheusFiles? Read(V1Secret secret, Func<string, V1Secret?> findSecret) =>
-        Unpack<Stored>(ChunkedSecret.Read(secret, FilesKey, findSecret), Decompress) is { } stored
-            ? new(
-                [.. stored.Shards.Select(FromStoredText)],
-                [
-                    .. stored.Rules.Select(rules => new MarkedRules(
-                        rules.Digest,
-                        rules.Files.ToImmutableSortedDictionary(StringComparer.Ordinal)
-                    )),
-                ]
-            )
-            {
-                RedactedText = stored.RedactedText,
-                Jobs = FromStoredJobs(stored.Jobs),
-                JobsOfNewShards = FromStoredJobs(stored.JobsOfNewShards),
-                Settings = stored.Own is { } settings
-                    ? new(SpecNode.Parse(settings.Spec), settings.Values.ToImmutableSortedDictionary(StringComparer.Ordinal))
-                    : null,
-                Sources = stored.Sources?.ToImmutableSortedDictionary(StringComparer.Ordinal),
-            }
-            : null;
+        Unpack<Stored>(ChunkedSecret.Read(secret, FilesKey, findSecret), Decompress) is { } stored ? FromStored(stored) : null;
 
     public static RejectedFiles? ReadRejection(V1Secret secret) => Unpack<RejectedFiles>(FindEntry(secret, RejectedKey), bytes => bytes);
 
@@ -102,6 +63,34 @@ public static class ConfirmedFiles
         Unpack<Dictionary<string, ReplicaReportedDigest>>(FindEntry(secret, ReportedDigestsKey), bytes => bytes)
             ?.ToImmutableSortedDictionary(StringComparer.Ordinal)
         ?? ImmutableSortedDictionary<string, ReplicaReportedDigest>.Empty;
+
+    private static Stored ToStored(PrometheusFiles files) =>
+        new(
+            [.. files.Shards.Select(shard => new StoredText(shard.Digest, shard.Text, shard.Assets.IsEmpty ? null : new(shard.Assets)))],
+            [.. files.Rules.Select(rules => new StoredRules(rules.Digest, new(rules.Files)))],
+            files.RedactedText
+        )
+        {
+            Jobs = ToStoredJobs(files.Jobs),
+            JobsOfNewShards = ToStoredJobs(files.JobsOfNewShards),
+            Own = files.Settings is { } settings ? new(settings.Spec.ToString(), new(settings.Values)) : null,
+            Sources = files.Sources is null ? null : new(files.Sources),
+        };
+
+    private static PrometheusFiles FromStored(Stored stored) =>
+        new(
+            [.. stored.Shards.Select(FromStoredText)],
+            [.. stored.Rules.Select(map => new MarkedRules(map.Digest, map.Files.ToImmutableSortedDictionary(StringComparer.Ordinal)))]
+        )
+        {
+            RedactedText = stored.RedactedText,
+            Jobs = FromStoredJobs(stored.Jobs),
+            JobsOfNewShards = FromStoredJobs(stored.JobsOfNewShards),
+            Settings = stored.Own is { } settings
+                ? new(SpecNode.Parse(settings.Spec), settings.Values.ToImmutableSortedDictionary(StringComparer.Ordinal))
+                : null,
+            Sources = stored.Sources?.ToImmutableSortedDictionary(StringComparer.Ordinal),
+        };
 
     private static byte[]? FindEntry(V1Secret secret, string key) =>
         secret.Data is { } data && data.TryGetValue(key, out var content) ? content : null;

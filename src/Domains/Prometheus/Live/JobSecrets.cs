@@ -3,9 +3,6 @@ using k8s.Models;
 
 namespace GitOpsOperator.Domains.Prometheus.Live;
 
-/// <summary>
-/// Reads the additional Secrets that hold the scrape jobs. These Secrets are used if the jobs do not fit into the configuration Secret.
-/// </summary>
 internal static class JobSecrets
 {
     /// <summary>Returns the markers that a process reports after it loads the job files, ordered by Secret index.</summary>

@@ -14,12 +14,16 @@ public sealed record KeptHistory(PrometheusVersion Version, Retention Retention)
     /// Parses the annotation that stores the version and retention. Returns null if the annotation is missing or invalid. For agents, the
     /// annotation has a version but no retention.
     /// </summary>
-    public static KeptHistory? Read(string? annotation) =>
-        annotation?.Split(' ', 2) is [var version, var retention]
-        && PrometheusVersion.TryParse(version, out var parsedVersion)
-        && (retention.Length == 0 ? Retention.None : Retention.FromRuntimeInfo(retention)) is { } parsedRetention
-            ? new(parsedVersion, parsedRetention)
-            : null;
+    public static KeptHistory? Read(string? annotation)
+    {
+        if (annotation?.Split(' ', 2) is not [var versionText, var limits] || !PrometheusVersion.TryParse(versionText, out var version))
+        {
+            return null;
+        }
+
+        var retention = limits.Length == 0 ? Retention.None : Retention.FromRuntimeInfo(limits);
+        return retention is null ? null : new(version, retention);
+    }
 
     public string Write() => $"{Version} {Retention.Text}";
 }

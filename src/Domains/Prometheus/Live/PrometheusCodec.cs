@@ -5,7 +5,6 @@ using k8s.Models;
 
 namespace GitOpsOperator.Domains.Prometheus.Live;
 
-/// <summary>Decodes the configuration Secrets, job Secrets, rule ConfigMaps and last known good state of a Prometheus.</summary>
 internal sealed class PrometheusCodec(KubernetesView view, UpstreamSets upstream, TimeProvider time) : StateCodec<PrometheusLive>
 {
     /// <summary>

@@ -4,9 +4,7 @@ using GitOpsOperator.Specs.Kubernetes;
 
 namespace GitOpsOperator.Domains.Prometheus.Live;
 
-/// <summary>The desired state of one Prometheus.</summary>
 /// <param name="Commit">The last commit that changed the manifest.</param>
-/// <param name="RepositoryMode">Specifies how drift is handled.</param>
 public sealed record PrometheusDesired(
     ClusterKey Cluster,
     OwnerId Owner,
@@ -25,16 +23,8 @@ public sealed record PrometheusDesired(
     /// </summary>
     public PrometheusVersion? RunningVersion { get; init; }
 
-    /// <summary>
-    /// Returns a copy of the desired state that is adjusted to the observed state. If the manifest specifies no version, the copy uses the
-    /// version that was last rolled out. The copy also has enough mounts for all required configuration and rule files.
-    /// </summary>
     public PrometheusDesired AdjustTo(PrometheusLive live) => WithMountsFor(live) with { RunningVersion = live.EffectiveVersion };
 
-    /// <summary>
-    /// Returns a copy of the desired state with the observed node count and an updated set of mounts. The copy mounts enough ConfigMaps and
-    /// Secrets for both the rendered files and the last known good files.
-    /// </summary>
     public PrometheusDesired WithMountsFor(PrometheusLive live) =>
         this with
         {
@@ -45,12 +35,10 @@ public sealed record PrometheusDesired(
             Nodes = live.FindShard(0)?.Set?.Replicas ?? Nodes,
         };
 
-    /// <inheritdoc/>
     public override FileLayout Layout { get; init; } = PrometheusLayout.GetSmallest(Cluster);
 
     public override PrometheusNames Names => new(Cluster) { UsesSeparateFileNames = Layout.UsesSeparateFileNames };
 
-    /// <inheritdoc/>
     public override ClusterDocument Source => Document;
 
     public override ServersDesired WithManifest(ClusterDocument manifest) => this with { Document = (PrometheusDocument)manifest };
@@ -62,10 +50,8 @@ public sealed record PrometheusDesired(
     /// <summary>True for an agent, which stores no queryable data and evaluates no rules.</summary>
     public bool IsAgent => PrometheusMode.FromKey(Cluster).IsAgent;
 
-    /// <inheritdoc/>
     public override int Shards => (int)Math.Clamp(Spec["shards"].WholeNumber ?? 1, 1, 1000);
 
-    /// <inheritdoc/>
     public override bool SupportsShards => true;
 
     /// <summary>True if one agent runs on each node and scrapes the pods of that node.</summary>
@@ -74,7 +60,6 @@ public sealed record PrometheusDesired(
     /// <summary>The number of nodes that run agents, taken from the observed state (see <see cref="WithMountsFor"/>).</summary>
     public int Nodes { get; init; } = 1;
 
-    /// <inheritdoc/>
     public override int Replicas => OnEachNode ? Nodes : (int)Math.Clamp(Spec["replicas"].WholeNumber ?? 1, 0, 1000);
 
     /// <summary>
@@ -85,11 +70,11 @@ public sealed record PrometheusDesired(
     public override bool IsLeaving(ShardLive shard) =>
         base.IsLeaving(shard) && (IsAgent || shard.IsRetentionOver || ShardRetention.FromSpec(Spec).Period == TimeSpan.Zero);
 
-    public Retention Retention =>
-        IsAgent ? Retention.None : Retention.FromSpec(Spec, Spec["version"].NonEmptyText is null ? RunningVersion : null);
+    public Retention Retention => IsAgent ? Retention.None : Retention.FromSpec(Spec, ImplicitVersion);
+
+    private PrometheusVersion? ImplicitVersion => Spec["version"].NonEmptyText is null ? RunningVersion : null;
 }
 
-/// <summary>The result of rendering the manifests.</summary>
 /// <param name="Files">The rendered files, or null if rendering failed.</param>
 /// <param name="Refusal">The reason that rendering failed, or null if it succeeded.</param>
 /// <param name="Selection">Whether each resource is included, and why.</param>

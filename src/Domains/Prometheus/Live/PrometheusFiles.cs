@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Security.Cryptography;
 using System.Text;
+using GitOpsOperator.Domains.Prometheus.Configuration;
 using GitOpsOperator.Domains.Prometheus.Live.Access;
 
 namespace GitOpsOperator.Domains.Prometheus.Live;
@@ -25,7 +26,7 @@ public sealed record PrometheusFiles(ImmutableArray<MarkedText> Shards, Immutabl
         init => _redactedText = new(value);
     }
 
-    /// <summary>Computes <c>RedactedText</c> on first use, because the text is as large as all job files together and is rarely needed.</summary>
+    /// <summary>Computes <c>RedactedText</c> on first use, because the text is as large as all job files and is rarely needed.</summary>
     internal Lazy<string?> LazyRedactedText
     {
         init => _redactedText = value;
@@ -88,11 +89,11 @@ public sealed record PrometheusFiles(ImmutableArray<MarkedText> Shards, Immutabl
             };
     }
 
-    /// <summary>The digest of all files together.</summary>
     public override string Digest => CombineDigests(Shards.Select(shard => shard.Digest), Rules.Select(rules => rules.Digest));
 
     /// <summary>Whether the configuration sets the retention, which Prometheus supports since version 3.11.</summary>
-    public bool SetsRetention => Shards[0].Text.Contains("\n    retention:\n", StringComparison.Ordinal);
+    public bool SetsRetention =>
+        ConfigReader.ReadStorage(Shards[0].Text)?["tsdb"] is ConfigMapping tsdb && tsdb["retention"] is ConfigMapping { Count: > 0 };
 
     public override int ShardCount => Shards.Length;
 
@@ -174,8 +175,8 @@ public static class Digests
         {
             while (!text.IsEmpty)
             {
-                // Do not split a surrogate pair across chunks.
-                var end = text.Length <= ChunkLength ? text.Length : ChunkLength - (char.IsHighSurrogate(text[ChunkLength - 1]) ? 1 : 0);
+                var splitsSurrogatePair = text.Length > ChunkLength && char.IsHighSurrogate(text[ChunkLength - 1]);
+                var end = splitsSurrogatePair ? ChunkLength - 1 : Math.Min(text.Length, ChunkLength);
                 hash.AppendData(buffer, 0, Encoding.UTF8.GetBytes(text[..end], buffer));
                 text = text[end..];
             }

@@ -28,10 +28,6 @@ public static class PrometheusLayout
     public static FileLayout GetSmallest(ClusterKey cluster) =>
         PrometheusMode.FromKey(cluster).IsAgent ? new(RuleMaps: 0, JobSecrets: 0) : Smallest;
 
-    /// <summary>
-    /// Returns a layout with enough mounts for both the rendered files and the last known good files. The layout also includes every
-    /// existing mount.
-    /// </summary>
     /// <param name="canSplitJobs">False for agents in a DaemonSet, and if the manifest uses the name of the volume.</param>
     public static FileLayout FromLive(PrometheusLive live, bool canSplitJobs)
     {
@@ -63,7 +59,6 @@ public static class PrometheusLayout
             : new(layouts.Min(layout => layout.RuleMaps), layouts.Min(layout => layout.JobSecrets));
     }
 
-    /// <summary>Reads the layout from the spec of a pod or pod template.</summary>
     public static FileLayout FromPod(V1PodSpec? pod, PrometheusNames names) =>
         new(
             pod?.Volumes?.Count(volume => names.IsRuleVolume(volume.Name)) ?? 0,

@@ -1,6 +1,5 @@
 namespace GitOpsOperator.Domains.Prometheus.Live;
 
-/// <summary>Defines the size limits and annotation keys that are used to write and read the objects of a Prometheus.</summary>
 public static class PrometheusLimits
 {
     /// <summary>

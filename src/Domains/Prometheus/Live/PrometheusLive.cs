@@ -4,7 +4,6 @@ using GitOpsOperator.Domains.Prometheus.Spec;
 
 namespace GitOpsOperator.Domains.Prometheus.Live;
 
-/// <summary>The observed state of one Prometheus at a point in time.</summary>
 public sealed record PrometheusLive : ServersLive
 {
     public override PrometheusNames Names => new(Cluster) { UsesSeparateFileNames = UsesSeparateFileNames };
@@ -122,33 +121,22 @@ public sealed record PrometheusLive : ServersLive
     /// </summary>
     public RenderedFiles Rendered { get; init; } = RenderedFiles.None;
 
-    /// <inheritdoc/>
     public override RenderingOutcome Outcome => Rendered;
 
-    /// <summary>
-    /// All variants of the configuration and rule files that the operator has in memory. These are the rendered variants and the last known
-    /// good files.
-    /// </summary>
     public IEnumerable<PrometheusFiles> KnownFiles =>
         new[] { Rendered.Files, Rendered.ForRunningPods, Rendered.Fallback, Confirmed }.OfType<PrometheusFiles>();
 
-    /// <inheritdoc/>
     public override IEnumerable<string> ListKnownTexts(int shard) =>
         KnownFiles
             .Select(files => files.Shards.ElementAtOrDefault(shard)?.Text)
             .OfType<string>()
             .Concat(KnownFiles.SelectMany(files => files.Jobs, (_, jobs) => jobs.Text));
 
-    /// <inheritdoc/>
     public override string? PublishedDigest =>
         Shards.All(shard => shard.ConfigurationDigest is null)
             ? null
             : PrometheusFiles.CombineDigests(Shards.Select(shard => shard.ConfigurationDigest ?? ""), RuleDigests.OfType<string>());
 
-    /// <summary>
-    /// Returns true if a new shard has not discovered its targets yet. The existing shards keep scraping those targets in the meantime.
-    /// </summary>
-    /// <param name="shards">The desired number of shards.</param>
     public bool WaitsForTargets(int shards) => FindShardWithoutTargets(shards) is not null;
 
     /// <summary>Returns the first new shard that has not discovered its targets yet, or null if there is none.</summary>
@@ -164,9 +152,6 @@ public sealed record PrometheusLive : ServersLive
     }
 }
 
-/// <summary>
-/// The digest of the configuration and rules that a replica reported after loading the files that the operator last wrote.
-/// </summary>
 /// <param name="InputDigest">
 /// A digest of the replica's inputs: the files, the pod template and the Prometheus version. If the reported digest changes while these
 /// inputs do not, the process has loaded a manually edited file.

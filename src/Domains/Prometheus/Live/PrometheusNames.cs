@@ -18,7 +18,6 @@ public sealed record PrometheusNames(ClusterKey Cluster) : ServerNames(Cluster)
     private const string ShortRuleVolume = "rulefiles-";
     private const string SeparateSuffix = "-configuration";
 
-    /// <summary>The folder in the container that stores the time series.</summary>
     public const string DataFolder = "/prometheus";
 
     public PrometheusMode Mode => PrometheusMode.FromKey(Cluster);
@@ -34,7 +33,6 @@ public sealed record PrometheusNames(ClusterKey Cluster) : ServerNames(Cluster)
 
     private string Base => $"{Mode.Prefix}-{Cluster.Name}";
 
-    /// <summary>Returns the name of a shard's StatefulSet. The name of the first shard has no number.</summary>
     public override string GetShardName(int index) => ShardNames.GetStatefulSetName(Cluster, index);
 
     public override string GetSecretName(int shard) =>
@@ -50,13 +48,11 @@ public sealed record PrometheusNames(ClusterKey Cluster) : ServerNames(Cluster)
         return name.EndsWith(SeparateSuffix, StringComparison.Ordinal) ? ParseShardIndex(name[..^SeparateSuffix.Length]) : null;
     }
 
-    /// <summary>Returns the name of one of the Secrets that hold a shard's scrape jobs.</summary>
     public string GetJobSecret(int shard, int index) => string.Create(CultureInfo.InvariantCulture, $"{GetShardName(shard)}-jobs-{index}");
 
     /// <summary>The name of the Secret that stores the last known good files.</summary>
     public override string ConfirmedSecret => $"{Base}-confirmed";
 
-    /// <summary>Returns the name of a rule ConfigMap.</summary>
     public string GetRuleMap(int index) => UsesSeparateFileNames ? WithIndex($"{Base}-rules-", index) : GetRuleFolder(index);
 
     /// <summary>Returns the index for the name of a rule ConfigMap, or null if the name does not match.</summary>
@@ -68,14 +64,9 @@ public sealed record PrometheusNames(ClusterKey Cluster) : ServerNames(Cluster)
     /// </summary>
     public string GetRuleFolder(int index) => WithIndex($"{Base}-rulefiles-", index);
 
-    /// <summary>
-    /// Returns the volume name of a rule ConfigMap. The volume is named after the mount folder, unless the folder name is too long for a
-    /// volume name.
-    /// </summary>
     public string GetRuleVolume(int index) =>
         GetRuleFolder(index) is { Length: <= VolumeName.MaxLength } name ? name : WithIndex(ShortRuleVolume, index);
 
-    /// <summary>Returns true if the name belongs to a volume of a rule ConfigMap.</summary>
     public bool IsRuleVolume(string volume) =>
         ParseIndex(volume, $"{Base}-rulefiles-") is not null || ParseIndex(volume, ShortRuleVolume) is not null;
 
@@ -102,14 +93,7 @@ public sealed record PrometheusNames(ClusterKey Cluster) : ServerNames(Cluster)
             return 0;
         }
 
-        var prefix = $"{Base}-shard-";
-        return
-            name.StartsWith(prefix, StringComparison.Ordinal)
-            && int.TryParse(name.AsSpan(prefix.Length), NumberStyles.None, CultureInfo.InvariantCulture, out var index)
-            && index > 0
-            && name == GetShardName(index)
-            ? index
-            : null;
+        return ParseIndex(name, $"{Base}-shard-") is int index && index > 0 && name == GetShardName(index) ? index : null;
     }
 
     private static string WithIndex(string prefix, int index) => string.Create(CultureInfo.InvariantCulture, $"{prefix}{index}");

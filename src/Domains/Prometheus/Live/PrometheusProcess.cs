@@ -3,7 +3,6 @@ using GitOpsOperator.Domains.Prometheus.Spec;
 
 namespace GitOpsOperator.Domains.Prometheus.Live;
 
-/// <summary>The status of one Prometheus process.</summary>
 /// <param name="Ready">True if the process has replayed its write-ahead log and serves queries.</param>
 /// <param name="ConfigurationDigest">The digest marker of the loaded configuration, or null if the configuration has no marker.</param>
 /// <param name="RuleMarks">The markers of the loaded rule files, each with a digest and a generation.</param>
@@ -57,7 +56,6 @@ public sealed record PrometheusProcess(
     public HistoryLive? History { get; init; }
 }
 
-/// <summary>Describes the data that a process stores.</summary>
 /// <param name="Age">The age of the oldest sample.</param>
 /// <param name="Bytes">The total size of the blocks on the volume. Data that is only in memory is not counted.</param>
 public sealed record HistoryLive(TimeSpan Age, long Bytes);
@@ -66,7 +64,6 @@ public sealed record HistoryLive(TimeSpan Age, long Bytes);
 /// <param name="Up">The number of targets whose last scrape succeeded.</param>
 public sealed record ScrapedTargets(int Known, int Up);
 
-/// <summary>Provides the Prometheus-specific state of replicas and shards.</summary>
 public static class PrometheusReplicas
 {
     /// <summary>Returns the status of the replica's Prometheus process, or null if the process is unresponsive.</summary>
@@ -76,6 +73,5 @@ public static class PrometheusReplicas
     public static string? GetConfigurationMark(this ShardLive shard) =>
         PrometheusMarkers.Combine(shard.ConfigurationDigest, shard.ConfigurationGeneration);
 
-    /// <summary>Returns the markers that a process reports after it loads the shard's job files.</summary>
     public static IEnumerable<string> ListJobMarks(this ShardLive shard) => JobSecrets.ListMarkers(shard.AdditionalFiles);
 }

@@ -7,7 +7,6 @@ using k8s.Models;
 
 namespace GitOpsOperator.Domains.Prometheus.Live;
 
-/// <summary>Observes the replicas of a Prometheus by reading each pod and querying its process.</summary>
 internal sealed class ReplicaObserver(
     KubernetesView view,
     PrometheusEndpoints endpoints,
@@ -52,16 +51,20 @@ internal sealed class ReplicaObserver(
     private Task<ReplicaLive[]> WithTargetsAsync(ReplicaLive[] replicas, CancellationToken cancellationToken) =>
         replicas.Select(replica => replica.Server?.Version).OfType<string>().Distinct().Count() < 2
             ? Task.FromResult(replicas)
-            : Task.WhenAll(
-                replicas.Select(async replica =>
-                    replica is { Server: PrometheusProcess server, Address: { } address }
-                        ? replica with
-                        {
-                            Server = server with { Targets = await endpoints.CountTargetsAsync(address, cancellationToken) },
-                        }
-                        : replica
-                )
-            );
+            : Task.WhenAll(replicas.Select(replica => WithTargetsAsync(replica, cancellationToken)));
+
+    private async Task<ReplicaLive> WithTargetsAsync(ReplicaLive replica, CancellationToken cancellationToken)
+    {
+        if (replica is not { Server: PrometheusProcess server, Address: { } address })
+        {
+            return replica;
+        }
+
+        return replica with
+        {
+            Server = server with { Targets = await endpoints.CountTargetsAsync(address, cancellationToken) },
+        };
+    }
 
     protected override async Task<ServerLive?> QueryServerAsync(
         ServersDesired desired,

@@ -38,20 +38,23 @@ public sealed record ShardRetention(TimeSpan? Period)
     }
 
     /// <summary>Parses the times in the annotation, keyed by shard index.</summary>
-    public static ImmutableSortedDictionary<int, DateTimeOffset> Read(string? annotation) =>
-        (annotation ?? "")
-            .Split(' ')
-            .Select(entry => entry.Split('=', 2))
-            .Select(entry =>
-                entry is [var index, var timestamp]
+    public static ImmutableSortedDictionary<int, DateTimeOffset> Read(string? annotation)
+    {
+        var times = new Dictionary<int, DateTimeOffset>();
+        foreach (var entry in (annotation ?? "").Split(' '))
+        {
+            if (
+                entry.Split('=', 2) is [var index, var timestamp]
                 && int.TryParse(index, NumberStyles.None, CultureInfo.InvariantCulture, out var shard)
                 && DateTimeOffset.TryParse(timestamp, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var removedAt)
-                    ? (Shard: shard, Since: removedAt)
-                    : ((int Shard, DateTimeOffset Since)?)null
             )
-            .OfType<(int Shard, DateTimeOffset Since)>()
-            .DistinctBy(entry => entry.Shard)
-            .ToImmutableSortedDictionary(entry => entry.Shard, entry => entry.Since);
+            {
+                times.TryAdd(shard, removedAt);
+            }
+        }
+
+        return times.ToImmutableSortedDictionary();
+    }
 
     public static string Write(ImmutableSortedDictionary<int, DateTimeOffset> removedShards) =>
         string.Join(

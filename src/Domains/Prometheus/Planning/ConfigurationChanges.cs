@@ -1,5 +1,6 @@
 using System.Text.RegularExpressions;
 using GitOpsOperator.Domains.Prometheus.Live;
+using GitOpsOperator.Domains.Prometheus.Live.Access;
 
 namespace GitOpsOperator.Domains.Prometheus.Planning;
 
@@ -40,18 +41,15 @@ public static partial class ConfigurationChanges
                 .Prepend(files.Shards[0].Text)
                 .SelectMany(text => JobName().Matches(text))
                 .Select(match => match.Groups[1].Value)
-                .Where(job => !job.StartsWith(Live.Access.PrometheusMarkers.JobPrefix, StringComparison.Ordinal)),
+                .Where(job => !job.StartsWith(PrometheusMarkers.JobPrefix, StringComparison.Ordinal)),
         ];
 
     /// <summary>Returns the content of each rule file, keyed by file name. Marker files are excluded.</summary>
     internal static SortedDictionary<string, string> GetRuleFiles(PrometheusFiles files)
     {
         var ruleFiles = new SortedDictionary<string, string>(StringComparer.Ordinal);
-        foreach (
-            var (name, text) in files
-                .Rules.SelectMany(map => map.Files)
-                .Where(file => !file.Value.Contains(Live.Access.PrometheusMarkers.RuleLabel, StringComparison.Ordinal))
-        )
+        var allFiles = files.Rules.SelectMany(map => map.Files);
+        foreach (var (name, text) in allFiles.Where(file => !file.Value.Contains(PrometheusMarkers.RuleLabel, StringComparison.Ordinal)))
         {
             ruleFiles[name] = text;
         }

@@ -34,9 +34,9 @@ internal static class ConfigurationDiff
             .. after
                 .Keys.Concat(before.Keys)
                 .Distinct()
-                .Select(title => (Title: title, Was: before.GetValueOrDefault(title, ""), Becomes: after.GetValueOrDefault(title, "")))
-                .Where(section => section.Was != section.Becomes)
-                .Select(section => new TextDiff(section.Title, ComputeDiffLines(section.Was, section.Becomes))),
+                .Select(title => (Title: title, Before: before.GetValueOrDefault(title, ""), After: after.GetValueOrDefault(title, "")))
+                .Where(section => section.Before != section.After)
+                .Select(section => new TextDiff(section.Title, ComputeDiffLines(section.Before, section.After))),
         ];
 
     /// <summary>

@@ -1,8 +1,8 @@
 using GitOpsOperator.Domains.Prometheus.Live;
 using GitOpsOperator.Domains.Prometheus.Rendering;
 using GitOpsOperator.Domains.Prometheus.Steps;
-using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Monitoring.Health;
+using GitOpsOperator.Reconcile.Deciding;
 
 namespace GitOpsOperator.Domains.Prometheus.Planning;
 
@@ -19,17 +19,11 @@ public static class PrometheusPlanner
             AfterReplicas = [new("shares", ShardRules.WaitForNewShards), new("removed-shards", ShardRules.StopRemovedShards)],
         },
         context =>
-            PrometheusForecast.ComputeForecast(
-                context.Desired with
-                {
-                    Reviewed = null,
-                },
-                context.Live with
-                {
-                    HeldChange = null,
-                },
-                context.Hashes
-            )
+        {
+            var desired = context.Desired with { Reviewed = null };
+            var live = context.Live with { HeldChange = null };
+            return PrometheusForecast.ComputeForecast(desired, live, context.Hashes);
+        }
     );
 
     /// <summary>The rule IDs, in evaluation order.</summary>
@@ -38,7 +32,6 @@ public static class PrometheusPlanner
     public static Decision<ServerStep> DecideNext(PrometheusDesired desired, PrometheusLive live) =>
         Decide(desired, live, PrometheusHashes.Rendered).Decision;
 
-    /// <summary>Returns the decision and the ID of the rule that made it.</summary>
     public static (Decision<ServerStep> Decision, string Rule) Decide(
         PrometheusDesired desired,
         PrometheusLive live,

@@ -5,7 +5,6 @@ using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Monitorin
 
 namespace GitOpsOperator.Domains.Prometheus.Planning;
 
-/// <summary>Contains the planner rules that move targets between shards.</summary>
 internal static class ShardRules
 {
     /// <summary>

@@ -3,10 +3,6 @@ using GitOpsOperator.Domains.Prometheus.Live;
 
 namespace GitOpsOperator.Domains.Prometheus.Planning;
 
-/// <summary>
-/// Warns about the effects on stored data when a change enables or disables the uploads of the Thanos sidecar. This class has no side
-/// effects.
-/// </summary>
 internal static class ThanosAdvice
 {
     /// <summary>Thanos recommends retaining at least three blocks, so that a temporary object storage outage does not lose data.</summary>

@@ -32,10 +32,6 @@ internal static partial class UpgradeAdvice
     /// </summary>
     private static readonly PrometheusVersion NativeHistogramsSince = PrometheusVersion.Parse("3.9.0");
 
-    /// <summary>
-    /// Returns the warnings for an upgrade from the oldest running version. The result is empty if no process is older than the desired
-    /// version.
-    /// </summary>
     public static ImmutableArray<string> ListWarnings(PrometheusDesired desired, PrometheusLive live)
     {
         var runningVersions = live
@@ -118,11 +114,7 @@ internal static partial class UpgradeAdvice
             );
         }
 
-        foreach (
-            var (_, index) in spec["remoteWrite"]
-                .Items.Select((write, index) => (write, index))
-                .Where(entry => !entry.write["enableHTTP2"].Exists)
-        )
+        foreach (var (index, _) in spec["remoteWrite"].Items.Index().Where(entry => !entry.Item["enableHTTP2"].Exists))
         {
             yield return FormatWarning(prometheus, $"spec.remoteWrite[{index}]", "Prometheus 3 uses HTTP/2 only if enableHTTP2 is true");
         }
@@ -198,11 +190,8 @@ internal static partial class UpgradeAdvice
 
     private static IEnumerable<string> ListTargetWarnings(PrometheusDesired desired)
     {
-        if (
-            !desired
-                .Spec["scrapeClasses"]
-                .Items.Any(scrapeClass => scrapeClass["default"].Boolean == true && scrapeClass["fallbackScrapeProtocol"].Exists)
-        )
+        var scrapeClasses = desired.Spec["scrapeClasses"].Items;
+        if (!scrapeClasses.Any(scrapeClass => scrapeClass["default"].Boolean == true && scrapeClass["fallbackScrapeProtocol"].Exists))
         {
             yield return "Prometheus 3 fails to scrape targets that do not return a valid Content-Type header. For such targets, set "
                 + "fallbackScrapeProtocol in the monitor or in a default scrape class";

@@ -4,7 +4,6 @@ using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Monitorin
 
 namespace GitOpsOperator.Domains.Prometheus.Planning;
 
-/// <summary>Rules that protect a change of the Prometheus version.</summary>
 internal static class UpgradeRules
 {
     /// <summary>Restarts an outdated replica unless the canary is worse. Reports a stuck upgrade instead of waiting for it.</summary>

@@ -86,8 +86,10 @@ internal sealed class ExpressionAnalysis
         }
 
         var left = ReadOperandWithModifiers();
-        while (_tokens.Keyword is var operation && GetPrecedence(operation) is var precedence && precedence >= minPrecedence)
+        while (GetPrecedence(_tokens.Keyword) >= minPrecedence)
         {
+            var operation = _tokens.Keyword;
+            var precedence = GetPrecedence(operation);
             _tokens.Take();
             left = ReadRightSide(left, operation, operation == "^" ? precedence : precedence + 1);
         }

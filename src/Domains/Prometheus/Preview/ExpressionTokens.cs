@@ -1,11 +1,12 @@
 using System.Text.RegularExpressions;
+using GitOpsOperator.Domains.Prometheus.Configuration;
 
 namespace GitOpsOperator.Domains.Prometheus.Preview;
 
 /// <summary>Splits a PromQL expression into tokens. A range or subquery in square brackets is a single token.</summary>
 internal sealed partial class ExpressionTokens(string expression)
 {
-    private readonly string[] _tokens = [.. Token().Matches(expression).Select(match => match.Value).Where(token => token[0] != '#')];
+    private readonly string[] _tokens = [.. Split(expression)];
     private int _position;
 
     /// <summary>The next token, or an empty string at the end of the expression.</summary>
@@ -14,7 +15,7 @@ internal sealed partial class ExpressionTokens(string expression)
     /// <summary>The next token in lowercase, because PromQL keywords are case-insensitive.</summary>
     public string Keyword => Next.ToLowerInvariant();
 
-    public static bool IsWord(string token) => token is [var first, ..] && (char.IsAsciiLetter(first) || first is '_' or ':');
+    public static bool IsWord(string token) => token is [var first, ..] && PromqlTokenizer.StartsWord(first);
 
     public static bool IsString(string token) => token is ['"' or '\'' or '`', _, ..];
 
@@ -32,7 +33,6 @@ internal sealed partial class ExpressionTokens(string expression)
     /// <exception cref="FormatException">The expression has ended.</exception>
     public string Take() => _position < _tokens.Length ? _tokens[_position++] : throw new FormatException("The expression is incomplete");
 
-    /// <summary>Takes the next token if it is one of the given keywords or symbols.</summary>
     public bool TryTake(params ReadOnlySpan<string> keywords)
     {
         var isNext = keywords.Contains(Keyword);
@@ -66,10 +66,23 @@ internal sealed partial class ExpressionTokens(string expression)
         return items;
     }
 
-    [GeneratedRegex(
-        """#[^\r\n]*|"(?:[^"\\]|\\.)*"|'(?:[^'\\]|\\.)*'|`[^`]*`|\[[^\[\]"'`#]*\]"""
-            + @"|[a-zA-Z_:][a-zA-Z0-9_:]*|\.?[0-9][0-9a-zA-Z_.]*|[=!<>]=|[=!]~|[<>]/|\S",
-        RegexOptions.NonBacktracking | RegexOptions.CultureInvariant
-    )]
-    private static partial Regex Token();
+    private static IEnumerable<string> Split(string text)
+    {
+        var start = 0;
+        while (start < text.Length)
+        {
+            var range = RangeRegex().Match(text, start);
+            var (kind, end) = range.Success ? (PromqlToken.Symbol, start + range.Length) : PromqlTokenizer.Read(text, start);
+            if (kind != PromqlToken.Blank)
+            {
+                // A lone quote is not an operand, so the analysis rejects an unclosed string.
+                yield return kind == PromqlToken.UnclosedQuote ? "'" : text[start..end];
+            }
+
+            start = end;
+        }
+    }
+
+    [GeneratedRegex("""\G\[[^\[\]"'`#]*\]""")]
+    private static partial Regex RangeRegex();
 }

@@ -6,8 +6,6 @@ using GitOpsOperator.Specs.Kubernetes;
 namespace GitOpsOperator.Domains.Prometheus.Preview;
 
 /// <summary>Counts the series that an alerting rule returns on a running Prometheus, and checks that the rule's metrics exist.</summary>
-/// <param name="activeSpec">The spec that the Prometheus runs with.</param>
-/// <param name="proposedSpec">The spec after the change.</param>
 internal sealed class SeriesCounter(ClusterKey cluster, SpecNode activeSpec, SpecNode proposedSpec, ShardQueries queries) : ISeriesCounter
 {
     /// <summary>The expression is sent in the URL, whose length Prometheus limits.</summary>

@@ -17,10 +17,9 @@ internal static class LogVolume
     public static bool IsNeeded(PrometheusDesired desired)
     {
         var version = PrometheusRendering.GetVersion(desired);
-        return (
-                IsInFolder("queryLogFile", VersionGates.Global.QueryLogFile) && !desired.IsAgent
-                || IsInFolder("scrapeFailureLogFile", VersionGates.Global.ScrapeFailureLogFile)
-            ) && !LogFiles.IsMounted(desired.Spec, LogFiles.Folder);
+        var logsQueries = IsInFolder("queryLogFile", VersionGates.Global.QueryLogFile) && !desired.IsAgent;
+        var writesLogs = logsQueries || IsInFolder("scrapeFailureLogFile", VersionGates.Global.ScrapeFailureLogFile);
+        return writesLogs && !LogFiles.IsMounted(desired.Spec, LogFiles.Folder);
 
         bool IsInFolder(string field, VersionGate gate) =>
             desired.Spec[field].NonEmptyText is { } file && !LogFiles.HasFolder(file) && gate.Supports(version);

@@ -48,7 +48,6 @@ internal static class NodeConfiguration
         $"sed \"s/[$]{KubernetesDiscovery.NodePlaceholder[1..]}/${Variable}/g\" {folder}/{PrometheusNames.ConfigurationKey} "
         + $"> {Folder}/new && mv -f {Folder}/new {Folder}/{PrometheusNames.ConfigurationKey}";
 
-    /// <summary>Returns the init container that writes the configuration before Prometheus starts.</summary>
     public static V1Container CreateInitContainer(V1Container prometheus, string folder, IEnumerable<V1VolumeMount> mounts) =>
         CreateContainer(prometheus, $"init-{LocalServer.ReloaderName}", RenderCommand(folder), mounts);
 

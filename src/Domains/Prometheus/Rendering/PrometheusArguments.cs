@@ -152,7 +152,6 @@ internal static class PrometheusArguments
         }
     }
 
-    /// <summary>Returns the feature flags that the Prometheus version requires for the settings in the spec.</summary>
     private static IEnumerable<string> ListRequiredFeatures(SpecNode spec, PrometheusVersion version)
     {
         var release = (version.Major, version.Minor);

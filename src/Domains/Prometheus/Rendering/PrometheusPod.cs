@@ -8,8 +8,6 @@ using static GitOpsOperator.Reconcile.Rendering.KubernetesFields;
 
 namespace GitOpsOperator.Domains.Prometheus.Rendering;
 
-/// <summary>Renders the placement, containers and volumes of a shard's pod.</summary>
-/// <param name="selector">The labels that select the shard's pods.</param>
 internal sealed class PrometheusPod(PrometheusDesired desired, int shard, Dictionary<string, string> selector)
 {
     public const string ShardLabel = "operator.prometheus.io/shard";
@@ -51,25 +49,13 @@ internal sealed class PrometheusPod(PrometheusDesired desired, int shard, Dictio
         List<V1Container> containers = [prometheus];
         if (desired is { ListensLocally: true, OnEachNode: true })
         {
-            containers.Add(
-                NodeConfiguration.CreateReloadingSidecar(
-                    prometheus,
-                    ConfigurationFolder,
-                    _server.GetUrlPath("-/reload"),
-                    RenderFileMounts()
-                )
-            );
+            var reloadPath = _server.GetUrlPath("-/reload");
+            containers.Add(NodeConfiguration.CreateReloadingSidecar(prometheus, ConfigurationFolder, reloadPath, RenderFileMounts()));
         }
         else if (desired.ListensLocally)
         {
-            containers.Add(
-                PrometheusServer.Local.RenderReloader(
-                    prometheus,
-                    _server.GetUrlPath("-/reload"),
-                    [$"{ConfigurationFolder}/*", $"{RuleFolder}/*/*"],
-                    RenderFileMounts()
-                )
-            );
+            string[] files = [$"{ConfigurationFolder}/*", $"{RuleFolder}/*/*"];
+            containers.Add(PrometheusServer.Local.RenderReloader(prometheus, _server.GetUrlPath("-/reload"), files, RenderFileMounts()));
         }
         else if (desired.OnEachNode)
         {
@@ -113,7 +99,6 @@ internal sealed class PrometheusPod(PrometheusDesired desired, int shard, Dictio
         return container;
     }
 
-    /// <summary>Returns the mounts for the configuration, rules and jobs.</summary>
     private IEnumerable<V1VolumeMount> RenderFileMounts()
     {
         yield return PodFields.MountReadOnly("config", ConfigurationFolder);
@@ -194,10 +179,6 @@ internal sealed class PrometheusPod(PrometheusDesired desired, int shard, Dictio
         }
     }
 
-    /// <summary>
-    /// Renders the topology spread constraints. If <c>additionalLabelSelectors</c> is set, the constraint counts only the pods of this
-    /// Prometheus or of this shard.
-    /// </summary>
     private List<V1TopologySpreadConstraint>? RenderSpreadConstraints()
     {
         var constraintSpecs = desired.Spec["topologySpreadConstraints"];

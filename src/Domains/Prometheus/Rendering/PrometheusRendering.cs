@@ -8,7 +8,6 @@ using k8s.Models;
 
 namespace GitOpsOperator.Domains.Prometheus.Rendering;
 
-/// <summary>Renders the Kubernetes objects of a Prometheus from the desired state, without side effects.</summary>
 public static class PrometheusRendering
 {
     /// <summary>
@@ -64,12 +63,10 @@ public static class PrometheusRendering
     private static (bool ByNumber, bool HasSidecars)? FindServiceVariant(PrometheusDesired desired, string hash)
     {
         var portNames = WebPortNames.From(hash, portName: null, ThanosSidecar.GrpcPortName);
-        foreach (var variant in ((bool, bool)[])[(false, false), (false, true), (true, false), (true, true)])
+        foreach (var variant in ((bool ByNumber, bool HasSidecars)[])[(false, false), (false, true), (true, false), (true, true)])
         {
-            if (
-                RenderGoverningService(desired, portNames, variant.Item1, variant.Item2).GetAnnotation(ObjectLabels.SpecHashAnnotation)
-                == hash
-            )
+            var service = RenderGoverningService(desired, portNames, variant.ByNumber, variant.HasSidecars);
+            if (service.GetAnnotation(ObjectLabels.SpecHashAnnotation) == hash)
             {
                 return variant;
             }
@@ -115,10 +112,6 @@ public static class PrometheusRendering
         return secret;
     }
 
-    /// <summary>
-    /// Renders one of the Secrets that hold a shard's scrape jobs. These Secrets are used if the jobs do not fit into the configuration
-    /// Secret.
-    /// </summary>
     /// <param name="generation">The generation marker, or null for the first write.</param>
     public static V1Secret RenderJobs(PrometheusDesired desired, PrometheusFiles files, int shard, int index, string? generation = null)
     {
@@ -150,10 +143,6 @@ public static class PrometheusRendering
                 ),
         };
 
-    /// <summary>
-    /// Renders the Secret in which the operator persists its state for this Prometheus, such as the last known good files. The state comes
-    /// from <paramref name="live"/>.
-    /// </summary>
     public static V1Secret RenderConfirmed(PrometheusDesired desired, PrometheusLive live)
     {
         var data = ConfirmedFiles.CreateSecretData(live.Confirmed, live.Rejected, live.ReportedDigests);

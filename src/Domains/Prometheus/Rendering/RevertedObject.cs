@@ -22,21 +22,22 @@ internal static class RevertedObject
     )
     {
         var names = desired.Names;
-        return target.Split('/') switch
+        if (live.Shards.FirstOrDefault(shard => target == $"Secret/{names.GetSecretName(shard.Index)}") is { } owner)
         {
-            ["Secret", var name] when live.Shards.FirstOrDefault(shard => names.GetSecretName(shard.Index) == name) is { } shard =>
-                RenderConfiguration(desired, live, shard, generation),
-            ["Secret", var name]
-                when live
-                    .Shards.SelectMany(shard => shard.AdditionalFiles.Select((_, index) => (shard, index)))
-                    .FirstOrDefault(entry => names.GetJobSecret(entry.shard.Index, entry.index) == name)
-                    is { shard: { } shard, index: var index } => RenderJobs(desired, live, shard, index, generation),
-            ["ConfigMap", var name]
-                when Enumerable.Range(0, live.RuleDigests.Length).FirstOrDefault(index => names.GetRuleMap(index) == name, -1)
-                    is >= 0
-                        and var index => RenderRules(desired, live, index, generation),
-            _ => null,
-        };
+            return RenderConfiguration(desired, live, owner, generation);
+        }
+
+        var jobSecrets = live.Shards.SelectMany(shard => shard.AdditionalFiles.Select((_, index) => (Shard: shard, Index: index)));
+        var jobSecret = jobSecrets.FirstOrDefault(entry => target == $"Secret/{names.GetJobSecret(entry.Shard.Index, entry.Index)}");
+        if (jobSecret.Shard is not null)
+        {
+            return RenderJobs(desired, live, jobSecret.Shard, jobSecret.Index, generation);
+        }
+
+        var map = Enumerable
+            .Range(0, live.RuleDigests.Length)
+            .FirstOrDefault(index => target == $"ConfigMap/{names.GetRuleMap(index)}", -1);
+        return map < 0 ? null : RenderRules(desired, live, map, generation);
     }
 
     /// <summary>
@@ -77,31 +78,7 @@ internal static class RevertedObject
         var names = live.Names;
         return live with
         {
-            Shards =
-            [
-                .. live.Shards.Select(shard =>
-                    target == $"Secret/{names.GetSecretName(shard.Index)}"
-                        ? shard with
-                        {
-                            ConfigurationGeneration = generation,
-                        }
-                        : shard with
-                        {
-                            AdditionalFiles =
-                            [
-                                .. shard.AdditionalFiles.Select(
-                                    (jobs, index) =>
-                                        target == $"Secret/{names.GetJobSecret(shard.Index, index)}"
-                                            ? jobs with
-                                            {
-                                                Generation = generation,
-                                            }
-                                            : jobs
-                                ),
-                            ],
-                        }
-                ),
-            ],
+            Shards = [.. live.Shards.Select(UpdateShard)],
             RuleGenerations =
             [
                 .. live.RuleDigests.Select(
@@ -110,6 +87,22 @@ internal static class RevertedObject
                 ),
             ],
         };
+
+        ShardLive UpdateShard(ShardLive shard)
+        {
+            if (target == $"Secret/{names.GetSecretName(shard.Index)}")
+            {
+                return shard with { ConfigurationGeneration = generation };
+            }
+
+            return shard with
+            {
+                AdditionalFiles = [.. shard.AdditionalFiles.Select((jobs, index) => UpdateJobs(jobs, shard, index))],
+            };
+        }
+
+        AdditionalFilesLive UpdateJobs(AdditionalFilesLive jobs, ShardLive shard, int index) =>
+            target == $"Secret/{names.GetJobSecret(shard.Index, index)}" ? jobs with { Generation = generation } : jobs;
     }
 
     private static PrometheusFiles? FindPublishedFiles(ShardLive shard, PrometheusLive live) =>

@@ -24,7 +24,6 @@ internal static class ThanosSidecar
     private const string ObjectStoreVariable = "OBJSTORE_CONFIG";
     private const string TracingVariable = "TRACING_CONFIG";
 
-    /// <param name="dataMount">The data volume mount of the Prometheus container.</param>
     /// <returns>The sidecar container, or null if <c>spec.thanos</c> is not set.</returns>
     public static V1Container? Render(PrometheusDesired desired, V1VolumeMount dataMount)
     {
@@ -46,14 +45,8 @@ internal static class ThanosSidecar
             ImagePullPolicy = desired.Spec["imagePullPolicy"].NonEmptyText,
             Args = ["sidecar", .. RenderArguments(desired, thanos)],
             Env = ToNullIfEmpty([
-                .. RenderSecretVariable(
-                    ObjectStoreVariable,
-                    thanos["objectStorageConfigFile"].NonEmptyText is null ? thanos["objectStorageConfig"] : default
-                ),
-                .. RenderSecretVariable(
-                    TracingVariable,
-                    thanos["tracingConfigFile"].NonEmptyText is null ? thanos["tracingConfig"] : default
-                ),
+                .. RenderSecretVariable(ObjectStoreVariable, thanos, "objectStorageConfig"),
+                .. RenderSecretVariable(TracingVariable, thanos, "tracingConfig"),
             ]),
             Ports = [ServerContainer.RenderPort(HttpPortName, HttpPort, "TCP"), ServerContainer.RenderPort(GrpcPortName, GrpcPort, "TCP")],
             Resources = ReadAs<V1ResourceRequirements>(thanos["resources"]),
@@ -107,20 +100,19 @@ internal static class ThanosSidecar
             yield return $"--tracing.config=$({TracingVariable})";
         }
 
-        foreach (
-            var (flag, value) in (IEnumerable<(string, string?)>)
-                [
-                    ("log.level", thanos["logLevel"].NonEmptyText ?? spec["logLevel"].NonEmptyText),
-                    ("log.format", thanos["logFormat"].NonEmptyText ?? spec["logFormat"].NonEmptyText),
-                    ("min-time", thanos["minTime"].NonEmptyText),
-                    ("prometheus.ready_timeout", thanos["readyTimeout"].NonEmptyText),
-                    ("prometheus.get_config_timeout", GetIfSupported(29, thanos["getConfigTimeout"])),
-                    ("prometheus.get_config_interval", GetIfSupported(29, thanos["getConfigInterval"])),
-                    // Skip certificate verification. The sidecar connects to localhost, and the certificate of Prometheus may not be valid
-                    // for that name.
-                    ("prometheus.http-client", isEncrypted ? "{tls_config: {insecure_skip_verify: true}}" : null),
-                ]
-        )
+        (string Flag, string? Value)[] optionalFlags =
+        [
+            ("log.level", thanos["logLevel"].NonEmptyText ?? spec["logLevel"].NonEmptyText),
+            ("log.format", thanos["logFormat"].NonEmptyText ?? spec["logFormat"].NonEmptyText),
+            ("min-time", thanos["minTime"].NonEmptyText),
+            ("prometheus.ready_timeout", thanos["readyTimeout"].NonEmptyText),
+            ("prometheus.get_config_timeout", GetIfSupported(29, thanos["getConfigTimeout"])),
+            ("prometheus.get_config_interval", GetIfSupported(29, thanos["getConfigInterval"])),
+            // Skip certificate verification. The sidecar connects to localhost, and the certificate of Prometheus may not be valid
+            // for that name.
+            ("prometheus.http-client", isEncrypted ? "{tls_config: {insecure_skip_verify: true}}" : null),
+        ];
+        foreach (var (flag, value) in optionalFlags)
         {
             if (value is not null)
             {
@@ -181,8 +173,8 @@ internal static class ThanosSidecar
     private static bool HasExtraFlag(SpecNode thanos, string flag) =>
         thanos["additionalArgs"].Items.Any(argument => argument["name"].Text == flag);
 
-    private static IEnumerable<V1EnvVar> RenderSecretVariable(string name, SpecNode selector) =>
-        selector.Exists
+    private static IEnumerable<V1EnvVar> RenderSecretVariable(string name, SpecNode thanos, string field) =>
+        thanos[field] is { Exists: true } selector && thanos[$"{field}File"].NonEmptyText is null
             ?
             [
                 new V1EnvVar

@@ -3,14 +3,13 @@ using GitOpsOperator.Domains.Prometheus.Health;
 using GitOpsOperator.Domains.Prometheus.Live;
 using GitOpsOperator.Domains.Prometheus.Rendering;
 using GitOpsOperator.Domains.Prometheus.Steps;
-using GitOpsOperator.Reconcile.Deciding;
-using GitOpsOperator.Reconcile.Reporting;
 using GitOpsOperator.Monitoring.Access;
 using GitOpsOperator.Monitoring.Reporting;
+using GitOpsOperator.Reconcile.Deciding;
+using GitOpsOperator.Reconcile.Reporting;
 
 namespace GitOpsOperator.Domains.Prometheus.Reporting;
 
-/// <summary>Adds the details of a Prometheus or PrometheusAgent to the shared status report.</summary>
 public static class PrometheusReport
 {
     public static ClusterReport Create(PrometheusDesired desired, PrometheusLive live, Decision<ServerStep> decision, string? note)
@@ -79,10 +78,11 @@ public static class PrometheusReport
     {
         var rendered = context.Live.Rendered;
         var count = rendered.Selection.Count(item => item.IsIncluded);
+        var reason = count > 0 ? "Selected" : "NothingSelected";
         var countText = $"{count} of {rendered.Selection.Length} {(context.Desired.IsAgent ? "monitors" : "monitors and rules")}";
         return ServerConditions.DescribeInvalidResources(rendered) is { } errorMessage
             ? new("Selected", false, "ObjectsWithFaults", errorMessage)
-            : new("Selected", count > 0, count > 0 ? "Selected" : "NothingSelected", $"{countText} are selected");
+            : new("Selected", count > 0, reason, $"{countText} are selected");
     }
 
     private static string DescribeProcess(PrometheusComparison context, ShardLive shard, ReplicaLive replica) =>
@@ -91,6 +91,6 @@ public static class PrometheusReport
             { Ready: false } => context.Desired.IsAgent ? "replaying unsent samples" : "replaying the write-ahead log",
             _ when context.Processes.HasLoadedEdit(shard, replica) => "runs a manually edited configuration",
             _ when context.Desired.IsAgent => "runs the published configuration",
-            { RuleGroups: var groups } => $"runs the published configuration, {groups} rule {(groups == 1 ? "group" : "groups")}",
+            { RuleGroups: var groups } => $"runs the published configuration, {Plural.Format(groups, "rule group")}",
         };
 }

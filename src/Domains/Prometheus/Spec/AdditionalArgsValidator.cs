@@ -5,7 +5,6 @@ using GitOpsOperator.Specs.Yaml;
 
 namespace GitOpsOperator.Domains.Prometheus.Spec;
 
-/// <summary>Validates the <c>additionalArgs</c> of Prometheus and of the Thanos sidecar.</summary>
 internal static class AdditionalArgsValidator
 {
     private static readonly Dictionary<string, ManagedFlag> ServerFlags = new(StringComparer.Ordinal)
@@ -150,7 +149,6 @@ internal static class AdditionalArgsValidator
 
     private static bool HasText(SpecNode field) => field.NonEmptyText is not null;
 
-    /// <summary>Returns true if the Thanos sidecar uploads blocks to object storage.</summary>
     private static bool UploadsBlocks(SpecNode spec) =>
         spec["thanos"]["objectStorageConfig"].Exists || HasText(spec["thanos"]["objectStorageConfigFile"]);
 

@@ -3,7 +3,6 @@ using GitOpsOperator.Specs.Reading;
 
 namespace GitOpsOperator.Domains.Prometheus.Spec;
 
-/// <summary>Performs the validation that is specific to PrometheusAgent manifests.</summary>
 internal static class AgentValidator
 {
     private const string DaemonSet = "DaemonSet";

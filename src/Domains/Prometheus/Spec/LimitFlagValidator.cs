@@ -11,7 +11,7 @@ internal static class LimitFlagValidator
 {
     private const long MaxLimit = long.MaxValue / 2;
 
-    private static readonly (string Part, string Field, string Flag, string? Waiting, int Default)[] Limits =
+    private static readonly (string Section, string Field, string Flag, string? BlockedRequests, int Default)[] Limits =
     [
         ("query", "maxConcurrency", "query.max-concurrency", "every query", 20),
         ("query", "maxSamples", "query.max-samples", null, 50_000_000),

@@ -14,7 +14,6 @@ internal static class LogFiles
     /// <summary>The folder that stores a log file if the manifest specifies a file name without a folder.</summary>
     public const string Folder = "/var/log/prometheus";
 
-    /// <summary>The name of the volume that is mounted at the log folder.</summary>
     public const string Volume = "query-log-file";
 
     private const int MaxFileNameBytes = 255;
@@ -34,7 +33,6 @@ internal static class LogFiles
     /// <summary>The writable paths that the container runtime provides.</summary>
     private static readonly string[] Devices = ["/dev", "/proc"];
 
-    /// <summary>Returns the path of a log file as it appears in the configuration.</summary>
     public static string GetPath(string file) => HasFolder(file) ? file : $"{Folder}/{file}";
 
     public static bool HasFolder(string file) => file.Contains('/', StringComparison.Ordinal);
@@ -46,7 +44,6 @@ internal static class LogFiles
     public static bool MayNeedVolume(SpecNode spec) =>
         !IsMounted(spec, Folder) && Files.Any(file => spec[file.Name].NonEmptyText is { } path && !HasFolder(path));
 
-    /// <summary>Returns true if the manifest mounts a volume at the folder or at one of its parents.</summary>
     public static bool IsMounted(SpecNode spec, string folder) =>
         spec["volumeMounts"]
             .Items.Concat(FindServerContainer(spec)["volumeMounts"].Items)

@@ -50,7 +50,6 @@ public static class MonitorSelection
     public static bool IsCandidate(MonitoringDocument prometheus, MonitoringDocument item) =>
         !item.DefinesCluster && !(PrometheusMode.FromKey(prometheus.Key).IsAgent && item.Kind == MonitoringKind.PrometheusRule.Name);
 
-    /// <summary>Returns the kinds that the Prometheus can select.</summary>
     public static IEnumerable<MonitoringKind> ListKinds(MonitoringDocument prometheus) =>
         MonitoringKind.InCluster.Where(kind => kind != MonitoringKind.PrometheusRule || !PrometheusMode.FromKey(prometheus.Key).IsAgent);
 
@@ -66,12 +65,9 @@ public static class MonitorSelection
             return null;
         }
 
-        return
-            candidate
-                .Spec["endpoints"]
-                .Items.SelectMany((endpoint, index) => ListFileFields(endpoint).Select(file => $"endpoints[{index}].{file}"))
-                .FirstOrDefault()
-                is { } fieldPath
+        var endpoints = candidate.Spec["endpoints"].Items;
+        var fileFields = endpoints.SelectMany((endpoint, index) => ListFileFields(endpoint).Select(file => $"endpoints[{index}].{file}"));
+        return fileFields.FirstOrDefault() is { } fieldPath
             ? $"{fieldPath} cannot refer to a file in the Prometheus container, because arbitraryFSAccessThroughSMs.deny is true. "
                 + "Use a Secret instead"
             : null;

@@ -71,9 +71,6 @@ internal sealed class MonitorValidator(FindingList findings)
         }
     }
 
-    /// <summary>
-    /// Validates the prober URL of a Probe. The URL must consist of a host and port, because the scheme is a separate field.
-    /// </summary>
     public void CheckProber(YamlMapping spec)
     {
         if ((spec["prober"] as YamlMapping)?["url"] is YamlScalar { Text: var url } node && url.Contains("://", StringComparison.Ordinal))

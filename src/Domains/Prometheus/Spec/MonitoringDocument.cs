@@ -28,20 +28,18 @@ public sealed record MonitoringDocument(
     /// <summary>The <c>$(NAME)</c> references of a monitor in Git.</summary>
     public ValueList<LocatedValue> VariableReferences { get; init; } = [];
 
-    /// <summary>The locations of a PrometheusRule's expressions.</summary>
     public RuleLocations ExpressionLocations { get; init; } = RuleLocations.None;
 
-    /// <summary>True for a Prometheus or PrometheusAgent. False for monitors and rules.</summary>
     public bool DefinesCluster => Kind == MonitoringKind.Prometheus.Name || Kind == MonitoringKind.PrometheusAgent.Name;
 
     /// <summary>
     /// The StatefulSet names of the first two shards. Further shards follow the naming pattern of the second shard, with a different
     /// number.
     /// </summary>
-    public override IEnumerable<string> SetNames =>
-        DefinesCluster
-            ? Enumerable.Range(0, Spec["shards"].WholeNumber > 1 ? 2 : 1).Select(shard => ShardNames.GetStatefulSetName(Key, shard))
-            : [];
+    public override IEnumerable<string> SetNames => DefinesCluster ? ListFirstSetNames() : [];
+
+    private IEnumerable<string> ListFirstSetNames() =>
+        Enumerable.Range(0, Spec["shards"].WholeNumber > 1 ? 2 : 1).Select(shard => ShardNames.GetStatefulSetName(Key, shard));
 
     public override string ObjectName => DefinesCluster ? ShardNames.GetStatefulSetName(Key, 0) : Key.Name;
 

@@ -3,10 +3,6 @@ using GitOpsOperator.Specs.Kubernetes;
 
 namespace GitOpsOperator.Domains.Prometheus.Spec;
 
-/// <summary>
-/// Loads the schema of all prometheus-operator kinds from <c>fields.txt</c>. This schema extends the schema of the built-in Kubernetes
-/// types.
-/// </summary>
 internal static partial class MonitoringFieldTable
 {
     private static readonly Lazy<FieldTable> LazyTable = new(() =>

@@ -70,9 +70,6 @@ public sealed class MonitoringKind : DocumentKind
     public static readonly MonitoringKind PrometheusRule = new("PrometheusRule", "v1", "groups[].partial_response_strategy");
     public static readonly MonitoringKind ScrapeConfig = new("ScrapeConfig", "v1alpha1");
 
-    /// <summary>
-    /// All supported kinds. Prometheus and PrometheusAgent come first, followed by the kinds of resources that they select.
-    /// </summary>
     public static readonly ImmutableArray<DocumentKind> All =
     [
         Prometheus,
@@ -102,7 +99,6 @@ public sealed class MonitoringKind : DocumentKind
             ? [new(ApiGroup, ["Alertmanager", "AlertmanagerConfig", "ThanosRuler"], "prometheus-operator", "keep using that operator")]
             : [];
 
-    /// <inheritdoc/>
     public override ImmutableArray<string> HelmCharts => ["kube-prometheus-stack"];
 
     public override ImmutableArray<string> KindsOfGroup => UpstreamKinds.PrometheusOperator;
@@ -127,9 +123,6 @@ public sealed class MonitoringKind : DocumentKind
 
     public override ProjectedKind? Projected => this == Prometheus ? new(Domain, "ManagedPrometheus", "managedprometheuses") : null;
 
-    /// <summary>
-    /// True for Prometheus and PrometheusAgent. False for monitors and rules, which belong to the Prometheus that selects them.
-    /// </summary>
     public override bool DefinesCluster => this == Prometheus || this == PrometheusAgent;
 
     public override string SummaryNoun =>
@@ -211,7 +204,6 @@ public sealed class MonitoringKind : DocumentKind
         };
     }
 
-    /// <inheritdoc/>
     public override IEnumerable<Finding> ValidateAcrossManifests(
         ClusterDocument document,
         IReadOnlyCollection<ClusterDocument> manifests

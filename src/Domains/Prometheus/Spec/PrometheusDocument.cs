@@ -6,7 +6,6 @@ namespace GitOpsOperator.Domains.Prometheus.Spec;
 /// A Prometheus manifest together with all resources that the Prometheus could select. <see cref="MonitorSelection"/> determines which
 /// resources are actually selected.
 /// </summary>
-/// <param name="Prometheus">The Prometheus or PrometheusAgent manifest.</param>
 /// <param name="Objects">All monitors, Probes, ScrapeConfigs and rules in the same repository, sorted by key.</param>
 public sealed record PrometheusDocument(
     ClusterKey Key,
@@ -56,7 +55,6 @@ public sealed record PrometheusDocument(
     /// </summary>
     public UnreadFiles Unread { get; init; } = UnreadFiles.None;
 
-    /// <inheritdoc/>
     public override ClusterDocument WithLastKnownGood(ClusterDocument before)
     {
         var objects = Unread.KeepLastKnownGood(Objects, ((PrometheusDocument)before).Objects, BrokenObjects);
@@ -70,7 +68,6 @@ public sealed record PrometheusDocument(
             };
     }
 
-    /// <inheritdoc/>
     public override ClusterDocument ShareFieldsWith(ClusterDocument before)
     {
         var currentFields = Fields;

@@ -12,7 +12,6 @@ public sealed record PrometheusMode(string Prefix, string Application, string Go
     public static readonly PrometheusMode Server = new("prometheus", "prometheus", "prometheus-operated");
     public static readonly PrometheusMode Agent = new("prom-agent", "prometheus-agent", "prometheus-agent-operated");
 
-    /// <summary>The first release that supports agent mode.</summary>
     public static readonly PrometheusVersion AgentSince = PrometheusVersion.Parse("2.32.0");
 
     public bool IsAgent => this == Agent;

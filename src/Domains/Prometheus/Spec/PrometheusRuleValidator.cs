@@ -8,7 +8,6 @@ namespace GitOpsOperator.Domains.Prometheus.Spec;
 /// </summary>
 internal sealed class PrometheusRuleValidator(FindingList findings)
 {
-    /// <summary>The fields that are valid only in alerting rules.</summary>
     private static readonly string[] AlertOnlyFields = ["annotations", "for", "keep_firing_for"];
 
     private const string ReservedLabels = "gitops_operator_";

@@ -60,14 +60,12 @@ internal static partial class PrometheusValidator
     private static void CheckRetentionPercentage(Fields spec, SpecNode parsedSpec)
     {
         const string Field = "retentionPercentage";
+        var isSupported = PrometheusVersion.TryParse(parsedSpec["version"].Text, out var version) && version >= FirstWithPercentage;
         if (parsedSpec[Field] is { Exists: true, Quantity: not (>= 0 and <= 100) })
         {
             spec.AddError(Field, "invalid percentage. Specify a number from 0 to 100, without a percent sign", DocumentRules.FieldValue);
         }
-        else if (
-            parsedSpec[Field].Quantity > 0
-            && !(PrometheusVersion.TryParse(parsedSpec["version"].Text, out var version) && version >= FirstWithPercentage)
-        )
+        else if (parsedSpec[Field].Quantity > 0 && !isSupported)
         {
             spec.Warn(
                 Field,
@@ -178,10 +176,8 @@ internal static partial class PrometheusValidator
 
     private static void CheckVersion(Fields spec, SpecNode parsedSpec)
     {
-        if (
-            parsedSpec["version"].NonEmptyText is { } text
-            && !(PrometheusVersion.TryParse(text, out var version) && version.Major is 2 or 3)
-        )
+        var isSupported = PrometheusVersion.TryParse(parsedSpec["version"].Text, out var release) && release.Major is 2 or 3;
+        if (!isSupported && parsedSpec["version"].NonEmptyText is { } text)
         {
             spec.AddError(
                 "version",
@@ -190,13 +186,10 @@ internal static partial class PrometheusValidator
             );
         }
 
-        if (PrometheusVersion.TryParse(parsedSpec["version"].Text, out var release) && release.Major == 2)
+        if (release.Major == 2)
         {
-            foreach (
-                var label in parsedSpec["externalLabels"]
-                    .SortedFields.Select(entry => entry.Key)
-                    .Where(name => !LegacyLabel().IsMatch(name))
-            )
+            var labels = parsedSpec["externalLabels"].SortedFields.Select(entry => entry.Key);
+            foreach (var label in labels.Where(name => !LegacyLabel().IsMatch(name)))
             {
                 spec.AddError(
                     "externalLabels",
@@ -210,8 +203,7 @@ internal static partial class PrometheusValidator
                 spec.Warn(
                     "enforcedNamespaceLabel",
                     $"{DisplayText.Quote(enforcedLabel)} is not a valid label name in Prometheus 2, so monitors and rules will "
-                        + $"be skipped. Use only "
-                        + "letters, digits and underscores",
+                        + "be skipped. Use only letters, digits and underscores",
                     PrometheusValidationRules.RefusedByPrometheus
                 );
             }

@@ -11,7 +11,6 @@ namespace GitOpsOperator.Domains.Prometheus.Spec;
 /// </summary>
 internal static partial class ShardNames
 {
-    /// <summary>Returns the name of a shard's StatefulSet. The name of the first shard has no number.</summary>
     public static string GetStatefulSetName(ClusterKey cluster, int shard)
     {
         var baseName = $"{PrometheusMode.FromKey(cluster).Prefix}-{cluster.Name}";

@@ -45,11 +45,8 @@ public sealed partial class UnsupportedFields(IEnumerable<string> fields)
     public bool Contains(string path)
     {
         var pattern = Index().Replace(path, "[]");
-        return Paths.Contains(pattern)
-            || (
-                pattern.EndsWith(Optional, StringComparison.Ordinal)
-                && !PathsHonoringOptional.Any(prefix => pattern.StartsWith(prefix, StringComparison.Ordinal))
-            );
+        var honorsOptional = PathsHonoringOptional.Any(prefix => pattern.StartsWith(prefix, StringComparison.Ordinal));
+        return Paths.Contains(pattern) || (pattern.EndsWith(Optional, StringComparison.Ordinal) && !honorsOptional);
     }
 
     /// <summary>Returns the message for a field that has no effect, or null if the field is supported.</summary>

@@ -59,7 +59,7 @@ public sealed record ZoneShards(ImmutableArray<string> Zones, long PerZone)
         }
 
         return shards % zones.Length != 0
-            ? $"cannot divide {shards} {(shards == 1 ? "shard" : "shards")} evenly among {zones.Length} zones. Some targets would be "
+            ? $"cannot divide {Plural.Format(shards, "shard")} evenly among {zones.Length} zones. Some targets would be "
                 + $"missed or scraped twice. Set spec.shards to a multiple of {zones.Length}"
             : null;
     }
@@ -71,7 +71,6 @@ public sealed record ZoneShards(ImmutableArray<string> Zones, long PerZone)
     /// </summary>
     public string GetZone(int shard) => Zones[shard % Zones.Length];
 
-    /// <summary>Returns the index of a shard within its zone.</summary>
     public int GetIndexInZone(int shard) => shard / Zones.Length;
 
     private static ImmutableArray<string> GetZones(SpecNode spec) => [.. spec["shardingStrategy"]["topology"]["values"].Texts];

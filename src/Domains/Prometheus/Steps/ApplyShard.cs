@@ -12,10 +12,8 @@ public static partial class PrometheusStep
         /// <summary>Whether the manifest keeps the volumes of removed replicas.</summary>
         public bool KeepsVolumes { get; init; }
 
-        /// <inheritdoc/>
         protected override string WorkloadNoun => "the shard";
 
-        /// <inheritdoc/>
         protected override ClientImpact DescribeImpact(ServersLive before)
         {
             var isAgent = ((PrometheusLive)before).Names.Mode.IsAgent;

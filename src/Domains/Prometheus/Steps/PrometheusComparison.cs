@@ -5,7 +5,6 @@ using GitOpsOperator.Reconcile.Approvals;
 namespace GitOpsOperator.Domains.Prometheus.Steps;
 
 /// <summary>Compares the desired and observed state of one Prometheus. This class has no side effects.</summary>
-/// <param name="hashes">The functions that hash rendered objects.</param>
 public sealed class PrometheusComparison(PrometheusDesired desired, PrometheusLive live, PrometheusHashes hashes) : ServerComparison
 {
     public override PrometheusDesired Desired { get; } = desired.WithMountsFor(live);

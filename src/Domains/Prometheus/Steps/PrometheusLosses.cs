@@ -1,8 +1,8 @@
 using GitOpsOperator.Domains.Prometheus.Live;
 using GitOpsOperator.Domains.Prometheus.Rendering;
 using GitOpsOperator.Domains.Prometheus.Spec;
-using GitOpsOperator.Reconcile.Approvals;
 using GitOpsOperator.Monitoring.Access;
+using GitOpsOperator.Reconcile.Approvals;
 
 namespace GitOpsOperator.Domains.Prometheus.Steps;
 
@@ -82,10 +82,6 @@ internal static class PrometheusLosses
         return bytes > 0 ? $"would lose about {FormatSize(bytes)}" : "would not lose any data yet";
     }
 
-    /// <summary>
-    /// Returns the current retention of a shard, as reported by its processes. If no process reports a retention, the value comes from the
-    /// StatefulSet's flags. If the flags set no retention either, the value that the operator recorded is used.
-    /// </summary>
     private static (string Name, Retention Retention, HistoryLive? History)[] ListRetentions(PrometheusComparison context, ShardLive shard)
     {
         var reportedRetentions = shard
@@ -200,17 +196,14 @@ internal static class PrometheusLosses
                 .ToList();
             if (removedOrdinals.Count > 0)
             {
-                var hasClaims = shard.Set.Claim is not null;
+                var cause = shard.Set.Claim is null
+                    ? "the replicas have no persistent volumes"
+                    : "persistentVolumeClaimRetentionPolicy.whenScaled is Delete";
                 var names = string.Join(", ", removedOrdinals.Select(ordinal => context.Names.GetPodName(shard.Index, ordinal)));
                 yield return new(
                     $"replicas of {context.Names.GetShardName(shard.Index)} {context.Desired.Replicas}",
                     "more",
-                    $"scaling down deletes the data on {names}, because "
-                        + (
-                            hasClaims
-                                ? "persistentVolumeClaimRetentionPolicy.whenScaled is Delete"
-                                : "the replicas have no persistent volumes"
-                        )
+                    $"scaling down deletes the data on {names}, because {cause}"
                 );
             }
         }

@@ -8,10 +8,8 @@ namespace GitOpsOperator.Domains.Prometheus.Steps;
 /// <summary>Predicts how a Prometheus responds to each step if no failures occur.</summary>
 public sealed class PrometheusModel(PrometheusDesired desired, PrometheusHashes hashes) : ServerModel<PrometheusLive>
 {
-    /// <inheritdoc/>
     public override PrometheusComparison Compare(ServersLive live) => new(desired, (PrometheusLive)live, hashes);
 
-    /// <inheritdoc/>
     public override PrometheusLive SimulatePublish(ServersLive live, ServerStep.Publish step)
     {
         var before = (PrometheusLive)live;
@@ -42,11 +40,9 @@ public sealed class PrometheusModel(PrometheusDesired desired, PrometheusHashes 
         };
     }
 
-    /// <inheritdoc/>
     public override PrometheusLive WithNextGeneration(ServersLive live, string target) =>
         RevertedObject.WithGeneration((PrometheusLive)live, target, NextGeneration);
 
-    /// <inheritdoc/>
     protected override PrometheusProcess SimulateStatus(ServersLive live, ShardLive shard, ReplicaLive replica) =>
         new(
             PrometheusRendering.GetVersion(desired).ToString(),
@@ -105,18 +101,7 @@ public sealed class PrometheusModel(PrometheusDesired desired, PrometheusHashes 
                 {
                     ConfigurationDigest = files.Shards[index].Digest,
                     ConfigurationGeneration = GetNextGeneration(live),
-                    AdditionalFiles =
-                    [
-                        .. files
-                            .GetJobs(index)
-                            .Select(
-                                (jobs, jobIndex) =>
-                                    shard.AdditionalFiles.ElementAtOrDefault(jobIndex) is { } published
-                                    && !step.NeedsWrite(published.Digest, jobs.Digest)
-                                        ? published
-                                        : new AdditionalFilesLive(jobs.Digest, GetNextGeneration(live))
-                            ),
-                    ],
+                    AdditionalFiles = [.. SimulateJobFiles(shard, files.GetJobs(index), step, GetNextGeneration(live))],
                     Replicas = [.. shard.Replicas.Select(replica => replica with { CreatedAfterFiles = false })],
                 }
         );
@@ -126,6 +111,19 @@ public sealed class PrometheusModel(PrometheusDesired desired, PrometheusHashes 
     /// unchanged.
     /// </summary>
     private static string? GetNextGeneration(PrometheusLive live) => live.Confirmed is null ? null : NextGeneration;
+
+    private static IEnumerable<AdditionalFilesLive> SimulateJobFiles(
+        ShardLive shard,
+        ImmutableArray<MarkedJobs> jobs,
+        ServerStep.Publish step,
+        string? generation
+    ) =>
+        jobs.Select(
+            (file, index) =>
+                shard.AdditionalFiles.ElementAtOrDefault(index) is { } published && !step.NeedsWrite(published.Digest, file.Digest)
+                    ? published
+                    : new AdditionalFilesLive(file.Digest, generation)
+        );
 
     private static int CountScrapingShards(PrometheusLive live, ShardLive shard) =>
         live.KnownFiles.Select(files => files.Shards.ElementAtOrDefault(shard.Index))

@@ -7,21 +7,16 @@ using k8s.Models;
 
 namespace GitOpsOperator.Domains.Prometheus.Steps;
 
-/// <summary>Provides the Kubernetes objects that the steps of a plan write for one Prometheus.</summary>
 /// <param name="desired">The desired state, in which the pods mount all required configuration and rule files.</param>
 internal sealed class PrometheusObjects(PrometheusDesired desired, PrometheusLive live, ProcessOutput output) : ServerRendering
 {
-    /// <inheritdoc/>
     public override V1Service GoverningService => PrometheusRendering.RenderGoverningService(desired, live.ServiceHash);
 
-    /// <inheritdoc/>
     public override Workload CreateWorkload(int shard) => PrometheusRendering.CreateWorkload(desired, shard);
 
-    /// <inheritdoc/>
     public override IEnumerable<V1Secret> RenderStateSecrets(ServersLive live, Func<string, V1Secret?> findSecret) =>
         ChunkedSecret.SplitEntry(PrometheusRendering.RenderConfirmed(desired, (PrometheusLive)live), ConfirmedFiles.FilesKey, findSecret);
 
-    /// <inheritdoc/>
     protected override IKubernetesObject<V1ObjectMeta>? RenderOriginalFiles(string target, string? generation) =>
         RevertedObject.Render(desired, live, target, generation);
 
@@ -48,7 +43,6 @@ internal sealed class PrometheusObjects(PrometheusDesired desired, PrometheusLiv
         }
     }
 
-    /// <inheritdoc/>
     public override string MaskSecrets(string message, int shard) => output.Mask(message, live, shard);
 
     /// <summary>

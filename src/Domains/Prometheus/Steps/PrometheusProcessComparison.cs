@@ -11,10 +11,10 @@ public sealed class PrometheusProcessComparison(PrometheusComparison context) : 
     public ImmutableSortedDictionary<string, ReplicaReportedDigest> ReportedDigests =>
         context
             .Pods.CurrentReplicas.Select(entry =>
-                (Name: context.GetPodName(entry.Shard, entry.Replica), Shows: FindReportedDigest(entry.Shard, entry.Replica))
+                (Name: context.GetPodName(entry.Shard, entry.Replica), Digest: FindReportedDigest(entry.Shard, entry.Replica))
             )
-            .Where(entry => entry.Shows is not null)
-            .ToImmutableSortedDictionary(entry => entry.Name, entry => entry.Shows!, StringComparer.Ordinal);
+            .Where(entry => entry.Digest is not null)
+            .ToImmutableSortedDictionary(entry => entry.Name, entry => entry.Digest!, StringComparer.Ordinal);
 
     public override bool RunsPublished(ShardLive shard, ReplicaLive replica) =>
         replica.GetProcess() is { ReloadSucceeded: true, Ready: true } server

@@ -35,6 +35,9 @@ public static partial class PrometheusStep
         }
 
         public override ServersLive ApplyTo(ServersLive live, ServerModel model) =>
-            (PrometheusLive)live is var before ? before with { OtherMode = before.OtherMode.Remove(Other) } : live;
+            (PrometheusLive)live with
+            {
+                OtherMode = live.OtherMode.Remove(Other),
+            };
     }
 }

@@ -12,7 +12,6 @@ public static partial class PrometheusStep
         /// <summary>Whether the replica is a DaemonSet agent. The agents on other nodes do not share its targets.</summary>
         public bool OnEachNode { get; init; }
 
-        /// <inheritdoc/>
         protected override string DescribeImpact(ServersLive before)
         {
             if (OnEachNode)
@@ -36,7 +35,6 @@ public static partial class PrometheusStep
             return peerState == Availability.Serving ? $"{gap}, but this replica's data will have a gap" : gap;
         }
 
-        /// <inheritdoc/>
         protected override RiskClass GetRisk(ServersLive before)
         {
             if (LosesHistory(before))

@@ -1,4 +1,5 @@
 using GitOpsOperator.Domains.Prometheus.Spec;
+using GitOpsOperator.Monitoring.Spec;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.Spec;
 

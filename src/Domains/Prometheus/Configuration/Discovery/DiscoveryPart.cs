@@ -3,15 +3,12 @@ using GitOpsOperator.Specs.Kubernetes;
 
 namespace GitOpsOperator.Domains.Prometheus.Configuration.Discovery;
 
-/// <summary>A service discovery entry that is being rendered.</summary>
 /// <param name="Namespace">The namespace of the Secrets that the entry refers to.</param>
 /// <param name="Source">The entry in the manifest.</param>
 internal sealed record DiscoveryEntry(ConfigMapping Rendered, RenderingContext Context, string Namespace, SpecNode Source);
 
-/// <summary>Renders one field or a group of related fields.</summary>
 internal delegate void DiscoveryPart(DiscoveryEntry entry);
 
-/// <summary>Provides the building blocks for service discovery definitions.</summary>
 internal static class DiscoveryBuilders
 {
     public static readonly DiscoveryPart BasicAuth = entry =>
@@ -28,7 +25,6 @@ internal static class DiscoveryBuilders
     public static readonly DiscoveryPart EnableHttp2 = CopyField("enableHTTP2", VersionGates.EnableHttp2);
     public static readonly DiscoveryPart Filters = AddFilters;
 
-    /// <summary>Renders the access key and the secret key if both are specified.</summary>
     public static readonly DiscoveryPart AccessKeys = entry =>
     {
         if (entry.Source["accessKey"].Exists && entry.Source["secretKey"].Exists)
@@ -38,13 +34,11 @@ internal static class DiscoveryBuilders
         }
     };
 
-    /// <summary>Copies a field if the manifest sets it.</summary>
     public static DiscoveryPart CopyField(string field, string key) => entry => entry.Rendered.Copy(key, entry.Source[field]);
 
     public static DiscoveryPart CopyField(string field, VersionGate gate) =>
         entry => entry.Rendered.Copy(entry.Context, gate, entry.Source[field]);
 
-    /// <summary>Renders a required field, even if the manifest does not set it.</summary>
     public static DiscoveryPart CopyRequired(string field, string key) =>
         entry => entry.Rendered.Add(key, CopiedFields.Copy(entry.Source[field]));
 
@@ -61,9 +55,6 @@ internal static class DiscoveryBuilders
     public static DiscoveryPart CopyNonEmpty(string field, VersionGate gate) =>
         entry => entry.Rendered.CopyNonEmpty(entry.Context, gate, entry.Source[field]);
 
-    /// <summary>
-    /// Renders a Secret value that the service discovery requires. If the value is missing, the configuration is rejected.
-    /// </summary>
     public static DiscoveryPart CopyRequiredSecret(string field, string key) =>
         entry =>
         {
@@ -86,7 +77,6 @@ internal static class DiscoveryBuilders
     public static DiscoveryPart CopySecret(string field, string key) =>
         entry => entry.Rendered.Add(key, entry.Context.ReadSecret(entry.Namespace, entry.Source[field]) ?? "");
 
-    /// <summary>Renders a setting only for the given Prometheus release or later.</summary>
     /// <param name="fields">
     /// The manifest fields that make up the setting. If Prometheus is older, the operator warns about each of these fields that the
     /// manifest sets.

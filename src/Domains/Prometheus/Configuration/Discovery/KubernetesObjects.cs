@@ -1,8 +1,8 @@
+using GitOpsOperator.Specs.Kubernetes;
 using static GitOpsOperator.Domains.Prometheus.Configuration.Discovery.DiscoveryBuilders;
 
 namespace GitOpsOperator.Domains.Prometheus.Configuration.Discovery;
 
-/// <summary>Defines the service discovery for objects in the local or a remote Kubernetes cluster.</summary>
 internal static class KubernetesObjects
 {
     public static readonly ServiceDiscovery Discovery = new(
@@ -45,21 +45,16 @@ internal static class KubernetesObjects
     {
         if (entry.Source["selectors"].Count > 0 && entry.Context.CheckSupport(VersionGates.Discovery.Selectors))
         {
-            entry.Rendered.Add(
-                "selectors",
-                new ConfigSequence(
-                    entry
-                        .Source["selectors"]
-                        .Items.Select(selector =>
-                        {
-                            var rendered = new ConfigMapping { { "role", CopiedFields.ToLower(selector["role"].Text ?? "") } };
-                            rendered.Copy("label", selector["label"]);
-                            rendered.Copy("field", selector["field"]);
-                            return rendered;
-                        })
-                )
-            );
+            entry.Rendered.Add("selectors", new ConfigSequence(entry.Source["selectors"].Items.Select(RenderSelector)));
         }
+    }
+
+    private static ConfigMapping RenderSelector(SpecNode selector)
+    {
+        var rendered = new ConfigMapping { { "role", CopiedFields.ToLower(selector["role"].Text ?? "") } };
+        rendered.Copy("label", selector["label"]);
+        rendered.Copy("field", selector["field"]);
+        return rendered;
     }
 
     private static void AddAttachedMetadata(DiscoveryEntry entry)

@@ -2,7 +2,6 @@ using static GitOpsOperator.Domains.Prometheus.Configuration.Discovery.Discovery
 
 namespace GitOpsOperator.Domains.Prometheus.Configuration.Discovery;
 
-/// <summary>Defines the service discoveries for service registries and workload schedulers.</summary>
 internal static class RegistryDiscoveries
 {
     public static readonly ServiceDiscovery Consul = new(

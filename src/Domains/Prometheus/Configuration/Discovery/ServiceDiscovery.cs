@@ -1,3 +1,4 @@
+using GitOpsOperator.Specs.Kubernetes;
 using static GitOpsOperator.Domains.Prometheus.Configuration.Discovery.DiscoveryBuilders;
 
 namespace GitOpsOperator.Domains.Prometheus.Configuration.Discovery;
@@ -42,21 +43,18 @@ internal sealed record ServiceDiscovery(string Field, string Key, params Immutab
         var entries = scrapeConfig.Spec[Field];
         if (entries.Count > 0)
         {
-            job.Add(
-                Key,
-                new ConfigSequence(
-                    entries.Items.Select(source =>
-                    {
-                        var entry = new DiscoveryEntry(new(), context, scrapeConfig.Namespace, source);
-                        foreach (var part in Parts)
-                        {
-                            part(entry);
-                        }
+            job.Add(Key, new ConfigSequence(entries.Items.Select(RenderEntry)));
+        }
 
-                        return entry.Rendered;
-                    })
-                )
-            );
+        ConfigMapping RenderEntry(SpecNode source)
+        {
+            var entry = new DiscoveryEntry(new(), context, scrapeConfig.Namespace, source);
+            foreach (var part in Parts)
+            {
+                part(entry);
+            }
+
+            return entry.Rendered;
         }
     }
 

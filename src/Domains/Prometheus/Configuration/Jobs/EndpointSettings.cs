@@ -2,7 +2,6 @@ using GitOpsOperator.Specs.Kubernetes;
 
 namespace GitOpsOperator.Domains.Prometheus.Configuration;
 
-/// <summary>Renders the endpoint settings that ServiceMonitors and PodMonitors share.</summary>
 internal static class EndpointSettings
 {
     public static void AddRequestSettings(ConfigMapping job, SpecNode endpoint)
@@ -22,7 +21,6 @@ internal static class EndpointSettings
         job.AddBodySizeLimit(context, monitor["bodySizeLimit"]);
     }
 
-    /// <summary>Returns a relabeling rule that keeps only targets with the given container port name or number.</summary>
     public static IEnumerable<ConfigNode> RenderPortFilter(SpecNode port)
     {
         if (port.NonEmptyText is { } name)

@@ -15,10 +15,8 @@ namespace GitOpsOperator.Domains.Prometheus.Configuration;
 /// </summary>
 public static class JobFiles
 {
-    /// <summary>The folder in which a pod mounts the job files.</summary>
     public const string Folder = "/etc/prometheus/jobs";
 
-    /// <summary>Maps each job file to the scrape jobs that it contains.</summary>
     private static readonly ConditionalWeakTable<MarkedJobs, JobText[]> JobsByFile = [];
 
     /// <summary>
@@ -47,26 +45,18 @@ public static class JobFiles
             var files = texts.ToLookup(job => (int)(job.MonitorHash % (uint)count));
             if (Enumerable.Range(0, count).All(index => files[index].Sum(job => (long)job.Bytes) <= PrometheusLimits.ConfigurationBytes))
             {
-                return
-                [
-                    .. Enumerable
-                        .Range(0, count)
-                        .Select(index =>
-                            before.Length == count
-                            && JobsByFile.TryGetValue(before[index], out var oldJobs)
-                            && oldJobs.SequenceEqual(files[index])
-                                ? before[index]
-                                : CreateMarkedFile(index, [.. files[index]])
-                        ),
-                ];
+                return [.. Enumerable.Range(0, count).Select(index => ReuseOrCreate(index, count, files[index]))];
             }
         }
 
         return [];
+
+        MarkedJobs ReuseOrCreate(int index, int fileCount, IEnumerable<JobText> fileJobs) =>
+            before.Length == fileCount && JobsByFile.TryGetValue(before[index], out var oldJobs) && oldJobs.SequenceEqual(fileJobs)
+                ? before[index]
+                : CreateMarkedFile(index, [.. fileJobs]);
     }
 
-    /// <summary>Returns the content of a job file for one shard.</summary>
-    /// <param name="spec">The Prometheus spec.</param>
     /// <param name="generation">The generation marker that identifies this rewrite of the file, or null for the first write.</param>
     public static string Write(MarkedJobs jobs, int index, int shard, SpecNode spec, string? generation) =>
         ShardConfiguration.ExpandForShard(

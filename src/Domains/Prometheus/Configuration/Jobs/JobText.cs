@@ -43,7 +43,6 @@ internal sealed class JobText
 
     /// <summary>Returns the configuration text for the first shard, with the given jobs appended.</summary>
     /// <param name="baseConfig">The configuration without its jobs.</param>
-    /// <param name="spec">The Prometheus spec.</param>
     public static string RenderConfiguration(ConfigMapping baseConfig, IEnumerable<ConfigNode> jobs, SpecNode spec)
     {
         var text = new StringBuilder(ShardConfiguration.RenderText(baseConfig, 0, spec)).Append(SectionKey).Append(":\n");
@@ -55,10 +54,7 @@ internal sealed class JobText
         return text.ToString();
     }
 
-    /// <summary>
-    /// Returns strings that uniquely identify the result of <see cref="RenderConfiguration"/>. Computing these strings does not require building the full
-    /// configuration text.
-    /// </summary>
+    /// <summary>Identifies the result of <see cref="RenderConfiguration"/> without building the full text.</summary>
     public static IEnumerable<string> GetCacheKey(ConfigMapping baseConfig, IEnumerable<ConfigNode> jobs, SpecNode spec) =>
         jobs.Select(job => Render(job).RenderForFirstShard(spec).Digest).Prepend(ShardConfiguration.RenderText(baseConfig, 0, spec));
 

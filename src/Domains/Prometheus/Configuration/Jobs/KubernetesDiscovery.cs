@@ -2,7 +2,6 @@ using GitOpsOperator.Specs.Kubernetes;
 
 namespace GitOpsOperator.Domains.Prometheus.Configuration;
 
-/// <summary>Renders the <c>kubernetes_sd_configs</c> of a monitor.</summary>
 internal static class KubernetesDiscovery
 {
     public const string EndpointSlice = "endpointslice";
@@ -26,11 +25,10 @@ internal static class KubernetesDiscovery
             : Endpoints;
     }
 
-    /// <summary>Returns the prefix of the meta labels that describe an endpoint.</summary>
     public static string GetEndpointLabelPrefix(string role) => $"__meta_kubernetes_{(role == EndpointSlice ? EndpointSlice : "endpoint")}";
 
     /// <param name="monitorNamespace">The monitor's namespace. By default, Prometheus discovers targets in this namespace.</param>
-    /// <param name="secretNamespace">The namespace of the Secrets that the discovery refers to, or null to use the monitor's namespace.</param>
+    /// <param name="secretNamespace">The namespace of the discovery's Secrets, or null to use the monitor's namespace.</param>
     public static ConfigMapping Render(
         RenderingContext context,
         string role,

@@ -3,7 +3,6 @@ using GitOpsOperator.Specs.Kubernetes;
 
 namespace GitOpsOperator.Domains.Prometheus.Configuration;
 
-/// <summary>Builds the relabeling rules that rewrite and filter targets and samples.</summary>
 internal static partial class Relabeling
 {
     /// <summary>
@@ -22,7 +21,6 @@ internal static partial class Relabeling
             { "regex", "(Failed|Succeeded)" },
         };
 
-    /// <summary>Converts the relabeling rules of a manifest to the Prometheus format.</summary>
     public static ConfigSequence FromDocument(SpecNode rules) => new(rules.Items.Select(ConvertRule));
 
     public static ConfigSequence ToLabelList(params IEnumerable<string> labels) => ConfigSequence.FromTexts(labels);
@@ -94,7 +92,6 @@ internal static partial class Relabeling
     }
 
     /// <summary>Returns the name of the namespace label that is enforced for a resource, or null if no label is enforced.</summary>
-    /// <param name="spec">The Prometheus spec.</param>
     public static string? FindEnforcedLabel(SpecNode spec, string @namespace, string name, MonitorKind kind)
     {
         var isExcluded = spec["excludedFromEnforcement"]

@@ -16,7 +16,7 @@ internal sealed class RenderedJobs
     private const int MaxInstances = 32;
 
     private static readonly Lock CacheLock = new();
-    private static ImmutableList<(JobCacheKey Basis, RenderedJobs RenderJobs)> _instances = [];
+    private static ImmutableList<(JobCacheKey Key, RenderedJobs Jobs)> _instances = [];
 
     private readonly ConditionalWeakTable<MonitorObject, Entry> _entries = [];
     private readonly ConditionalWeakTable<MonitorObject, string> _errors = [];
@@ -29,12 +29,12 @@ internal sealed class RenderedJobs
         var key = new JobCacheKey(input.Namespace, input.Name, input.Spec.ToString(), input.Version, input.Options, input.IsAgent);
         lock (CacheLock)
         {
-            var entry = _instances.Find(item => item.Basis == key);
-            entry = entry.RenderJobs is null ? (key, new()) : entry;
+            var entry = _instances.Find(item => item.Key == key);
+            entry = entry.Jobs is null ? (key, new()) : entry;
 
             // Move the entry to the front, so that the least recently used entry is evicted first.
-            _instances = [entry, .. _instances.Where(item => item.Basis != key).Take(MaxInstances - 1)];
-            return entry.RenderJobs;
+            _instances = [entry, .. _instances.Where(item => item.Key != key).Take(MaxInstances - 1)];
+            return entry.Jobs;
         }
     }
 
@@ -44,10 +44,6 @@ internal sealed class RenderedJobs
     public string FindErrors(MonitorObject monitor, Func<MonitorObject, IEnumerable<string>> find) =>
         _errors.GetValue(monitor, item => string.Join("; ", find(item)));
 
-    /// <summary>
-    /// Distributes the scrape jobs across files if the jobs do not fit into one Secret. A file from the previous call is reused if the file
-    /// is still in memory and its jobs have not changed.
-    /// </summary>
     /// <inheritdoc cref="JobFiles.Distribute"/>
     public ImmutableArray<MarkedJobs> SplitIntoFiles(ConfigSequence jobs, int minCount)
     {

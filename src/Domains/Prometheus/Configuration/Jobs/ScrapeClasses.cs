@@ -2,10 +2,6 @@ using GitOpsOperator.Specs.Kubernetes;
 
 namespace GitOpsOperator.Domains.Prometheus.Configuration;
 
-/// <summary>
-/// Resolves scrape classes, which hold settings that many jobs share. A job that names no class uses the default class, if a default
-/// exists.
-/// </summary>
 internal static class ScrapeClasses
 {
     public static SpecNode Find(RenderingContext context, SpecNode monitor)

@@ -1,9 +1,8 @@
-using GitOpsOperator.Domains.Prometheus.Spec;
+using GitOpsOperator.Monitoring.Spec;
 using GitOpsOperator.Specs.Kubernetes;
 
 namespace GitOpsOperator.Domains.Prometheus.Configuration;
 
-/// <summary>Renders the settings that are common to all kinds of jobs.</summary>
 internal static class ScrapeSettings
 {
     /// <summary>The first Prometheus version that applies the global limits to jobs without limits of their own.</summary>

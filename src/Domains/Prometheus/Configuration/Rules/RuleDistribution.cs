@@ -42,21 +42,21 @@ public static class RuleDistribution
 
         foreach (var (name, text) in unassignedFiles)
         {
-            if (
-                !maps.Exists(map => map.TryAdd(name, text, map.LimitForNew))
-                && (maps.Count < mountedCount || !maps.Exists(map => map.TryAdd(name, text, PrometheusLimits.MaxRuleMapBytes)))
-            )
+            var isPlaced = maps.Exists(map => map.TryAdd(name, text, map.LimitForNew));
+            if (!isPlaced && maps.Count >= mountedCount)
+            {
+                isPlaced = maps.Exists(map => map.TryAdd(name, text, PrometheusLimits.MaxRuleMapBytes));
+            }
+
+            if (!isPlaced)
             {
                 maps.Add(new());
                 maps[^1].TryAdd(name, text, PrometheusLimits.MaxRuleMapBytes);
             }
         }
 
-        return
-        [
-            .. maps.Take(maps.FindLastIndex(map => map.Files.Count > 0) is var last and > 0 ? last + 1 : 1)
-                .Select(map => map.Files.ToImmutable()),
-        ];
+        var usedCount = Math.Max(1, maps.FindLastIndex(map => map.Files.Count > 0) + 1);
+        return [.. maps.Take(usedCount).Select(map => map.Files.ToImmutable())];
     }
 
     /// <summary>Returns the number of bytes that a file occupies in a ConfigMap.</summary>

@@ -7,7 +7,6 @@ using GitOpsOperator.Specs.Kubernetes;
 
 namespace GitOpsOperator.Domains.Prometheus.Configuration;
 
-/// <summary>Converts a PrometheusRule to a Prometheus rule file.</summary>
 public static class RuleFile
 {
     /// <summary>The name of the file that contains the digest of the other rule files in its ConfigMap.</summary>
@@ -16,7 +15,6 @@ public static class RuleFile
     /// <summary>Caches the rule file texts of each PrometheusRule, keyed by the enforced namespace label and the omitted fields.</summary>
     private static readonly ConditionalWeakTable<MonitoringDocument, ConcurrentDictionary<string, string>> Texts = [];
 
-    /// <summary>The rule group fields that only Thanos supports.</summary>
     private static readonly HashSet<string> ThanosOnlyFields = ["partial_response_strategy"];
 
     private static readonly VersionGate[] NewFields = [VersionGates.RuleGroups.Labels, VersionGates.RuleGroups.QueryOffset];
@@ -45,15 +43,8 @@ public static class RuleFile
     /// <summary>Returns the file name of a PrometheusRule, assuming that no other rule has the same file name.</summary>
     public static string GetName(ClusterKey rule) => $"{rule.Namespace}-{rule.Name}.yaml";
 
-    /// <summary>
-    /// Returns the rule file without the fields that the Prometheus version would reject. The text is cached for each manifest.
-    /// </summary>
     public static string Render(MonitoringDocument rule, PrometheusVersion version) => Render(rule, version, label: null);
 
-    /// <summary>
-    /// Returns the rule file for a specific Prometheus. If that Prometheus enforces a namespace label, the rules read only the series from
-    /// the PrometheusRule's namespace.
-    /// </summary>
     public static string Render(MonitoringDocument rule, RenderingInput input) =>
         Render(
             rule,
@@ -61,7 +52,6 @@ public static class RuleFile
             Relabeling.FindEnforcedLabel(input.Spec, rule.Key.Namespace, rule.Key.Name, MonitorKind.PrometheusRule)
         );
 
-    /// <summary>Applies the current <c>enforcedNamespaceLabel</c> setting to a last known good rule file.</summary>
     public static string EnforceNamespace(string text, ClusterKey rule, RenderingInput input)
     {
         var label = Relabeling.FindEnforcedLabel(input.Spec, rule.Namespace, rule.Name, MonitorKind.PrometheusRule);
@@ -82,7 +72,6 @@ public static class RuleFile
             .GetOrAdd($"{label} {string.Join(' ', omittedFields)}", _ => Write(rule, omittedFields, label));
     }
 
-    /// <summary>Returns the rule group fields that the PrometheusRule uses but that require a newer Prometheus version.</summary>
     public static IEnumerable<VersionGate> FindUnsupportedFields(PrometheusVersion version, MonitoringDocument rule) =>
         NewFields.Where(gate => !gate.Supports(version) && rule.Spec["groups"].Items.Any(group => group[gate.Name].Exists));
 
@@ -95,19 +84,13 @@ public static class RuleFile
 
     /// <summary>Restricts a group's rules to the series of one namespace and adds the namespace label to their output.</summary>
     private static ConfigMapping ScopeGroup(ConfigMapping group, string label, string @namespace) =>
-        group["rules"] is not ConfigSequence rules
-            ? group
-            : group.With(
-                "rules",
-                new ConfigSequence(
-                    rules
-                        .OfType<ConfigMapping>()
-                        .Select(rule =>
-                            rule.With("expr", ScopedExpression.Rewrite((rule["expr"] as ConfigScalar)?.Text ?? "", label, @namespace))
-                                .With("labels", (rule["labels"] as ConfigMapping ?? []).With(label, @namespace))
-                        )
-                )
-            );
+        group["rules"] is ConfigSequence rules
+            ? group.With("rules", new ConfigSequence(rules.OfType<ConfigMapping>().Select(rule => ScopeRule(rule, label, @namespace))))
+            : group;
+
+    private static ConfigMapping ScopeRule(ConfigMapping rule, string label, string @namespace) =>
+        rule.With("expr", ScopedExpression.Rewrite((rule["expr"] as ConfigScalar)?.Text ?? "", label, @namespace))
+            .With("labels", (rule["labels"] as ConfigMapping ?? []).With(label, @namespace));
 
     /// <summary>Distributes rule files across ConfigMaps and adds a digest marker to each ConfigMap.</summary>
     /// <inheritdoc cref="RuleDistribution.Distribute"/>

@@ -52,23 +52,15 @@ internal sealed partial class ScopedExpression
         while (_position < _text.Length)
         {
             var letter = _text[_position];
-            if (char.IsWhiteSpace(letter) || letter == '#')
+            var (kind, end) = PromqlTokenizer.Read(_text, _position);
+            if (kind == PromqlToken.Blank)
             {
-                CopyUpTo(FindBlankEnd(_position));
+                CopyUpTo(end);
             }
-            else if (letter is '"' or '\'' or '`')
+            else if (kind == PromqlToken.Word)
             {
-                CopyUpTo(FindStringEnd(_position));
-                isAfterOperand = true;
-            }
-            else if (NumberRegex().Match(_text, _position) is { Success: true } number)
-            {
-                CopyUpTo(number.Index + number.Length);
-                isAfterOperand = true;
-            }
-            else if (WordRegex().Match(_text, _position) is { Success: true } word)
-            {
-                isAfterOperand = isAfterOperand ? CopyKeyword(word.Value) : RewriteOperand(word.Value);
+                var word = _text[_position..end];
+                isAfterOperand = isAfterOperand ? CopyKeyword(word) : RewriteOperand(word);
             }
             else if (letter == '{')
             {
@@ -81,8 +73,8 @@ internal sealed partial class ScopedExpression
             }
             else
             {
-                CopyUpTo(_position + 1);
-                isAfterOperand = letter == ')';
+                CopyUpTo(end);
+                isAfterOperand = kind != PromqlToken.Symbol || letter == ')';
             }
         }
 
@@ -102,7 +94,7 @@ internal sealed partial class ScopedExpression
         var end = _position + word.Length;
         var next = FindBlankEnd(end);
         var isCalled = next < _text.Length && _text[next] == '(';
-        var nextWord = WordRegex().Match(_text, next).Value.ToLowerInvariant();
+        var nextWord = _text[next..FindTokenEnd(next)].ToLowerInvariant();
         CopyUpTo(end);
         if (isCalled || BareModifiers.Contains(word) || nextWord is "by" or "without")
         {
@@ -128,7 +120,6 @@ internal sealed partial class ScopedExpression
         return true;
     }
 
-    /// <summary>Copies the parenthesized arguments of a modifier unchanged.</summary>
     private void CopyModifierArguments(string word)
     {
         var next = FindBlankEnd(_position);
@@ -183,10 +174,9 @@ internal sealed partial class ScopedExpression
         _position = end;
     }
 
-    /// <summary>Returns the position after any whitespace and comments.</summary>
     private int FindBlankEnd(int start)
     {
-        while (start < _text.Length && (char.IsWhiteSpace(_text[start]) || _text[start] == '#'))
+        while (start < _text.Length && PromqlTokenizer.Read(_text, start).Kind == PromqlToken.Blank)
         {
             start = FindTokenEnd(start);
         }
@@ -194,29 +184,7 @@ internal sealed partial class ScopedExpression
         return start;
     }
 
-    /// <summary>Returns the position after a string literal or comment. For any other character, returns the next position.</summary>
-    private int FindTokenEnd(int start) =>
-        _text[start] switch
-        {
-            '"' or '\'' or '`' => FindStringEnd(start),
-            '#' => FindCommentEnd(start),
-            _ => start + 1,
-        };
-
-    /// <summary>Returns the end of a comment. PromQL ends a comment at a carriage return as well as at a line feed.</summary>
-    private int FindCommentEnd(int start) =>
-        _text.AsSpan(start).IndexOfAny('\r', '\n') is >= 0 and var length ? start + length : _text.Length;
-
-    private int FindStringEnd(int start)
-    {
-        var end = start + 1;
-        while (end < _text.Length && _text[end] != _text[start])
-        {
-            end += _text[end] == '\\' && _text[start] != '`' ? 2 : 1;
-        }
-
-        return Math.Min(end + 1, _text.Length);
-    }
+    private int FindTokenEnd(int start) => PromqlTokenizer.Read(_text, start).End;
 
     private int FindBracketEnd(int start, char closing)
     {
@@ -234,13 +202,6 @@ internal sealed partial class ScopedExpression
 
     [GeneratedRegex(@"\A[a-zA-Z_][a-zA-Z0-9_]*\z", RegexOptions.CultureInvariant)]
     private static partial Regex NameRegex();
-
-    [GeneratedRegex(@"\G[a-zA-Z_:][a-zA-Z0-9_:]*", RegexOptions.CultureInvariant)]
-    private static partial Regex WordRegex();
-
-    /// <summary>Matches a number or a duration.</summary>
-    [GeneratedRegex(@"\G\.?[0-9][0-9a-zA-Z_.]*", RegexOptions.CultureInvariant)]
-    private static partial Regex NumberRegex();
 
     /// <summary>
     /// Matches the label name in a PromQL label matcher. A quoted string matches only if it is followed by a matching operator such as

@@ -4,7 +4,6 @@ using GitOpsOperator.Specs.Kubernetes;
 
 namespace GitOpsOperator.Domains.Prometheus.Configuration;
 
-/// <summary>Renders the <c>global</c>, <c>runtime</c> and <c>rule_files</c> sections.</summary>
 internal static partial class GlobalSection
 {
     public const string PodNamePlaceholder = "$(POD_NAME)";
@@ -56,9 +55,6 @@ internal static partial class GlobalSection
         }
     }
 
-    /// <summary>
-    /// Renders the external labels. A user-defined label cannot override the labels that identify the Prometheus, the replica and the zone.
-    /// </summary>
     private static ConfigMapping RenderExternalLabels(RenderingContext context)
     {
         var labels = new SortedDictionary<string, string>(StringComparer.Ordinal);

@@ -2,9 +2,6 @@ using GitOpsOperator.Specs.Kubernetes;
 
 namespace GitOpsOperator.Domains.Prometheus.Configuration;
 
-/// <summary>
-/// Renders the <c>otlp</c> section, which controls how metrics received over the OpenTelemetry protocol are converted to series.
-/// </summary>
 internal static class OtlpSection
 {
     public static void AddTo(ConfigMapping configuration, RenderingContext context)

@@ -2,7 +2,6 @@ using GitOpsOperator.Specs.Kubernetes;
 
 namespace GitOpsOperator.Domains.Prometheus.Configuration;
 
-/// <summary>Renders the <c>remote_read</c> section, which lets queries read from remote storage.</summary>
 internal static class RemoteReadSection
 {
     public static void AddTo(ConfigMapping configuration, RenderingContext context)

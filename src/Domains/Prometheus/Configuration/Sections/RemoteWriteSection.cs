@@ -2,7 +2,6 @@ using GitOpsOperator.Specs.Kubernetes;
 
 namespace GitOpsOperator.Domains.Prometheus.Configuration;
 
-/// <summary>Renders the <c>remote_write</c> section, which sends samples to remote storage.</summary>
 internal static class RemoteWriteSection
 {
     public static void AddTo(ConfigMapping configuration, RenderingContext context)
@@ -48,7 +47,6 @@ internal static class RemoteWriteSection
         return rendered;
     }
 
-    /// <summary>Adds the authentication, TLS and proxy settings. The <c>remote_read</c> section also uses this method.</summary>
     public static void AddAccess(ConfigMapping rendered, RenderingContext context, string namespaceName, SpecNode target)
     {
         rendered.AddBasicAuth(context, namespaceName, target["basicAuth"]);

@@ -1,6 +1,5 @@
 namespace GitOpsOperator.Domains.Prometheus.Configuration;
 
-/// <summary>Renders the <c>tracing</c> section, which configures where Prometheus sends its own traces.</summary>
 internal static class TracingSection
 {
     public static void AddTo(ConfigMapping configuration, RenderingContext context)

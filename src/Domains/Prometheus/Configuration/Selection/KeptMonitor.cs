@@ -13,6 +13,5 @@ public sealed record KeptMonitor(
 {
     public string FullName => $"{Kind} {Name}";
 
-    /// <summary>Returns a copy with secrets masked, for display to users.</summary>
     public KeptMonitor WithMaskedSecrets() => this with { Jobs = [.. Jobs.Select(job => (ConfigMapping)ConfigurationSecrets.Mask(job))] };
 }

@@ -2,7 +2,6 @@ using GitOpsOperator.Specs.Kubernetes;
 
 namespace GitOpsOperator.Domains.Prometheus.Configuration;
 
-/// <summary>Converts a label selector to relabeling rules or to a selector string for the API server.</summary>
 internal static class ObjectSelection
 {
     /// <summary>Returns true if the monitor filters targets on the API server instead of with relabeling rules.</summary>

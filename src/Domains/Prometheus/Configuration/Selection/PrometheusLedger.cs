@@ -4,7 +4,6 @@ using GitOpsOperator.Monitoring.Selection;
 
 namespace GitOpsOperator.Domains.Prometheus.Configuration;
 
-/// <summary>The ledger of the monitors and rules of one Prometheus.</summary>
 /// <param name="confirmed">The last known good files, or null if no files have been loaded yet.</param>
 internal sealed class PrometheusLedger(ClusterKey prometheus, PrometheusFiles? confirmed, IncompleteResources incomplete)
     : ResourceLedger(prometheus, incomplete)
@@ -21,7 +20,6 @@ internal sealed class PrometheusLedger(ClusterKey prometheus, PrometheusFiles? c
 
     public static bool IsRule(Candidate resource) => resource.Kind == MonitoringKind.PrometheusRule.Name;
 
-    /// <summary>Adds every monitor and rule that the Prometheus can select.</summary>
     public void SelectResources(PrometheusDocument document, ISelectableObjects? cluster)
     {
         if (cluster is { WatchesObjects: false } && document.SelectsFromCluster == true)
@@ -62,7 +60,6 @@ internal sealed class PrometheusLedger(ClusterKey prometheus, PrometheusFiles? c
                 ListResources(ResourceForm.LastKnownGood).Where(resource => !IsRule(resource)).Select(resource => Monitors[resource.Name])
             );
 
-    /// <summary>Returns the last known good file of a PrometheusRule, or null if there is none.</summary>
     public string? FindRuleFile(Candidate rule) => _ruleFiles.FindText(rule.Key);
 
     protected override bool HasLastKnownGood(Candidate resource) =>

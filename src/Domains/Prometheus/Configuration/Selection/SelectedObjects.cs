@@ -3,7 +3,6 @@ using GitOpsOperator.Domains.Prometheus.Spec;
 
 namespace GitOpsOperator.Domains.Prometheus.Configuration;
 
-/// <summary>Builds the rendering input from a Prometheus manifest and its selected resources.</summary>
 public static class SelectedObjects
 {
     /// <summary>
@@ -14,7 +13,6 @@ public static class SelectedObjects
     /// <summary>Caches one <c>MonitorObject</c> for each manifest. That object is the cache key for the monitor's rendered jobs.</summary>
     private static readonly ConditionalWeakTable<MonitoringDocument, MonitorObject> Monitors = [];
 
-    /// <param name="prometheus">The Prometheus or PrometheusAgent manifest.</param>
     /// <param name="resources">
     /// The selected resources (see <see cref="MonitorSelection"/>). Rules are ignored, because they have separate files.
     /// </param>

@@ -4,7 +4,6 @@ using System.Text.RegularExpressions;
 namespace GitOpsOperator.Domains.Prometheus.Live.Access;
 
 /// <summary>The work that a Prometheus process has loaded, according to its configuration and rules APIs.</summary>
-/// <param name="Jobs">The names of the scrape jobs.</param>
 /// <param name="HasAlertmanagers">True if the configuration has at least one entry in <c>alerting.alertmanagers</c>.</param>
 /// <param name="UnhealthyRules">The rules whose last evaluation failed, and the rules that have not been evaluated yet.</param>
 /// <param name="HasActiveAlerts">True if any alert is pending or firing. After a restart, an alert with <c>for</c> is pending.</param>

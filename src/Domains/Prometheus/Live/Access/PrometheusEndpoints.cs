@@ -1,8 +1,8 @@
 using System.Text.Json;
 using System.Text.RegularExpressions;
 using GitOpsOperator.Domains.Prometheus.Spec;
-using GitOpsOperator.Reconcile.Connecting;
 using GitOpsOperator.Monitoring.Access;
+using GitOpsOperator.Reconcile.Connecting;
 
 namespace GitOpsOperator.Domains.Prometheus.Live.Access;
 
@@ -77,13 +77,14 @@ public sealed partial class PrometheusEndpoints(TimeProvider time, bool areAgent
             {
                 // Read the process's own metrics endpoint, because an instant query cannot find samples older than the lookback period.
                 var metrics = await session.ReadMetricsAsync([OldestSampleMetric, BlockBytesMetric], token);
-                return
-                    metrics[OldestSampleMetric] is { } seconds
-                    && seconds is > 0 and < 1e11
-                    && time.GetUtcNow() - DateTimeOffset.FromUnixTimeSeconds((long)seconds) is var age
-                    && age > TimeSpan.Zero
-                    ? new(age, metrics[BlockBytesMetric] is { } bytes and >= 0 and < 1e18 ? (long)bytes : 0)
-                    : null;
+                if (metrics[OldestSampleMetric] is not (> 0 and < 1e11 and var seconds))
+                {
+                    return null;
+                }
+
+                var age = time.GetUtcNow() - DateTimeOffset.FromUnixTimeSeconds((long)seconds);
+                var blockBytes = metrics[BlockBytesMetric] is { } bytes and >= 0 and < 1e18 ? (long)bytes : 0;
+                return age > TimeSpan.Zero ? new(age, blockBytes) : null;
             },
             cancellationToken
         );
@@ -150,10 +151,6 @@ public sealed partial class PrometheusEndpoints(TimeProvider time, bool areAgent
                 .Select(pool => pool.GetString() ?? ""),
         ];
 
-    /// <summary>
-    /// Returns the longest scrape interval of any job. If the configuration has no jobs, returns the global interval, which is the first
-    /// interval in the text.
-    /// </summary>
     private static TimeSpan FindMaxInterval(string configuration)
     {
         var intervals = ScrapeIntervalRegex()

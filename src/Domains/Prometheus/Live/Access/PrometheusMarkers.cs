@@ -46,7 +46,7 @@ public static class PrometheusMarkers
     public static string FormatConfiguration(string digest, int scrapingShards) =>
         string.Create(CultureInfo.InvariantCulture, $"{ConfigurationPrefix}{digest}-of-{scrapingShards}");
 
-    /// <summary>Returns the shard count from the <see cref="FormatConfiguration"/> marker in a text, or 0 if the text has no marker.</summary>
+    /// <summary>Returns the shard count from the <see cref="FormatConfiguration"/> marker in a text, or 0 if it has no marker.</summary>
     public static int ParseShardCount(string text, string digest)
     {
         var marker = $"{ConfigurationPrefix}{digest}-of-";

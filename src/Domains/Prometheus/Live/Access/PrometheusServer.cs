@@ -3,7 +3,6 @@ using GitOpsOperator.Specs.Kubernetes;
 
 namespace GitOpsOperator.Domains.Prometheus.Live.Access;
 
-/// <summary>Describes the container and web server of a Prometheus pod.</summary>
 internal static class PrometheusServer
 {
     public static readonly ServingContainer Container = new("prometheus", PrometheusNames.WebPort);

@@ -1,15 +1,13 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Text.RegularExpressions;
 
-namespace GitOpsOperator.Domains.Prometheus.Spec;
+namespace GitOpsOperator.Monitoring.Spec;
 
 /// <summary>
 /// Parses Prometheus sizes such as <c>512MB</c>, <c>10GiB</c> and <c>1GiB512MiB</c>. All units are powers of 1024, so MB and MiB are equal.
 /// </summary>
 public static partial class PrometheusSize
 {
-    private const string Units = "BKMGTPE";
-
     /// <param name="bytes">The size in bytes, at most 2⁶³ − 1.</param>
     public static bool TryParse([NotNullWhen(true)] string? text, out long bytes)
     {
@@ -22,14 +20,14 @@ public static partial class PrometheusSize
         var total = 0m;
         for (var part = 0; part < match.Groups["number"].Captures.Count; part++)
         {
-            var power = Units.IndexOf(match.Groups["unit"].Captures[part].Value[0], StringComparison.Ordinal);
+            var unitBytes = GetUnitBytes(match.Groups["unit"].Captures[part].Value[0]);
             var number = decimal.Parse(match.Groups["number"].Captures[part].ValueSpan, CultureInfo.InvariantCulture);
-            if (number > long.MaxValue / (1L << (10 * power)))
+            if (number > long.MaxValue / unitBytes)
             {
                 return false;
             }
 
-            total += number * (1L << (10 * power));
+            total += number * unitBytes;
         }
 
         if (total > long.MaxValue)
@@ -40,6 +38,16 @@ public static partial class PrometheusSize
         bytes = (long)total;
         return true;
     }
+
+    /// <summary>Converts a size that the manifest schema has accepted: a bare <c>0</c>, or one number of any length with a unit.</summary>
+    public static long ParseValidated(string text)
+    {
+        var digits = text.TrimEnd('B', 'i', 'K', 'M', 'G', 'T', 'P', 'E');
+        var unit = text.Length > digits.Length ? text[digits.Length] : 'B';
+        return (long)(double.Parse(digits, CultureInfo.InvariantCulture) * GetUnitBytes(unit));
+    }
+
+    private static long GetUnitBytes(char unit) => 1L << (10 * "BKMGTPE".IndexOf(unit, StringComparison.Ordinal));
 
     [GeneratedRegex(
         @"\A(?:(?<number>[0-9]{1,15}(?:\.[0-9]{1,9})?|\.[0-9]{1,9})(?<unit>[KMGTPE]i?B|B))+\z",
