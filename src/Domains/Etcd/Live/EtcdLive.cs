@@ -227,7 +227,6 @@ public sealed record EtcdLive
             .Min(status => status.DbSizeInUseBytes);
 }
 
-/// <param name="ByIndex">The hashes from the voters that responded, by member index.</param>
 /// <param name="Refusals">The etcd error messages from the voters that did not return a hash, by member index.</param>
 public sealed record MemberHashes(IReadOnlyDictionary<int, DataHash> ByIndex, IReadOnlyDictionary<int, string> Refusals);
 
@@ -276,7 +275,6 @@ public sealed record MissingConnections(ImmutableArray<MissingConnection> Pairs,
 public sealed record MissingConnection(int Index, int To);
 
 /// <summary>A Service that Kubernetes rejected, for example because a quota forbids its type.</summary>
-/// <param name="Hash">The hash of the desired Service.</param>
 public sealed record RefusedService(string Hash, [property: JsonPropertyName("Why")] Blocker Reason)
 {
     /// <summary>

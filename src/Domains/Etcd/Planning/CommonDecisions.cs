@@ -60,12 +60,12 @@ internal static class CommonDecisions
             _ => new Act(new EtcdStep.DeleteClaim(index, claim.Uid)),
         };
 
-    /// <summary>Returns the blocker that pauses a data deletion while the operator cannot read the user's approval from Git.</summary>
     /// <param name="description">A sentence that describes the approved action. The text has no trailing period.</param>
     public static Blocked BlockUnreadApproval(EtcdPlanningContext context, string description) =>
         new(
             EtcdBlockers.ApprovalUnread,
-            $"{description}. The operator cannot confirm the approval, because {context.Desired.Source.Path} has been unreadable or invalid "
+            $"{description}. The operator cannot confirm the approval, because {context.Desired.Source.Path} has been "
+                + $"unreadable or invalid "
                 + "since the operator started. Data deletion is paused",
             "Correct the manifest in Git. If the manifest still has the approval, the deletion continues. Otherwise, the remaining data "
                 + "is kept"

@@ -50,7 +50,6 @@ public static class EtcdPlanner
     /// <summary>
     /// Decides which work can proceed while the next disruptive step is postponed. Returns null if there is no such work.
     /// </summary>
-    /// <param name="mayRun">Returns whether a step may run now.</param>
     public static (Decision<EtcdStep> Decision, string Rule)? DecideWhilePostponed(
         EtcdDesired desired,
         EtcdLive live,

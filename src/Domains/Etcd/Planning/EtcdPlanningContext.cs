@@ -8,7 +8,6 @@ namespace GitOpsOperator.Domains.Etcd.Planning;
 /// <summary>
 /// Holds the desired state, the live state and the derived values that the planner's rules share. This type makes no decisions.
 /// </summary>
-/// <param name="Gate">Checks whether a step that changes etcd may run now.</param>
 internal sealed record EtcdPlanningContext(EtcdDesired Desired, EtcdLive Live, EtcdHashes Hashes, QuorumGate Gate)
 {
     /// <summary>
@@ -17,13 +16,24 @@ internal sealed record EtcdPlanningContext(EtcdDesired Desired, EtcdLive Live, E
     /// </summary>
     private const ulong MaxCaughtUpLag = 1000;
 
-    private (bool Known, string? Worse) _cachedRisk;
+    private (bool IsComputed, string? Description) _cachedRisk;
 
     /// <summary>
     /// A description of how the current plan is riskier than the plan that reviewers saw. Null if the plan is not riskier or the change was
     /// not reviewed. The value is cached, because several rules read it and computing it requires simulating the whole plan.
     /// </summary>
-    public string? AddedRisk => (_cachedRisk = _cachedRisk.Known ? _cachedRisk : (true, ReviewRules.DescribeAddedRisk(this))).Worse;
+    public string? AddedRisk
+    {
+        get
+        {
+            if (!_cachedRisk.IsComputed)
+            {
+                _cachedRisk = (true, ReviewRules.DescribeAddedRisk(this));
+            }
+
+            return _cachedRisk.Description;
+        }
+    }
 
     /// <summary>True if the planner's first choice may not run now, for example because the maintenance window is closed.</summary>
     public bool IsPostponed { get; init; }
@@ -60,7 +70,6 @@ internal sealed record EtcdPlanningContext(EtcdDesired Desired, EtcdLive Live, E
 
     public MemberLive[] UnhealthyVoters => [.. Voters.Where(member => !MemberHealth.IsHealthyVoter(member))];
 
-    /// <summary>The original voters of the cluster that is being imported.</summary>
     public ImmutableArray<ForeignMemberLive> ForeignVoters => Live.ForeignVoters;
 
     /// <summary>The total number of voters in etcd, including the original voters of a cluster that is being imported.</summary>
@@ -122,7 +131,6 @@ internal sealed record EtcdPlanningContext(EtcdDesired Desired, EtcdLive Live, E
 
     public MemberLive? FindMember(int index) => Live.Members.FirstOrDefault(member => member.Index == index);
 
-    /// <summary>Returns whether the cluster record shows that the operator is removing the member.</summary>
     public bool IsLeaving(MemberLive member) => Intent is EtcdIntent.Remove && Intent.Index == member.Index;
 
     public bool IsDiscarded(MemberLive member) => HistoryChoice.IsDiscarded(Desired, Record, member);

@@ -26,7 +26,6 @@ internal enum RuleTraits
     /// <summary>The rule reverts drift. No other rule depends on it, so <c>report</c> mode can continue with later rules.</summary>
     RevertsDrift = 4,
 
-    /// <summary>The rule starts or continues a rolling restart.</summary>
     Restarts = 8,
 
     /// <summary>The rule stops the whole cluster. While its step is postponed, the cluster keeps running and all rules apply.</summary>
@@ -38,7 +37,6 @@ internal enum RuleTraits
     /// <summary>The rule adds members, which does not have to wait for postponed restarts.</summary>
     Grows = 64,
 
-    /// <summary>The rule replaces the cluster with a restored one.</summary>
     Restores = 128,
 }
 
@@ -152,6 +150,5 @@ internal static class PlannerRules
         new("hibernation-awaited", HibernationRules.AwaitHibernation, RollsOut),
     ];
 
-    /// <summary>Returns the rules that follow the given rule.</summary>
     public static IEnumerable<PlannerRule> ListAfter(string id) => All.SkipWhile(rule => rule.Id != id).Skip(1);
 }

@@ -4,7 +4,6 @@ using GitOpsOperator.Reconcile.Deciding;
 namespace GitOpsOperator.Domains.Etcd.Planning;
 
 /// <summary>Selects the deciding rule. Modes differ in the steps that they withhold, and in how the search then continues.</summary>
-/// <param name="Allows">Returns whether a rule's step may run in this mode.</param>
 /// <param name="AfterWithholding">Returns the mode for the rules after a withheld step, or null to end the search.</param>
 internal sealed record SelectionMode(
     Func<PlannerRule, EtcdStep, bool> Allows,
@@ -28,7 +27,6 @@ internal sealed record SelectionMode(
     /// Finds the work that can proceed while a step waits, for example for a maintenance window. Scaling up and routine maintenance
     /// overtake the postponed step, unless a member change or a restore is in progress.
     /// </summary>
-    /// <param name="mayRun">Returns whether a step may run now.</param>
     public static SelectionMode ForPostponedStep(EtcdPlanningContext context, Func<EtcdStep, bool> mayRun)
     {
         // After a failed join, another attempt could delay the restarts when the window opens. Only a lost member justifies that.

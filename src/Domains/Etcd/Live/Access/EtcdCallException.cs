@@ -29,7 +29,6 @@ public enum EtcdFailure
     /// <summary>The specified member is not in the etcd member list.</summary>
     NotFound,
 
-    /// <summary>The requested revision has been compacted.</summary>
     Compacted,
 
     /// <summary>Any other error in etcd or in the operator.</summary>
@@ -37,7 +36,6 @@ public enum EtcdFailure
 }
 
 /// <summary>The exception that is thrown when a call to a member fails.</summary>
-/// <param name="detail">The error message from etcd.</param>
 public sealed class EtcdCallException(string endpoint, string call, EtcdFailure failure, string detail, Exception inner)
     : Exception($"etcd {call} at {endpoint}: {failure}: {detail}", inner)
 {
@@ -52,42 +50,37 @@ public sealed class EtcdCallException(string endpoint, string call, EtcdFailure 
         return new(endpoint, call, failure, detail, cause);
     }
 
-    private static (EtcdFailure Failure, string Detail) Classify(Exception exception, TimeSpan? expiredTimeout) =>
-        exception switch
+    private static (EtcdFailure Failure, string Detail) Classify(Exception exception, TimeSpan? expiredTimeout)
+    {
+        if (expiredTimeout is { } limit)
         {
-            _ when expiredTimeout is { } limit => (EtcdFailure.TimedOut, $"no response within {limit.TotalSeconds} s"),
-            RpcException { StatusCode: StatusCode.DeadlineExceeded } rpc => (EtcdFailure.TimedOut, rpc.Status.Detail),
-            RpcException { StatusCode: StatusCode.Unauthenticated or StatusCode.PermissionDenied } rpc => (
-                EtcdFailure.NeedsUser,
-                rpc.Status.Detail
-            ),
-            RpcException rpc when rpc.Status.Detail.EndsWith("user name is empty", StringComparison.Ordinal) => (
-                EtcdFailure.NeedsUser,
-                rpc.Status.Detail
-            ),
-            RpcException { StatusCode: StatusCode.OutOfRange } rpc
-                when rpc.Status.Detail.Contains("has been compacted", StringComparison.Ordinal) => (
-                EtcdFailure.Compacted,
-                rpc.Status.Detail
-            ),
+            return (EtcdFailure.TimedOut, $"no response within {limit.TotalSeconds} s");
+        }
 
+        if (exception is not RpcException rpc)
+        {
+            return (EtcdFailure.Fault, exception.Message);
+        }
+
+        var detail = rpc.Status.Detail;
+        var failure = rpc.StatusCode switch
+        {
+            StatusCode.DeadlineExceeded => EtcdFailure.TimedOut,
+            StatusCode.Unauthenticated or StatusCode.PermissionDenied => EtcdFailure.NeedsUser,
+            _ when detail.EndsWith("user name is empty", StringComparison.Ordinal) => EtcdFailure.NeedsUser,
+            StatusCode.OutOfRange when detail.Contains("has been compacted", StringComparison.Ordinal) => EtcdFailure.Compacted,
             // etcd 3.5 and earlier return Unavailable. Later releases return FailedPrecondition.
-            RpcException { StatusCode: StatusCode.Unavailable or StatusCode.FailedPrecondition } rpc
-                when rpc.Status.Detail.Contains("for learner", StringComparison.Ordinal) => (EtcdFailure.Learner, rpc.Status.Detail),
-            RpcException { StatusCode: StatusCode.NotFound } rpc => (EtcdFailure.NotFound, rpc.Status.Detail),
-            RpcException { StatusCode: StatusCode.FailedPrecondition or StatusCode.ResourceExhausted or StatusCode.InvalidArgument } rpc =>
-                (EtcdFailure.Refused, rpc.Status.Detail),
-            RpcException { StatusCode: StatusCode.Unavailable } rpc
-                when rpc.Status.Detail.StartsWith("etcdserver: unhealthy cluster", StringComparison.Ordinal) => (
+            StatusCode.Unavailable or StatusCode.FailedPrecondition when detail.Contains("for learner", StringComparison.Ordinal) =>
+                EtcdFailure.Learner,
+            StatusCode.NotFound => EtcdFailure.NotFound,
+            StatusCode.FailedPrecondition or StatusCode.ResourceExhausted or StatusCode.InvalidArgument => EtcdFailure.Refused,
+            StatusCode.Unavailable when detail.StartsWith("etcdserver: unhealthy cluster", StringComparison.Ordinal) =>
                 EtcdFailure.UnhealthyCluster,
-                rpc.Status.Detail
-            ),
-
             // etcd itself also returns Unavailable, for example for "no leader" and "request timed out".
-            RpcException { StatusCode: StatusCode.Unavailable } rpc
-                when rpc.Status.Detail.StartsWith("etcdserver:", StringComparison.Ordinal) => (EtcdFailure.Refused, rpc.Status.Detail),
-            RpcException { StatusCode: StatusCode.Unavailable } rpc => (EtcdFailure.Unreachable, rpc.Status.Detail),
-            RpcException rpc => (EtcdFailure.Fault, $"{rpc.StatusCode}: {rpc.Status.Detail}"),
-            _ => (EtcdFailure.Fault, exception.Message),
+            StatusCode.Unavailable when detail.StartsWith("etcdserver:", StringComparison.Ordinal) => EtcdFailure.Refused,
+            StatusCode.Unavailable => EtcdFailure.Unreachable,
+            _ => EtcdFailure.Fault,
         };
+        return (failure, failure == EtcdFailure.Fault ? $"{rpc.StatusCode}: {detail}" : detail);
+    }
 }

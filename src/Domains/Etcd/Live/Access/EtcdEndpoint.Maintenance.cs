@@ -5,7 +5,6 @@ namespace GitOpsOperator.Domains.Etcd.Live.Access;
 
 public sealed partial class EtcdEndpoint
 {
-    /// <inheritdoc/>
     public async Task<DataHash> GetHashAsync(CancellationToken cancellationToken)
     {
         var hash = await CallAsync(
@@ -17,7 +16,6 @@ public sealed partial class EtcdEndpoint
         return new(hash.Header.Revision, hash.CompactRevision, hash.Hash);
     }
 
-    /// <inheritdoc/>
     public async Task<bool> HasHistoryAsync(CancellationToken cancellationToken)
     {
         var revision = (await GetStatusAsync(cancellationToken)).Revision;
@@ -32,7 +30,6 @@ public sealed partial class EtcdEndpoint
         }
     }
 
-    /// <inheritdoc/>
     public async Task CompactAsync(CancellationToken cancellationToken)
     {
         var revision = (await GetStatusAsync(cancellationToken)).Revision;
@@ -51,7 +48,6 @@ public sealed partial class EtcdEndpoint
         }
     }
 
-    /// <inheritdoc/>
     public Task DefragmentAsync(CancellationToken cancellationToken) =>
         CallAsync(
             "Defragment",
@@ -60,7 +56,6 @@ public sealed partial class EtcdEndpoint
             LongDeadline
         );
 
-    /// <inheritdoc/>
     public Task DisarmAsync(MemberAlarm alarm, CancellationToken cancellationToken) =>
         CallAsync(
             "Alarm",
@@ -77,7 +72,6 @@ public sealed partial class EtcdEndpoint
             cancellationToken
         );
 
-    /// <inheritdoc/>
     /// <remarks>
     /// etcd validates the downgrade before enabling it, so a validation error guarantees that the cluster was not modified.
     /// </remarks>
@@ -88,7 +82,6 @@ public sealed partial class EtcdEndpoint
         await DowngradeAsync(DowngradeRequest.Types.DowngradeAction.Enable, minor, cancellationToken);
     }
 
-    /// <inheritdoc/>
     public async Task CancelDowngradeAsync(CancellationToken cancellationToken)
     {
         try

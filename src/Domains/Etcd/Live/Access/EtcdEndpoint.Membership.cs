@@ -13,7 +13,6 @@ public sealed partial class EtcdEndpoint
     /// </summary>
     private bool _listsLinearizably;
 
-    /// <inheritdoc/>
     /// <remarks>
     /// etcd 3.4 serves MemberList from the member's local state, which may be stale. Unless the member has just reported a newer release,
     /// this method starts with a linearizable read. That read guarantees that the member has applied all previously committed changes.
@@ -41,7 +40,6 @@ public sealed partial class EtcdEndpoint
         }
     }
 
-    /// <inheritdoc/>
     public Task<MembershipLive> GetLocalMembershipAsync(CancellationToken cancellationToken) =>
         ListMembersAsync(isLinearizable: false, cancellationToken);
 
@@ -55,7 +53,6 @@ public sealed partial class EtcdEndpoint
         return new(response.Header.ClusterId, [.. response.Members.Select(ToEntry)]);
     }
 
-    /// <inheritdoc/>
     public async Task<MemberEntry> AddLearnerAsync(string peerUrl, CancellationToken cancellationToken)
     {
         var response = await CallAsync(
@@ -70,7 +67,6 @@ public sealed partial class EtcdEndpoint
         return ToEntry(response.Member);
     }
 
-    /// <inheritdoc/>
     public Task UpdatePeerUrlAsync(ulong memberId, string peerUrl, CancellationToken cancellationToken) =>
         CallAsync(
             "MemberUpdate",
@@ -82,7 +78,6 @@ public sealed partial class EtcdEndpoint
             cancellationToken
         );
 
-    /// <inheritdoc/>
     public Task PromoteAsync(ulong memberId, CancellationToken cancellationToken) =>
         CallAsync(
             "MemberPromote",
@@ -90,7 +85,6 @@ public sealed partial class EtcdEndpoint
             cancellationToken
         );
 
-    /// <inheritdoc/>
     public Task RemoveAsync(ulong memberId, CancellationToken cancellationToken) =>
         CallAsync(
             "MemberRemove",
@@ -98,7 +92,6 @@ public sealed partial class EtcdEndpoint
             cancellationToken
         );
 
-    /// <inheritdoc/>
     public Task MoveLeaderAsync(ulong toMemberId, CancellationToken cancellationToken) =>
         CallAsync(
             "MoveLeader",

@@ -60,10 +60,8 @@ public sealed partial class EtcdEndpoint : IEtcdEndpoint
 
     public string Url { get; }
 
-    /// <inheritdoc/>
     public IEtcdUsers Users => new EtcdUsers(this, new(_channel));
 
-    /// <inheritdoc/>
     public async Task<EndpointStatus> GetStatusAsync(CancellationToken cancellationToken)
     {
         var status = await CallAsync(
@@ -98,7 +96,6 @@ public sealed partial class EtcdEndpoint : IEtcdEndpoint
         };
     }
 
-    /// <inheritdoc/>
     public Task ReadLinearizablyAsync(CancellationToken cancellationToken) =>
         ReadHealthKeyAsync(serializable: false, revision: 0, cancellationToken);
 
@@ -141,7 +138,6 @@ public sealed partial class EtcdEndpoint : IEtcdEndpoint
         return range.Count;
     }
 
-    /// <inheritdoc/>
     public Task<string?> DescribeTopPrefixesAsync(CancellationToken cancellationToken) =>
         new KeyPrefixCounter(this, new(_channel)).DescribeTopPrefixesAsync(cancellationToken);
 

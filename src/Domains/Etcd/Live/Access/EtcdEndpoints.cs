@@ -32,12 +32,10 @@ public sealed class EtcdEndpoints(
             (url, cancellationToken) => ActivePeers.ReadAsync(url, deadline, time, connect, cancellationToken)
         ) { }
 
-    /// <summary>Returns the connections of one cluster.</summary>
     public EtcdEndpoints ForCluster(ClusterKey cluster) => _byCluster.GetOrAdd(cluster, _ => new(openEndpoint, readActivePeers));
 
     public IEtcdEndpoint GetEndpoint(string url) => _byUrl.GetOrAdd(url, key => openEndpoint(key, _identities.GetValueOrDefault(key)));
 
-    /// <summary>Sets the TLS credentials for future calls to a member.</summary>
     /// <param name="identity">The credentials, or null to use plain text.</param>
     public void SetIdentity(string url, EtcdIdentity? identity)
     {

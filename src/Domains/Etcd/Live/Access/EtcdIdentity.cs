@@ -14,7 +14,7 @@ public sealed class EtcdIdentity(KeyPair pair, string trust) : IEquatable<EtcdId
     /// Creates TLS options that trust only the cluster's CAs and verify host names. Downloads of intermediate certificates and revocation
     /// lists are disabled, because the cluster's CAs publish neither.
     /// </summary>
-    /// <param name="onSerialPresented">A callback that receives the serial number of the member's certificate for each new connection.</param>
+    /// <param name="onSerialPresented">Receives the serial number of the member's certificate for each new connection.</param>
     public SslClientAuthenticationOptions CreateTlsOptions(Action<string> onSerialPresented) =>
         new()
         {

@@ -189,12 +189,8 @@ internal sealed class EtcdUsers(EtcdEndpoint member, Auth.AuthClient client) : I
         foreach (var user in (await ListUsersAsync(cancellationToken)).Where(user => user != EtcdAuth.Root))
         {
             var liveRoles = await ListUserRolesAsync(user, cancellationToken);
-            users.Add(
-                new(user, [.. liveRoles.Remove(PasswordRole)])
-                {
-                    Password = liveRoles.Contains(PasswordRole) ? EtcdPassword.Unverified : null,
-                }
-            );
+            var password = liveRoles.Contains(PasswordRole) ? EtcdPassword.Unverified : null;
+            users.Add(new(user, [.. liveRoles.Remove(PasswordRole)]) { Password = password });
         }
 
         // If the marker role was granted a permission manually, report the role, so that the operator deletes and recreates it.

@@ -24,7 +24,6 @@ public interface IEtcdEndpoint : IDisposable
     /// </summary>
     Task<MembershipLive> GetLocalMembershipAsync(CancellationToken cancellationToken);
 
-    /// <summary>Returns the hash of the member's key-value store.</summary>
     Task<DataHash> GetHashAsync(CancellationToken cancellationToken);
 
     /// <summary>Returns whether the member stores old revisions that compaction would discard.</summary>
@@ -70,6 +69,5 @@ public interface IEtcdEndpoint : IDisposable
     /// <summary>Transfers leadership to another member. Only the current leader accepts this request.</summary>
     Task MoveLeaderAsync(ulong toMemberId, CancellationToken cancellationToken);
 
-    /// <summary>The client for etcd's users, roles and authentication setting.</summary>
     IEtcdUsers Users { get; }
 }

@@ -7,7 +7,6 @@ public static class EtcdBoot
     public const string StateKey = "ETCD_INITIAL_CLUSTER_STATE";
     public const string TokenKey = "ETCD_INITIAL_CLUSTER_TOKEN";
 
-    /// <summary>Returns an <c>ETCD_INITIAL_CLUSTER</c> value that lists only the specified member.</summary>
     public static string FormatSingleMember(EtcdNames names, int index, bool encrypted = false) =>
         $"{names.GetMemberName(index)}={names.GetPeerUrl(index, encrypted)}";
 

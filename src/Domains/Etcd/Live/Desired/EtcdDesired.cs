@@ -17,10 +17,8 @@ namespace GitOpsOperator.Domains.Etcd.Live;
 public sealed record EtcdDesired(ClusterKey Cluster, OwnerId Owner, string Repository, AcceptedSpec Source, string NewIncarnation)
     : IDesired
 {
-    /// <summary>The maximum number of earlier manifest versions to keep.</summary>
     private const int MaxEarlierVersions = 8;
 
-    /// <inheritdoc/>
     public string Commit => Source.Commit;
 
     /// <summary>True if the desired state was read from Git. False if it was read from the cluster's record ConfigMap.</summary>
@@ -74,7 +72,6 @@ public sealed record EtcdDesired(ClusterKey Cluster, OwnerId Owner, string Repos
     /// </summary>
     public string? WrittenFor { get; init; }
 
-    /// <summary>Returns a copy whose <c>Earlier</c> list includes the manifest versions from the previous desired state.</summary>
     public EtcdDesired WithHistory(EtcdDesired? before) =>
         before is not { IsFromGit: true }
             ? this
@@ -96,7 +93,6 @@ public sealed record EtcdDesired(ClusterKey Cluster, OwnerId Owner, string Repos
 
     public EtcdSpec Spec => Source.Spec;
 
-    /// <summary>The defaults from the operator's release and configuration.</summary>
     public EtcdDefaults Defaults { get; init; } = EtcdDefaults.Latest;
 
     /// <summary>The running etcd cluster to import, or null if the manifest does not request an import.</summary>
@@ -127,7 +123,6 @@ public sealed record EtcdDesired(ClusterKey Cluster, OwnerId Owner, string Repos
     /// </summary>
     public EtcdTarget GetEffectiveTarget(EtcdLive live) => CreateTarget(live.Record?.Accepted ?? Source, live);
 
-    /// <summary>Returns the target that would apply if the operator had accepted the given manifest.</summary>
     public EtcdTarget CreateTarget(AcceptedSpec source, EtcdLive live) =>
         new(Cluster, Owner, Repository, source)
         {

@@ -19,7 +19,6 @@ public readonly record struct EtcdNames(ClusterKey Cluster)
     /// </summary>
     public const string TrustAnnotation = "gitops-operator.dev/trusted-authorities";
 
-    /// <summary>The pod annotation that contains the key IDs of the trusted CAs.</summary>
     public const string TrustedKeysAnnotation = "gitops-operator.dev/trusted-keys";
 
     /// <summary>The annotation on the CA's Secret that records the value that <c>spec.tls.rotate</c> had when the CA was created.</summary>
@@ -43,33 +42,24 @@ public readonly record struct EtcdNames(ClusterKey Cluster)
     /// <summary>The headless Service that selects all members, including members that are not ready.</summary>
     public string PeerService => Cluster.Name + PeerSuffix;
 
-    /// <summary>The Service that routes client traffic to the voters.</summary>
     public string ClientService => $"{Cluster.Name}-client";
 
     public string DisruptionBudget => $"{Cluster.Name}-voters";
 
-    /// <summary>The NetworkPolicy that restricts connections to members.</summary>
     public string NetworkPolicy => $"{Cluster.Name}-members";
 
     /// <summary>The cluster's record ConfigMap, which holds the <see cref="EtcdRecord"/>.</summary>
     public string Record => $"{Cluster.Name}-record";
 
-    /// <summary>The pod that takes a snapshot and verifies it.</summary>
     public string SnapshotPod => $"{Cluster.Name}-snapshot";
 
-    /// <summary>The pod that writes a snapshot to the volume of a cluster's first member.</summary>
     public string RestorePod => $"{Cluster.Name}-restore";
 
-    /// <summary>The ConfigMap that a user creates to request a snapshot.</summary>
     public string SnapshotRequest => $"{Cluster.Name}-snapshot-request";
 
     /// <summary>The PVC that stores snapshots. The operator deletes this PVC only if a user specifically approves its deletion.</summary>
     public string SnapshotClaim => Cluster.Name + SnapshotsSuffix;
 
-    /// <summary>
-    /// Returns the cluster that a snapshot PVC belongs to, based on the PVC's name. Returns null if the name does not match the naming
-    /// scheme.
-    /// </summary>
     public static ClusterKey? ParseSnapshotClaim(string @namespace, string claim) =>
         claim.EndsWith(SnapshotsSuffix, StringComparison.Ordinal) && claim.Length > SnapshotsSuffix.Length
             ? new("etcd", @namespace, claim[..^SnapshotsSuffix.Length])
@@ -80,7 +70,6 @@ public readonly record struct EtcdNames(ClusterKey Cluster)
 
     public string GetPodName(int index) => $"{GetMemberName(index)}-0";
 
-    /// <summary>Parses the index from a member name. Returns null if the name cannot belong to a member of this cluster.</summary>
     public int? ParseMemberIndex(string name) =>
         int.TryParse(name.AsSpan(name.LastIndexOf('-') + 1), NumberStyles.None, CultureInfo.InvariantCulture, out var index)
         && GetMemberName(index) == name
@@ -100,33 +89,24 @@ public readonly record struct EtcdNames(ClusterKey Cluster)
         (claim.Name.StartsWith("data-", StringComparison.Ordinal) || claim.Name.EndsWith(SnapshotsSuffix, StringComparison.Ordinal))
         && claim.Labels?.ContainsKey(ObjectLabels.Cluster) == true;
 
-    /// <summary>
-    /// Returns the name of the member's boot ConfigMap, which sets the <c>ETCD_INITIAL_CLUSTER*</c> environment variables.
-    /// </summary>
     public string GetBootName(int index) => $"{GetMemberName(index)}-boot";
 
     /// <summary>The Secret that contains the certificates and private key of the cluster's CA.</summary>
     public string Authority => Cluster.Name + EtcdSecretSuffixes.Authority;
 
-    /// <summary>The Secret that contains the client certificate for applications.</summary>
     public string ClientCertificate => Cluster.Name + EtcdSecretSuffixes.Client;
 
-    /// <summary>Returns the name of the Secret that contains an etcd user's client certificate.</summary>
     public string GetUserSecretName(string user) => user == EtcdAuth.Client ? ClientCertificate : $"{UserPrefix}{user}";
 
-    /// <summary>Parses the user name from the name of a user's Secret. Returns null for any other name.</summary>
     public string? ParseSecretUser(string name) => name.StartsWith(UserPrefix, StringComparison.Ordinal) ? name[UserPrefix.Length..] : null;
 
     private string UserPrefix => Cluster.Name + EtcdSecretSuffixes.User;
 
-    /// <summary>The Secret that contains the operator's client certificate.</summary>
     public string OperatorCertificate => Cluster.Name + EtcdSecretSuffixes.Operator;
 
-    /// <summary>Returns the name of the Secret that contains a member's server and peer certificate.</summary>
     public string GetMemberSecretName(int index) =>
         string.Create(CultureInfo.InvariantCulture, $"{Cluster.Name}{EtcdSecretSuffixes.Member}{index}");
 
-    /// <summary>Parses the index from the name of a member's Secret. Returns null for any other name.</summary>
     public int? ParseSecretIndex(string name) =>
         int.TryParse(name.AsSpan(name.LastIndexOf('-') + 1), NumberStyles.None, CultureInfo.InvariantCulture, out var index)
         && GetMemberSecretName(index) == name
@@ -145,7 +125,6 @@ public readonly record struct EtcdNames(ClusterKey Cluster)
 
     public string GetMetricsUrl(int index) => string.Create(CultureInfo.InvariantCulture, $"http://{GetPodHost(index)}:{MetricsPort}");
 
-    /// <summary>Parses the member index from a peer URL. Returns null if the URL does not match this cluster's naming scheme.</summary>
     public int? ParsePeerIndex(string peerUrl)
     {
         var encrypted = peerUrl.StartsWith(HttpsPrefix, StringComparison.Ordinal);
@@ -165,7 +144,6 @@ public readonly record struct EtcdNames(ClusterKey Cluster)
             : null;
     }
 
-    /// <summary>Returns the cluster to which a peer URL belongs, or null if the URL does not match the operator's naming scheme.</summary>
     public static ClusterKey? ParsePeerCluster(string peerUrl) =>
         Uri.TryCreate(peerUrl, UriKind.Absolute, out var url)
         && url.Host.Split('.') is [_, var service, var @namespace, "svc"]

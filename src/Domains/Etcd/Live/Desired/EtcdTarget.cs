@@ -7,7 +7,7 @@ namespace GitOpsOperator.Domains.Etcd.Live;
 
 /// <summary>
 /// Everything from which Kubernetes objects are rendered: one manifest, adapted to the cluster's current state.
-/// <see cref="EtcdDesired.GetEffectiveTarget"/> returns the target for the whole cluster. During a rollout, each member can have its own target.
+/// <see cref="EtcdDesired.GetEffectiveTarget"/> returns the cluster's target. During a rollout, each member can have its own target.
 /// </summary>
 public sealed record EtcdTarget(ClusterKey Cluster, OwnerId Owner, string Repository, AcceptedSpec Source)
 {
@@ -42,7 +42,6 @@ public sealed record EtcdTarget(ClusterKey Cluster, OwnerId Owner, string Reposi
     /// <summary>The database size in bytes at which members reject writes.</summary>
     public long Quota => ComputeQuota(Spec);
 
-    /// <summary>Returns the quota that this cluster would have with the given spec.</summary>
     public long ComputeQuota(EtcdSpec spec) => EtcdVolumeSizing.GetQuota(spec, Defaults.FitsQuota);
 
     /// <summary>Compares by value. <c>Equals</c> compares the collections in <see cref="Transport"/> by reference.</summary>
@@ -71,11 +70,9 @@ public sealed record EtcdTarget(ClusterKey Cluster, OwnerId Owner, string Reposi
     public EtcdTarget WithStorage(EtcdStorage storage) =>
         Spec.Storage == storage ? this : this with { Source = Source with { Spec = Spec with { Storage = storage } } };
 
-    /// <summary>Returns the target that applies after the member's peer URL has switched between plain text and TLS.</summary>
     public EtcdTarget WithSwitchedPeerUrl(int index) =>
         Transport.Moving.Contains(index) ? this with { Transport = Transport.WithSwitchedPeerUrl(index) } : this;
 
-    /// <summary>Returns a copy that uses the trust bundle from a member's StatefulSet.</summary>
     public EtcdTarget WithTrustFrom(V1StatefulSet statefulSet)
     {
         var template = statefulSet.Spec.Template.Metadata;

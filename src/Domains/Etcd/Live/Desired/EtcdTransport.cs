@@ -12,7 +12,6 @@ namespace GitOpsOperator.Domains.Etcd.Live;
 /// </summary>
 public sealed record EtcdTransport
 {
-    /// <summary>The plain-text configuration for a manifest without <c>spec.tls</c>.</summary>
     public static readonly EtcdTransport Plain = new();
 
     /// <summary>The PEM certificates of the CAs that members trust, or null if members do not use TLS.</summary>
@@ -22,7 +21,6 @@ public sealed record EtcdTransport
     [JsonIgnore]
     public string? TrustDigest => ComputeDigest(Trust);
 
-    /// <summary>The key IDs of the trusted CAs.</summary>
     public TrustSet? TrustedKeys { get; init; }
 
     /// <summary>True if members have peer certificates. Members can have these certificates before their peer URLs use TLS.</summary>
@@ -38,16 +36,12 @@ public sealed record EtcdTransport
     /// </summary>
     public ImmutableHashSet<int> Moving { get; init; } = [];
 
-    /// <summary>Whether the peer URLs of new members use TLS.</summary>
     public bool NewAreEncrypted { get; init; }
 
     internal static string? ComputeDigest(string? trust) => trust is { Length: > 0 } ? ContentDigest.Compute([trust]) : null;
 
     public bool IsEncrypted(int index) => Addresses.GetValueOrDefault(index, NewAreEncrypted);
 
-    /// <summary>
-    /// Returns a copy in which the specified member's peer URL has completed its pending switch between plain text and TLS.
-    /// </summary>
     public EtcdTransport WithSwitchedPeerUrl(int index) =>
         Moving.Contains(index)
             ? this with
@@ -124,12 +118,8 @@ public sealed record EtcdTransport
     {
         var names = new EtcdNames(live.Cluster);
         var tlsUrl = names.GetPeerUrl(member.Index, encrypted: true);
-        if (
-            (
-                member.Entry ?? live.ListOfOne?.Entries.FirstOrDefault(candidate => names.ParsePeerIndex(candidate.PeerUrl) == member.Index)
-            ) is
-            { } entry
-        )
+        var entry = member.Entry ?? live.ListOfOne?.Entries.FirstOrDefault(listed => names.ParsePeerIndex(listed.PeerUrl) == member.Index);
+        if (entry is not null)
         {
             return EtcdNames.IsEncrypted(entry.PeerUrl) && entry.PeerUrl == tlsUrl;
         }

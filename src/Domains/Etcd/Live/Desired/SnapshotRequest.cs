@@ -14,11 +14,9 @@ public static partial class SnapshotRequest
     private const string FileKey = "file";
     private const string ManualPrefix = "by-hand-";
 
-    /// <summary>Returns the name of a snapshot that a user requests at the given time.</summary>
     internal static string CreateFileName(DateTimeOffset now) =>
         string.Create(CultureInfo.InvariantCulture, $"{ManualPrefix}{now:yyyyMMdd-HHmmss}.db");
 
-    /// <summary>Returns whether the name of a snapshot shows that a user requested it.</summary>
     internal static bool IsManual(string? name) => name?.StartsWith(ManualPrefix, StringComparison.Ordinal) == true;
 
     /// <param name="ownerLabel">

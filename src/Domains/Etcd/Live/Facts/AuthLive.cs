@@ -4,7 +4,6 @@ namespace GitOpsOperator.Domains.Etcd.Live;
 
 /// <summary>The authentication state that etcd reports. This type never contains a password or a hash of a password.</summary>
 /// <param name="Revision">The authentication revision, which changes whenever a user or role changes. 0 if it is unknown.</param>
-/// <param name="IsOn">Whether authentication is enabled.</param>
 /// <param name="Granted">
 /// The users and roles, excluding root. A user's <see cref="EtcdUser.Password"/> is null unless the operator has set a password. It is
 /// <see cref="EtcdPassword.Unverified"/> if that password differs from the accepted manifest.
@@ -19,7 +18,6 @@ public sealed record AuthLive(ulong Revision, bool IsOn, EtcdAuth Granted)
 
     public EtcdUser? FindUser(string name) => Granted.Users.FirstOrDefault(user => user.Name == name);
 
-    /// <summary>Returns the error that affects the password of a user from the manifest, or null if no error is known.</summary>
     public PasswordError? FindPasswordError(EtcdUser user) => PasswordFaults.FirstOrDefault(error => error.Source == user.Password);
 
     /// <summary>

@@ -27,7 +27,6 @@ internal static class AuthStatusSupport
     public static bool HasOldMember(EtcdLive live) =>
         ListReportedVersions(live).Concat(ListImageVersions(live)).Any(version => version is { } knownVersion && knownVersion < MinVersion);
 
-    /// <summary>Returns true if a member reports etcd 3.5 or later.</summary>
     public static bool HasNewMember(EtcdLive live) =>
         ListReportedVersions(live).Any(version => version is { } knownVersion && knownVersion >= MinVersion);
 

@@ -24,7 +24,6 @@ public sealed record CertificatesLive
     /// </summary>
     public ImmutableSortedDictionary<int, CertificateLive> Members { get; init; } = ImmutableSortedDictionary<int, CertificateLive>.Empty;
 
-    /// <summary>The client certificate for applications.</summary>
     public CertificateLive? Clients { get; init; }
 
     /// <summary>The client certificates of etcd users, by user name.</summary>
@@ -35,7 +34,6 @@ public sealed record CertificatesLive
     [JsonIgnore]
     public IEnumerable<CertificateLive> ClientCertificates => Users.Values.Append(Clients).Append(Operator).OfType<CertificateLive>();
 
-    /// <summary>The operator's client certificate.</summary>
     public CertificateLive? Operator { get; init; }
 
     /// <summary>
@@ -133,7 +131,6 @@ public sealed record AuthorityLive(string KeyId, TrustSet Trusted, string Bundle
     [JsonIgnore]
     public DateTimeOffset? ObservedAt { get; init; }
 
-    /// <summary>Returns a copy with the specified CAs removed from the trust bundle.</summary>
     internal AuthorityLive Without(IReadOnlyCollection<string> keys)
     {
         var certificates = Bundle.Split(EndOfCertificate, StringSplitOptions.RemoveEmptyEntries);
@@ -151,7 +148,6 @@ public sealed record AuthorityLive(string KeyId, TrustSet Trusted, string Bundle
 
 /// <summary>The CA that the operator generated and stores in a Secret. A different CA may be signing the cluster's certificates.</summary>
 /// <param name="Certificate">The CA certificate in PEM format.</param>
-/// <param name="Rotation">See <see cref="AuthorityLive.Rotation"/>.</param>
 public sealed record StoredAuthority(string KeyId, string Certificate, string? Rotation);
 
 /// <summary>A certificate that a CA has signed.</summary>

@@ -76,7 +76,6 @@ public sealed record EndpointStatus(
     /// <summary>The portion of <see cref="DbSizeBytes"/> that contains data. Defragmentation releases the remainder.</summary>
     public long DbSizeInUseBytes { get; init; }
 
-    /// <summary>The latest etcd revision on this member.</summary>
     public long Revision { get; init; }
 
     /// <summary>The serial number of the certificate that the member presented, or null for a plain-text connection.</summary>

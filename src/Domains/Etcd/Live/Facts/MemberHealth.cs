@@ -7,16 +7,30 @@ namespace GitOpsOperator.Domains.Etcd.Live;
 /// </summary>
 public static class MemberHealth
 {
-    public static MemberState GetState(MemberLive member) =>
-        member switch
+    public static MemberState GetState(MemberLive member)
+    {
+        if (!IsUnresponsiveForLong(member))
         {
-            _ when !IsUnresponsive(member) => MemberState.Responding,
-            _ when !IsUnresponsiveForLong(member) => MemberState.Starting,
-            _ when IsReadyButUnreachable(member) => MemberState.Unreachable,
-            _ when GetNodeNotReadyReason(member) is not null => HasNoProcess(member) ? MemberState.Unscheduled : MemberState.NodeLost,
-            _ when GetNotRunningReason(member) is not null => HasNoProcess(member) ? MemberState.CannotStart : MemberState.Stopping,
-            _ => HasNoProcess(member) ? MemberState.Crashing : MemberState.Hung,
-        };
+            return IsUnresponsive(member) ? MemberState.Starting : MemberState.Responding;
+        }
+
+        if (IsReadyButUnreachable(member))
+        {
+            return MemberState.Unreachable;
+        }
+
+        if (GetNodeNotReadyReason(member) is not null)
+        {
+            return HasNoProcess(member) ? MemberState.Unscheduled : MemberState.NodeLost;
+        }
+
+        if (GetNotRunningReason(member) is not null)
+        {
+            return HasNoProcess(member) ? MemberState.CannotStart : MemberState.Stopping;
+        }
+
+        return HasNoProcess(member) ? MemberState.Crashing : MemberState.Hung;
+    }
 
     /// <summary>Returns true if the member has been down for a long time and certainly has no process, so a restart is safe.</summary>
     public static bool IsStopped(MemberLive member) =>
@@ -31,9 +45,6 @@ public static class MemberHealth
     public static bool IsDown(MemberLive member) =>
         GetState(member) is not (MemberState.Responding or MemberState.Starting or MemberState.Unreachable);
 
-    /// <summary>
-    /// Returns the etcd version that the member reports. Returns null if the member is unresponsive or the version cannot be parsed.
-    /// </summary>
     public static EtcdVersion? GetVersion(MemberLive member) =>
         GetStatus(member) is { } status && EtcdVersion.TryParse(status.Version, out var version) ? version : null;
 
@@ -80,7 +91,6 @@ public static class MemberHealth
                 Pod: { IsStarting: true, WaitingReason: null, NodeNotReadyReason: null }
             };
 
-    /// <summary>Returns whether the operator cannot reach the member although the kubelet reports its pod as ready.</summary>
     public static bool IsReadyButUnreachable(MemberLive member) =>
         IsUnresponsive(member) && member.Pod is { Ready: true, Terminating: false };
 

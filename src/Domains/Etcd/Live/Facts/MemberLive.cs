@@ -38,7 +38,6 @@ public sealed record MemberLive(int Index)
 }
 
 /// <param name="SpecHash">The hash of the applied StatefulSet, excluding the voter label.</param>
-/// <param name="VoterRole">Whether the pod template has the voter label.</param>
 public sealed record StatefulSetLive(string Uid, string? SpecHash, bool VoterRole, bool Terminating)
 {
     /// <summary>
@@ -49,10 +48,8 @@ public sealed record StatefulSetLive(string Uid, string? SpecHash, bool VoterRol
     /// <summary>The image of the etcd container in the pod template, including the tag.</summary>
     public string? Image { get; init; }
 
-    /// <summary>Whether the pod template configures peer certificates.</summary>
     public bool HasPeerCertificates { get; init; }
 
-    /// <summary>The TLS mode for client connections in the pod template.</summary>
     public TlsMode Clients { get; init; }
 
     /// <summary>The CAs that the pod template trusts. Null if the template does not use TLS.</summary>
@@ -95,7 +92,6 @@ public sealed record StatefulSetLive(string Uid, string? SpecHash, bool VoterRol
 /// True if the initial cluster state is <c>existing</c> and the initial cluster lists only this member. With these settings, etcd starts if
 /// its volume has data and exits if the volume is empty.
 /// </param>
-/// <param name="InitialCluster">The value of ETCD_INITIAL_CLUSTER.</param>
 public sealed record BootLive(bool Sealed, string InitialCluster)
 {
     /// <summary>
@@ -144,7 +140,6 @@ public sealed record PodLive(
     /// <summary>The image of the etcd container, including the tag.</summary>
     public string? Image { get; init; }
 
-    /// <summary>Whether the pod has peer certificates.</summary>
     public bool HasPeerCertificates { get; init; }
 
     /// <summary>The CAs that the pod trusted at startup. Null if the pod does not use TLS.</summary>
@@ -250,10 +245,8 @@ public sealed record ClaimLive(string Uid, bool Terminating)
 }
 
 /// <summary>A volume expansion that Kubernetes rejected or could not complete.</summary>
-/// <param name="Reason">The error message from Kubernetes.</param>
 /// <param name="Size">The requested size. A smaller expansion may still succeed.</param>
 public sealed record ExpansionError(string Reason, Quantity Size);
 
 /// <summary>The volume of a removed member.</summary>
-/// <param name="Index">The index of the removed member.</param>
 public sealed record RetainedVolumeLive(int Index, ClaimLive Claim);

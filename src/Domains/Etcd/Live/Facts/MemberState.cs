@@ -15,7 +15,6 @@ public enum MemberState
     /// <summary>The kubelet reports the pod as ready, so the member may be serving clients although the operator cannot reach it.</summary>
     Unreachable,
 
-    /// <summary>The pod cannot be scheduled.</summary>
     Unscheduled,
 
     /// <summary>The pod's node is not ready or does not confirm the pod's termination. The process may still be running there.</summary>

@@ -1,4 +1,3 @@
-using System.Text.Json;
 using System.Text.Json.Serialization;
 using GitOpsOperator.Domains.Etcd.Spec;
 using k8s.Models;
@@ -21,19 +20,16 @@ public sealed record SnapshotLive(
     /// </summary>
     public const string FileAnnotation = "gitops-operator.dev/snapshot";
 
-    /// <summary>The pod annotation that contains the name of the snapshot file on the PVC.</summary>
     public const string PathAnnotation = "gitops-operator.dev/snapshot-file";
 
     /// <summary>The pod annotation that contains <see cref="RestoredBy"/>.</summary>
     public const string ImageAnnotation = "gitops-operator.dev/restored-by";
 
-    /// <summary>The pod annotation that contains <see cref="Commit"/>.</summary>
     public const string CommitAnnotation = "gitops-operator.dev/restored-for";
 
     /// <summary>The annotation of a restore pod whose request for ephemeral storage is the operator's estimate.</summary>
     public const string ScratchAnnotation = "gitops-operator.dev/requests-scratch-space";
 
-    /// <summary>The name of the container that restores the snapshot to an etcd data directory.</summary>
     internal const string RestoringContainer = "restore";
 
     /// <summary>
@@ -168,18 +164,8 @@ public sealed record SnapshotLive(
         };
     }
 
-    private static SnapshotVerification? ReadVerification(string json)
-    {
-        try
-        {
-            return JsonSerializer.Deserialize<SnapshotVerification>(json);
-        }
-        catch (JsonException)
-        {
-            // The termination message may be invalid, because any user with access to the namespace could create a pod with this name.
-            return null;
-        }
-    }
+    // The termination message may be invalid, because any user with access to the namespace could create a pod with this name.
+    private static SnapshotVerification? ReadVerification(string json) => Specs.StoredJson.TryDeserialize<SnapshotVerification>(json);
 
     private static int GetRunSeconds(V1ContainerStatus? container) =>
         container?.State?.Terminated is { StartedAt: { } start, FinishedAt: { } end } ? (int)(end - start).TotalSeconds : 0;

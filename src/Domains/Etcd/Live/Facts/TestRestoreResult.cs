@@ -15,8 +15,6 @@ public sealed record TestRestoreResult([property: JsonPropertyName("Seconds")] i
 }
 
 /// <summary>A summary of the data that an etcd server reports.</summary>
-/// <param name="Version">The server's etcd version.</param>
-/// <param name="Revision">The latest revision.</param>
 /// <param name="Keys">The number of keys at that revision.</param>
 public sealed record TestRestoreContent(
     [property: JsonPropertyName("By")] EtcdVersion Version,

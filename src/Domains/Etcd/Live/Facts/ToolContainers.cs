@@ -10,7 +10,6 @@ namespace GitOpsOperator.Domains.Etcd.Live;
 /// </summary>
 internal sealed class ToolContainers(V1Pod pod)
 {
-    /// <summary>The names of all containers that the operator renders into snapshot and restore pods.</summary>
     internal static readonly FrozenSet<string> Names = FrozenSet.Create(
         StringComparer.Ordinal,
         "save",
@@ -53,9 +52,6 @@ internal sealed class ToolContainers(V1Pod pod)
                 .Concat(MainContainers)
                 .FirstOrDefault(status => status.State?.Terminated is { ExitCode: not 0 });
 
-    /// <summary>
-    /// Returns the reason why the operator's next container has not started, or null if no container of the operator is waiting to start.
-    /// </summary>
     public string? FindWaitingReason()
     {
         var ownStatus = new V1PodStatus

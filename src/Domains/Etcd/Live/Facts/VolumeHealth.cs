@@ -51,7 +51,7 @@ public static class VolumeHealth
             is { Pod.Phase: PodPhase.Running }
                 or { Pod: { Phase: PodPhase.Pending, Node: not null }, Claim.Terminating: true, Boot.Sealed: true };
 
-    /// <summary>Describes a fault as the predicate of a sentence about a PVC.</summary>
+    /// <summary>Describes a problem as the predicate of a sentence about a PVC.</summary>
     public static string Describe(VolumeProblem problem) =>
         problem switch
         {

@@ -29,15 +29,9 @@ internal sealed class AlarmInspector
             return live;
         }
 
-        return await queries.HasHistoryAsync(live, cancellationToken)
-            ? live with
-            {
-                HasHistory = true,
-            }
-            : live with
-            {
-                LargestKeyPrefixes = await _prefixes.GetAsync(() => queries.DescribeTopPrefixesAsync(live, cancellationToken), time),
-            };
+        var hasHistory = await queries.HasHistoryAsync(live, cancellationToken);
+        var prefixes = hasHistory ? null : await _prefixes.GetAsync(() => queries.DescribeTopPrefixesAsync(live, cancellationToken), time);
+        return hasHistory ? live with { HasHistory = true } : live with { LargestKeyPrefixes = prefixes };
     }
 
     /// <summary>

@@ -35,21 +35,18 @@ internal sealed class EtcdAuthorities
     /// <summary>The CA that signs new certificates. Null if certificates are provided externally or the CA's Secret is missing.</summary>
     public LoadedAuthority? Signer { get; }
 
-    /// <summary>
-    /// The CA that the operator generated, or null if that CA is missing or unusable. A different CA may be signing the cluster's
-    /// certificates.
-    /// </summary>
+    private V1Secret? SignerSecret => _external is null ? _ownSecret : _external.Issuer?.Secret;
+
     public StoredAuthority? Stored =>
         _storedCa is { Error: null, KeyId: var key, Pem: var pem }
             ? new(key, pem, _ownSecret!.GetAnnotation(EtcdNames.RotationAnnotation))
             : null;
 
-    /// <param name="trust">The CAs that members and clients currently use.</param>
     /// <returns>The cluster's CA. Null if the cluster has no CA and no member or client trusts any CA.</returns>
     public AuthorityLive? Read(TrustInUse trust)
     {
         var authority = ReadSigner(trust);
-        if (trust.KnownCas.FirstOrDefault(ca => ca.KeyId == authority?.Former).JoinPem is not { } pem)
+        if (trust.KnownCas.FirstOrDefault(ca => ca.KeyId == authority?.Former).Pem is not { } pem)
         {
             return authority;
         }
@@ -83,14 +80,9 @@ internal sealed class EtcdAuthorities
             return ReadWithoutSecret(trust);
         }
 
-        return ReadWithSigner(
-            trust,
-            _storedCa!,
-            CertificateSecret.ReadPreviousCa(_ownSecret) is { } previousCa ? GetKeyId(previousCa) : null
-        ) with
-        {
-            Rotation = _ownSecret.GetAnnotation(EtcdNames.RotationAnnotation) ?? trust.History?.Rotation,
-        };
+        var previousKeyId = CertificateSecret.ReadPreviousCa(_ownSecret) is { } previousCa ? GetKeyId(previousCa) : null;
+        var authority = ReadWithSigner(trust, _storedCa!, previousKeyId);
+        return authority with { Rotation = _ownSecret.GetAnnotation(EtcdNames.RotationAnnotation) ?? trust.History?.Rotation };
     }
 
     private static LoadedAuthority? LoadIssuer(ExternalSecrets external, DateTimeOffset now) =>
@@ -113,10 +105,6 @@ internal sealed class EtcdAuthorities
         };
     }
 
-    /// <summary>
-    /// Returns the CA state if the Secret for the operator's CA is missing. The CA is considered lost if a certificate that it signed is
-    /// still in use.
-    /// </summary>
     private AuthorityLive? ReadWithoutSecret(TrustInUse trust)
     {
         if (trust.KnownCas.Count == 0)
@@ -126,17 +114,10 @@ internal sealed class EtcdAuthorities
 
         var isLost = trust.KnownCas.Any(ca =>
             (trust.Issuers.IsEmpty || trust.Issuers.Contains(ca.KeyId))
-            && CertificateAuthority.ContainsGeneratedCa(ca.JoinPem, _names.Cluster.Name)
+            && CertificateAuthority.ContainsGeneratedCa(ca.Pem, _names.Cluster.Name)
         );
-        return isLost
-            ? WithSigningError(trust, $"Secret {_names.Authority} is missing") with
-            {
-                Rotation = trust.History?.Rotation,
-            }
-            : WithSigningError(trust, error: null) with
-            {
-                IsAbsent = true,
-            };
+        var authority = WithSigningError(trust, isLost ? $"Secret {_names.Authority} is missing" : null);
+        return isLost ? authority with { Rotation = trust.History?.Rotation } : authority with { IsAbsent = true };
     }
 
     private AuthorityLive ReadWithSigner(TrustInUse trust, LoadedAuthority signer, string? previousKeyId) =>
@@ -182,7 +163,7 @@ internal sealed class EtcdAuthorities
     /// <param name="currentCas">
     /// The current signing CA. For externally provided certificates, the CAs that issued those certificates. Empty if no CA is usable.
     /// </param>
-    private AuthorityLive CombineWithPrevious(TrustInUse trust, IReadOnlyList<(string KeyId, string JoinPem)> currentCas)
+    private AuthorityLive CombineWithPrevious(TrustInUse trust, IReadOnlyList<(string KeyId, string Pem)> currentCas)
     {
         var otherCas = trust.KnownCas.ExceptBy(currentCas.Select(ca => ca.KeyId), ca => ca.KeyId).ToArray();
         var previousCas = otherCas.Where(ca => currentCas.Count == 0 ? !IsRetired(trust, ca.KeyId) : IsTrusted(trust, ca.KeyId)).ToArray();
@@ -191,7 +172,7 @@ internal sealed class EtcdAuthorities
             .ToImmutableSortedDictionary(ca => ca.KeyId, ca => GetReplacementTime(trust, ca.KeyId));
         var overlap = _tls?.EffectiveOverlap ?? EtcdTls.DefaultDuration;
         var expiredKeys = replacedAt.Where(ca => ca.Value + overlap <= _now).Select(ca => ca.Key).ToArray();
-        (string KeyId, string JoinPem)[] trustedCas = [.. currentCas, .. previousCas];
+        (string KeyId, string Pem)[] trustedCas = [.. currentCas, .. previousCas];
         return new(currentCas.Select(ca => ca.KeyId).FirstOrDefault(""), new([.. trustedCas.Select(ca => ca.KeyId)]), JoinPem(trustedCas))
         {
             Replaced = replacedAt,
@@ -213,18 +194,11 @@ internal sealed class EtcdAuthorities
     private bool IsTrusted(TrustInUse trust, string key) =>
         trust.History is not null
             ? !IsRetired(trust, key)
-            : trust.Issuers.Contains(key)
-                || IsListed(_external is null ? _ownSecret : _external.Issuer?.Secret, key)
-                || (_external is not null && !trust.AreLoaded);
+            : trust.Issuers.Contains(key) || IsListed(SignerSecret, key) || (_external is not null && !trust.AreLoaded);
 
     private static bool IsListed(V1Secret? secret, string key) =>
         secret is not null && TrustBundle.Read(CertificateSecret.ReadText(secret, CertificateSecret.TrustKey)).Any(ca => ca.KeyId == key);
 
-    /// <summary>
-    /// Returns the time at which a previous CA was replaced, according to the trust history annotation. If the annotation has no entry but
-    /// the Secret of the operator's current CA lists the previous CA, returns the creation time of the current CA. Otherwise, returns the
-    /// current time.
-    /// </summary>
     private DateTimeOffset GetReplacementTime(TrustInUse trust, string key)
     {
         if (trust.History?.Replaced?.TryGetValue(key, out var replacedAt) == true)
@@ -239,8 +213,8 @@ internal sealed class EtcdAuthorities
 
     private static string GetKeyId(KeyPair pair) => TrustBundle.Read(pair.Certificate).Select(ca => ca.KeyId).FirstOrDefault("");
 
-    private static string JoinPem(IEnumerable<(string KeyId, string JoinPem)> authorities) =>
-        string.Concat(authorities.Select(ca => ca.JoinPem + "\n"));
+    private static string JoinPem(IEnumerable<(string KeyId, string Pem)> authorities) =>
+        string.Concat(authorities.Select(ca => ca.Pem + "\n"));
 }
 
 /// <summary>The CAs that the members and clients of a cluster currently use.</summary>
@@ -251,7 +225,7 @@ internal sealed class EtcdAuthorities
 /// <param name="AreLoaded">True if all members and clients have switched to their current certificates.</param>
 /// <param name="History">The history of the cluster's CAs, or null if no Secret has the trust history annotation.</param>
 internal sealed record TrustInUse(
-    IReadOnlyList<(string KeyId, string JoinPem)> KnownCas,
+    IReadOnlyList<(string KeyId, string Pem)> KnownCas,
     ImmutableHashSet<string> Issuers,
     bool AreLoaded,
     TrustHistory? History

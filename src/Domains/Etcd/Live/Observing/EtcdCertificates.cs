@@ -20,7 +20,7 @@ internal sealed class EtcdCertificates(ObjectsByName<V1Secret> secrets, EtcdName
     /// <summary>
     /// Caches the CAs of each trust bundle in the watch cache, because parsing a certificate takes longer than the rest of an observation.
     /// </summary>
-    private static readonly ConditionalWeakTable<string, IReadOnlyList<(string KeyId, string JoinPem)>> ParsedBundles = [];
+    private static readonly ConditionalWeakTable<string, IReadOnlyList<(string KeyId, string Pem)>> ParsedBundles = [];
 
     /// <summary>Keeps one identity for each version of a Secret, so that the connections to all members share its certificates.</summary>
     private static readonly ConditionalWeakTable<V1Secret, EtcdIdentity?> Identities = [];
@@ -39,7 +39,7 @@ internal sealed class EtcdCertificates(ObjectsByName<V1Secret> secrets, EtcdName
         EtcdTls? tls,
         ExternalSecrets? external,
         Func<int, string?> getPresentedSerial,
-        (EtcdTls? Tls, ExternalSecrets? Outside)? successor = null
+        (EtcdTls? Tls, ExternalSecrets? External)? successor = null
     )
     {
         var authorities = new EtcdAuthorities(names, FindOwnedSecret(names.Authority), tls, external, now);
@@ -91,7 +91,7 @@ internal sealed class EtcdCertificates(ObjectsByName<V1Secret> secrets, EtcdName
         {
             Authority = authority,
             OfSuccessor = successor is { Tls: { } successorTls }
-                ? new EtcdAuthorities(names, FindOwnedSecret(names.Authority), successorTls, successor.Value.Outside, now).Read(trust)
+                ? new EtcdAuthorities(names, FindOwnedSecret(names.Authority), successorTls, successor.Value.External, now).Read(trust)
                 : null,
             Stored = authorities.Stored,
             ProvidedForMembers = authority is { Error: null } && external?.Member?.Secret is { } member ? ReadCertificate(member) : null,
@@ -103,9 +103,6 @@ internal sealed class EtcdCertificates(ObjectsByName<V1Secret> secrets, EtcdName
         };
     }
 
-    /// <summary>
-    /// Returns the TLS credentials with which the operator connects to members, or null if the operator has no credentials.
-    /// </summary>
     public EtcdIdentity? FindIdentity() =>
         FindOwnedSecret(names.OperatorCertificate) is { } secret ? Identities.GetValue(secret, ReadIdentity) : null;
 
@@ -130,7 +127,7 @@ internal sealed class EtcdCertificates(ObjectsByName<V1Secret> secrets, EtcdName
     /// Returns the CAs that members trust. The CAs from the longest trust bundle come first, because the longest bundle is the newest
     /// during a rolling restart. If no member is running, this method uses the operator's own trust bundle.
     /// </summary>
-    private (string KeyId, string JoinPem)[] ListKnownCas(IReadOnlyCollection<string> trustBundles)
+    private (string KeyId, string Pem)[] ListKnownCas(IReadOnlyCollection<string> trustBundles)
     {
         var bundles =
             trustBundles.Count > 0

@@ -106,7 +106,6 @@ internal sealed class EtcdObjects(KubernetesView view, ClusterKey cluster, Owner
             );
     }
 
-    /// <summary>See <see cref="EtcdLive.Namesake"/>.</summary>
     public string? Namesake
     {
         get

@@ -2,10 +2,6 @@ namespace GitOpsOperator.Domains.Etcd.Live;
 
 public sealed partial class EtcdObserver
 {
-    /// <summary>
-    /// Runs the etcd queries that are needed only in certain cluster states. These queries read users and roles, the causes of alarms, and
-    /// the connections between voters.
-    /// </summary>
     private async Task<EtcdLive> RunAdditionalQueriesAsync(
         EtcdLive live,
         EtcdRecord? record,
@@ -23,14 +19,18 @@ public sealed partial class EtcdObserver
         }
 
         live = await history.Alarms.InspectAsync(live, queries, time, cancellationToken);
-        return history.MeasurePendingAddition(live, time) is { } pendingFor && pendingFor >= options.Settle
-            ? live with
-            {
-                MissingConnections = await queries.FindMissingConnectionsAsync(live, cancellationToken) is { Length: > 0 } pairs
-                    ? new(pairs, RestartIsDue: pendingFor >= options.Reconnect.GetDelay(record!.Reconnects + 1))
-                    : null,
-            }
-            : live;
+        if (history.MeasurePendingAddition(live, time) is not { } pendingFor || pendingFor < options.Settle)
+        {
+            return live;
+        }
+
+        var pairs = await queries.FindMissingConnectionsAsync(live, cancellationToken);
+        return live with
+        {
+            MissingConnections = pairs.IsEmpty
+                ? null
+                : new(pairs, RestartIsDue: pendingFor >= options.Reconnect.GetDelay(record!.Reconnects + 1)),
+        };
     }
 
     /// <summary>

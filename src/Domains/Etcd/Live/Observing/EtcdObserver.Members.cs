@@ -5,7 +5,25 @@ namespace GitOpsOperator.Domains.Etcd.Live;
 // Combines a member's response with information from Kubernetes and from earlier observations.
 public sealed partial class EtcdObserver
 {
-    /// <summary>Adds the reason why Kubernetes cannot create the member's pod, if the pod is missing.</summary>
+    private async Task<EtcdLive> EvaluateMembersAsync(
+        EtcdLive live,
+        Observation observation,
+        WaitLimits limits,
+        CancellationToken cancellationToken
+    )
+    {
+        var evaluations = live.Members.Select(async member =>
+        {
+            var withRefusal = await WithRefusalAsync(live.Cluster, member, observation.History, cancellationToken);
+            var response = observation.Responses.GetValueOrDefault(member.Index);
+            var node = await ReadNodeAsync(member.Pod, responds: response is not null, cancellationToken);
+            var memberLimits = live.Record?.Defragmenting == member.Index ? limits.ExtendForDefragmentation() : limits;
+            return EvaluateMember(withRefusal, response, node, observation.History, memberLimits);
+        });
+        var members = await Task.WhenAll(evaluations);
+        return live with { Members = [.. members] };
+    }
+
     private async Task<MemberLive> WithRefusalAsync(
         ClusterKey cluster,
         MemberLive member,

@@ -26,7 +26,6 @@ public sealed partial class EtcdObserver(
 
     /// <param name="grace">The time after which an unresponsive member may be considered lost, or null to use the default.</param>
     /// <param name="import">The external etcd cluster that the manifest specifies for import, or null if no import is requested.</param>
-    /// <param name="mayStartImport">True if a new import is allowed to start.</param>
     public async Task<EtcdLive> ObserveAsync(
         ClusterKey cluster,
         OwnerId owner,
@@ -61,150 +60,40 @@ public sealed partial class EtcdObserver(
         var endpoints = allEndpoints.ForCluster(cluster);
         var queries = new MemberQueries(endpoints, names);
         var objects = new EtcdObjects(view, cluster, owner);
-        var knownIndexes = objects.Indexes;
-        var pods = knownIndexes.ToDictionary(index => index, objects.ReadPod);
-
+        var pods = objects.Indexes.ToDictionary(index => index, objects.ReadPod);
         var certificates = view.Secrets is { } secretCache
             ? new EtcdCertificates(secretCache.Objects, names, owner, time.GetUtcNow())
             : null;
-        foreach (var index in knownIndexes)
+        foreach (var (index, pod) in pods)
         {
-            endpoints.SetIdentity(names.GetClientUrl(index), pods[index] is { ServesTls: true } ? certificates?.FindIdentity() : null);
+            endpoints.SetIdentity(names.GetClientUrl(index), pod is { ServesTls: true } ? certificates?.FindIdentity() : null);
         }
 
-        var runningIndexes = knownIndexes.Where(index => pods[index] is { Phase: PodPhase.Running });
+        var runningIndexes = objects.Indexes.Where(index => pods[index] is { Phase: PodPhase.Running });
         var responses = await queries.GetEndpointsAsync([.. runningIndexes], cancellationToken);
-        var (membership, otherLists) = await queries.ListMembersAsync(responses, cancellationToken);
-        var (record, recordError) = objects.Record is { } configMap ? history.ReadRecord(configMap) : (null, null);
-        var foreignQueries = new ForeignMemberQueries(endpoints, queries, secrets, history.ForeignAddresses, cluster.Namespace);
-        var (import, foreignLists) = await foreignQueries.QueryAsync(
-            record,
-            requestedImport,
-            isNew: knownIndexes.IsEmpty && mayStartImport,
-            membership,
-            cancellationToken
-        );
-        import = import is null ? null : history.ApplyGracePeriod(import, grace, time);
-        membership = ForeignMemberQueries.FindAgreedMembership(membership, foreignLists);
-        var localMembership =
-            membership is null && record is { Encrypted: not null }
-                ? await queries.GetNewestMembershipAsync(responses, cancellationToken)
-                : null;
+        var observation = new Observation(names, objects, history, responses, grace);
+        var live = await QueryMembershipAsync(observation, queries, requestedImport, mayStartImport, cancellationToken);
+        var runningUrls = runningIndexes.Select(index => names.GetClientUrl(index));
+        CloseStaleConnections(endpoints, history, runningUrls.Concat(live.ForeignVoters.Select(member => member.Url)));
+        var successor = await RefreshExternalSecretsAsync(live, history, managesSecrets: certificates is not null, cancellationToken);
 
-        CloseStaleConnections(
-            endpoints,
-            history,
-            runningIndexes.Select(index => names.GetClientUrl(index)).Concat(import?.Members.Select(member => member.Url) ?? [])
-        );
-        var tls = record?.Accepted?.Spec.Tls;
-        history.ExternalSecrets = certificates is null
-            ? null
-            : await ReadExternalSecretsAsync(cluster.Namespace, tls, history.ExternalSecrets, cancellationToken);
-        var successor =
-            certificates is not null && record?.Successor is { Accepted.Spec.Tls: var successorTls }
-                ? (successorTls, await ReadExternalSecretsAsync(cluster.Namespace, successorTls, previous: null, cancellationToken))
-                : ((EtcdTls? Tls, ExternalSecrets? Outside)?)null;
-
-        var baseState = MemberListComparison.WithAuthoritativeList(
-            new EtcdLive
-            {
-                Cluster = cluster,
-                Record = record,
-                Import = import,
-                Members =
-                [
-                    .. from index in knownIndexes
-                    let set = objects.ReadStatefulSet(index)
-                    let claim = objects.ReadClaim(index)
-                    select new MemberLive(index)
-                    {
-                        StatefulSet = set,
-                        Boot = objects.ReadBoot(index),
-                        Pod = pods[index],
-                        Claim = history.Refusals.WithExpansionError(claim),
-                        IsSetRefused = history.Refusals.IsSetRefused(index, set),
-                        DefragmentationError = history.Refusals.FindDefragmentationError(index, claim),
-                    },
-                ],
-                Settled = false,
-            },
-            membership
-        );
-        var indexes = baseState.Members.Select(member => member.Index).ToHashSet();
-        history.ForgetAllBut(indexes);
-        var limits = new WaitLimits(grace, history.EstimateDatabaseBytes(responses.Values, record));
-        var live = baseState with
+        live = ReadObjects(live, observation, pods);
+        var limits = new WaitLimits(grace, history.EstimateDatabaseBytes(responses.Values, live.Record));
+        live = TrackRecord(live, objects.Record, history);
+        live = live with
         {
-            RecordVersion = objects.Record?.Metadata.ResourceVersion,
-            RecordError = recordError,
-            DeletedRecord = recordError is null ? history.TrackRecordDeletion(record) : null,
-            OtherWriter = history.Writers.DetectRivalOperator(
-                objects.Record?.GetAnnotation(EtcdRecordStore.WriterAnnotation),
-                objects.Record?.GetAnnotation(EtcdRecordStore.ContenderAnnotation),
-                objects.Record?.Metadata.ResourceVersion,
-                time
-            ),
             Certificates = certificates?.Read(
                 objects.TrustBundles,
-                tls,
+                live.Record?.Accepted?.Spec.Tls,
                 history.ExternalSecrets,
-                index => GetPresentedSerial(responses.GetValueOrDefault(index)),
+                observation.GetPresentedSerial,
                 successor
             ),
-            Foreign = objects.ListForeignObjects(record?.NextIndex ?? 0, indexes),
-            Namesake = objects.Namesake,
-            Shared = objects.Shared,
-            NetworkPolicy = objects.NetworkPolicy,
-            ServesDisruptionBudgets = view.DisruptionBudgets.Served,
-            OtherLists = otherLists,
-            ListOfOne = localMembership,
-            Snapshot = await ObserveToolPodAsync(
-                names.SnapshotPod,
-                objects.Snapshot,
-                objects,
-                history,
-                new(grace, history.EstimateDatabaseBytes([], record)),
-                cancellationToken
-            ),
-            Restore = await ObserveToolPodAsync(
-                names.RestorePod,
-                objects.Restore,
-                objects,
-                history,
-                new(grace, EstimateRestoreBytes(record)),
-                cancellationToken
-            ),
-            IsSnapshotOld = history.StoredSnapshotAge.IsOld(record?.Snapshot?.TakenAt, time),
-            IsRestoreOld = history.RestoreAge.IsOld(
-                objects.Restore is { State: SnapshotState.Verified } restore ? restore.Taken : null,
-                time
-            ),
-            SnapshotClaim = objects.SnapshotClaim,
-            RefusedClientService = history.Refusals.FindServiceRefusal(),
-            RequestedSnapshot =
-                objects.RequestedSnapshot is { } requestedFile && record?.LastRequestResult?.File != requestedFile
-                    ? requestedFile
-                    : BackupSchedule.FindDueSnapshot(record, objects.Snapshot?.File, time.GetUtcNow(), IsClaimDeleted(objects, history))
-                        ?? objects.RequestedSnapshot,
-            Members =
-            [
-                .. await Task.WhenAll(
-                    baseState.Members.Select(async member =>
-                        EvaluateMember(
-                            await WithRefusalAsync(cluster, member, history, cancellationToken),
-                            responses.GetValueOrDefault(member.Index),
-                            await ReadNodeAsync(member.Pod, responses.ContainsKey(member.Index), cancellationToken),
-                            history,
-                            record?.Defragmenting == member.Index ? limits.ExtendForDefragmentation() : limits
-                        )
-                    )
-                ),
-            ],
-            MaintenanceDue = MaintenanceSchedule.FindDueTime(record, time.GetUtcNow()),
-            JoinIsDue = history.IsJoinDue(record?.FailedJoins ?? 0, options.JoinRetry, time),
         };
-        live = live with { RequestedSnapshotError = history.Refusals.FindSnapshotError(live.RequestedSnapshot) };
-        live = await WithRisksAsync(live, history, cancellationToken);
+        live = await ObserveSnapshotsAsync(live, observation, cancellationToken);
+        live = await EvaluateMembersAsync(live, observation, limits, cancellationToken);
+        live = await WithRisksAsync(TrackDueWork(live, history), history, cancellationToken);
+
         foreach (var (index, _) in live.Certificates?.Members.Where(member => !member.Value.IsLoaded) ?? [])
         {
             // A member presents its certificate only during the TLS handshake, so the next observation needs a new connection.
@@ -212,11 +101,135 @@ public sealed partial class EtcdObserver(
         }
 
         var settlesIn = history.Settling.MeasureTimeToSettle(live, options.Settle, time);
-        var observation = RetainedClaims.SeparateVolumes(live) with { Settled = settlesIn is null, SettlesIn = settlesIn };
-        return await RunAdditionalQueriesAsync(observation, record, queries, history, cancellationToken);
+        live = RetainedClaims.SeparateVolumes(live) with { Settled = settlesIn is null, SettlesIn = settlesIn };
+        return await RunAdditionalQueriesAsync(live, live.Record, queries, history, cancellationToken);
     }
 
-    /// <param name="previous">The externally managed Secrets from the previous observation.</param>
+    private async Task<EtcdLive> QueryMembershipAsync(
+        Observation observation,
+        MemberQueries queries,
+        RequestedImport? requestedImport,
+        bool mayStartImport,
+        CancellationToken cancellationToken
+    )
+    {
+        var (names, objects, history, responses, grace) = observation;
+        var (membership, otherLists) = await queries.ListMembersAsync(responses, cancellationToken);
+        var (record, recordError) = objects.Record is { } configMap ? history.ReadRecord(configMap) : (null, null);
+        var endpoints = allEndpoints.ForCluster(names.Cluster);
+        var foreignQueries = new ForeignMemberQueries(endpoints, queries, secrets, history.ForeignAddresses, names.Cluster.Namespace);
+        var isNew = objects.Indexes.IsEmpty && mayStartImport;
+        var (import, foreignLists) = await foreignQueries.QueryAsync(record, requestedImport, isNew, membership, cancellationToken);
+        import = import is null ? null : history.ApplyGracePeriod(import, grace, time);
+        membership = ForeignMemberQueries.FindAgreedMembership(membership, foreignLists);
+        var needsLocalList = membership is null && record is { Encrypted: not null };
+        var localMembership = needsLocalList ? await queries.GetNewestMembershipAsync(responses, cancellationToken) : null;
+        return new EtcdLive
+        {
+            Cluster = names.Cluster,
+            Record = record,
+            RecordError = recordError,
+            Import = import,
+            Membership = membership,
+            OtherLists = otherLists,
+            ListOfOne = localMembership,
+            Settled = false,
+        };
+    }
+
+    private EtcdLive ReadObjects(EtcdLive live, Observation observation, Dictionary<int, PodLive?> pods)
+    {
+        var (objects, history) = (observation.Objects, observation.History);
+        var members =
+            from index in objects.Indexes
+            let set = objects.ReadStatefulSet(index)
+            let claim = objects.ReadClaim(index)
+            select new MemberLive(index)
+            {
+                StatefulSet = set,
+                Boot = objects.ReadBoot(index),
+                Pod = pods[index],
+                Claim = history.Refusals.WithExpansionError(claim),
+                IsSetRefused = history.Refusals.IsSetRefused(index, set),
+                DefragmentationError = history.Refusals.FindDefragmentationError(index, claim),
+            };
+        live = MemberListComparison.WithAuthoritativeList(live with { Members = [.. members] }, live.Membership);
+        var indexes = live.Members.Select(member => member.Index).ToHashSet();
+        history.ForgetAllBut(indexes);
+        return live with
+        {
+            Foreign = objects.ListForeignObjects(live.Record?.NextIndex ?? 0, indexes),
+            Namesake = objects.Namesake,
+            Shared = objects.Shared,
+            NetworkPolicy = objects.NetworkPolicy,
+            ServesDisruptionBudgets = view.DisruptionBudgets.Served,
+        };
+    }
+
+    private EtcdLive TrackRecord(EtcdLive live, V1ConfigMap? configMap, EtcdHistory history)
+    {
+        var version = configMap?.Metadata.ResourceVersion;
+        var writer = configMap?.GetAnnotation(EtcdRecordStore.WriterAnnotation);
+        var contender = configMap?.GetAnnotation(EtcdRecordStore.ContenderAnnotation);
+        var deletedRecord = live.RecordError is null ? history.TrackRecordDeletion(live.Record) : null;
+        var otherWriter = history.Writers.DetectRivalOperator(writer, contender, version, time);
+        return live with { RecordVersion = version, DeletedRecord = deletedRecord, OtherWriter = otherWriter };
+    }
+
+    private async Task<EtcdLive> ObserveSnapshotsAsync(EtcdLive live, Observation observation, CancellationToken cancellationToken)
+    {
+        var (names, objects, history, _, grace) = observation;
+        var snapshotLimits = new WaitLimits(grace, history.EstimateDatabaseBytes([], live.Record));
+        var snapshot = await ObserveToolPodAsync(names.SnapshotPod, objects.Snapshot, objects, history, snapshotLimits, cancellationToken);
+        var restoreLimits = new WaitLimits(grace, EstimateRestoreBytes(live.Record));
+        var restore = await ObserveToolPodAsync(names.RestorePod, objects.Restore, objects, history, restoreLimits, cancellationToken);
+        var restoredAt = objects.Restore is { State: SnapshotState.Verified } verified ? verified.Taken : null;
+        return live with
+        {
+            Snapshot = snapshot,
+            Restore = restore,
+            IsSnapshotOld = history.StoredSnapshotAge.IsOld(live.Record?.Snapshot?.TakenAt, time),
+            IsRestoreOld = history.RestoreAge.IsOld(restoredAt, time),
+            SnapshotClaim = objects.SnapshotClaim,
+            RefusedClientService = history.Refusals.FindServiceRefusal(),
+            RequestedSnapshot = FindRequestedSnapshot(live.Record, objects, history),
+        };
+    }
+
+    private string? FindRequestedSnapshot(EtcdRecord? record, EtcdObjects objects, EtcdHistory history) =>
+        objects.RequestedSnapshot is { } requestedFile && record?.LastRequestResult?.File != requestedFile
+            ? requestedFile
+            : BackupSchedule.FindDueSnapshot(record, objects.Snapshot?.File, time.GetUtcNow(), IsClaimDeleted(objects, history))
+                ?? objects.RequestedSnapshot;
+
+    private EtcdLive TrackDueWork(EtcdLive live, EtcdHistory history) =>
+        live with
+        {
+            MaintenanceDue = MaintenanceSchedule.FindDueTime(live.Record, time.GetUtcNow()),
+            JoinIsDue = history.IsJoinDue(live.Record?.FailedJoins ?? 0, options.JoinRetry, time),
+            RequestedSnapshotError = history.Refusals.FindSnapshotError(live.RequestedSnapshot),
+        };
+
+    /// <returns>The TLS settings and Secrets of the restored cluster that will replace this cluster, if there is one.</returns>
+    private async Task<(EtcdTls? Tls, ExternalSecrets? External)?> RefreshExternalSecretsAsync(
+        EtcdLive live,
+        EtcdHistory history,
+        bool managesSecrets,
+        CancellationToken cancellationToken
+    )
+    {
+        var tls = live.Record?.Accepted?.Spec.Tls;
+        history.ExternalSecrets = managesSecrets
+            ? await ReadExternalSecretsAsync(live.Cluster.Namespace, tls, history.ExternalSecrets, cancellationToken)
+            : null;
+        if (!managesSecrets || live.Record?.Successor is not { Accepted.Spec.Tls: var successorTls })
+        {
+            return null;
+        }
+
+        return (successorTls, await ReadExternalSecretsAsync(live.Cluster.Namespace, successorTls, previous: null, cancellationToken));
+    }
+
     private async Task<ExternalSecrets?> ReadExternalSecretsAsync(
         string @namespace,
         EtcdTls? tls,
@@ -237,9 +250,6 @@ public sealed partial class EtcdObserver(
             )
             : null;
     }
-
-    /// <summary>Returns the serial number of the certificate that a member presented during the TLS handshake.</summary>
-    private static string? GetPresentedSerial(EndpointLive? response) => (response as EndpointLive.Reachable)?.Status.Certificate;
 
     /// <summary>
     /// Returns true if the snapshot PVC is missing and was presumably deleted. Returns false if the PVC was never created because the
@@ -278,7 +288,6 @@ public sealed partial class EtcdObserver(
             : null;
     }
 
-    /// <summary>Closes the connections to members that are no longer running.</summary>
     private static void CloseStaleConnections(EtcdEndpoints endpoints, EtcdHistory history, IEnumerable<string> runningUrls)
     {
         var urls = runningUrls.ToHashSet(StringComparer.Ordinal);
@@ -290,7 +299,6 @@ public sealed partial class EtcdObserver(
         history.Urls = urls;
     }
 
-    /// <summary>Closes the connections to a cluster that is no longer managed.</summary>
     public void Forget(ClusterKey cluster)
     {
         if (_histories.TryRemove(cluster, out var history))
@@ -300,5 +308,16 @@ public sealed partial class EtcdObserver(
                 allEndpoints.ForCluster(cluster).Close(url);
             }
         }
+    }
+
+    private sealed record Observation(
+        EtcdNames Names,
+        EtcdObjects Objects,
+        EtcdHistory History,
+        ImmutableDictionary<int, EndpointLive> Responses,
+        TimeSpan Grace
+    )
+    {
+        public string? GetPresentedSerial(int index) => (Responses.GetValueOrDefault(index) as EndpointLive.Reachable)?.Status.Certificate;
     }
 }

@@ -1,6 +1,7 @@
 using GitOpsOperator.Domains.Etcd.Certificates;
 using GitOpsOperator.Domains.Etcd.Spec;
 using GitOpsOperator.Drift.Owners;
+using GitOpsOperator.Reconcile.Pods;
 using k8s.Models;
 
 namespace GitOpsOperator.Domains.Etcd.Live;
@@ -61,7 +62,7 @@ internal static class EtcdPod
     public static PodLive Read(V1Pod pod, DateTime? sealedAt)
     {
         var container = pod.Status?.ContainerStatuses?.FirstOrDefault(status => status.Name == ContainerName);
-        var ready = pod.Status?.Conditions?.Any(condition => condition is { Type: "Ready", Status: "True" }) ?? false;
+        var ready = PodMessages.IsReady(pod);
         var message = container?.State?.Terminated?.Message ?? container?.LastState?.Terminated?.Message;
         var node = pod.Spec?.NodeName is { Length: > 0 } name ? name : null;
         return new(
@@ -105,7 +106,6 @@ internal static class EtcdPod
 
     public static bool HasPeerCertificates(V1PodSpec? spec) => FindArgument(spec, PeerTrust) is not null;
 
-    /// <summary>Returns the TLS mode for client connections to the etcd container.</summary>
     public static TlsMode GetClientTlsMode(V1PodSpec? spec)
     {
         if (FindArgument(spec, ListenClients) is not { } addresses || !addresses.Contains("https:", StringComparison.Ordinal))
@@ -135,9 +135,6 @@ internal static class EtcdPod
         && startedAt >= sealedAt + ClockResolution
         && DataLossMessages.Any(text => message.Contains(text, StringComparison.Ordinal));
 
-    /// <summary>
-    /// Returns the termination state of a container that has exited and has not been restarted yet. Returns null otherwise.
-    /// </summary>
     private static V1ContainerStateTerminated? FindCrash(V1ContainerStatus? container) =>
         container?.State switch
         {
@@ -172,14 +169,9 @@ internal static class EtcdPod
         return waiting.Message is { Length: > 0 } message ? $"{waiting.Reason}: {Truncate(message)}" : waiting.Reason;
     }
 
-    /// <summary>Returns whether Kubernetes reports an error that prevents the container from starting.</summary>
     public static bool CannotStart(V1ContainerStatus? container) =>
         container?.State?.Waiting is { Reason: { } reason } && StartErrorReasons.Contains(reason);
 
-    /// <summary>
-    /// Returns the reason why the next container in the pod's startup sequence has not started. Returns null if all containers are running
-    /// or have finished.
-    /// </summary>
     public static string? DescribeNotStarted(V1Pod pod)
     {
         V1ContainerStatus[] statuses = [.. pod.Status?.InitContainerStatuses ?? [], .. pod.Status?.ContainerStatuses ?? []];

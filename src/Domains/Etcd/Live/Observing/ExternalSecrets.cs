@@ -9,8 +9,6 @@ namespace GitOpsOperator.Domains.Etcd.Live;
 /// <param name="Issuer">
 /// A CA with its private key. Null if the manifest references <paramref name="Member"/> and <paramref name="Client"/> instead.
 /// </param>
-/// <param name="Member">The members' server certificate.</param>
-/// <param name="Client">The operator's client certificate.</param>
 internal sealed record ExternalSecrets(
     (V1Secret? Secret, string? Error)? Issuer,
     (V1Secret? Secret, string? Error)? Member = null,

@@ -20,10 +20,6 @@ internal static class MemberListComparison
         return (list, [.. mismatches.Select(response => new OtherListLive(response.Index, response.List))]);
     }
 
-    /// <summary>
-    /// Returns a copy of the cluster state that treats the specified etcd member list as authoritative. The list's entries are matched to
-    /// members by peer URL.
-    /// </summary>
     public static EtcdLive WithAuthoritativeList(EtcdLive live, MembershipLive? list)
     {
         var names = new EtcdNames(live.Cluster);
@@ -60,9 +56,6 @@ internal static class MemberListComparison
         };
     }
 
-    /// <summary>
-    /// Returns a key for comparing etcd member lists. The key consists of the cluster ID and each member's ID and learner flag.
-    /// </summary>
     public static string ComputeKey(MembershipLive list)
     {
         var ids = list.Entries.Select(entry => string.Create(CultureInfo.InvariantCulture, $"{entry.Id:x}{(entry.IsLearner ? "L" : "")}"));

@@ -49,9 +49,6 @@ internal sealed class MemberQueries(EtcdEndpoints endpoints, EtcdNames names)
     public Task<string?> DescribeTopPrefixesAsync(EtcdLive live, CancellationToken cancellationToken) =>
         CallVoterAsync(live, voter => voter.DescribeTopPrefixesAsync(cancellationToken), null);
 
-    /// <summary>
-    /// Returns the missing peer connections that the voters report. The result is empty if no connection is known to be missing.
-    /// </summary>
     public async Task<ImmutableArray<MissingConnection>> FindMissingConnectionsAsync(EtcdLive live, CancellationToken cancellationToken)
     {
         var voters = live.Voters.ToArray();
@@ -80,13 +77,11 @@ internal sealed class MemberQueries(EtcdEndpoints endpoints, EtcdNames names)
                     (voter.Index, Response: await GetHashAsync(names.GetClientUrl(voter.Index), appliedIndex, cancellationToken))
                 )
         );
+        var hashed = responses.Where(result => result.Response.Hash is not null);
+        var refused = responses.Where(result => result.Response.Refusal is not null);
         return new(
-            responses
-                .Where(result => result.Response.Hash is not null)
-                .ToDictionary(result => result.Index, result => result.Response.Hash!),
-            responses
-                .Where(result => result.Response.Refusal is not null)
-                .ToDictionary(result => result.Index, result => result.Response.Refusal!)
+            hashed.ToDictionary(result => result.Index, result => result.Response.Hash!),
+            refused.ToDictionary(result => result.Index, result => result.Response.Refusal!)
         );
     }
 

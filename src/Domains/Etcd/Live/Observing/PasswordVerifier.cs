@@ -96,16 +96,10 @@ internal sealed class PasswordVerifier
             }
         }
 
-        return state with
-        {
-            Granted = state.Granted with
-            {
-                Users = [.. state.Granted.Users.Select(other => other == user ? user with { Password = source } : other)],
-            },
-        };
+        var users = state.Granted.Users.Select(other => other == user ? user with { Password = source } : other);
+        return state with { Granted = state.Granted with { Users = [.. users] } };
     }
 
-    /// <summary>Returns whether etcd rejects the password, or an error if etcd neither accepts nor rejects it.</summary>
     private async Task<(bool IsRejected, string? Error)> LogInAsync(
         string name,
         string password,

@@ -6,27 +6,14 @@ namespace GitOpsOperator.Domains.Etcd.Live;
 /// </summary>
 internal static class RetainedClaims
 {
-    /// <summary>
-    /// Finds the removed members that have no Kubernetes objects left except a retained PVC. Moves those members from <c>Members</c> to
-    /// <c>RetainedVolumes</c> or <c>FormerVolumes</c>.
-    /// </summary>
     public static EtcdLive SeparateVolumes(EtcdLive live)
     {
         var (retained, remainingMembers) = PartitionMembers(live, live.Record?.Retained, live.RetainedVolumes);
         var (former, members) = PartitionMembers(live with { Members = remainingMembers }, live.Record?.Former, live.FormerVolumes);
-        return members == live.Members && retained == live.RetainedVolumes && former == live.FormerVolumes
-            ? live
-            : live with
-            {
-                Members = members,
-                RetainedVolumes = retained,
-                FormerVolumes = former,
-            };
+        var isUnchanged = members == live.Members && retained == live.RetainedVolumes && former == live.FormerVolumes;
+        return isUnchanged ? live : live with { Members = members, RetainedVolumes = retained, FormerVolumes = former };
     }
 
-    /// <summary>
-    /// Splits the members into two groups: the retained volumes that the cluster record lists, and all remaining members.
-    /// </summary>
     private static (ImmutableArray<RetainedVolumeLive> Volumes, ImmutableArray<MemberLive> Members) PartitionMembers(
         EtcdLive live,
         RetainedVolumes? recordedVolumes,

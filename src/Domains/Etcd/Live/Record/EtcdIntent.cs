@@ -100,10 +100,8 @@ public abstract record EtcdIntent([property: JsonPropertyName("Index")] int Inde
 
 public enum RemovalReason
 {
-    /// <summary>The cluster is being scaled down.</summary>
     Shrink = 0,
 
-    /// <summary>The member's data is gone.</summary>
     Wiped = 1,
 
     /// <summary>The member has been unreachable for longer than the grace period, or has never joined the cluster.</summary>

@@ -13,7 +13,6 @@ public sealed record EtcdRecord
     /// <summary>The number of consecutive failed joins after which the operator backs off before adding another member.</summary>
     internal const int JoinsBeforePause = 3;
 
-    /// <summary>The upper limit of the failed join counter.</summary>
     internal const int MaxFailedJoins = 1_000;
 
     /// <summary>
@@ -58,7 +57,6 @@ public sealed record EtcdRecord
     [JsonPropertyName("FitsQuota")]
     public bool FitsQuota { get; init; }
 
-    /// <summary>The desired state that was last accepted from Git.</summary>
     [AlwaysStored]
     [JsonPropertyName("Accepted")]
     public AcceptedSpec? Accepted { get; init; }
@@ -222,11 +220,6 @@ public sealed record EtcdRecord
     [JsonPropertyName("Reconnects")]
     public int Reconnects { get; init; }
 
-    /// <summary>
-    /// Returns true if accepting the manifest would not change the cluster. This applies if the manifest suspends the cluster, or if its
-    /// spec equals the accepted spec. It also applies if the manifest requests a hibernation or deletion that the cluster record already
-    /// contains.
-    /// </summary>
     internal bool IsAlreadyApplied(EtcdClusterDocument document) =>
         document.Spec.Suspend
         || (document.Spec.Hibernate && Hibernates)
@@ -237,6 +230,5 @@ public sealed record EtcdRecord
 /// <param name="Indexes">The member indexes in ascending order.</param>
 public sealed record MemberIndexes([property: JsonPropertyName("Indexes")] ValueList<int> Indexes)
 {
-    /// <summary>Returns a copy that includes the specified index.</summary>
     public MemberIndexes With(int index) => new([.. Indexes.Append(index).Distinct().Order()]);
 }

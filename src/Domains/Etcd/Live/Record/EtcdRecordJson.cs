@@ -30,7 +30,7 @@ public static class EtcdRecordJson
 
     public static string Write(EtcdRecord record)
     {
-        var json = JsonSerializer.Serialize(new Envelope(CurrentVersion, record), StoredJson.Record);
+        var json = JsonSerializer.Serialize(new Envelope(CurrentVersion, record), Spec.StoredJson.Record);
         var size = Encoding.UTF8.GetByteCount(json);
         return size <= SizeLimit
             ? json
@@ -60,13 +60,10 @@ public static class EtcdRecordJson
 
             if (number != CurrentVersion)
             {
-                return (
-                    null,
-                    $"the record uses format version {number}, but this operator release supports only version " + $"{CurrentVersion}"
-                );
+                return (null, $"the record uses format version {number}, but this operator release supports only version {CurrentVersion}");
             }
 
-            if (document.Deserialize<Envelope>(StoredJson.Record)?.Record is not { } record)
+            if (document.Deserialize<Envelope>(Spec.StoredJson.Record)?.Record is not { } record)
             {
                 return (null, "the record is empty");
             }
@@ -177,13 +174,11 @@ public static class EtcdRecordJson
     private static bool ContainsNull<T>(IEnumerable<T>? items)
         where T : class => items?.Any(item => item is null) == true;
 
-    /// <summary>Returns every spec in the cluster record that the operator may use to create members.</summary>
     private static IEnumerable<EtcdSpec> ListSpecs(EtcdRecord record) =>
         new[] { record.Accepted?.Spec, record.Waiting?.Previous.Spec, record.Held?.Spec, record.Successor?.Accepted.Spec }
             .Concat(record.Waiting?.Intermediate?.Select(source => source?.Spec) ?? [])
             .OfType<EtcdSpec>();
 
-    /// <summary>Returns an error for a spec that manifest validation would have rejected, or null for a valid spec.</summary>
     private static string? FindSpecError(EtcdSpec spec)
     {
         if (spec.Auth is { } auth && !IsValidAuth(auth))

@@ -11,7 +11,6 @@ namespace GitOpsOperator.Domains.Etcd.Live;
 /// <param name="writer">The name of this operator process, which is stored in an annotation on the record ConfigMap.</param>
 public sealed class EtcdRecordStore(IKubernetes client, string writer)
 {
-    /// <summary>The annotation that identifies the operator process that last wrote the record ConfigMap.</summary>
     public const string WriterAnnotation = "gitops-operator.dev/written-by";
 
     /// <summary>

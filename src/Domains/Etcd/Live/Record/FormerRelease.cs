@@ -13,7 +13,6 @@ public sealed record FormerRelease(
 {
     public static FormerRelease FromSpec(EtcdSpec spec) => new(spec.Version, spec.ImageRepository, spec.ImageDetails, spec.Options);
 
-    /// <summary>Returns a copy of a spec that uses this release's version, image and options.</summary>
     public EtcdSpec ApplyTo(EtcdSpec spec) =>
         spec with
         {

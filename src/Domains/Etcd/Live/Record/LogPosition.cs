@@ -7,7 +7,6 @@ namespace GitOpsOperator.Domains.Etcd.Live;
 /// If a leader reports a lower position than the cluster record, the leader must be running on an older copy of the data
 /// (https://raft.github.io/raft.pdf, section 5.4 and figure 2).
 /// </summary>
-/// <param name="Term">The Raft term.</param>
 /// <param name="Index">The Raft commit index.</param>
 public sealed record LogPosition([property: JsonPropertyName("Term")] ulong Term, [property: JsonPropertyName("Index")] ulong Index)
 {

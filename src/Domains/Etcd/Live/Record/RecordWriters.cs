@@ -37,7 +37,6 @@ internal sealed class RecordWriters(string ownName)
 
     /// <param name="writer">The operator that last wrote the cluster record, or null if the record does not name a writer.</param>
     /// <param name="contender">The operator that the writer is notifying of a conflict, or null if the record flags no conflict.</param>
-    /// <param name="version">The resourceVersion of the record ConfigMap.</param>
     /// <returns>The other operator that also writes the record, or null if there is no conflict.</returns>
     public OtherOperator? DetectRivalOperator(string? writer, string? contender, string? version, TimeProvider time)
     {
@@ -52,7 +51,8 @@ internal sealed class RecordWriters(string ownName)
             }
             else if (writer is not null && (_isOwnWrite || _overwrites > 0 || contender == ownName))
             {
-                _overwrites = contender == ownName ? OverwriteLimit : _overwrites + (_isOwnWrite ? 1 : 0);
+                var overwrites = _isOwnWrite ? _overwrites + 1 : _overwrites;
+                _overwrites = contender == ownName ? OverwriteLimit : overwrites;
                 _otherWriter = writer;
                 _otherWriteAt = time.GetTimestamp();
                 _isOwnWrite = false;

@@ -4,8 +4,7 @@ using GitOpsOperator.Domains.Etcd.Spec;
 namespace GitOpsOperator.Domains.Etcd.Live;
 
 /// <summary>A verified snapshot on the cluster's snapshot PVC.</summary>
-/// <param name="File">The name of the file on the PVC.</param>
-/// <param name="Version">The etcd version of the member from which the snapshot was taken. Use the same version to restore the snapshot.</param>
+/// <param name="Version">The etcd version of the source member. Use the same version to restore the snapshot.</param>
 public sealed record KeptSnapshot([property: JsonPropertyName("File")] string File, [property: JsonPropertyName("Of")] EtcdVersion Version)
 {
     private const string Prefix = "snapshot-";
@@ -65,7 +64,6 @@ public sealed record KeptSnapshot([property: JsonPropertyName("File")] string Fi
     /// files cannot be deleted instead, because etcd images contain no tool for deleting files.
     /// </summary>
     /// <param name="last">The most recently stored snapshot, or null before the first snapshot.</param>
-    /// <param name="count">The number of snapshots to keep.</param>
     public static string GetNextFileName(KeptSnapshot? last, int count)
     {
         for (var slot = 1; slot < count; slot++)
@@ -86,7 +84,6 @@ public sealed record KeptSnapshot([property: JsonPropertyName("File")] string Fi
 public sealed record EarlierSnapshots([property: JsonPropertyName("Files")] ValueList<KeptSnapshot> Files);
 
 /// <summary>The result of a scheduled snapshot.</summary>
-/// <param name="AttemptedAt">The start time of this attempt.</param>
 /// <param name="LastSuccess">The start time of the last successful scheduled snapshot, or null if no attempt has succeeded.</param>
 /// <param name="Error">The reason why this attempt failed, or null if it succeeded.</param>
 public sealed record ScheduledSnapshot(
@@ -105,7 +102,6 @@ public sealed record ScheduledSnapshot(
 }
 
 /// <summary>The result of a snapshot that a user requested.</summary>
-/// <param name="File">The file name in the request.</param>
 /// <param name="Error">The reason why the snapshot failed, or null if it was stored.</param>
 public sealed record SnapshotRequestResult(
     [property: JsonPropertyName("File")] string File,

@@ -42,23 +42,8 @@ internal sealed record TrustHistory
             Retired = authority.Retired.IsEmpty ? null : [.. authority.Retired.Keys],
         };
 
-    /// <summary>Returns the history from a Secret, or null if the annotation is missing or invalid.</summary>
-    public static TrustHistory? Read(V1Secret secret)
-    {
-        if (secret.GetAnnotation(EtcdNames.TrustHistoryAnnotation) is not { } text)
-        {
-            return null;
-        }
-
-        try
-        {
-            return JsonSerializer.Deserialize<TrustHistory>(text, Json);
-        }
-        catch (JsonException)
-        {
-            return null;
-        }
-    }
+    public static TrustHistory? Read(V1Secret secret) =>
+        Specs.StoredJson.TryDeserialize<TrustHistory>(secret.GetAnnotation(EtcdNames.TrustHistoryAnnotation), Json);
 
     public override string ToString() => JsonSerializer.Serialize(this, Json);
 }

@@ -3,7 +3,6 @@ namespace GitOpsOperator.Domains.Etcd.Live;
 /// <summary>Determines whether a scheduled snapshot is due, so that the planner does not need a clock.</summary>
 internal static class BackupSchedule
 {
-    /// <summary>The delay before a failed snapshot is retried.</summary>
     private static readonly TimeSpan RetryDelay = TimeSpan.FromMinutes(10);
 
     private const string Prefix = "scheduled-";
@@ -45,7 +44,6 @@ internal static class BackupSchedule
         return dueAt is null || dueAt > now ? null : $"{Prefix}{now.UtcDateTime.ToString(Format, CultureInfo.InvariantCulture)}{Suffix}";
     }
 
-    /// <summary>Parses the start time from the file name of a scheduled snapshot. Returns null for any other file name.</summary>
     public static DateTimeOffset? ParseStartTime(string file) =>
         file.StartsWith(Prefix, StringComparison.Ordinal)
         && file.EndsWith(Suffix, StringComparison.Ordinal)

@@ -21,20 +21,16 @@ internal sealed class EtcdHistory
     private (V1ConfigMap From, EtcdRecord? Record, string? Error)? _cachedRecord;
     private long? _databaseBytes;
 
-    /// <summary>Detects other operators that write the cluster's record ConfigMap.</summary>
     public required RecordWriters Writers { get; init; }
 
-    /// <summary>The operations that Kubernetes or etcd recently rejected for this cluster.</summary>
     public required RefusalCache Refusals { get; init; }
 
     public PodHistory Pods { get; } = new();
 
     public SettleTimer Settling { get; } = new();
 
-    /// <summary>The age of the most recently stored snapshot.</summary>
     public SnapshotAge StoredSnapshotAge { get; } = new();
 
-    /// <summary>The age of the restored snapshot.</summary>
     public SnapshotAge RestoreAge { get; } = new();
 
     /// <summary>The client URLs of an imported cluster's members, by member ID. See <see cref="ForeignMemberQueries"/>.</summary>
@@ -120,7 +116,6 @@ internal sealed class EtcdHistory
             ?? (mayHaveData && record!.Accepted is { Spec: var spec } ? EtcdVolumeSizing.GetQuota(spec, record.FitsQuota) : 0);
     }
 
-    /// <summary>Returns a member's endpoint state, taking into account how long the member has been unresponsive.</summary>
     /// <param name="run">The current run of the member's container, or null if Kubernetes is not running it.</param>
     /// <param name="response">The member's response, or null if it did not respond.</param>
     public EndpointLive ApplyGracePeriod(int index, EndpointLive? response, EtcdRun? run, WaitLimits limits, TimeProvider time)
@@ -165,13 +160,11 @@ internal sealed class EtcdHistory
             Members = [.. import.Members.Select(member => ApplyGracePeriod(member, grace, time))],
         };
 
-    private ForeignMemberLive ApplyGracePeriod(ForeignMemberLive member, TimeSpan grace, TimeProvider time) =>
-        _foreignTimers.Measure(member.Id, member.Endpoint is EndpointLive.Unreachable ? true : null, time) is { } unresponsiveFor
-            ? member with
-            {
-                Endpoint = new EndpointLive.Unreachable(unresponsiveFor > grace),
-            }
-            : member;
+    private ForeignMemberLive ApplyGracePeriod(ForeignMemberLive member, TimeSpan grace, TimeProvider time)
+    {
+        var unresponsiveFor = _foreignTimers.Measure(member.Id, member.Endpoint is EndpointLive.Unreachable ? true : null, time);
+        return unresponsiveFor is null ? member : member with { Endpoint = new EndpointLive.Unreachable(unresponsiveFor > grace) };
+    }
 
     public void ForgetAllBut(IReadOnlySet<int> indexes)
     {
@@ -181,9 +174,6 @@ internal sealed class EtcdHistory
         _templates.KeepOnly(indexes);
     }
 
-    /// <summary>
-    /// Returns whether the backoff after repeated failed joins has elapsed. Each additional failure starts a new backoff period.
-    /// </summary>
     public bool IsJoinDue(int failedJoins, Backoff retry, TimeProvider time)
     {
         var sinceFailure = _failedJoins.Measure(failedJoins, time);

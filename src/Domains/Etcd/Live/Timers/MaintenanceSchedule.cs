@@ -23,13 +23,8 @@ internal static class MaintenanceSchedule
 
         var windowStart = now - Window;
         DateTimeOffset? dueAt = null;
-        for (
-            var next = schedule.GetNextOccurrence(
-                record.LastMaintenance is { } lastRun && lastRun > windowStart && lastRun <= now ? lastRun : windowStart
-            );
-            next <= now;
-            next = schedule.GetNextOccurrence(next.Value)
-        )
+        var searchStart = record.LastMaintenance is { } lastRun && lastRun > windowStart && lastRun <= now ? lastRun : windowStart;
+        for (var next = schedule.GetNextOccurrence(searchStart); next <= now; next = schedule.GetNextOccurrence(next.Value))
         {
             dueAt = next;
         }

@@ -51,7 +51,6 @@ internal sealed class PodHistory
     public bool IsStuck(int index, PodLive pod, TimeProvider time) =>
         _terminating.Measure(index, pod.TerminationTimeout is null ? null : pod.Uid, time) > pod.TerminationTimeout;
 
-    /// <summary>Returns whether a member's pod has been without a node for longer than an autoscaler needs to add a node.</summary>
     public bool IsUnscheduledForLong(int index, PodLive pod, TimeProvider time) =>
         _unscheduled.Measure(index, pod.Node is null ? pod.Uid : null, time) > WaitLimits.Provisioning;
 
@@ -59,12 +58,12 @@ internal sealed class PodHistory
     public bool IsPodMissing(MemberLive member, TimeSpan settle, TimeProvider time) =>
         _missing.Measure(member.Index, member is { StatefulSet.Terminating: false, Pod: null } ? true : null, time) >= settle;
 
-    /// <summary>Applies the time limits to a snapshot or restore pod.</summary>
     public SnapshotLive? MarkIfStuck(string name, SnapshotLive? pod, WaitLimits limits, TimeProvider time)
     {
         var isWaiting = pod is { WaitingReason: not null } or { Terminating: true };
         var isRunning = !isWaiting && pod is { State: SnapshotState.UnderWay };
-        if (_running.Measure(name, isRunning ? pod!.Uid : null, time) > limits.ToolPod)
+        var runTime = _running.Measure(name, isRunning ? pod!.Uid : null, time);
+        if (runTime > limits.ToolPod)
         {
             return pod! with
             {
@@ -73,7 +72,8 @@ internal sealed class PodHistory
             };
         }
 
-        return _waiting.Measure(name, isWaiting ? pod!.Uid : null, time) is { } waitTime
+        var waitTime = _waiting.Measure(name, isWaiting ? pod!.Uid : null, time);
+        return waitTime is not null
             ? pod! with
             {
                 CannotStart = waitTime >= limits.Grace,

@@ -18,15 +18,12 @@ internal sealed class RefusalCache(Backoff retry, TimeProvider time)
     private (string File, string Reason)? _snapshot;
     private volatile string? _serviceHash;
 
-    /// <summary>Records a failed volume expansion.</summary>
     public void RecordExpansionError(string claimUid, ExpansionError error) => _expansions.RecordFailure(claimUid, error);
 
     /// <summary>Adds the last expansion error to a PVC's state, unless a retry is due.</summary>
     public ClaimLive? WithExpansionError(ClaimLive? claim) =>
         claim is not null && _expansions.FindActive(claim.Uid) is { } refusal ? claim with { ExpansionError = refusal.Reason } : claim;
 
-    /// <summary>Records a failed defragmentation.</summary>
-    /// <param name="claim">The member's current PVC.</param>
     public void RecordDefragmentationError(int index, ClaimLive? claim, string reason) =>
         _defragmentations.RecordFailure(index, new(claim?.Capacity ?? claim?.Size, reason));
 
@@ -39,7 +36,6 @@ internal sealed class RefusalCache(Backoff retry, TimeProvider time)
             ? refusal.Reason
             : null;
 
-    /// <summary>Records that a requested snapshot could not be started.</summary>
     public void RecordSnapshotError(string file, string reason)
     {
         lock (_lock)
@@ -62,7 +58,6 @@ internal sealed class RefusalCache(Backoff retry, TimeProvider time)
         }
     }
 
-    /// <summary>Returns the reason why a requested snapshot could not be started, or null if there is no known error.</summary>
     public string? FindSnapshotError(string? file)
     {
         lock (_lock)
@@ -71,8 +66,6 @@ internal sealed class RefusalCache(Backoff retry, TimeProvider time)
         }
     }
 
-    /// <summary>Records that Kubernetes rejected the client Service.</summary>
-    /// <param name="hash">The hash of the desired Service.</param>
     public void RecordServiceRefusal(string hash, Blocker blocker)
     {
         _services.KeepOnly(other => other == hash);
@@ -80,7 +73,6 @@ internal sealed class RefusalCache(Backoff retry, TimeProvider time)
         _serviceHash = hash;
     }
 
-    /// <summary>Clears the recorded error after Kubernetes has accepted the client Service.</summary>
     public void ClearServiceRefusal() => _services.KeepOnly(_ => false);
 
     /// <summary>
@@ -89,7 +81,6 @@ internal sealed class RefusalCache(Backoff retry, TimeProvider time)
     public RefusedService? FindServiceRefusal() =>
         _serviceHash is { } hash && _services.FindActive(hash) is { } refusal ? new(hash, refusal.Reason) : null;
 
-    /// <summary>Records that Kubernetes rejected the attempt to recreate a member's StatefulSet.</summary>
     public void RecordSetRefusal(int index)
     {
         lock (_lock)
@@ -98,7 +89,6 @@ internal sealed class RefusalCache(Backoff retry, TimeProvider time)
         }
     }
 
-    /// <summary>Returns true if Kubernetes rejected a member's StatefulSet and the StatefulSet is still missing.</summary>
     public bool IsSetRefused(int index, StatefulSetLive? set)
     {
         lock (_lock)
@@ -112,7 +102,6 @@ internal sealed class RefusalCache(Backoff retry, TimeProvider time)
         }
     }
 
-    /// <summary>Discards the recorded errors of all members except the specified ones.</summary>
     public void ForgetAllBut(IReadOnlySet<int> indexes)
     {
         lock (_lock)

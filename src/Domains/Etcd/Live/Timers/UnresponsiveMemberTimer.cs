@@ -26,7 +26,6 @@ internal sealed class UnresponsiveMemberTimer
         _graceStart = run is null ? null : now;
     }
 
-    /// <summary>Records another observation in which the member was unresponsive, and returns the resulting endpoint state.</summary>
     public EndpointLive RecordUnresponsiveObservation(EtcdRun? run, WaitLimits limits, long now, TimeProvider time)
     {
         if (run is null)

@@ -38,20 +38,12 @@ internal static class AcceptanceRules
             return null;
         }
 
+        var acceptableDesired = context.Desired with { Source = acceptable };
         return context.AddedRisk is { } addedRisk
             ? ReviewRules.PostponeChange(context, addedRisk)
-            : AcceptManifest(
-                context with
-                {
-                    Desired = context.Desired with { Source = acceptable },
-                },
-                isComplete: acceptable == context.Desired.Source
-            );
+            : AcceptManifest(context with { Desired = acceptableDesired }, isComplete: acceptable == context.Desired.Source);
     }
 
-    /// <summary>
-    /// Returns a message suffix that lists the deferred fields of the newest manifest, or an empty string if no field is deferred.
-    /// </summary>
     public static string DescribeDeferredFields(EtcdPlanningContext context)
     {
         if (context.Record.Accepted == context.Desired.Source || VersionChangeRules.FindRefusal(context) is not null)
@@ -156,10 +148,6 @@ internal static class AcceptanceRules
             : accepted;
     }
 
-    /// <summary>
-    /// Returns the newest spec with its etcd version replaced by the given version. If the newest spec pins an image by tag or digest, the
-    /// image change is deferred too. If the given version does not support all extra flags in the newest spec, the previous flags are kept.
-    /// </summary>
     public static EtcdSpec WithVersion(EtcdPlanningContext context, EtcdVersion version)
     {
         var requested = context.Desired.Spec;
@@ -213,10 +201,6 @@ internal static class AcceptanceRules
             : context.Accepted.Spec.Storage;
     }
 
-    /// <summary>
-    /// Returns true if no member is being added, removed or restarted. Ignores a recorded change that the operator can safely cancel and
-    /// plan again.
-    /// </summary>
     private static bool HasNoMemberChange(EtcdPlanningContext context) => GetRemainingIntent(context) is null;
 
     /// <summary>

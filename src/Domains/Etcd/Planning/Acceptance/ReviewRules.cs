@@ -14,9 +14,6 @@ namespace GitOpsOperator.Domains.Etcd.Planning;
 /// </summary>
 internal static class ReviewRules
 {
-    /// <summary>
-    /// Returns a blocker if the newest manifest is postponed because its plan is riskier than the reviewed plan. Otherwise returns null.
-    /// </summary>
     public static Blocked? BlockIfRiskier(EtcdPlanningContext context) =>
         FindReviewedPlan(context) is { } reviewedPlan && context.AddedRisk is { } addedRisk
             ? new(PlanReview.CreateBlocker(reviewedPlan, addedRisk))
@@ -80,13 +77,7 @@ internal static class ReviewRules
         var commit = context.Desired.Source.Commit;
         var reason =
             $"postponing commit {PlanText.ShortenCommit(commit)} because its current plan is riskier than the reviewed plan: {addedRisk}";
-        return WriteRecord(
-            context,
-            context.Record with
-            {
-                Held = new(context.Desired.Spec, FindReviewedPlan(context)!) { Commit = commit },
-            },
-            reason
-        );
+        var record = context.Record with { Held = new(context.Desired.Spec, FindReviewedPlan(context)!) { Commit = commit } };
+        return WriteRecord(context, record, reason);
     }
 }

@@ -73,15 +73,10 @@ internal static class RunningSpec
             return requested;
         }
 
-        return members.Any(member => member.StatefulSet is { HasPeerCertificates: true })
-            ? requested with
-            {
-                Clients = TlsMode.Disabled,
-            }
-            : null;
+        var hasPeerCertificates = members.Any(member => member.StatefulSet is { HasPeerCertificates: true });
+        return hasPeerCertificates ? requested with { Clients = TlsMode.Disabled } : null;
     }
 
-    /// <summary>Returns the strictest client TLS mode of any member.</summary>
     public static TlsMode GetStrictestTlsMode(MemberLive[] members) =>
         members.Max(member => member.StatefulSet?.Clients ?? TlsMode.Disabled);
 }

@@ -10,7 +10,6 @@ namespace GitOpsOperator.Domains.Etcd.Planning;
 /// </summary>
 internal static class WaitingRules
 {
-    /// <summary>Returns the given cluster record with an updated list of the members that do not run the accepted manifest yet.</summary>
     public static EtcdRecord WithWaitingMembers(EtcdPlanningContext context, EtcdRecord newRecord)
     {
         if (context.Live.Record is not { Accepted: { } before } record || newRecord is not { ClusterId: not null, Accepted: { } accepted })

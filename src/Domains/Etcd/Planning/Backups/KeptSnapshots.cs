@@ -19,8 +19,6 @@ internal static class KeptSnapshots
         "read-only file system",
     ];
 
-    /// <summary>Takes, verifies and records a snapshot that a pending change depends on.</summary>
-    /// <param name="description">The text that describes the snapshot in messages.</param>
     /// <param name="alternativeFix">An alternative fix to suggest if the snapshot fails, such as "or revert spec.version".</param>
     /// <param name="updateRecord">Updates the cluster record, to which the verified snapshot has already been added.</param>
     public static Decision<EtcdStep> TakeAndRecord(
@@ -88,16 +86,9 @@ internal static class KeptSnapshots
     public static bool HasLostClaim(EtcdPlanningContext context) =>
         context.Live.SnapshotClaim is null && ToolPod.ForSnapshot(context).State == ToolPodState.CannotStart;
 
-    /// <summary>
-    /// Force-deletes a terminating snapshot pod if its node does not confirm the termination. Returns null if the pod is not stuck.
-    /// </summary>
     public static Act? ForceDeleteStuckPod(SnapshotLive? pod) =>
         pod is { Terminating: true, CannotStart: true, Uid: var uid } ? new(new EtcdStep.EndSnapshot(uid) { IsForced = true }) : null;
 
-    /// <summary>
-    /// Handles a pod that is taking a different snapshot. An on-demand or scheduled snapshot is allowed to finish. Any other snapshot pod
-    /// is deleted.
-    /// </summary>
     private static Decision<EtcdStep> HandleOtherSnapshot(EtcdPlanningContext context, SnapshotLive pod) =>
         RequestedSnapshotRules.OwnsPod(context)
             ? RequestedSnapshotRules.TakeRequestedSnapshot(context) ?? new Progress($"the snapshot {pod.File} to be saved and verified")
@@ -129,10 +120,6 @@ internal static class KeptSnapshots
             : new Act(step);
     }
 
-    /// <summary>
-    /// Returns the cluster record with the verified snapshot added as the newest entry. Older entries are kept if their snapshots are on
-    /// the same PVC.
-    /// </summary>
     public static EtcdRecord WithNewSnapshot(EtcdPlanningContext context, SnapshotLive verifiedPod, EtcdVersion version)
     {
         var newest = new KeptSnapshot(verifiedPod.Location ?? verifiedPod.File!, version)
@@ -178,7 +165,6 @@ internal static class KeptSnapshots
         return remaining.Length == 0 ? null : new([.. remaining]);
     }
 
-    /// <summary>Deletes the snapshot PVC if a user has approved its replacement. Otherwise returns null.</summary>
     public static Act? ReplaceClaim(EtcdPlanningContext context) =>
         context.Live.SnapshotClaim is { } claim && context.IsApproved(context.Digests.HashSnapshotVolumeReset(claim.Uid))
             ? new(new EtcdStep.DeleteSnapshots(claim.Uid))

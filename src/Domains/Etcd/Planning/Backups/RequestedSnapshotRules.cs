@@ -17,7 +17,6 @@ internal static class RequestedSnapshotRules
     public static bool IsRequested(EtcdPlanningContext context) =>
         context.Live.RequestedSnapshot is { } file && !HasResult(context.Record, file);
 
-    /// <summary>Returns whether the snapshot pod is taking a requested snapshot.</summary>
     public static bool OwnsPod(EtcdPlanningContext context) =>
         IsRequested(context) && context.Live.Snapshot?.File == context.Live.RequestedSnapshot;
 
@@ -142,11 +141,8 @@ internal static class RequestedSnapshotRules
             {
                 Scheduled = error is null ? new(startedAt, startedAt, null) : DescribeFailedBackup(context, startedAt, error),
             };
-            return WriteRecord(
-                context,
-                scheduledRecord,
-                error is null ? $"scheduled {savedMessage}" : $"the scheduled snapshot failed: {error}"
-            );
+            var reason = error is null ? $"scheduled {savedMessage}" : $"the scheduled snapshot failed: {error}";
+            return WriteRecord(context, scheduledRecord, reason);
         }
 
         var storedFile = error is null && record.Snapshot?.File != file ? record.Snapshot?.File : null;

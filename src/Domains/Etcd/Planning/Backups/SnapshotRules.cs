@@ -14,10 +14,6 @@ namespace GitOpsOperator.Domains.Etcd.Planning;
 /// </summary>
 internal static class SnapshotRules
 {
-    /// <summary>
-    /// Deletes a snapshot pod that is no longer needed. Also cancels a pending snapshot if the change that required the snapshot is no
-    /// longer planned.
-    /// </summary>
     public static Decision<EtcdStep>? CleanUpSnapshot(EtcdPlanningContext context)
     {
         if (!context.Record.SnapshotDue)
@@ -59,7 +55,6 @@ internal static class SnapshotRules
         return blocker ?? KeptSnapshots.TakeAndRecord(context, step, description, "or revert spec.version", ClearSnapshotDue);
     }
 
-    /// <summary>Retakes the snapshot for a version change if the snapshot becomes stale before the first member restarts.</summary>
     public static Act? RetakeBeforeVersionChange(EtcdPlanningContext context) =>
         context.Accepted.Spec.Storage is EtcdStorage.Persistent
         && context.Record is { SnapshotDue: false, HasStarted: false }

@@ -64,12 +64,12 @@ internal sealed class ToolPod(EtcdPlanningContext context, string kind, string n
         {
             { WaitingReason: { } reason } => new($"{goal}: {reason}"),
             { Running: (var container, var since) } => new(
-                $"{goal} (for progress, see the log for container {container} in pod {name}, running since {RestoreRequest.FormatTime(since)})"
+                $"{goal} (for progress, see the log for container {container} in pod {name}, running since "
+                    + $"{RestoreRequest.FormatTime(since)})"
             ),
             _ => new(goal),
         };
 
-    /// <summary>Returns the blocker for a pod that has a <see cref="Error"/>.</summary>
     /// <param name="alternativeFix">The alternative fixes, such as "or revert spec.version".</param>
     public Blocked CreateBlocker(BlockerRule rule, string action, Remedy alternativeFix, string note = "") =>
         State == ToolPodState.Failed

@@ -95,12 +95,8 @@ internal static class ClientEffects
             );
         }
 
-        return !HasNodePorts(previous) && HasNodePorts(desired)
-            ? step with
-            {
-                ClientImpact = "none: clients outside Kubernetes can now also connect",
-            }
-            : step;
+        var gainsNodePorts = !HasNodePorts(previous) && HasNodePorts(desired);
+        return gainsNodePorts ? step with { ClientImpact = "none: clients outside Kubernetes can now also connect" } : step;
     }
 
     /// <summary>Returns whether the Service has node ports. Kubernetes also allocates node ports for a LoadBalancer Service.</summary>

@@ -93,7 +93,6 @@ public static class EtcdForecast
             ? [$"after this change, the cluster loses quorum if {kind} {name} fails"]
             : [];
 
-    /// <summary>Returns the simulated cluster state immediately after the given step.</summary>
     internal static EtcdLive SimulateStep(EtcdDesired desired, EtcdModel model, EtcdLive live, EtcdStep step) =>
         HistoryChoice.MaskDiscarded(desired, model.ApplyTo(live, step));
 
@@ -104,9 +103,6 @@ public static class EtcdForecast
     internal static EtcdLive SimulateProgress(EtcdDesired desired, EtcdModel model, EtcdLive live) =>
         model.Advance(live) is var nextState && ReferenceEquals(nextState, live) ? live : HistoryChoice.MaskDiscarded(desired, nextState);
 
-    /// <summary>
-    /// Returns the next state while the operator waits. Returns the input instance if waiting would not change the state.
-    /// </summary>
     /// <param name="initialAuth">The users and roles of the manifest that the operator had accepted when the plan began.</param>
     private static EtcdLive SimulateWait(EtcdDesired desired, EtcdModel model, EtcdLive live, EtcdAuth? initialAuth)
     {

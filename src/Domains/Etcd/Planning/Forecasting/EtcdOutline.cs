@@ -7,7 +7,7 @@ namespace GitOpsOperator.Domains.Etcd.Planning;
 /// <summary>Summarizes a plan. Consecutive steps that make the same change to several members become one line.</summary>
 internal static class EtcdOutline
 {
-    private enum Work
+    private enum StepKind
     {
         Restart,
         Add,
@@ -25,7 +25,7 @@ internal static class EtcdOutline
         {
             var kind = ClassifyStep(majorSteps, index);
             var length = 1;
-            while (kind != Work.Other && index + length < majorSteps.Length && ClassifyStep(majorSteps, index + length) == kind)
+            while (kind != StepKind.Other && index + length < majorSteps.Length && ClassifyStep(majorSteps, index + length) == kind)
             {
                 length++;
             }
@@ -40,23 +40,23 @@ internal static class EtcdOutline
     /// <summary>
     /// Classifies a step for the summary. A leadership transfer only prepares for the next step, so the two steps are grouped together.
     /// </summary>
-    private static Work ClassifyStep((PlannedStep Output, EtcdStep Step)[] steps, int index) =>
+    private static StepKind ClassifyStep((PlannedStep Planned, EtcdStep Step)[] steps, int index) =>
         steps[index].Step switch
         {
             EtcdStep.MoveLeader when index + 1 < steps.Length => ClassifyStep(steps, index + 1),
-            EtcdStep.UpdateMember => Work.Restart,
+            EtcdStep.UpdateMember => StepKind.Restart,
             EtcdStep.AddLearner or EtcdStep.PromoteLearner or EtcdStep.RemoveMember or EtcdStep.DeleteClaim when IsReplacement(steps) =>
-                Work.Replace,
-            EtcdStep.AddLearner or EtcdStep.PromoteLearner => Work.Add,
-            EtcdStep.RemoveMember or EtcdStep.DeleteClaim => Work.Remove,
-            _ => Work.Other,
+                StepKind.Replace,
+            EtcdStep.AddLearner or EtcdStep.PromoteLearner => StepKind.Add,
+            EtcdStep.RemoveMember or EtcdStep.DeleteClaim => StepKind.Remove,
+            _ => StepKind.Other,
         };
 
-    private static bool IsReplacement((PlannedStep Output, EtcdStep Step)[] steps) =>
+    private static bool IsReplacement((PlannedStep Planned, EtcdStep Step)[] steps) =>
         steps.Count(step => step.Step is EtcdStep.AddLearner) == steps.Count(step => step.Step is EtcdStep.RemoveMember)
-        && !steps.Any(step => step.Output.Risk == RiskClass.Data);
+        && !steps.Any(step => step.Planned.Risk == RiskClass.Data);
 
-    private static string DescribeGroup(Work kind, (PlannedStep Output, EtcdStep Step)[] steps)
+    private static string DescribeGroup(StepKind kind, (PlannedStep Planned, EtcdStep Step)[] steps)
     {
         var restarts = steps.Count(step => step.Step is EtcdStep.UpdateMember);
         var members = steps.Select(step => step.Step).OfType<EtcdStep.UpdateMember>().DistinctBy(update => update.Index).Count();
@@ -64,19 +64,19 @@ internal static class EtcdOutline
         var removals = steps.Count(step => step.Step is EtcdStep.RemoveMember);
         return kind switch
         {
-            Work.Restart when members > 1 => $"restart {members} members one at a time"
+            StepKind.Restart when members > 1 => $"restart {members} members one at a time"
                 + (restarts > members ? $" ({restarts} restarts)" : "")
                 + (steps.Any(step => step.Step is EtcdStep.MoveLeader) ? ", ending with the leader" : "")
                 + (
-                    steps.FirstOrDefault(step => !step.Output.Reversible).Output is { } irreversible
+                    steps.FirstOrDefault(step => !step.Planned.Reversible).Planned is { } irreversible
                         ? $". One step cannot be undone: {irreversible.Sentence}"
                         : ""
                 ),
-            Work.Replace when additions > 1 && additions == removals => $"replace {additions} members one at a time, and keep all keys",
-            Work.Add when additions > 1 => $"add {additions} members one at a time" + ", each as a learner until it has caught up",
-            Work.Remove when removals > 1 => $"remove {removals} members one at a time"
+            StepKind.Replace when additions > 1 && additions == removals => $"replace {additions} members one at a time, and keep all keys",
+            StepKind.Add when additions > 1 => $"add {additions} members one at a time" + ", each as a learner until it has caught up",
+            StepKind.Remove when removals > 1 => $"remove {removals} members one at a time"
                 + (steps.Any(step => step.Step is EtcdStep.DeleteClaim) ? " and delete their volumes" : ""),
-            _ => string.Join(", then ", steps.Select(step => step.Output.Sentence)),
+            _ => string.Join(", then ", steps.Select(step => step.Planned.Sentence)),
         };
     }
 }

@@ -50,7 +50,8 @@ internal static class ForeignMemberRules
             return new Blocked(
                 EtcdBlockers.ImportUnreachable,
                 $"cannot read the etcd member list during the import from {import.From.Endpoint}: "
-                    + $"{string.Join(", ", unresponsive)} did not respond within the grace period{MemberDiagnostics.DescribeCauses(newMembers)}",
+                    + $"{string.Join(", ", unresponsive)} did not respond within the grace "
+                    + $"period{MemberDiagnostics.DescribeCauses(newMembers)}",
                 "Recover enough original or new members to restore quorum. The operator then resumes automatically"
             );
         }
@@ -126,12 +127,9 @@ internal static class ForeignMemberRules
         var removal = new EtcdStep.RemoveForeignMember(nextMember.Member);
         if (import.Leaving != nextMember.Id)
         {
+            var reason = $"original member {nextMember.Member.Name} will be removed";
             var record = context.Record with { Import = import with { Leaving = nextMember.Id } };
-            return RunIfSafe(
-                context,
-                removal,
-                new EtcdStep.WriteRecord(record, $"original member {nextMember.Member.Name} will be removed")
-            );
+            return RunIfSafe(context, removal, new EtcdStep.WriteRecord(record, reason));
         }
 
         return nextMember.Id == context.ForeignLeader?.Id && context.ChooseNextLeader(context.Voters) is { Entry: { } entry } nextLeader

@@ -17,8 +17,6 @@ namespace GitOpsOperator.Domains.Etcd.Planning;
 /// </remarks>
 internal static class ImportRules
 {
-    /// <summary>Checks the source cluster and records its members before the operator changes that cluster.</summary>
-    /// <param name="record">The initial record of a new cluster.</param>
     public static Decision<EtcdStep> StartImport(EtcdPlanningContext context, ExternalEtcd source, EtcdRecord record)
     {
         if (context.Live.Import is not { IsQueriedAfterMerge: false } import)
@@ -127,12 +125,9 @@ internal static class ImportRules
             );
         }
 
-        if (
-            import
-                .Members.SelectMany(member => member.Status!.Alarms.Concat(member.Status.OtherAlarms.Select(otherAlarm => otherAlarm.Name)))
-                .FirstOrDefault() is
-            { } alarm
-        )
+        var statuses = import.Members.Select(member => member.Status!);
+        var alarms = statuses.SelectMany(status => status.Alarms.Concat(status.OtherAlarms.Select(otherAlarm => otherAlarm.Name)));
+        if (alarms.FirstOrDefault() is { } alarm)
         {
             return ($"the source cluster has an active {alarm} alarm", "Fix the cause of the alarm, then run etcdctl alarm disarm");
         }
@@ -189,21 +184,17 @@ internal static class ImportRules
         );
     }
 
-    /// <summary>Returns whether the cluster record contains an import that the manifest does not request.</summary>
     public static bool IsUnrequested(EtcdDesired desired, EtcdRecord record) =>
         record.Import is { } import && !desired.RequestsImport(import);
 
-    /// <summary>
-    /// Detects whether GitOps Operator already manages the source cluster under another name. If so, returns the problem and a suggested
-    /// fix.
-    /// </summary>
     private static (string Reason, string Remediation)? CheckIfManaged(EtcdPlanningContext context, MembershipLive membership) =>
         membership
             .Entries.Select(entry => EtcdNames.ParsePeerCluster(entry.PeerUrl))
             .FirstOrDefault(cluster => cluster is not null && cluster != context.Live.Cluster)
             is { } managedCluster
             ? (
-                $"GitOps Operator already manages the source cluster as {managedCluster} and would replace each member that the import removes",
+                $"GitOps Operator already manages the source cluster as {managedCluster} and would replace each member that "
+                    + $"the import removes",
                 "To change the source cluster, edit that cluster's manifest instead"
             )
             : null;
@@ -243,7 +234,6 @@ internal static class ImportRules
                 : null
         );
 
-    /// <summary>Resumes the import if a user removes the tombstone annotation before the import has been fully reverted.</summary>
     public static Decision<EtcdStep>? ResumeImport(EtcdPlanningContext context) =>
         SetDirection(context, isReverting: false, "resuming the import because the tombstone was removed");
 
@@ -252,7 +242,6 @@ internal static class ImportRules
             ? WriteRecord(context, context.Record with { Import = import with { IsCanceled = isReverting } }, reason)
             : null;
 
-    /// <summary>Describes the progress of the import for the cluster's status report. Returns null if no import is in progress.</summary>
     public static string? DescribeProgress(EtcdPlanningContext context)
     {
         if (context.Live.Record?.Import is not { } import)

@@ -49,10 +49,6 @@ internal static class BootstrapRules
             : new Act(new EtcdStep.WriteRecord(newRecord, $"{reason}. The first member is {context.GetName(seed)}"));
     }
 
-    /// <summary>
-    /// Creates the cluster record for a new or restored cluster. The list of snapshots is copied from the previous record.
-    /// </summary>
-    /// <param name="formerVolumes">The retained volumes of earlier clusters with the same name.</param>
     public static EtcdRecord CreateInitialRecord(
         EtcdPlanningContext context,
         AcceptedSpec accepted,
@@ -230,6 +226,11 @@ internal static class BootstrapRules
             return WriteRecord(context, record, $"{manifest} was accepted, although the first member is still unreachable");
         }
 
+        return WriteRecord(context, WithNewestManifest(context, seed, bootstrap), $"{manifest} will be used to bootstrap the cluster");
+    }
+
+    private static EtcdRecord WithNewestManifest(EtcdPlanningContext context, MemberLive seed, EtcdIntent.Bootstrap bootstrap)
+    {
         // Continue with the current snapshot unless spec.restore names a new one. The current snapshot does not necessarily come from
         // spec.restore.
         var source =
@@ -237,11 +238,8 @@ internal static class BootstrapRules
             && (requested.IsSameDataAs(bootstrap.From) || !requested.IsSameDataAs(context.Record.Accepted?.Spec.Restore))
                 ? requested
                 : bootstrap.From;
-        var isOutdated = OutdatedMember.NeedsRestart(
-            context.Desired.CreateTarget(context.Desired.Source, context.Live),
-            seed,
-            context.Hashes
-        );
+        var newTarget = context.Desired.CreateTarget(context.Desired.Source, context.Live);
+        var isOutdated = OutdatedMember.NeedsRestart(newTarget, seed, context.Hashes);
         var keepsRestoredData =
             bootstrap.IsRestored
             && !IsRestoreWithdrawn(bootstrap, context.Desired.Spec)
@@ -251,7 +249,7 @@ internal static class BootstrapRules
         // If the first member has already started on the restored data, it may keep responding until the operator stops it.
         var mustRecreate =
             !keepsRestoredData && (isOutdated || (bootstrap.IsRestored && seed is { StatefulSet: not null } or { Pod: not null }));
-        var newRecord = context.Record with
+        return context.Record with
         {
             Accepted = context.Desired.Source,
             FitsQuota = context.Record.FitsQuota && (source is null || source.IsSameDataAs(bootstrap.From)),
@@ -263,7 +261,6 @@ internal static class BootstrapRules
                 IsRestored = keepsRestoredData,
             },
         };
-        return WriteRecord(context, newRecord, $"{manifest} will be used to bootstrap the cluster");
     }
 
     /// <summary>
@@ -304,10 +301,6 @@ internal static class BootstrapRules
     private static bool IsUnsealedAndUnresponsive(MemberLive seed) =>
         MemberHealth.IsUnresponsiveForLong(seed) && seed.Boot is not { Sealed: true };
 
-    /// <summary>
-    /// Deletes the StatefulSet and boot ConfigMap of an unreachable first member after a newer manifest is accepted. The member is then
-    /// recreated with its existing volume.
-    /// </summary>
     private static Decision<EtcdStep>? RestartSeed(EtcdPlanningContext context, MemberLive seed) =>
         IsUnsealedAndUnresponsive(seed) && context.IsOutdated(seed)
             ? ObjectRules.DeleteObjects(context, seed, withClaim: false, "must be restarted")
@@ -317,10 +310,12 @@ internal static class BootstrapRules
     /// Deletes the cluster's first member and its empty volume if they were created from an older manifest. The old settings or the volume
     /// may have prevented the member from starting. Returns null if no deletion is needed.
     /// </summary>
-    private static Decision<EtcdStep>? DeleteOutdatedSeed(EtcdPlanningContext context, MemberLive seed, EtcdIntent.Bootstrap bootstrap) =>
-        context.IsOutdated(seed)
-        || (seed is { StatefulSet: null, Claim: { } claim } && claim.Uid == bootstrap.EmptyClaim)
-        || (seed is { StatefulSet: not null } or { Boot: not null } && bootstrap is { From: not null, IsRestored: false })
+    private static Decision<EtcdStep>? DeleteOutdatedSeed(EtcdPlanningContext context, MemberLive seed, EtcdIntent.Bootstrap bootstrap)
+    {
+        var hasEmptyClaim = seed is { StatefulSet: null, Claim: { } claim } && claim.Uid == bootstrap.EmptyClaim;
+        var precedesRestore = (seed.StatefulSet is not null || seed.Boot is not null) && bootstrap is { From: not null, IsRestored: false };
+        return context.IsOutdated(seed) || hasEmptyClaim || precedesRestore
             ? ObjectRules.DeleteObjects(context, seed, withClaim: seed.Claim?.Uid == bootstrap.EmptyClaim, "must be recreated")
             : null;
+    }
 }

@@ -13,7 +13,6 @@ namespace GitOpsOperator.Domains.Etcd.Planning;
 /// </summary>
 internal static class DeletionRules
 {
-    /// <summary>Prevents the creation of a cluster whose manifest already has a tombstone.</summary>
     public static Converged? SkipTombstonedCreation(EtcdPlanningContext context) =>
         context.Live.Record is null && context.Desired.Tombstone is not null ? new() : null;
 
@@ -63,30 +62,35 @@ internal static class DeletionRules
             || volumes.Any(member => !deletion.Volumes.Contains(context.Names.GetClaimName(member.Index)))
         )
         {
-            string[] runningNames =
-            [
-                .. members.Where(member => member.StatefulSet is not null).Select(member => context.GetName(member.Index)),
-            ];
-            return WriteRecord(
-                context,
-                context.Record with
-                {
-                    Intent = context.Record.Deleted is null
-                        ? BootstrapRules.GetUnfinishedBootstrap(context)
-                        : context.Intent as EtcdIntent.Bootstrap,
-                    Import = null,
-                    Deleted = new(
-                        [.. MergeNames(context.Record.Deleted?.Members, runningNames)],
-                        [.. MergeNames(context.Record.Deleted?.Volumes, volumes.Select(member => context.Names.GetClaimName(member.Index)))]
-                    ),
-                },
-                $"the tombstone annotation in {context.Desired.Source.Path} marks this cluster"
-                    + (volumes.Length > 0 ? " and its volumes for deletion" : " for deletion. The volumes will be kept"),
-                context.Record is { ClusterId: not null, Deleted: null } ? RecordPurpose.Deletion : RecordPurpose.Bookkeeping
-            );
+            return RecordDeletion(context, members, volumes);
         }
 
         return DeleteAll(context, members, context.Desired.Spec.DeleteVolumes) ?? new Converged();
+    }
+
+    private static Decision<EtcdStep> RecordDeletion(EtcdPlanningContext context, MemberLive[] members, MemberLive[] volumes)
+    {
+        string[] runningNames =
+        [
+            .. members.Where(member => member.StatefulSet is not null).Select(member => context.GetName(member.Index)),
+        ];
+        return WriteRecord(
+            context,
+            context.Record with
+            {
+                Intent = context.Record.Deleted is null
+                    ? BootstrapRules.GetUnfinishedBootstrap(context)
+                    : context.Intent as EtcdIntent.Bootstrap,
+                Import = null,
+                Deleted = new(
+                    [.. MergeNames(context.Record.Deleted?.Members, runningNames)],
+                    [.. MergeNames(context.Record.Deleted?.Volumes, volumes.Select(member => context.Names.GetClaimName(member.Index)))]
+                ),
+            },
+            $"the tombstone annotation in {context.Desired.Source.Path} marks this cluster"
+                + (volumes.Length > 0 ? " and its volumes for deletion" : " for deletion. The volumes will be kept"),
+            context.Record is { ClusterId: not null, Deleted: null } ? RecordPurpose.Deletion : RecordPurpose.Bookkeeping
+        );
     }
 
     private static Decision<EtcdStep> RecreateCluster(EtcdPlanningContext context)
@@ -117,10 +121,6 @@ internal static class DeletionRules
                 .OrderByDescending(member => member.Index),
         ];
 
-    /// <summary>
-    /// Returns the next deletion step, or null if the deletion is complete. The client Service and the PodDisruptionBudget are deleted
-    /// first, followed by any snapshot or restore pod. The members are then deleted one at a time. The peer Service is deleted last.
-    /// </summary>
     private static Decision<EtcdStep>? DeleteAll(EtcdPlanningContext context, MemberLive[] members, bool withVolumes)
     {
         if (context.Live.Shared is { ClientServiceHash: not null } or { DisruptionBudgetHash: not null })

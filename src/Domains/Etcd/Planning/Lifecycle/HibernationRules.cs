@@ -50,9 +50,6 @@ internal static class HibernationRules
                 + "replaces the other members. Otherwise, the status lists the recovery options"
         );
 
-    /// <summary>
-    /// Reports that hibernation has been requested but cannot start yet. This rule applies only if no other rule has work to do.
-    /// </summary>
     public static Progress? AwaitHibernation(EtcdPlanningContext context) =>
         context.Desired.Spec.Hibernate && !context.Record.Hibernates
             ? new("the members to elect a leader and report their versions before hibernation")

@@ -9,14 +9,9 @@ namespace GitOpsOperator.Domains.Etcd.Planning;
 /// <summary>Retains the volume of a replaced voter until the new member has been promoted to voter.</summary>
 internal static class RetentionRules
 {
-    /// <summary>Returns the cluster record with the replaced member's volume marked as retained.</summary>
     public static EtcdRecord WithRetainedVolume(EtcdRecord record, MemberLive member) =>
         member.Claim is { Uid: var uid } ? ReplaceRetainedVolume(record, member.Index, new MemberVolume(member.Index, uid)) : record;
 
-    /// <summary>
-    /// Returns the cluster record with the member's volume no longer marked as retained. Used when a replacement is canceled and the member
-    /// keeps its volume.
-    /// </summary>
     public static EtcdRecord WithoutRetainedVolume(EtcdRecord record, int index) => ReplaceRetainedVolume(record, index);
 
     private static EtcdRecord ReplaceRetainedVolume(EtcdRecord record, int index, params MemberVolume[] retained)

@@ -130,7 +130,6 @@ internal static class AlarmRules
         return unresponsive.Length == 0 ? null : new($"{context.JoinNames(unresponsive)} to report a data hash");
     }
 
-    /// <summary>Returns a blocker if one of the given voters refuses to report its data hash.</summary>
     private static Blocked? BlockRefusedHash(EtcdPlanningContext context, MemberLive[] voters, MemberLive[] corrupt) =>
         voters.FirstOrDefault(member => context.Live.Hashes!.Refusals.ContainsKey(member.Index)) is { Index: var index }
             ? RequireManualRepair(
@@ -174,7 +173,8 @@ internal static class AlarmRules
 
         return new(
             EtcdBlockers.NoSpace,
-            $"etcd is rejecting writes because the database on {context.JoinNames(fullVoters)} has reached the {GetQuota(context) >> 20}Mi quota. "
+            $"etcd is rejecting writes because the database on {context.JoinNames(fullVoters)} has reached the "
+                + $"{GetQuota(context) >> 20}Mi quota. "
                 + "Compaction and defragmentation cannot free enough space"
                 + (context.Live.LargestKeyPrefixes is { } keySummary ? $". Of the stored keys, {keySummary}" : ""),
             "If the volume has enough space, increase options.quotaBackendBytes in Git. This restarts the members one at a time. "
@@ -224,7 +224,6 @@ internal static class AlarmRules
             null => IsUnknownMemberCorrupt(context) ? "a corrupt member" : null,
         };
 
-    /// <summary>Returns whether etcd reports corruption without naming the corrupt member.</summary>
     public static bool IsUnknownMemberCorrupt(EtcdPlanningContext context) => context.Live.Alarms.Contains(MemberAlarm.CorruptSomewhere);
 
     public static bool IsFull(MemberLive member) => HasAlarm(member, MemberAlarm.NoSpace);

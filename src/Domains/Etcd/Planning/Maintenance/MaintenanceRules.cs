@@ -50,14 +50,12 @@ internal static class MaintenanceRules
     /// </summary>
     public static Act? FreeSpaceDuringMemberChange(EtcdPlanningContext context) => ReclaimSpace(context) as Act;
 
-    /// <summary>Returns whether a NOSPACE alarm is active and defragmentation would free enough space on a voter.</summary>
     public static bool CanReclaimSpace(EtcdPlanningContext context) =>
         context.Voters.Any(AlarmRules.IsFull) && context.Voters.Any(member => NeedsDefragmentation(context, member));
 
     private static bool NeedsDefragmentation(EtcdPlanningContext context, MemberLive member) =>
         member.DefragmentationError is null && !AlarmRules.HasSpace(context, member) && AlarmRules.WouldHaveSpace(context, member);
 
-    /// <summary>Returns a blocker if a member has reached the quota and its defragmentation has failed. Otherwise returns null.</summary>
     public static Blocked? BlockFailedDefragmentation(EtcdPlanningContext context)
     {
         var failedVoters = context
@@ -91,14 +89,8 @@ internal static class MaintenanceRules
             && (context.FindMember(index) is not { } lastMember || !MemberHealth.IsUnresponsive(lastMember))
         )
         {
-            return WriteRecord(
-                context,
-                context.Record with
-                {
-                    Defragmenting = null,
-                },
-                $"defragmentation of {context.GetName(index)} has ended"
-            );
+            var reason = $"defragmentation of {context.GetName(index)} has ended";
+            return WriteRecord(context, context.Record with { Defragmenting = null }, reason);
         }
 
         if (context.Live.MaintenanceDue is not { } dueAt || context.Intent is not null || IsSnapshotRunning(context))

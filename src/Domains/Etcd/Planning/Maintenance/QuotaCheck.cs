@@ -7,7 +7,6 @@ namespace GitOpsOperator.Domains.Etcd.Planning;
 internal static class QuotaCheck
 {
     /// <param name="source">The member or snapshot that has the data.</param>
-    /// <param name="usableShare">The share of the quota that the data may fill.</param>
     public static Blocker? CheckSize(string source, long bytes, long quota, double usableShare = 1) =>
         bytes < quota * usableShare
             ? null

@@ -31,43 +31,61 @@ internal static class AdditionRules
         };
     }
 
-    private static Decision<EtcdStep> AdvanceLearner(EtcdPlanningContext context, MemberLive learner, MemberEntry entry) =>
-        learner switch
+    private static Decision<EtcdStep> AdvanceLearner(EtcdPlanningContext context, MemberLive learner, MemberEntry entry)
+    {
+        if (MemberHealth.IsWiped(learner))
         {
-            _ when MemberHealth.IsWiped(learner) => AbortJoin(context, learner, "lost its data while joining", RemovalReason.Wiped),
-            _ when AlarmRules.DescribeCorruptMember(context) is { } corruptMember => AbortJoin(
-                context,
-                learner,
-                $"could replicate data from {corruptMember}"
-            ),
-            _ when MemberHealth.IsUnresponsiveBeyondGrace(learner) => AbortJoin(
-                context,
-                learner,
-                $"failed to join the cluster{MemberDiagnostics.DescribeCauses([learner])}"
-            ),
-            { StatefulSet.Terminating: true } => AwaitRecreation(context, learner),
-            { StatefulSet: null } or { Boot: null } when !entry.Started => new Act(
-                new EtcdStep.StartMember(learner.Index, context.Live.Membership?.Entries ?? [])
-                {
-                    Replaces =
-                        context.Voters.Length >= RescueRules.GetTargetSize(context) ? MemberPlacement.ChooseReplaced(context)?.Index : null,
-                }
-            ),
-            _ when IsBootUnseen(context, learner) && !MustAbortJoin(context, learner) => new Progress(
-                $"the kubelet to detect the new boot ConfigMap and start {context.GetName(learner.Index)}"
-            ),
-            _ when MemberHealth.GetNotRunningReason(learner) is { } reason
-                    && (learner.Pod is not { IsAwaitingNode: true } || MustAbortJoin(context, learner)) => HandleUnstartableLearner(
-                context,
-                learner,
-                reason
-            ),
-            _ when !MemberHealth.IsUp(learner) || !entry.Started => new Progress(
-                $"{context.GetName(learner.Index)} to start as a learner{MemberDiagnostics.FormatStartProblemSuffix(learner)}"
-            ),
-            _ when HasCaughtUp(context, learner) => RunIfSafe(context, new EtcdStep.PromoteLearner(learner.Index, entry.Id)),
-            _ => new Progress($"{context.GetName(learner.Index)} to catch up with the leader"),
-        };
+            return AbortJoin(context, learner, "lost its data while joining", RemovalReason.Wiped);
+        }
+
+        if (AlarmRules.DescribeCorruptMember(context) is { } corruptMember)
+        {
+            return AbortJoin(context, learner, $"could replicate data from {corruptMember}");
+        }
+
+        if (MemberHealth.IsUnresponsiveBeyondGrace(learner))
+        {
+            return AbortJoin(context, learner, $"failed to join the cluster{MemberDiagnostics.DescribeCauses([learner])}");
+        }
+
+        if (StartLearner(context, learner, entry) is { } startDecision)
+        {
+            return startDecision;
+        }
+
+        return HasCaughtUp(context, learner)
+            ? RunIfSafe(context, new EtcdStep.PromoteLearner(learner.Index, entry.Id))
+            : new Progress($"{context.GetName(learner.Index)} to catch up with the leader");
+    }
+
+    private static Decision<EtcdStep>? StartLearner(EtcdPlanningContext context, MemberLive learner, MemberEntry entry)
+    {
+        if (learner.StatefulSet is { Terminating: true })
+        {
+            return AwaitRecreation(context, learner);
+        }
+
+        if (!entry.Started && (learner.StatefulSet is null || learner.Boot is null))
+        {
+            var replaced = context.Voters.Length >= RescueRules.GetTargetSize(context) ? MemberPlacement.ChooseReplaced(context) : null;
+            return new Act(new EtcdStep.StartMember(learner.Index, context.Live.Membership?.Entries ?? []) { Replaces = replaced?.Index });
+        }
+
+        if (IsBootUnseen(context, learner) && !MustAbortJoin(context, learner))
+        {
+            return new Progress($"the kubelet to detect the new boot ConfigMap and start {context.GetName(learner.Index)}");
+        }
+
+        var isAwaitingNode = learner.Pod is { IsAwaitingNode: true };
+        if (MemberHealth.GetNotRunningReason(learner) is { } reason && (!isAwaitingNode || MustAbortJoin(context, learner)))
+        {
+            return HandleUnstartableLearner(context, learner, reason);
+        }
+
+        return MemberHealth.IsUp(learner) && entry.Started
+            ? null
+            : new Progress($"{context.GetName(learner.Index)} to start as a learner{MemberDiagnostics.FormatStartProblemSuffix(learner)}");
+    }
 
     /// <summary>
     /// Returns whether the kubelet reports that the learner's boot ConfigMap is missing, although the ConfigMap exists. The kubelet retries
@@ -82,16 +100,21 @@ internal static class AdditionRules
     /// other members cannot be replaced while the learner exists. The operator therefore removes the learner if the manifest has changed or
     /// an urgent repair is needed.
     /// </summary>
-    private static Decision<EtcdStep> HandleUnstartableLearner(EtcdPlanningContext context, MemberLive learner, string reason) =>
-        MustAbortJoin(context, learner)
-            ? AbortJoin(context, learner, $"cannot start and is blocking other changes: {reason}")
-            : new Blocked(
-                MemberHealth.GetNodeNotReadyReason(learner) is not null ? EtcdBlockers.MemberWithoutNode : EtcdBlockers.MemberCannotStart,
-                $"cannot start new member {context.GetName(learner.Index)}: {reason}",
-                $"Check the events for {MemberDiagnostics.GetEventSource(context, learner)} and fix the reported problem "
-                    + "(image, registry, storage, quota or node capacity). The operator then resumes automatically. "
-                    + "If you correct the manifest instead, the operator removes this member and applies the corrected manifest"
-            );
+    private static Decision<EtcdStep> HandleUnstartableLearner(EtcdPlanningContext context, MemberLive learner, string reason)
+    {
+        if (MustAbortJoin(context, learner))
+        {
+            return AbortJoin(context, learner, $"cannot start and is blocking other changes: {reason}");
+        }
+
+        return new Blocked(
+            MemberHealth.GetNodeNotReadyReason(learner) is not null ? EtcdBlockers.MemberWithoutNode : EtcdBlockers.MemberCannotStart,
+            $"cannot start new member {context.GetName(learner.Index)}: {reason}",
+            $"Check the events for {MemberDiagnostics.GetEventSource(context, learner)} and fix the reported problem "
+                + "(image, registry, storage, quota or node capacity). The operator then resumes automatically. "
+                + "If you correct the manifest instead, the operator removes this member and applies the corrected manifest"
+        );
+    }
 
     private static bool MustAbortJoin(EtcdPlanningContext context, MemberLive learner) =>
         context.Voters.Any(member => MemberHealth.IsWiped(member) || MemberHealth.IsUnresponsiveForLong(member))

@@ -14,7 +14,6 @@ namespace GitOpsOperator.Domains.Etcd.Planning;
 /// </summary>
 internal static class ConnectionRules
 {
-    /// <summary>The maximum number of missing connections to list in a message.</summary>
     private const int MaxListed = 5;
 
     public static Decision<EtcdStep>? ReconnectVoters(EtcdPlanningContext context)
@@ -50,9 +49,6 @@ internal static class ConnectionRules
             : RestartFollower(context, pairs);
     }
 
-    /// <summary>
-    /// Returns the reason why the operator cannot restart a voter to restore peer connections, or null if a restart is allowed.
-    /// </summary>
     private static string? FindRestartObstacle(EtcdPlanningContext context)
     {
         if (context.Record.Reconnects >= EtcdRecord.MaxReconnects)
@@ -81,13 +77,12 @@ internal static class ConnectionRules
     private static string GetRemediation(EtcdPlanningContext context, IReadOnlyCollection<MissingConnection> pairs) =>
         $"Allow the members to reach each other on port {EtcdNames.PeerPort} (check network policies, routes and pod DNS names). "
         + "The operator then resumes automatically"
-        + (
-            LosesDataOnRestart(context)
-                ? ""
-                : $". If the network is working, delete pod {context.Names.GetPodName(RankFollowers(context, pairs)[0].Index)}. "
-                    + "The member restarts with its data and reconnects"
-                    + (context.Voters.Length <= 2 ? ". The cluster cannot accept writes during the restart" : "")
-        );
+        + (LosesDataOnRestart(context) ? "" : SuggestRestart(context, pairs));
+
+    private static string SuggestRestart(EtcdPlanningContext context, IReadOnlyCollection<MissingConnection> pairs) =>
+        $". If the network is working, delete pod {context.Names.GetPodName(RankFollowers(context, pairs)[0].Index)}. "
+        + "The member restarts with its data and reconnects"
+        + (context.Voters.Length <= 2 ? ". The cluster cannot accept writes during the restart" : "");
 
     /// <summary>Returns the followers, starting with the follower that has the most missing connections.</summary>
     private static MemberLive[] RankFollowers(EtcdPlanningContext context, IReadOnlyCollection<MissingConnection> pairs) =>

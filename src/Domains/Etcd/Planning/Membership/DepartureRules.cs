@@ -71,21 +71,14 @@ internal static class DepartureRules
             return HistoryRules.RecordChoice(context, unresponsiveSide);
         }
 
+        var suggestions = new[] { SuggestApprovingRemoval(context, departed), SuggestKeepingOtherSide(context, unresponsiveSide) };
         return new Blocked(
             EtcdBlockers.DepartureUnconfirmed,
             $"{name} is no longer in the etcd member list, but only {confirmations} of {knownCount} known members confirmed the removal "
                 + $"({quorum} required). The other members may have a different Raft history that still includes {name}, "
                 + "so the operator does not delete that member's resources"
                 + DescribeLag(context),
-            "Recover the other members. "
-                + Remedy.Join(
-                    ". ",
-                    new[]
-                    {
-                        SuggestApprovingRemoval(context, departed),
-                        SuggestKeepingOtherSide(context, unresponsiveSide),
-                    }.OfType<Remedy>()
-                )
+            "Recover the other members. " + Remedy.Join(". ", suggestions.OfType<Remedy>())
         );
     }
 
@@ -125,7 +118,8 @@ internal static class DepartureRules
 
     private static string DescribeLag(EtcdPlanningContext context) =>
         IsBehind(context)
-            ? $". The responding members are at Raft index {GetHighestPosition(context)!.Index}, but the operator previously recorded index "
+            ? $". The responding members are at Raft index {GetHighestPosition(context)!.Index}, but the operator "
+                + $"previously recorded index "
                 + $"{context.Record.LastLogPosition!.Index}, so their data is outdated or has diverged"
             : "";
 
@@ -149,7 +143,8 @@ internal static class DepartureRules
         }
 
         return $"If the responding members were started with --force-new-cluster or from outdated volumes, add the annotation "
-            + $"{HistoryRules.CreateApproval(context, unresponsiveSide)} to the manifest in {context.Desired.Source.Path}. This keeps the history of "
+            + $"{HistoryRules.CreateApproval(context, unresponsiveSide)} to the manifest in {context.Desired.Source.Path}. "
+            + $"This keeps the history of "
             + $"{context.JoinNames(unresponsiveSide.Followers)}{HistoryRules.DescribeLoss(context, unresponsiveSide)}";
     }
 

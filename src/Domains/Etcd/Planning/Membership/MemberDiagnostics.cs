@@ -9,22 +9,14 @@ internal static class MemberDiagnostics
 {
     public const string OomKilled = "OOMKilled: raise spec.resources.limits.memory";
 
-    /// <summary>
-    /// Returns a message suffix that explains why the members failed. The suffix contains the reasons from Kubernetes and the fatal log
-    /// line from etcd. Returns an empty string if no reason is known.
-    /// </summary>
     public static string DescribeCauses(IReadOnlyList<MemberLive> members) =>
         JoinInParentheses([
             .. members.Select(MemberHealth.GetNotRunningReason).OfType<string>().Distinct().Take(3),
             .. GetLastLogMessage(members),
         ]);
 
-    /// <summary>
-    /// Returns a message suffix that explains why a member currently cannot start, or an empty string if no reason is known.
-    /// </summary>
     public static string FormatStartProblemSuffix(MemberLive member) => DescribeStartProblem(member) is { } problem ? $": {problem}" : "";
 
-    /// <summary>Explains why a member currently cannot start. Returns null if no reason is known.</summary>
     public static string? DescribeStartProblem(MemberLive member) =>
         MemberHealth.IsUnresponsive(member) && FindStartProblem(member) is { } problem
             ? $"{problem}{FormatLastLogMessage([member])}"
@@ -57,7 +49,6 @@ internal static class MemberDiagnostics
             _ => "Check the pod's events and logs",
         };
 
-    /// <summary>Returns the kind and name of the object whose events explain why a member does not run.</summary>
     public static string GetEventSource(EtcdPlanningContext context, MemberLive member) =>
         member.Pod is null ? $"StatefulSet {context.GetName(member.Index)}" : $"pod {context.Names.GetPodName(member.Index)}";
 

@@ -24,7 +24,7 @@ internal static class QuorumGateChecks
 
     private static GateCheck CheckMembership(EtcdPlanningContext context) =>
         context.Live.Membership is { } membership
-            ? Pass(EtcdBlockers.MembershipKnown, $"a linearizable read returned {FormatCount(membership.Entries.Length, "member")}")
+            ? Pass(EtcdBlockers.MembershipKnown, $"a linearizable read returned {Plural.Format(membership.Entries.Length, "member")}")
             : Wait(EtcdBlockers.MembershipKnown, "cannot read the member list from a quorum");
 
     private static GateCheck CheckClusterId(EtcdPlanningContext context)
@@ -40,10 +40,13 @@ internal static class QuorumGateChecks
             : Block(EtcdBlockers.OneClusterId, "cluster ID mismatch: members report " + string.Join(", ", ids.Select(id => $"{id:x}")));
     }
 
-    private static GateCheck CheckLeader(EtcdPlanningContext context) =>
-        (context.Leader is { } leader ? context.GetName(leader.Index) : context.ForeignLeader?.Member.Name) is { } name
+    private static GateCheck CheckLeader(EtcdPlanningContext context)
+    {
+        var name = context.Leader is { } leader ? context.GetName(leader.Index) : context.ForeignLeader?.Member.Name;
+        return name is not null
             ? Pass(EtcdBlockers.OneLeader, $"all responding members report {name} as the leader")
             : Wait(EtcdBlockers.OneLeader, "the responding members do not agree on a leader");
+    }
 
     private static GateCheck CheckLearners(EtcdPlanningContext context, IGatedStep step)
     {
@@ -100,7 +103,7 @@ internal static class QuorumGateChecks
         {
             return Pass(
                 EtcdBlockers.VotersRespond,
-                $"{context.HealthyCount} of {FormatCount(context.VoterCount, "voting member")} responding"
+                $"{context.HealthyCount} of {Plural.Format(context.VoterCount, "voting member")} responding"
             );
         }
 
@@ -118,12 +121,13 @@ internal static class QuorumGateChecks
     {
         var (voters, healthy) = CountVotersAfter(context, step);
         var message =
-            $"this step leaves {healthy} of {FormatCount(voters, "voting member")} healthy, and quorum requires {Quorum.GetMajority(voters)}";
+            $"this step leaves {healthy} of {Plural.Format(voters, "voting member")} healthy, and quorum requires "
+            + $"{Quorum.GetMajority(voters)}";
         if (step.Effect == GatedEffect.Restarts && voters <= 2)
         {
             return Pass(
                 EtcdBlockers.QuorumAfter,
-                $"{message}. With only {FormatCount(voters, "voting member")}, every restart causes an outage, as shown in the plan"
+                $"{message}. With only {Plural.Format(voters, "voting member")}, every restart causes an outage, as shown in the plan"
             );
         }
 
@@ -189,6 +193,4 @@ internal static class QuorumGateChecks
     private static GateCheck Wait(BlockerRule rule, string message) => new(rule, false, true, message);
 
     private static GateCheck Block(BlockerRule rule, string message) => new(rule, false, false, message);
-
-    private static string FormatCount(int count, string noun) => count == 1 ? $"1 {noun}" : $"{count} {noun}s";
 }

@@ -38,16 +38,9 @@ internal static class RemovalRules
             RemovalReason.Endangered => RescueRules.GetTargetSize(context),
             _ => context.Record.Voters,
         };
+        var record = context.Record with { Intent = null, Voters = voters };
         return ObjectRules.DeleteObjects(context, member, withClaim, "belongs to a member that was removed from etcd")
-            ?? WriteRecord(
-                context,
-                context.Record with
-                {
-                    Intent = null,
-                    Voters = voters,
-                },
-                $"{context.GetName(member.Index)} has been removed"
-            );
+            ?? WriteRecord(context, record, $"{context.GetName(member.Index)} has been removed");
     }
 
     private static Decision<EtcdStep> RemoveFromEtcd(EtcdPlanningContext context, MemberLive member, EtcdIntent.Remove removal)
@@ -100,10 +93,8 @@ internal static class RemovalRules
         }
 
         var isLeader = context.Leader?.Index == member.Index;
-        if (
-            isLeader
-            && context.ChooseNextLeader(context.Voters.Where(voter => voter.Index != member.Index)) is { Entry: { } entry } successor
-        )
+        var otherVoters = context.Voters.Where(voter => voter.Index != member.Index);
+        if (isLeader && context.ChooseNextLeader(otherVoters) is { Entry: { } entry } successor)
         {
             return new EtcdStep.MoveLeader(member.Index, removal.MemberId, successor.Index, entry.Id);
         }
@@ -122,18 +113,34 @@ internal static class RemovalRules
     /// </summary>
     private static Decision<EtcdStep>? RecheckVoter(EtcdPlanningContext context, MemberLive member)
     {
-        return MemberHealth.GetState(member) switch
+        if (MemberHealth.GetState(member) == MemberState.Responding)
         {
-            MemberState.Responding => KeepVoter("it is responding again"),
-            _ when MemberHealth.IsWiped(member) => null,
-            _ when MemberHealth.IsReadyButUnreachable(member) => KeepVoter("its pod is ready again, although the operator cannot reach it"),
-            _ when UnrunnableMemberRules.IsReplacementApproved(context, member) => null,
-            _ when MemberHealth.IsUnrunnable(member) => KeepVoter(
-                $"Kubernetes cannot run its pod ({MemberHealth.GetNotRunningReason(member)})"
-            ),
-            _ when MemberHealth.IsUnresponsiveBeyondGrace(member) => null,
-            _ => new Progress($"{context.GetName(member.Index)} to respond or for the grace period to expire"),
-        };
+            return KeepVoter("it is responding again");
+        }
+
+        if (MemberHealth.IsWiped(member))
+        {
+            return null;
+        }
+
+        if (MemberHealth.IsReadyButUnreachable(member))
+        {
+            return KeepVoter("its pod is ready again, although the operator cannot reach it");
+        }
+
+        if (UnrunnableMemberRules.IsReplacementApproved(context, member))
+        {
+            return null;
+        }
+
+        if (MemberHealth.IsUnrunnable(member))
+        {
+            return KeepVoter($"Kubernetes cannot run its pod ({MemberHealth.GetNotRunningReason(member)})");
+        }
+
+        return MemberHealth.IsUnresponsiveBeyondGrace(member)
+            ? null
+            : new Progress($"{context.GetName(member.Index)} to respond or for the grace period to expire");
 
         Decision<EtcdStep> KeepVoter(string reason) => CancelRemoval(context, member, reason);
     }

@@ -112,9 +112,11 @@ internal static class RepairRules
     public static Decision<EtcdStep>.Blocked BlockUnreachable(EtcdPlanningContext context, MemberLive[] members) =>
         new(
             EtcdBlockers.MemberOutOfReach,
-            $"cannot reach {context.JoinNames(members)}, although the kubelet reports the {(members.Length == 1 ? "pod" : "pods")} as ready. "
+            $"cannot reach {context.JoinNames(members)}, although the kubelet reports the "
+                + $"{(members.Length == 1 ? "pod" : "pods")} as ready. "
                 + "This indicates a network problem, so the operator does not replace any member",
-            $"Allow the operator to reach port 2379 on {string.Join(", ", members.Select(member => $"pod {context.Names.GetPodName(member.Index)}"))} "
+            $"Allow the operator to reach port 2379 on "
+                + $"{string.Join(", ", members.Select(member => $"pod {context.Names.GetPodName(member.Index)}"))} "
                 + "(check network policies and routes). If a member has actually failed, delete its pod"
         );
 }

@@ -78,11 +78,8 @@ internal static class RescueRules
         // Retain the PVC, so that the next replacement does not wait for Kubernetes to delete it.
         var intent = new EtcdIntent.Remove(departing.Index, departing.Entry!.Id, RemovalReason.Endangered) { IsRepair = true };
         var record = RetentionRules.WithRetainedVolume(context.Record, departing) with { FailedJoins = 0 };
-        var announcement = AnnounceIntent(
-            record,
-            intent,
-            $"{context.GetName(departing.Index)} will be removed, because its PVC is not intact"
-        );
+        var reason = $"{context.GetName(departing.Index)} will be removed, because its PVC is not intact";
+        var announcement = AnnounceIntent(record, intent, reason);
         return RunIfSafe(context, new EtcdStep.RemoveMember(departing.Index, intent.MemberId), announcement);
     }
 
@@ -137,16 +134,11 @@ internal static class RescueRules
 
         var endedRescue = rescue with { HasSnapshotEnded = true };
         var isProvisioning = context.Live.Snapshot is { State: SnapshotState.UnderWay, IsProvisioning: true };
-        if (((isRescuePod && !isProvisioning ? pod.Error : null) ?? context.Live.RescueSnapshotError) is { } error)
+        var podError = isRescuePod && !isProvisioning ? pod.Error : null;
+        if ((podError ?? context.Live.RescueSnapshotError) is { } error)
         {
-            return WriteRecord(
-                context,
-                context.Record with
-                {
-                    Rescue = endedRescue,
-                },
-                $"the members are replaced without a snapshot: {error}"
-            );
+            var reason = $"the members are replaced without a snapshot: {error}";
+            return WriteRecord(context, context.Record with { Rescue = endedRescue }, reason);
         }
 
         // The snapshot could overwrite the file that a pending restore needs.

@@ -12,9 +12,6 @@ namespace GitOpsOperator.Domains.Etcd.Planning;
 /// </summary>
 internal static class UnrunnableMemberRules
 {
-    /// <summary>
-    /// Returns whether a user has approved replacing this member, or has confirmed that the member's node is permanently lost.
-    /// </summary>
     public static bool IsReplacementApproved(EtcdPlanningContext context, MemberLive member) =>
         context.IsApproved(context.Digests.HashMemberReplacement(context.Record.Incarnation, member))
         || (
@@ -24,7 +21,6 @@ internal static class UnrunnableMemberRules
 
     public static bool LacksNode(MemberLive member) => MemberHealth.GetState(member) is MemberState.Unscheduled or MemberState.NodeLost;
 
-    /// <summary>Returns the blocker for the voters whose pods Kubernetes cannot run, or null if there are no such voters.</summary>
     public static Blocked? FindBlocker(EtcdPlanningContext context)
     {
         if (context.UnrunnableVoters is not [_, ..] members)
@@ -59,21 +55,19 @@ internal static class UnrunnableMemberRules
     private static Remedy SuggestStartFix(EtcdPlanningContext context, MemberLive[] members)
     {
         var eventSources = string.Join(", ", members.Select(member => MemberDiagnostics.GetEventSource(context, member)));
-        return $"Check the events for {eventSources} and fix the reported problem (image, registry, volume or quota). The operator then resumes "
+        return $"Check the events for {eventSources} and fix the reported problem (image, registry, volume or quota). The "
+            + $"operator then resumes "
             + $"automatically. If you correct the manifest instead, the operator restarts the affected members. "
             + $"As a last resort, {SuggestApproval(context, members)}";
     }
 
-    /// <summary>
-    /// Returns the instructions for approving the replacement of the members. One approval for a lost node covers all members on that node,
-    /// in all clusters.
-    /// </summary>
     private static Remedy SuggestApproval(EtcdPlanningContext context, MemberLive[] members)
     {
         ImmutableArray<string> names = [.. members.Select(member => context.GetName(member.Index))];
         if (members.Select(ComputeNodeDigest).Distinct().ToArray() is [{ } nodeDigest])
         {
-            return $"{DescribeApproval(context, nodeDigest, names)} or to any other manifest in the repository. This approves replacing all members "
+            return $"{DescribeApproval(context, nodeDigest, names)} or to any other manifest in the repository. This "
+                + $"approves replacing all members "
                 + $"on node {members[0].Pod!.Node}, including members of other clusters, and deleting their volumes";
         }
 

@@ -22,7 +22,6 @@ internal static class AddedSettingRules
             )
             : null;
 
-    /// <summary>Blocks a decision that would start a member's process.</summary>
     public static Blocked? BlockStart(EtcdPlanningContext context, Decision<EtcdStep> decision) =>
         (decision as Act)?.Step switch
         {

@@ -79,10 +79,6 @@ internal static class DriftRules
             ? WriteRecord(context, context.Record with { IsPartlyApplied = false }, MatchesGit)
             : null;
 
-    /// <summary>
-    /// Returns true if the cluster is in <c>report</c> mode and the desired manifest still has to be rolled out. A manifest that changes
-    /// only the mode needs no rollout, unless the previous rollout is incomplete.
-    /// </summary>
     public static bool NeedsRollout(EtcdPlanningContext context) =>
         context.Desired.Mode == DriftMode.Report
         && (

@@ -46,20 +46,20 @@ internal sealed class EtcdPolicy(DocumentPolicy policy, EtcdDesired stored, Etcd
                 RefusedClientService = new(hash, ReconcileBlockers.CreateNotAllowed(service, serviceViolation)),
             };
 
-        DriftFact MarkDrift(DriftFact drift) =>
-            drift.Reverts && (drift.Target == service ? violations.OpenService : EvaluateStatefulSet(drift.Target, hashes)) is { } violation
-                ? drift with
-                {
-                    Reverts = false,
-                    Action = $"not reverted: {Describe(violation)}",
-                }
-                : drift;
+        DriftFact MarkDrift(DriftFact drift)
+        {
+            if (!drift.Reverts)
+            {
+                return drift;
+            }
+
+            var violation = drift.Target == service ? violations.OpenService : EvaluateStatefulSet(drift.Target, hashes);
+            return violation is null ? drift : drift with { Reverts = false, Action = $"not reverted: {Describe(violation)}" };
+        }
     }
 
-    /// <summary>Returns all policy violations of the accepted manifest.</summary>
     public PolicyViolations EvaluateAccepted() => EvaluateSpec(_effective.Spec);
 
-    /// <summary>Returns the policy violation that forbids the step, or null if the step may run.</summary>
     public Finding? FindViolation(EtcdStep step)
     {
         var violations = EvaluateSpec(_effective.Spec);
@@ -110,10 +110,6 @@ internal sealed class EtcdPolicy(DocumentPolicy policy, EtcdDesired stored, Etcd
     private bool IsFormerSetRefused(MemberLive member) =>
         member.StatefulSet is null && live.Record?.Waiting is not null && EvaluateSpec(GetStartingSpec(member.Index)).Pods is not null;
 
-    /// <summary>
-    /// Returns the policy violation that forbids reverting drift in a member's StatefulSet. Returns null if the revert is allowed or the
-    /// target is not a member's StatefulSet.
-    /// </summary>
     private Finding? EvaluateStatefulSet(string target, EtcdHashes hashes) =>
         live.Members.FirstOrDefault(member => target == $"StatefulSet/{new EtcdNames(live.Cluster).GetMemberName(member.Index)}")
             is { } owner

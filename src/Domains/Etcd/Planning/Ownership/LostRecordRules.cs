@@ -56,7 +56,8 @@ internal static class LostRecordRules
                 $"the operator's record (ConfigMap {context.Names.Record}) is missing and cannot be rebuilt safely: {reason}. "
                     + "The operator makes no changes without the record",
                 $"Restore the ConfigMap. To rebuild the record from the etcd member list and the manifest in Git instead, "
-                    + $"{DescribeApproval(context, digest)}. Once a quorum confirms the list, the operator deletes any unlisted member's volume"
+                    + $"{DescribeApproval(context, digest)}. Once a quorum confirms the list, the operator deletes any "
+                    + $"unlisted member's volume"
             );
         }
 
@@ -189,9 +190,6 @@ internal static class LostRecordRules
     private static MemberLive[] ListRemainingMembers(EtcdPlanningContext context) =>
         [.. context.Live.Members.Where(member => MemberHealth.HasObjects(member) || member.Entry is not null)];
 
-    /// <summary>
-    /// Returns the reason that the etcd member list may be incomplete, or null if the list certainly contains all members.
-    /// </summary>
     private static string? FindIncompleteListReason(EtcdPlanningContext context, MemberLive[] members, MembershipLive membership)
     {
         if (members.Where(member => member.Entry is null).ToArray() is { Length: > 0 } unlisted)
@@ -209,14 +207,12 @@ internal static class LostRecordRules
             return "etcd lists members whose addresses match no Kubernetes object";
         }
 
-        if (
-            members
-                .Where(member => member is not { StatefulSet: not null, Boot.Token: not null, Endpoint: EndpointLive.Reachable })
-                .ToArray() is
-            { Length: > 0 } unresponsive
-        )
+        var incomplete = members
+            .Where(member => member is not { StatefulSet: not null, Boot.Token: not null, Endpoint: EndpointLive.Reachable })
+            .ToArray();
+        if (incomplete.Length > 0)
         {
-            return $"some members are unresponsive or are missing Kubernetes objects ({context.JoinNames(unresponsive)})";
+            return $"some members are unresponsive or are missing Kubernetes objects ({context.JoinNames(incomplete)})";
         }
 
         return members.Any(member => MemberHealth.GetStatus(member)!.ClusterId != membership.ClusterId)

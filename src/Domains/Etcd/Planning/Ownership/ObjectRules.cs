@@ -104,7 +104,8 @@ internal static class ObjectRules
             ),
             { StatefulSet: null, Pod.Terminating: false } => new Blocked(
                 EtcdBlockers.PodWithoutStatefulSet,
-                $"pod {context.Names.GetPodName(member.Index)} {podDescription}. Its StatefulSet was deleted, so no controller will stop the pod",
+                $"pod {context.Names.GetPodName(member.Index)} {podDescription}. Its StatefulSet was deleted, so no "
+                    + $"controller will stop the pod",
                 $"Delete the pod: {context.SuggestPodDeletion(context.Names.GetPodName(member.Index))}"
             ),
             { Entry: null, Pod: { Terminating: true, Uid: var uid } pod }

@@ -29,7 +29,8 @@ internal static class SafetyRules
 
         return new(
             EtcdBlockers.ClusterOfOtherOperator,
-            $"the manifest was written for {operatorName}. That operator appears to be running this cluster already, because {existingObject} "
+            $"the manifest was written for {operatorName}. That operator appears to be running this cluster already, "
+                + $"because {existingObject} "
                 + "exists. GitOps Operator does not adopt the cluster or create a duplicate",
             "To leave the cluster with the other operator, remove the manifest's API group from repositories.alsoRead in the GitOps "
                 + "Operator configuration. To migrate the cluster, run gitops-operator convert, choose a different metadata.name, and set "

@@ -53,10 +53,6 @@ internal static class HistoryChoice
     public static bool IsDiscarded(EtcdDesired desired, EtcdRecord? record, MemberLive member) =>
         FindDiscardedHistory(desired, record) is { } discarded && discarded.Members.Any(volume => volume.BelongsTo(member));
 
-    /// <summary>
-    /// Returns a copy of the live state in which the members of the discarded Raft history appear unresponsive. The etcd member lists that
-    /// they report are ignored.
-    /// </summary>
     public static EtcdLive MaskDiscarded(EtcdDesired desired, EtcdLive live)
     {
         var discarded = live.Members.Where(member => IsDiscarded(desired, live.Record, member)).Select(member => member.Index).ToHashSet();
@@ -72,13 +68,8 @@ internal static class HistoryChoice
             .Select(member => (member.Index, GetMemberList(live, member)));
         var (membership, otherLists) = MemberListComparison.Compare([.. memberLists]);
         var unreachable = new EndpointLive.Unreachable(false);
-        var maskedLive = live with
-        {
-            Members =
-            [
-                .. live.Members.Select(member => discarded.Contains(member.Index) ? member with { Endpoint = unreachable } : member),
-            ],
-        };
+        var members = live.Members.Select(member => discarded.Contains(member.Index) ? member with { Endpoint = unreachable } : member);
+        var maskedLive = live with { Members = [.. members] };
         return MemberListComparison.WithAuthoritativeList(maskedLive, membership) with { OtherLists = otherLists };
     }
 

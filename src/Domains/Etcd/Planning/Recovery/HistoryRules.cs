@@ -72,7 +72,6 @@ internal static class HistoryRules
     private static Remedy DescribeChoice(EtcdPlanningContext context, HistoryChoice.Side side) =>
         $"{CreateApproval(context, side)} to keep the history of {context.JoinNames(side.Followers)}{DescribeLoss(context, side)}";
 
-    /// <summary>Returns the annotation that a user adds to the manifest to keep the given Raft history.</summary>
     public static BlockerFix CreateApproval(EtcdPlanningContext context, HistoryChoice.Side side) =>
         new BlockerFix.Approve(ComputeDigest(context, side))
         {
@@ -95,11 +94,8 @@ internal static class HistoryRules
             LastLogPosition = null,
             Intent = isCanceled ? null : context.Intent,
         };
-        return WriteRecord(
-            context,
-            record,
-            $"a user approved keeping the Raft history of {context.JoinNames(side.Followers)}{DescribeLoss(context, side)}"
-        );
+        var reason = $"a user approved keeping the Raft history of {context.JoinNames(side.Followers)}{DescribeLoss(context, side)}";
+        return WriteRecord(context, record, reason);
     }
 
     /// <summary>

@@ -12,7 +12,6 @@ namespace GitOpsOperator.Domains.Etcd.Planning;
 /// </summary>
 internal static class LostQuorumRules
 {
-    /// <summary>Waits, blocks or starts a recovery if the operator cannot read the etcd member list from a quorum.</summary>
     public static Decision<EtcdStep>? HandleUnknownMembership(EtcdPlanningContext context)
     {
         if (context.Live is not { Membership: null, Members: var members })
@@ -70,7 +69,6 @@ internal static class LostQuorumRules
                 + FormatOptionsSuffix(context)
         );
 
-    /// <summary>Starts the recovery option that a user has approved. Returns null if no option is approved.</summary>
     public static Decision<EtcdStep>? StartApprovedRecovery(EtcdPlanningContext context)
     {
         if (ListRecoveryOptions(context).FirstOrDefault(option => context.IsApproved(option.Digest)) is not { } approved)
@@ -91,16 +89,12 @@ internal static class LostQuorumRules
     }
 
     /// <summary>
-    /// Describes the recovery options, to be appended to an unfinished sentence. Unlike the text from <see cref="FormatOptionsSentences"/>, this text starts
+    /// Describes the recovery options, to be appended to an unfinished sentence. The text starts
     /// with a period and has no trailing period.
     /// </summary>
     public static Remedy FormatOptionsSuffix(EtcdPlanningContext context) =>
         DescribeOptions(context) is { } offer ? $". {offer}" : Remedy.None;
 
-    /// <summary>
-    /// Describes the recovery options in complete sentences, to be appended to a suggested fix. The result is empty if there are no
-    /// options.
-    /// </summary>
     public static Remedy FormatOptionsSentences(EtcdPlanningContext context) =>
         DescribeOptions(context) is { } offer ? $" {offer}." : Remedy.None;
 
@@ -127,10 +121,6 @@ internal static class LostQuorumRules
             $"To recover from {dataSource}, add the annotation {new BlockerFix.Approve(digest)}";
     }
 
-    /// <summary>
-    /// Returns the recovery options. The data can come from a surviving member, or from the newest snapshot on the PVC or in the object
-    /// store.
-    /// </summary>
     private static IEnumerable<RecoveryOption> ListRecoveryOptions(EtcdPlanningContext context)
     {
         if (FindSurvivor(context) is { } survivor)
@@ -165,7 +155,6 @@ internal static class LostQuorumRules
         }
     }
 
-    /// <summary>Returns restore instructions if the newest snapshot requires a different etcd version. Otherwise returns null.</summary>
     private static Remedy? SuggestNewerVersion(EtcdPlanningContext context)
     {
         if (FindNewerVersionSnapshot(context) is not { } snapshot)
@@ -206,10 +195,6 @@ internal static class LostQuorumRules
             .FirstOrDefault();
     }
 
-    /// <summary>
-    /// Returns the settings for the object store that holds the snapshot. The settings in the manifest are used if they still point to the
-    /// snapshot's bucket and endpoint. Otherwise the settings that were recorded with the snapshot are used.
-    /// </summary>
     private static EtcdObjectStore? GetObjectStore(EtcdPlanningContext context, KeptSnapshot snapshot)
     {
         var configured = context.Accepted.Spec.Backup?.Store;
@@ -229,8 +214,6 @@ internal static class LostQuorumRules
     private static string ComputeDigest(EtcdPlanningContext context, string name, KeptSnapshot snapshot) =>
         context.Digests.HashSnapshotRecovery(context.Record.Incarnation, name, snapshot);
 
-    /// <summary>A recovery option that a user can approve for a cluster without quorum.</summary>
-    /// <param name="Description">The description of the data source for messages.</param>
     /// <param name="Survivor">The index of the member that provides the data, or null if the data comes from an existing snapshot.</param>
     private sealed record RecoveryOption(string Description, string Digest, EtcdRestore? From = null, int? Survivor = null);
 }

@@ -38,10 +38,6 @@ internal static class PendingRestoreRules
         return replacesCluster ? default : selection;
     }
 
-    /// <summary>
-    /// Returns a planning context that hides the pending restore from the other rules. The context shows the accepted manifest as the
-    /// latest manifest in Git, and omits the first member of the restored cluster.
-    /// </summary>
     private static EtcdPlanningContext WithoutRestore(EtcdPlanningContext context, SuccessorCluster successor)
     {
         var desired = context.Desired with { Source = context.Accepted.Source };
@@ -53,9 +49,6 @@ internal static class PendingRestoreRules
         return new(desired, live, context.Hashes, context.Gate) { IsPostponed = context.IsPostponed };
     }
 
-    /// <summary>
-    /// Returns an error message if the next snapshot in the rotation would overwrite the file to be restored. Otherwise returns null.
-    /// </summary>
     private static string? CheckOverwrite(EtcdPlanningContext context, SuccessorCluster successor)
     {
         var nextFile = KeptSnapshot.GetNextFileName(context.Record.Snapshot, context.Accepted.Spec.KeptSnapshots);

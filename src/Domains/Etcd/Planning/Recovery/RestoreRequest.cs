@@ -47,7 +47,8 @@ internal static class RestoreRequest
                 ReconcileBlockers.NeedsApproval,
                 $"spec.restore would replace all data in this cluster with {DescribeSource(context, source)}. Any newer data would be "
                     + $"lost{WarnIfUnlisted(context, source)}. No changes from this commit are applied",
-                $"To approve the restore, {DescribeApproval(context, ComputeDigest(context, source))}. The operator then restores the snapshot, stops "
+                $"To approve the restore, {DescribeApproval(context, ComputeDigest(context, source))}. The operator then "
+                    + $"restores the snapshot, stops "
                     + $"the cluster and restarts it with the restored data. The current volumes are kept. To cancel the restore, remove "
                     + $"spec.restore"
             )
@@ -101,7 +102,8 @@ internal static class RestoreRequest
         {
             return new(
                 EtcdBlockers.RestoreFailed,
-                $"cannot combine spec.restore with a change to {(previous.Tls != desired.Tls ? "spec.tls" : "spec.networkPolicy")}. That change "
+                $"cannot combine spec.restore with a change to "
+                    + $"{(previous.Tls != desired.Tls ? "spec.tls" : "spec.networkPolicy")}. That change "
                     + "is rolled out one member at a time, but a restore stops all members. No changes from this commit are applied",
                 "Make the two changes in separate commits. Merge the second commit after the first has been applied"
             );
@@ -122,7 +124,8 @@ internal static class RestoreRequest
             ? blocker with
             {
                 Reason =
-                    $"{DescribeSource(context, source)} was created by etcd {version}, but spec.version is {desired.Version}: {blocker.Reason}. "
+                    $"{DescribeSource(context, source)} was created by etcd {version}, but spec.version is "
+                    + $"{desired.Version}: {blocker.Reason}. "
                     + "No changes from this commit are applied",
             }
             : AuthenticationRules.RejectLockout(context, previous, desired)?.Cause

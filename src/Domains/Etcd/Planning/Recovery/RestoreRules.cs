@@ -13,8 +13,6 @@ internal static class RestoreRules
 {
     /// <param name="seed">The index of the new cluster's first member.</param>
     /// <param name="incarnation">The UID of the new cluster.</param>
-    /// <param name="alternativeFix">An alternative fix to suggest if the restore fails, such as "or specify another snapshot in spec.restore".</param>
-    /// <param name="onRestored">The decision that follows a successful restore.</param>
     public static Decision<EtcdStep> RestoreSnapshot(
         EtcdPlanningContext context,
         int seed,
@@ -69,14 +67,12 @@ internal static class RestoreRules
             || (pod.Commit is { } commit && commit != desired.Commit && isStalled);
     }
 
-    /// <summary>Returns a blocker if the recorded version or size of the snapshot does not suit the restored cluster.</summary>
     private static Blocker? FindBlocker(EtcdPlanningContext context, EtcdRestore source) =>
         KeptSnapshots.Find(context, source) is { Version: var version }
             ? EtcdVersionRules.CheckSnapshot(version, GetRestoringSpec(context).Spec.Version)
                 ?? QuotaCheck.CheckRestore(context, source, GetRestoringSpec(context).Spec)
             : null;
 
-    /// <summary>Returns the manifest that the restored cluster will run.</summary>
     private static AcceptedSpec GetRestoringSpec(EtcdPlanningContext context) =>
         context.Record.Successor?.Accepted ?? context.Accepted.Source;
 

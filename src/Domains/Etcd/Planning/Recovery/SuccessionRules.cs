@@ -20,9 +20,6 @@ namespace GitOpsOperator.Domains.Etcd.Planning;
 /// </remarks>
 internal static class SuccessionRules
 {
-    /// <summary>
-    /// Continues a restore that is in progress. If no restore is in progress, starts one when the manifest both requests and approves it.
-    /// </summary>
     public static Decision<EtcdStep>? AdvanceRestore(EtcdPlanningContext context)
     {
         if (context.Record.Successor is not { } successor)
@@ -68,7 +65,7 @@ internal static class SuccessionRules
         var newest = context.Desired.Source;
         var isSameSource = source.IsSameDataAs(newest.Spec.Restore);
 
-        // Without quorum, a new etcd version can be checked only against the snapshot's version. RestoreRequest.Unfit performs that check,
+        // Without quorum, a new etcd version can be checked only against the snapshot's version. RestoreRequest.FindBlocker does that,
         // but only for snapshots that the cluster record lists.
         var isVersionChecked = !successor.OnlyWithoutQuorum || KeptSnapshots.Find(context, source) is not null;
         var spec = isVersionChecked ? newest.Spec : AcceptanceRules.WithVersion(context, previous.Version);
@@ -133,15 +130,8 @@ internal static class SuccessionRules
         }
 
         var reason = $"{source.Describe(context.Names.SnapshotClaim)} has been restored, so the current members will be stopped";
-        return WriteRecord(
-            context,
-            context.Record with
-            {
-                Successor = successor with { IsRestored = true },
-            },
-            reason,
-            RecordPurpose.Restore
-        );
+        var record = context.Record with { Successor = successor with { IsRestored = true } };
+        return WriteRecord(context, record, reason, RecordPurpose.Restore);
     }
 
     private static Decision<EtcdStep> AnnounceRestore(EtcdPlanningContext context, EtcdRestore source)

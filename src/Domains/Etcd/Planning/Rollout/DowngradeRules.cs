@@ -66,7 +66,6 @@ internal static class DowngradeRules
             );
     }
 
-    /// <summary>Returns the members whose storage version is too new for the accepted release.</summary>
     public static MemberLive[] ListUnmigrated(EtcdPlanningContext context) =>
         [
             .. context.Live.Members.Where(member =>
@@ -74,7 +73,6 @@ internal static class DowngradeRules
             ),
         ];
 
-    /// <summary>Marks the downgrade as complete once all voters run the older release.</summary>
     public static Decision<EtcdStep>? CompleteDowngrade(EtcdPlanningContext context) =>
         context is { Record.DowngradedFrom: { } release, Intent: null }
         && context.Voters.All(member =>
@@ -102,9 +100,6 @@ internal static class DowngradeRules
             && EtcdReleases.Find(version)?.Downgrade is not null
         );
 
-    /// <summary>
-    /// Returns the accepted spec. If no member has been updated to that spec's minor release yet, returns the previous spec instead.
-    /// </summary>
     private static EtcdSpec GetRunningSpec(EtcdPlanningContext context)
     {
         var accepted = context.Accepted.Spec;
@@ -116,14 +111,9 @@ internal static class DowngradeRules
         return isNoneUpdated && context.Intent is not EtcdIntent.Update ? context.PreviousSpec : accepted;
     }
 
-    /// <summary>Returns whether the member's next pod would use a different image than its current pod.</summary>
     private static bool HasAnotherImageWaiting(MemberLive member) =>
         member.Pod is { } pod && !EtcdImage.IsCreatedFrom(pod.Image, member.StatefulSet?.Image);
 
-    /// <summary>
-    /// Returns a blocker if etcd supports the downgrade but the current state of this cluster prevents it. Otherwise returns null.
-    /// </summary>
-    /// <param name="running">The versions that the members run.</param>
     public static Blocker? FindDowngradeBlocker(EtcdPlanningContext context, EtcdVersion[] running, EtcdVersion to)
     {
         if (!AreAllNewerThan(running, to))
@@ -171,7 +161,6 @@ internal static class DowngradeRules
     private static bool AreAllNewerThan(EtcdVersion[] running, EtcdVersion minor) =>
         running.Length > 0 && running.All(version => version.HasNewerMinorThan(minor));
 
-    /// <summary>Returns the downgrade target that any member reports, or null if no member reports one.</summary>
     private static EtcdVersion? FindDowngradeTarget(EtcdPlanningContext context) =>
         context.Statuses.Select(status => status.DowngradeTarget).FirstOrDefault(target => target is not null);
 }

@@ -51,24 +51,17 @@ public static class EtcdVersionRules
         return null;
     }
 
-    /// <summary>
-    /// Checks whether a cluster can start from a snapshot that was taken with another etcd version. Returns null if the versions are
-    /// compatible.
-    /// </summary>
-    /// <param name="snapshotVersion">The version of the member that the snapshot was taken from.</param>
     public static Blocker? CheckSnapshot(EtcdVersion snapshotVersion, EtcdVersion desired) =>
         snapshotVersion.HasNewerMinorThan(desired)
             ? new(
                 EtcdBlockers.VersionDowngrade,
                 $"etcd {desired.MinorRelease} cannot use data from etcd {snapshotVersion.MinorRelease}. "
                     + "The cluster would either fail to start or be impossible to upgrade later",
-                $"Set spec.version to {snapshotVersion}, or use a snapshot that was taken before the upgrade to {snapshotVersion.MinorRelease}"
+                $"Set spec.version to {snapshotVersion}, or use a snapshot that was taken before the upgrade to "
+                    + $"{snapshotVersion.MinorRelease}"
             )
             : CheckChange([snapshotVersion], desired);
 
-    /// <summary>
-    /// Returns whether the cluster version rises once the last member moves from <paramref name="from"/> to <paramref name="to"/>.
-    /// </summary>
     public static bool RaisesClusterVersion(EtcdVersion from, EtcdVersion to) => to.HasNewerMinorThan(from);
 
     /// <summary>
@@ -167,7 +160,8 @@ public static class EtcdVersionRules
     private static Blocker BlockDowngrade(EtcdVersion from, EtcdVersion to, EtcdRelease unsupported) =>
         new(
             EtcdBlockers.VersionDowngrade,
-            $"cannot downgrade to {to}: all members already run {unsupported.Major}.{unsupported.Minor} or later, and etcd {to} cannot start "
+            $"cannot downgrade to {to}: all members already run {unsupported.Major}.{unsupported.Minor} or later, and etcd "
+                + $"{to} cannot start "
                 + "with their data. Only etcd 3.6 and later can migrate data to the previous minor version",
             $"Revert spec.version to {from}. To return to {to.MinorRelease}, restore a snapshot taken with etcd {to.MinorRelease}. "
                 + "All writes made after that snapshot will be lost"

@@ -65,10 +65,8 @@ internal static class FailedRestartRules
         }
 
         // The cause may be specific to this member, such as a failed node, so try to restart another stopped member.
-        if (
-            (context.Live.Membership is null || MemberHealth.GetNotRunningReason(member) is not null)
-            && RecreateStopped(context) is { } otherRestart
-        )
+        var mayTryOther = context.Live.Membership is null || MemberHealth.GetNotRunningReason(member) is not null;
+        if (mayTryOther && RecreateStopped(context) is { } otherRestart)
         {
             return otherRestart;
         }
@@ -221,7 +219,6 @@ internal static class FailedRestartRules
         && (statefulSet.ClaimSize, statefulSet.StorageClass) == (storage.Size, storage.StorageClassName)
         && context.IsOutdated(member);
 
-    /// <summary>Returns whether all prerequisites for restarting a member with the accepted version are met.</summary>
     private static bool AreVersionPrerequisitesMet(EtcdPlanningContext context) =>
         !context.Record.SnapshotDue
         && VersionChangeRules.FindVersionBlocker(context, context.Accepted.Spec.Version) is null

@@ -43,10 +43,8 @@ internal static class RollingRestartRules
         }
 
         var isEphemeral = context.Accepted.Spec.Storage is EtcdStorage.Ephemeral;
-        if (
-            outdated.Where(member => isEphemeral || VolumeRules.NeedsDifferentVolume(context, member)).ToArray() is
-            { Length: > 0 } toReplace
-        )
+        var toReplace = outdated.Where(member => isEphemeral || VolumeRules.NeedsDifferentVolume(context, member)).ToArray();
+        if (toReplace.Length > 0)
         {
             return ReplaceOutdated(context, toReplace, isRepair: false);
         }
@@ -96,9 +94,6 @@ internal static class RollingRestartRules
     private static bool MustScaleUpFirst(EtcdPlanningContext context) =>
         context.Voters.Length < context.Size && (context.Voters.Length <= 2 || context.Voters.Length % 2 == 0);
 
-    /// <summary>
-    /// Returns whether a rolling restart must finish before the cluster grows. This applies only if the members keep their volumes.
-    /// </summary>
     public static bool IsDueBeforeGrowth(EtcdPlanningContext context) =>
         context.Accepted.Spec.Storage is EtcdStorage.Persistent
         && context.Voters.Length < context.Size
@@ -110,10 +105,13 @@ internal static class RollingRestartRules
     /// Replaces members if a restart cannot apply the change. Ephemeral storage loses its data on a restart, and the storage class of a PVC
     /// is immutable. A new member joins before an old member leaves, so the cluster never drops below its desired size.
     /// </summary>
-    private static Decision<EtcdStep> ReplaceOutdated(EtcdPlanningContext context, MemberLive[] outdated, bool isRepair) =>
-        context.Voters.Length <= context.Size
-            ? ScalingRules.AddMember(context, isRepair ? Addition.Repair : Addition.Exchange)
+    private static Decision<EtcdStep> ReplaceOutdated(EtcdPlanningContext context, MemberLive[] outdated, bool isRepair)
+    {
+        var addition = isRepair ? Addition.Repair : Addition.Exchange;
+        return context.Voters.Length <= context.Size
+            ? ScalingRules.AddMember(context, addition)
             : ScalingRules.RemoveMember(context, MemberPlacement.ChooseReplaced(context, outdated.Reverse())!, isRepair);
+    }
 
     public static Decision<EtcdStep>? ContinueRestart(EtcdPlanningContext context)
     {
@@ -124,17 +122,31 @@ internal static class RollingRestartRules
 
         var version = context.GetTarget(new(index)).OnRestart.Spec.Version;
         var name = context.GetName(index);
-        return context.Voters.FirstOrDefault(voter => voter.Index == index) switch
+        if (context.Voters.FirstOrDefault(voter => voter.Index == index) is not { } member)
         {
-            null => ClearIntent(context, $"{name} is no longer a voting member"),
-            var member when NeedsRestart(context, member) => context.VoterCount > 1 && context.Leader?.Index == index
+            return ClearIntent(context, $"{name} is no longer a voting member");
+        }
+
+        if (NeedsRestart(context, member))
+        {
+            return context.VoterCount > 1 && context.Leader?.Index == index
                 ? HandleNewLeader(context, member)
-                : DowngradeRules.PrepareDowngrade(context) ?? RunIfSafe(context, CreateUpdateStep(context, member)),
-            var member when !MemberHealth.IsHealthyVoter(member) => new Progress($"{name} to restart with etcd {version}"),
-            var member when MemberHealth.GetVersion(member) != version => BlockVersionMismatch(context, member),
-            var member when !context.IsCaughtUp(member) => new Progress($"{name} to catch up with the leader"),
-            _ => ClearIntent(context, $"{name} restarted with {version}"),
-        };
+                : DowngradeRules.PrepareDowngrade(context) ?? RunIfSafe(context, CreateUpdateStep(context, member));
+        }
+
+        if (!MemberHealth.IsHealthyVoter(member))
+        {
+            return new Progress($"{name} to restart with etcd {version}");
+        }
+
+        if (MemberHealth.GetVersion(member) != version)
+        {
+            return BlockVersionMismatch(context, member);
+        }
+
+        return context.IsCaughtUp(member)
+            ? ClearIntent(context, $"{name} restarted with {version}")
+            : new Progress($"{name} to catch up with the leader");
     }
 
     /// <summary>
@@ -169,9 +181,6 @@ internal static class RollingRestartRules
         MoveLeadership(context, member, context.Voters.Where(voter => voter.Index != member.Index && !context.IsOutdated(voter)))
         ?? ClearIntent(context, $"{context.GetName(member.Index)} became leader and will restart later");
 
-    /// <summary>
-    /// Returns true if the member is outdated. Also returns true if the cluster record requests a restart of the member's current pod.
-    /// </summary>
     public static bool NeedsRestart(EtcdPlanningContext context, MemberLive member) =>
         (context.Intent is { IsRepair: true } ? context.GetTarget(member).IsRepairable : context.IsOutdated(member))
         || (context.Intent is EtcdIntent.Update { Pod: { } uid } && member.Pod is { Terminating: false } pod && pod.Uid == uid);

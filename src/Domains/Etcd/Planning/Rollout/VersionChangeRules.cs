@@ -28,7 +28,6 @@ internal static class VersionChangeRules
             );
     }
 
-    /// <summary>Rejects the whole commit because of the blocker. Returns null if there is no blocker.</summary>
     private static Refused? RejectCommit(Blocker? blocker) =>
         blocker is null ? null : new(blocker with { Reason = $"{blocker.Reason}. No changes from this commit are applied" });
 
@@ -111,7 +110,6 @@ internal static class VersionChangeRules
         );
     }
 
-    /// <summary>Returns the voters. If the etcd member list is unavailable, returns every member that has Kubernetes objects.</summary>
     public static ImmutableArray<MemberLive> ListKnownVoters(EtcdPlanningContext context) =>
         context.Live.Membership is null ? context.Live.Members : context.Voters;
 
@@ -120,20 +118,17 @@ internal static class VersionChangeRules
             ? EtcdVersionRules.CheckChange(versions, desired) ?? DowngradeRules.FindDowngradeBlocker(context, versions, desired)
             : null;
 
-    /// <summary>
-    /// Returns the known etcd versions of the members. While a restored cluster is bootstrapping, returns the version of its snapshot
-    /// instead.
-    /// </summary>
     public static EtcdVersion[] ListVersions(EtcdPlanningContext context) =>
         context.Intent is EtcdIntent.Bootstrap { IsSuccessor: true, From: { } source }
             ?
             [
                 .. KeptSnapshot
                     .ListAll(context.Record)
-                    .Where(snapshot =>
-                        source.Store is not null ? snapshot.Object == source.File : source.Claim is null && snapshot.File == source.File
-                    )
+                    .Where(snapshot => IsRestoreSource(snapshot, source))
                     .Select(snapshot => snapshot.Version),
             ]
             : [.. ListKnownVoters(context).Select(member => context.GetTarget(member).DataVersion).OfType<EtcdVersion>()];
+
+    private static bool IsRestoreSource(KeptSnapshot snapshot, EtcdRestore source) =>
+        source.Store is not null ? snapshot.Object == source.File : source.Claim is null && snapshot.File == source.File;
 }

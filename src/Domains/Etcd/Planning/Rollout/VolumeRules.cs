@@ -38,10 +38,8 @@ internal static class VolumeRules
             return ClearIntent(context, $"{context.GetName(index)} will be replaced because it needs a different volume");
         }
 
-        if (
-            context.Live.Members.FirstOrDefault(candidate => HasOutdatedTemplate(context, candidate))
-            is not { StatefulSet: { } statefulSet } member
-        )
+        var member = context.Live.Members.FirstOrDefault(candidate => HasOutdatedTemplate(context, candidate));
+        if (member is not { StatefulSet: { } statefulSet })
         {
             return null;
         }
@@ -82,7 +80,6 @@ internal static class VolumeRules
         && member.StatefulSet is { } statefulSet
         && !EtcdVolume.CanKeep(member.Claim, statefulSet.Storage, desired);
 
-    /// <summary>Returns true if the member can keep its volume but the PVC template in its StatefulSet is outdated.</summary>
     private static bool HasOutdatedTemplate(EtcdPlanningContext context, MemberLive member) =>
         member.StatefulSet is { ClaimSize: not null } statefulSet
         && context.Accepted.Spec.Storage is EtcdStorage.Persistent desired
@@ -98,10 +95,6 @@ internal static class VolumeRules
                 + "replaces the members. The operator retries the expansion automatically at increasing intervals"
         );
 
-    /// <summary>
-    /// Rejects a storage change that would lose data or leave too little space. Returns null if the storage is unchanged or the change is
-    /// allowed.
-    /// </summary>
     public static Refused? CheckStorageChange(EtcdPlanningContext context, EtcdStorage previous, EtcdStorage desired)
     {
         if (previous == desired)

@@ -8,9 +8,6 @@ internal static class AllowedClients
 {
     private const string UnlistedClients = "all clients that are not listed in spec.networkPolicy.clients";
 
-    /// <summary>
-    /// Describes the clients that lose access when the NetworkPolicy peers change. The result is empty if no client loses access.
-    /// </summary>
     /// <param name="previous">The previous peers as a JSON array, or null if all clients were allowed.</param>
     public static ImmutableArray<string> FindRefused(string? previous, string? desired)
     {
@@ -30,10 +27,6 @@ internal static class AllowedClients
 
     private static JsonObject[] ParsePeers(string peers) => [.. JsonNode.Parse(peers)!.AsArray().OfType<JsonObject>()];
 
-    /// <summary>
-    /// Returns whether the NetworkPolicy peer <c>wide</c> allows every client that the peer <c>narrow</c> allows. Label selectors are
-    /// compared term by term.
-    /// </summary>
     private static bool CoversPeer(JsonObject wide, JsonObject narrow)
     {
         if (wide["ipBlock"] is JsonObject block || narrow["ipBlock"] is JsonObject)

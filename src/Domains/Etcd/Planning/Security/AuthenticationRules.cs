@@ -90,18 +90,12 @@ internal static class AuthenticationRules
         return live.IsOn ? null : new Act(new EtcdStep.SwitchAuthentication(On: true));
     }
 
-    /// <summary>
-    /// Applies user and role changes while a member joins or leaves. Authentication is not enabled or disabled during that time.
-    /// </summary>
     public static Act? SyncDuringMemberChange(EtcdPlanningContext context) =>
         context is { Intent: EtcdIntent.Add or EtcdIntent.Remove, Accepted.Spec.Auth: { } desired, Live.Auth: { } live }
         && FindNextChange(desired, live) is { } step
             ? new(step)
             : null;
 
-    /// <summary>
-    /// Returns the next step that makes etcd's users and roles match the manifest. Additions and updates precede removals.
-    /// </summary>
     private static EtcdStep? FindNextChange(EtcdAuth desired, AuthLive live)
     {
         var liveAuth = live.Granted;
@@ -115,19 +109,14 @@ internal static class AuthenticationRules
             return new EtcdStep.ApplyUser(user);
         }
 
-        if (
-            FindSurplus(liveAuth.Users.Select(etcdUser => etcdUser.Name), desired.Users.Select(etcdUser => etcdUser.Name)) is
-            { } surplusUser
-        )
+        var surplusUser = FindSurplus(liveAuth.Users.Select(etcdUser => etcdUser.Name), desired.Users.Select(etcdUser => etcdUser.Name));
+        if (surplusUser is not null)
         {
             return new EtcdStep.RemoveUser(surplusUser);
         }
 
-        return
-            FindSurplus(liveAuth.Roles.Select(etcdRole => etcdRole.Name), desired.Roles.Select(etcdRole => etcdRole.Name))
-                is { } surplusRole
-            ? new EtcdStep.RemoveRole(surplusRole)
-            : null;
+        var surplusRole = FindSurplus(liveAuth.Roles.Select(etcdRole => etcdRole.Name), desired.Roles.Select(etcdRole => etcdRole.Name));
+        return surplusRole is null ? null : new EtcdStep.RemoveRole(surplusRole);
     }
 
     /// <summary>

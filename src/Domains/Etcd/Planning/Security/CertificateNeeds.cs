@@ -66,7 +66,6 @@ internal sealed class CertificateNeeds(EtcdPlanningContext context, Certificates
     /// <summary>Whether every member and client has a certificate from the CA that should sign it now.</summary>
     public bool AreAllCurrent => Holders.All(holder => holder.FindCertificate(certificates) is not null && !IsFromPreviousCa(holder));
 
-    /// <summary>The first member without a certificate, or null if every member has one.</summary>
     public CertificateHolder.Member? FirstWithoutCertificate =>
         _members.FirstOrDefault(member => member.FindCertificate(certificates) is null);
 
@@ -88,9 +87,6 @@ internal sealed class CertificateNeeds(EtcdPlanningContext context, Certificates
             .Select(IssueTrusted)
             .OfType<EtcdStep.IssueCertificate>();
 
-    /// <summary>
-    /// Returns a step that issues the first missing, expiring or mismatched certificate. CA rotations are handled separately.
-    /// </summary>
     private EtcdStep.IssueCertificate? IssueMissing() =>
         Holders.Where(NeedsNewCertificate).Select(IssueTrusted).FirstOrDefault(step => step is not null);
 
@@ -131,9 +127,6 @@ internal sealed class CertificateNeeds(EtcdPlanningContext context, Certificates
             : null;
     }
 
-    /// <summary>
-    /// Copies another member's certificate if that certificate is already trusted and also covers the given member's names.
-    /// </summary>
     private EtcdStep.IssueCertificate? CopyFromOtherMember(CertificateHolder.Member member)
     {
         var names = EtcdRendering.ListHostNames(context.Accepted, member.Index);
