@@ -52,7 +52,7 @@ internal sealed partial class PerformancePage(string path)
             page = page[..tableGroup.Index] + table + page[(tableGroup.Index + tableGroup.Length)..];
         }
 
-        File.WriteAllText(path, Targets.ReplaceRows(page));
+        File.WriteAllText(path, page);
     }
 
     /// <summary>Matches a heading, its introduction, its table and the optional command line after the table.</summary>

@@ -23,20 +23,8 @@ internal static class Targets
         }
     }
 
-    /// <summary>Replaces the rows of the targets that this run has measured, and keeps the other rows.</summary>
-    public static string ReplaceRows(string page) =>
-        string.Join(
-            '\n',
-            page.Split('\n')
-                .Select(line =>
-                    Measured.FirstOrDefault(target => line.StartsWith($"| {target.Name} |", StringComparison.Ordinal))?.Row ?? line
-                )
-        );
-
     internal sealed class Target(string name, double limit, string format, string unit)
     {
-        public string Name => name;
-
         /// <summary>The row of the summary table, or null if the target has not been measured.</summary>
         public string? Row { get; private set; }
 

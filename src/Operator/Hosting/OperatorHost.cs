@@ -7,6 +7,7 @@ using Quartz;
 namespace GitOpsOperator.Operator.Hosting;
 
 /// <summary>Builds the long-running host that polls repositories until the process is stopped.</summary>
+/// <remarks>Services stop in reverse order, so that steps finish and the Lease is released while the watches still work.</remarks>
 internal static class OperatorHost
 {
     /// <summary>The number of scheduled jobs per repository. The jobs poll Git, prune the local mirror and review pull requests.</summary>

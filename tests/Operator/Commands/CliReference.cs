@@ -67,6 +67,7 @@ internal static partial class CliReference
             ## Exit codes
 
             All commands use the same exit codes. Codes 0 to 2 have the same meaning as in `kubectl diff`.
+            For special cases, see [Exit codes](reference/exit-codes.md).
 
             - Code 0 means that the command checked everything that you requested and found no problems.
             - If a command cannot check something, it reports the item and the reason on standard error.

@@ -6,9 +6,9 @@ using GitOpsOperator.Domains.Alertmanager.Configuration;
 using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Domains.Etcd.Spec;
 using GitOpsOperator.Domains.Prometheus.Live;
+using GitOpsOperator.Monitoring.Live;
 using GitOpsOperator.Operator.Rollouts;
 using GitOpsOperator.Reconcile.References;
-using GitOpsOperator.Monitoring.Live;
 using GitOpsOperator.TestKit;
 
 namespace GitOpsOperator.Operator.Tests.Formats;
@@ -20,18 +20,18 @@ public sealed class StoredFormatTests
     {
         ["alertmanager-source"] = (typeof(ConfigSource), null),
         ["approval"] = (typeof(ApprovalLive), null),
-        ["etcd-intent"] = (typeof(EtcdIntent), StoredJson.Record),
-        ["etcd-record"] = (typeof(EtcdRecordJson.Envelope), StoredJson.Record),
-        ["etcd-storage"] = (typeof(EtcdStorage), StoredJson.Record),
+        ["etcd-intent"] = (typeof(EtcdIntent), EtcdJsonOptions.Record),
+        ["etcd-record"] = (typeof(EtcdRecordJson.Envelope), EtcdJsonOptions.Record),
+        ["etcd-storage"] = (typeof(EtcdStorage), EtcdJsonOptions.Record),
         ["followed-manifest"] = (typeof(FollowedDocument), null),
         ["held-change"] = (typeof(Monitoring.Live.HeldChange), null),
-        ["object-store"] = (typeof(EtcdObjectStore), StoredJson.Compact),
+        ["object-store"] = (typeof(EtcdObjectStore), EtcdJsonOptions.Compact),
         ["prometheus-files"] = (typeof(ConfirmedFiles.Stored), null),
         ["rejected-files"] = (typeof(RejectedFiles), null),
         ["replica-digest"] = (typeof(ReplicaReportedDigest), null),
         ["secret-chunks"] = (typeof(ChunkedSecret.Parts), null),
         ["snapshot-retention"] = (typeof(SnapshotRetention), null),
-        ["snapshot-verification"] = (typeof(SnapshotVerification), StoredJson.Compact),
+        ["snapshot-verification"] = (typeof(SnapshotVerification), EtcdJsonOptions.Compact),
         ["suspect-resource"] = (typeof(SuspectResource), null),
         ["trust-history"] = (typeof(TrustHistory), TrustHistory.Json),
         ["waiting-review"] = (typeof(WaitingReviews.PlanGroup), null),

@@ -53,7 +53,7 @@ internal static class CertificateAuthority
             .Read(trustBundle)
             .Any(entry =>
             {
-                using var authority = X509Certificate2.CreateFromPem(entry.JoinPem);
+                using var authority = X509Certificate2.CreateFromPem(entry.Pem);
                 var subject = authority.GetNameInfo(X509NameType.SimpleName, forIssuer: false);
                 return subject.StartsWith(NamePrefix, StringComparison.Ordinal) && subject.EndsWith($" {name}", StringComparison.Ordinal);
             });

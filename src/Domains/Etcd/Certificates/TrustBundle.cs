@@ -9,7 +9,7 @@ namespace GitOpsOperator.Domains.Etcd.Certificates;
 internal static class TrustBundle
 {
     /// <summary>Returns the CAs in the bundle, or an empty list if the text is not a valid bundle.</summary>
-    public static IReadOnlyList<(string KeyId, string JoinPem)> Read(string? text)
+    public static IReadOnlyList<(string KeyId, string Pem)> Read(string? text)
     {
         if (string.IsNullOrEmpty(text))
         {

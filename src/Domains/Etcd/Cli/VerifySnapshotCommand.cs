@@ -91,7 +91,7 @@ internal static class VerifySnapshotCommand
     /// <summary>Writes a command's result to the container's termination message, from which the operator reads the result.</summary>
     internal static async Task WriteResultAsync<T>(T result, CancellationToken cancellationToken)
     {
-        var json = JsonSerializer.Serialize(result, StoredJson.Compact);
+        var json = JsonSerializer.Serialize(result, EtcdJsonOptions.Compact);
         Console.WriteLine(json);
         if (File.Exists(TerminationLogPath))
         {

@@ -88,7 +88,7 @@ public static partial class EtcdRendering
             Args =
             [
                 .. arguments,
-                .. store is null ? Array.Empty<string>() : ["--store", JsonSerializer.Serialize(store, StoredJson.Compact)],
+                .. store is null ? Array.Empty<string>() : ["--store", JsonSerializer.Serialize(store, EtcdJsonOptions.Compact)],
             ],
             Env = [new V1EnvVar { Name = "DOTNET_EnableDiagnostics", Value = "0" }],
             EnvFrom = store?.Secret is { } secret ? [new V1EnvFromSource { SecretRef = new V1SecretEnvSource { Name = secret } }] : null,

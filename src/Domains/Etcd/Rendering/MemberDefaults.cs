@@ -5,6 +5,7 @@ using k8s.Models;
 namespace GitOpsOperator.Domains.Etcd.Rendering;
 
 /// <summary>Recognizes the <see cref="EtcdDefaults"/> of an existing member by the hash of its StatefulSet or pod.</summary>
+/// <remarks>Older defaults are recognized, so that an operator upgrade causes no drift and, by default, no restart.</remarks>
 internal static class MemberDefaults
 {
     /// <summary>

@@ -12,7 +12,7 @@ internal static class EtcdSpecSize
     /// <summary>Returns whether further specs fit into a cluster record that already holds four specs of the maximum size.</summary>
     public static bool FitInSpareCapacity(IEnumerable<EtcdSpec> specs) => specs.Sum(MeasureBytes) <= MaxBytes / 4;
 
-    private static int MeasureBytes(EtcdSpec spec) => JsonSerializer.SerializeToUtf8Bytes(spec, StoredJson.Record).Length;
+    private static int MeasureBytes(EtcdSpec spec) => JsonSerializer.SerializeToUtf8Bytes(spec, EtcdJsonOptions.Record).Length;
 
     public static void Check(Fields spec, EtcdSpec parsed)
     {

@@ -126,9 +126,7 @@ internal sealed class TrustedCluster : IDisposable
                 .Etcd.Running.Select(member => member.Tls)
                 .Append(Mounted(Run.Names.ClientCertificate)!)
                 .Append(Mounted(Run.Names.OperatorCertificate)!)
-                .Select(tls =>
-                    TrustBundle.Read(tls.Trust).First(authority => Run.Trust.HasSigned(authority.JoinPem, tls.Certificate!)).KeyId
-                )
+                .Select(tls => TrustBundle.Read(tls.Trust).First(authority => Run.Trust.HasSigned(authority.Pem, tls.Certificate!)).KeyId)
                 .Distinct(),
         ];
 

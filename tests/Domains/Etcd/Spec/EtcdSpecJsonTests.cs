@@ -14,13 +14,13 @@ public sealed class EtcdSpecJsonTests
     public void Spec_round_trips_through_JSON(string document)
     {
         var spec = Documents.ParseSpec(document);
-        var json = JsonSerializer.Serialize(spec, StoredJson.Compact);
+        var json = JsonSerializer.Serialize(spec, EtcdJsonOptions.Compact);
 
         var back = JsonSerializer.Deserialize<EtcdSpec>(json)!;
 
         Assert.Equal(spec, back);
         Assert.Equal(spec.GetHashCode(), back.GetHashCode());
-        Assert.Equal(json, JsonSerializer.Serialize(back, StoredJson.Compact));
+        Assert.Equal(json, JsonSerializer.Serialize(back, EtcdJsonOptions.Compact));
     }
 
     [Fact]
@@ -28,13 +28,13 @@ public sealed class EtcdSpecJsonTests
     {
         var tls = new EtcdTls { Peers = TlsMode.Disabled, Clients = TlsMode.Disabled };
 
-        Assert.Equal(tls, JsonSerializer.Deserialize<EtcdTls>(JsonSerializer.Serialize(tls, StoredJson.Compact)));
+        Assert.Equal(tls, JsonSerializer.Deserialize<EtcdTls>(JsonSerializer.Serialize(tls, EtcdJsonOptions.Compact)));
     }
 
     [Fact]
     public void Serialized_spec_contains_every_field()
     {
-        var json = JsonSerializer.Serialize(Documents.ParseSpec(Documents.Valid), StoredJson.Compact);
+        var json = JsonSerializer.Serialize(Documents.ParseSpec(Documents.Valid), EtcdJsonOptions.Compact);
         Assert.Equal(
             """
             {"Size":3,"Version":"3.5.33","ImageRepository":"registry.example:5000/etcd",

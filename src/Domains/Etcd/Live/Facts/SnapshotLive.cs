@@ -165,7 +165,7 @@ public sealed record SnapshotLive(
     }
 
     // The termination message may be invalid, because any user with access to the namespace could create a pod with this name.
-    private static SnapshotVerification? ReadVerification(string json) => Specs.StoredJson.TryDeserialize<SnapshotVerification>(json);
+    private static SnapshotVerification? ReadVerification(string json) => StoredJson.TryDeserialize<SnapshotVerification>(json);
 
     private static int GetRunSeconds(V1ContainerStatus? container) =>
         container?.State?.Terminated is { StartedAt: { } start, FinishedAt: { } end } ? (int)(end - start).TotalSeconds : 0;

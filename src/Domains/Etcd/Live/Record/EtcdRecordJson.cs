@@ -30,7 +30,7 @@ public static class EtcdRecordJson
 
     public static string Write(EtcdRecord record)
     {
-        var json = JsonSerializer.Serialize(new Envelope(CurrentVersion, record), Spec.StoredJson.Record);
+        var json = JsonSerializer.Serialize(new Envelope(CurrentVersion, record), EtcdJsonOptions.Record);
         var size = Encoding.UTF8.GetByteCount(json);
         return size <= SizeLimit
             ? json
@@ -63,7 +63,7 @@ public static class EtcdRecordJson
                 return (null, $"the record uses format version {number}, but this operator release supports only version {CurrentVersion}");
             }
 
-            if (document.Deserialize<Envelope>(Spec.StoredJson.Record)?.Record is not { } record)
+            if (document.Deserialize<Envelope>(EtcdJsonOptions.Record)?.Record is not { } record)
             {
                 return (null, "the record is empty");
             }

@@ -43,7 +43,7 @@ internal sealed record TrustHistory
         };
 
     public static TrustHistory? Read(V1Secret secret) =>
-        Specs.StoredJson.TryDeserialize<TrustHistory>(secret.GetAnnotation(EtcdNames.TrustHistoryAnnotation), Json);
+        StoredJson.TryDeserialize<TrustHistory>(secret.GetAnnotation(EtcdNames.TrustHistoryAnnotation), Json);
 
     public override string ToString() => JsonSerializer.Serialize(this, Json);
 }

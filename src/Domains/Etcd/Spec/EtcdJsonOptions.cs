@@ -8,7 +8,7 @@ namespace GitOpsOperator.Domains.Etcd.Spec;
 /// The JSON format of specs and cluster records. An optional property is omitted while it has its type's default value, so adding a
 /// property does not change the records of clusters that do not use it.
 /// </summary>
-internal static class StoredJson
+internal static class EtcdJsonOptions
 {
     /// <summary>The format without indentation, for command-line arguments.</summary>
     public static readonly JsonSerializerOptions Compact = new()
@@ -27,7 +27,7 @@ internal static class StoredJson
 
     private static void OmitDefaults(JsonTypeInfo type)
     {
-        if (type.Type.Assembly != typeof(StoredJson).Assembly)
+        if (type.Type.Assembly != typeof(EtcdJsonOptions).Assembly)
         {
             return;
         }
@@ -45,7 +45,7 @@ internal static class StoredJson
 }
 
 /// <summary>
-/// Marks a property that <see cref="StoredJson"/> writes even if it has its type's default value. A property needs this attribute if it is
+/// Marks a property that <see cref="EtcdJsonOptions"/> writes even if it has its type's default value. A property needs this attribute if it is
 /// initialized to another value, or if earlier releases always wrote it.
 /// </summary>
 [AttributeUsage(AttributeTargets.Property)]
