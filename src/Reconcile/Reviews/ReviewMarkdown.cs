@@ -65,7 +65,11 @@ public static class ReviewMarkdown
     private static void WriteClusters(StringBuilder text, Review review, int maxLength, ReviewLinks links)
     {
         var groups = IdenticalChangeGroup
-            .Group(review.Clusters.OrderByDescending(cluster => cluster.Verdict).ThenBy(cluster => cluster.Cluster))
+            .Group(
+                review
+                    .Clusters.OrderByDescending(cluster => (cluster.Verdict, RiskMessages.ListStepRisks(cluster.Plan).Length))
+                    .ThenBy(cluster => cluster.Cluster)
+            )
             .ToArray();
         if (groups.Length > 0)
         {
@@ -132,8 +136,7 @@ public static class ReviewMarkdown
         if (review.ErrorsBefore > 0)
         {
             text.Append(
-                $"\nThe target branch already has {Plural.Format(review.ErrorsBefore, "error")}. "
-                    + "See the status branch for details.\n"
+                $"\nThe target branch already has {Plural.Format(review.ErrorsBefore, "error")}. " + "See the status branch for details.\n"
             );
         }
     }

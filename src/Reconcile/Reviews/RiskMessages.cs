@@ -29,7 +29,7 @@ internal static class RiskMessages
             _ => null,
         };
 
-    private static string[] ListStepRisks(PlanForecast? plan)
+    public static string[] ListStepRisks(PlanForecast? plan)
     {
         if (plan is null)
         {
