@@ -75,9 +75,12 @@ public abstract class ServerDomain<TDesired, TLive, TContext>(
         var alreadyFollowsCluster =
             document.AwaitsSpec
             && ReadStoredManifest(document.Key)?.Annotations.GetValueOrDefault(ClusterDocument.SpecFromAnnotation) == "Cluster";
-        return !alreadyFollowsCluster
-            && FindLastApplied(document.Key) is { } lastApplied
-            && Ownership.IsOwned(lastApplied.Metadata, Services.Owner)
+        if (alreadyFollowsCluster || FindLastApplied(document.Key) is not { } lastApplied)
+        {
+            return false;
+        }
+
+        return Ownership.IsOwned(lastApplied.Metadata, Services.Owner)
             && lastApplied.GetAnnotation(ObjectLabels.DesiredHashAnnotation) is { } hash
             && hash != ServerObjects.ComputeDesiredHash(CreateDesired(document, new("", "")));
     }
@@ -223,11 +226,15 @@ public abstract class ServerDomain<TDesired, TLive, TContext>(
         TDesired desired,
         TLive live,
         Func<ServerStep, bool> mayRun
-    ) =>
-        Decide(desired, live).Decision is Decision<ServerStep>.Act { Step: var postponed }
-        && DecideInstead(Compare(desired, live), postponed, mayRun) is { } decision
-            ? (decision, "repair")
-            : null;
+    )
+    {
+        if (Decide(desired, live).Decision is not Decision<ServerStep>.Act { Step: var postponed })
+        {
+            return null;
+        }
+
+        return DecideInstead(Compare(desired, live), postponed, mayRun) is { } decision ? (decision, "repair") : null;
+    }
 
     /// <inheritdoc cref="ServerPlanner{TContext}.DecideInstead"/>
     protected abstract Decision<ServerStep>? DecideInstead(TContext context, ServerStep postponed, Func<ServerStep, bool> mayRun);

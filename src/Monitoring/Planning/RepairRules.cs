@@ -80,12 +80,10 @@ internal static class RepairRules
     {
         var isAnyFailing = context.Pods.Active.Any(shard => HasFailure(shard) && IsTemplateUnused(shard));
         return context.Pods.RunningShards.Where(shard =>
-            shard.Set!.Replicas > 0
-            && !context.Desired.IsLeaving(shard)
-            && (
-                (isAnyFailing && IsTemplateUnused(shard) && !context.Pods.IsTemplateAsDesired(shard)) || IsRepairedByScaling(context, shard)
-            )
+            shard.Set!.Replicas > 0 && !context.Desired.IsLeaving(shard) && (NeedsNewTemplate(shard) || IsRepairedByScaling(context, shard))
         );
+
+        bool NeedsNewTemplate(ShardLive shard) => isAnyFailing && IsTemplateUnused(shard) && !context.Pods.IsTemplateAsDesired(shard);
     }
 
     /// <summary>Returns true if the manifest adds replicas to a shard that is down, and no starting replica gets a new template.</summary>
@@ -104,21 +102,19 @@ internal static class RepairRules
         var set = shard.Set!;
         var isCreationBlocked =
             set.PodRefusal is not null || (set.PodManagement == "OrderedReady" && shard.RetainedReplicas.Any(IsFailing));
-        return (isCreationBlocked || shard.RetainedReplicas.Count() >= set.Replicas)
-            && shard.RetainedReplicas.All(replica =>
-                IsFailing(replica)
-                || (replica.IsNodeUnresponsive && HasFailure(shard))
-                || (!set.IsUpstream && replica.TemplateHash != set.TemplateHash)
-            );
+        var expectsNoNewPod = isCreationBlocked || shard.RetainedReplicas.Count() >= set.Replicas;
+        return expectsNoNewPod && shard.RetainedReplicas.All(replica => IsBroken(replica) || RunsOtherTemplate(replica));
+
+        bool IsBroken(ReplicaLive replica) => IsFailing(replica) || (replica.IsNodeUnresponsive && HasFailure(shard));
+        bool RunsOtherTemplate(ReplicaLive replica) => !set.IsUpstream && replica.TemplateHash != set.TemplateHash;
     }
 
-    /// <summary>Returns true if the shard keeps its version, or if the manifest reverts an upgrade that no healthy replica runs.</summary>
     private static bool KeepsVersion(ServerComparison context, ShardLive shard) =>
-        shard.Set!.Version == context.Pods.DesiredVersion
-        || (
-            context.Pods.ConfirmedVersion == context.Pods.DesiredVersion
-            && context.Pods.Active.All(other => other.Set!.Version == context.Pods.DesiredVersion || IsTemplateUnused(other))
-        );
+        shard.Set!.Version == context.Pods.DesiredVersion || RevertsUnusedUpgrade(context);
+
+    private static bool RevertsUnusedUpgrade(ServerComparison context) =>
+        context.Pods.ConfirmedVersion == context.Pods.DesiredVersion
+        && context.Pods.Active.All(other => other.Set!.Version == context.Pods.DesiredVersion || IsTemplateUnused(other));
 
     private static bool IsDown(ReplicaLive replica) => ProcessComparison.GetAvailability(replica) == Availability.Down;
 

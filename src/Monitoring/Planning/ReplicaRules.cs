@@ -1,7 +1,7 @@
-using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Monitoring.Access;
 using GitOpsOperator.Monitoring.Live;
 using GitOpsOperator.Monitoring.Steps;
+using GitOpsOperator.Reconcile.Deciding;
 using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Monitoring.Steps.ServerStep>;
 
 namespace GitOpsOperator.Monitoring.Planning;
@@ -28,7 +28,8 @@ public static class ReplicaRules
 
     public static Decision<ServerStep>? RestartOutdated(ServerComparison context)
     {
-        if (context.Pods.Outdated.GroupBy(entry => entry.Shard, entry => entry.Replica).FirstOrDefault() is not { Key: var shard } outdated)
+        var outdatedByShard = context.Pods.Outdated.GroupBy(entry => entry.Shard, entry => entry.Replica);
+        if (outdatedByShard.FirstOrDefault() is not { Key: var shard } outdated)
         {
             return null;
         }
@@ -70,14 +71,7 @@ public static class ReplicaRules
             return decision;
         }
 
-        var expectedCount = shard.Set!.Replicas - 1 - shard.Replicas.Count(context.Pods.IsIgnoredAgent);
-        if (shard.Set.IsBlockedBy(next) && (peers.Count > 0 || context.Live.Approval.IsActive))
-        {
-            // The controller creates missing replicas with higher ordinals only after this replica has its PVC.
-            expectedCount = Math.Min(expectedCount, next.Ordinal + peers.Count(peer => peer.Ordinal > next.Ordinal));
-        }
-
-        if (peers.Count < expectedCount || !peers.TrueForAll(peer => CanCoverPeers(context, shard, peer)))
+        if (peers.Count < CountRequiredPeers(context, shard, next, peers) || !peers.TrueForAll(peer => CanCoverPeers(context, shard, peer)))
         {
             return new Progress(
                 $"the other replicas in {context.Names.GetShardName(shard.Index)} {DescribeCatchUp(context, shard, peers)} {delayedAction}"
@@ -89,6 +83,14 @@ public static class ReplicaRules
             ? WaitForResponse(context, context.Pods.ManagedReplicas, delayedAction)
                 ?? new Progress($"another shard to take over {context.GetPodName(shard, next)}'s targets before that replica is restarted")
             : null;
+    }
+
+    private static int CountRequiredPeers(ServerComparison context, ShardLive shard, ReplicaLive next, List<ReplicaLive> peers)
+    {
+        var peerCount = shard.Set!.Replicas - 1 - shard.Replicas.Count(context.Pods.IsIgnoredAgent);
+        // The controller creates missing replicas with higher ordinals only after this replica has its PVC.
+        var skipsBlockedPeers = shard.Set.IsBlockedBy(next) && (peers.Count > 0 || context.Live.Approval.IsActive);
+        return skipsBlockedPeers ? Math.Min(peerCount, next.Ordinal + peers.Count(peer => peer.Ordinal > next.Ordinal)) : peerCount;
     }
 
     /// <summary>Describes the condition that the replicas must meet to cover for others, as an infinitive clause.</summary>
@@ -178,15 +180,15 @@ public static class ReplicaRules
             return new Progress($"{missingPod} {context.Messages.CatchUpPhrase}{FormatReason(shard.Set!.PodRefusal)}");
         }
 
-        if (context.Pods.IsIgnoredAgent(replica))
-        {
-            return null;
-        }
+        return context.Pods.IsIgnoredAgent(replica) ? null : WaitUntilOperational(context, shard, replica);
+    }
 
-        var name = context.GetPodName(shard, replica);
+    private static Decision<ServerStep>? WaitUntilOperational(ServerComparison context, ShardLive shard, ReplicaLive replica)
+    {
+        var podName = context.GetPodName(shard, replica);
         if (replica is { Server: { IsAssumed: true, Ready: true } } && !context.Processes.RunsPublished(shard, replica))
         {
-            return new Progress($"{name} to reload automatically (spec.listenLocal prevents the operator from verifying the reload)");
+            return new Progress($"{podName} to reload automatically (spec.listenLocal prevents the operator from verifying the reload)");
         }
 
         if (WaitForResponse(context, [(shard, replica)], "so that its configuration can be verified") is { } decision)
@@ -198,14 +200,13 @@ public static class ReplicaRules
         {
             return ProcessComparison.IsReady(replica)
                 ? null
-                : new Progress($"pod {name} to be ready{FormatReason(replica.NotReadyReason)}");
+                : new Progress($"pod {podName} to be ready{FormatReason(replica.NotReadyReason)}");
         }
 
-        return
-            ProcessComparison.IsServing(replica)
-            && WaitForResponse(context, context.Pods.CurrentReplicas, $"before {name} drops any targets") is { } peerWait
-            ? peerWait
-            : new Progress($"{name} {context.Messages.CatchUpPhrase}{DescribeUnready(replica)}");
+        var peerWait = ProcessComparison.IsServing(replica)
+            ? WaitForResponse(context, context.Pods.CurrentReplicas, $"before {podName} drops any targets")
+            : null;
+        return peerWait ?? new Progress($"{podName} {context.Messages.CatchUpPhrase}{DescribeUnready(replica)}");
     }
 
     private static string DescribeUnready(ReplicaLive? replica) => FormatReason(replica?.DescribeDenial() ?? replica?.NotReadyReason);

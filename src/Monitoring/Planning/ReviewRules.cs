@@ -1,7 +1,7 @@
+using GitOpsOperator.Monitoring.Steps;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Reconcile.Reviews;
-using GitOpsOperator.Monitoring.Steps;
 using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Monitoring.Steps.ServerStep>;
 
 namespace GitOpsOperator.Monitoring.Planning;
@@ -17,8 +17,8 @@ internal static class ReviewRules
         }
 
         var commit = context.Desired.Commit;
-        var heldChange =
-            context.Live.HeldChange?.MatchesManifest(context.Pods.DesiredHash, commit) == true ? context.Live.HeldChange : null;
+        var isAlreadyHeld = context.Live.HeldChange?.MatchesManifest(context.Pods.DesiredHash, commit) == true;
+        var heldChange = isAlreadyHeld ? context.Live.HeldChange : null;
         var reviewedPlan = heldChange?.Reviewed ?? context.Desired.Reviewed;
         if (reviewedPlan is null || PlanReview.FindRegression(reviewedPlan, computePlan) is not { } regression)
         {

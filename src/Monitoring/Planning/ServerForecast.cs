@@ -142,10 +142,8 @@ public sealed class ServerForecast<TLive>(ServerModel<TLive> model, TLive start,
     private IEnumerable<(ShardLive Shard, ReplicaLive Replica)> ListBrokenReplicas() =>
         from shard in start.Shards
         from replica in shard.Replicas
-        where
-            !replica.Terminating
-            && !ProcessComparison.IsServing(replica)
-            && (replica.IsFailing || replica.CannotStart || replica.IsNodeUnresponsive)
+        let hasFailure = replica.IsFailing || replica.CannotStart || replica.IsNodeUnresponsive
+        where !replica.Terminating && !ProcessComparison.IsServing(replica) && hasFailure
         select (shard, replica);
 
     private IEnumerable<string> WarnAboutRecovery(Forecast<TLive, ServerStep> forecast)

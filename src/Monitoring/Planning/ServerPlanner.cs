@@ -91,9 +91,9 @@ public sealed class ServerPlanner<TContext>
     private Decision<ServerStep>? ConfirmLoadedFiles(TContext context)
     {
         var action = FileRules.ConfirmLoadedFiles(context);
-        return action is null || _rules.DecideAfter("keep-loaded", context) is Decision<ServerStep>.Act { Step: ServerStep.Confirm }
-            ? null
-            : action;
+        var isRedundant =
+            action is not null && _rules.DecideAfter("keep-loaded", context) is Decision<ServerStep>.Act { Step: ServerStep.Confirm };
+        return isRedundant ? null : action;
     }
 
     /// <summary>

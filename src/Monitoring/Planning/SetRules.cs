@@ -59,44 +59,46 @@ internal static class SetRules
     /// </summary>
     public static Decision<ServerStep>? CreateMissingShards(ServerComparison context)
     {
-        foreach (var shard in context.Pods.ActiveShards)
+        var missingShard = context
+            .Pods.ActiveShards.Select(index => context.Live.FindShard(index) ?? new ShardLive(index))
+            .Where(shard => shard.Set is null || shard.ConfigurationDigest is null)
+            .FirstOrDefault(shard => !WaitsForVersion(context, shard));
+        return missingShard is null ? null : CreateShard(context, missingShard);
+    }
+
+    private static Act? CreateShard(ServerComparison context, ShardLive live)
+    {
+        var shard = live.Index;
+
+        // A shard must not start with a rejected configuration. If an existing shard has lost its configuration, restore its last known
+        // good configuration first.
+        var preferredFiles = context.FilePlan.Preferred ?? context.FilePlan.Desired!;
+        var hasConfirmedFiles = HasConfirmedFiles(context, live);
+        var prefersConfirmedFiles = context.FilePlan.IsRejected || live.Set is not null;
+        var files = prefersConfirmedFiles && hasConfirmedFiles ? context.Live.Confirmed! : preferredFiles;
+        if (context.FilePlan.IsRejected && files == preferredFiles)
         {
-            var live = context.Live.FindShard(shard) ?? new(shard);
-            if (live is { Set: not null, ConfigurationDigest: not null } || WaitsForVersion(context, live))
-            {
-                continue;
-            }
-
-            // A shard must not start with a rejected configuration. If an existing shard has lost its configuration, restore its last known
-            // good configuration first.
-            var preferredFiles = context.FilePlan.Preferred ?? context.FilePlan.Desired!;
-            var hasConfirmedFiles = context.Live.Confirmed is { } confirmed && shard < confirmed.ShardCount;
-            var files =
-                (context.FilePlan.IsRejected || live.Set is not null) && hasConfirmedFiles ? context.Live.Confirmed! : preferredFiles;
-            if (context.FilePlan.IsRejected && files == preferredFiles)
-            {
-                return null;
-            }
-
-            if (live.ConfigurationDigest is null || (live.Replicas.IsEmpty && context.Files.ListChangedShards(files, [shard]).Length > 0))
-            {
-                return new Act(new ServerStep.Publish(files, [shard], PublishReason.NewShards));
-            }
-
-            // Pods can outlive their StatefulSet, so make the new StatefulSet large enough to adopt all existing pods. The operator scales
-            // the StatefulSet down later, when the remaining replicas can cover for the removed replicas.
-            var existingCount = live.Replicas.Select(replica => replica.Ordinal + 1).DefaultIfEmpty(0).Max();
-            return new Act(context.Pods.CreateApplyStep(shard, Math.Max(context.Desired.Replicas, existingCount), isNew: true));
+            return null;
         }
 
-        return null;
+        var needsFiles =
+            live.ConfigurationDigest is null || (live.Replicas.IsEmpty && context.Files.ListChangedShards(files, [shard]).Length > 0);
+        if (needsFiles)
+        {
+            return new Act(new ServerStep.Publish(files, [shard], PublishReason.NewShards));
+        }
+
+        // Pods can outlive their StatefulSet, so make the new StatefulSet large enough to adopt all existing pods. The operator scales
+        // the StatefulSet down later, when the remaining replicas can cover for the removed replicas.
+        var existingCount = live.Replicas.Select(replica => replica.Ordinal + 1).DefaultIfEmpty(0).Max();
+        return new Act(context.Pods.CreateApplyStep(shard, Math.Max(context.Desired.Replicas, existingCount), isNew: true));
     }
 
     /// <summary>Returns true if a desired shard has existed before, but has no workload now.</summary>
     public static bool IsLost(ServerComparison context, ShardLive shard) =>
-        shard.Set is null
-        && shard.Index < context.Desired.Shards
-        && (!shard.Replicas.IsEmpty || (context.Live.Confirmed is { } confirmed && shard.Index < confirmed.ShardCount));
+        shard.Set is null && shard.Index < context.Desired.Shards && (!shard.Replicas.IsEmpty || HasConfirmedFiles(context, shard));
+
+    private static bool HasConfirmedFiles(ServerComparison context, ShardLive shard) => shard.Index < context.Live.Confirmed?.ShardCount;
 
     /// <summary>
     /// Returns true if a lost workload cannot be recreated before the other shards have the desired version. Until then, the files are
@@ -140,7 +142,8 @@ internal static class SetRules
         }
 
         // The new pod template may be the fix for the remaining replicas, so they get it before the scale-down.
-        if (!context.Pods.IsTemplateAsDesired(shard) && (retained.Count < replicas || retained.Exists(IsDown)))
+        var isAnyRetainedDown = retained.Count < replicas || retained.Exists(IsDown);
+        if (!context.Pods.IsTemplateAsDesired(shard) && isAnyRetainedDown)
         {
             return UpdateSet(shard.Set.Replicas);
         }

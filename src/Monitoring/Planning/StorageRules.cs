@@ -54,9 +54,8 @@ internal static class StorageRules
         return (
             from shard in context.Pods.Active
             from claim in shard.Claims
-            where
-                claim.Ordinal < context.Pods.GetReplicaCount(shard)
-                && (claim.Size < desired.Size || IsRequestOversized(claim, desired.Size))
+            let needsResize = claim.Size < desired.Size || IsRequestOversized(claim, desired.Size)
+            where claim.Ordinal < context.Pods.GetReplicaCount(shard) && needsResize
             select new Act(new ServerStep.GrowClaim(shard.Index, claim.Ordinal, claim.Uid, claim.Size, desired.Size))
         ).FirstOrDefault();
     }

@@ -28,11 +28,18 @@ internal static class SuspectRules
 
         var changes = ListChangedResources(context, files);
         var resources = changes.Where(resource => resource.Key != SuspectResources.ManifestKey).ToList();
-        if (resources.Count == 0)
-        {
-            return null;
-        }
+        return resources.Count == 0
+            ? null
+            : BisectResources(context, resources, hasManifestChanged: resources.Count < changes.Count, rejected.Error);
+    }
 
+    private static Act BisectResources(
+        ServerComparison context,
+        List<KeyValuePair<string, string>> resources,
+        bool hasManifestChanged,
+        string serverError
+    )
+    {
         // If there is no fallback configuration, hold back all changed resources, such as monitors. This tests whether the change to the
         // Prometheus or Alertmanager manifest caused the rejection. Skip the test if a resource is marked for a retry, because the test has
         // already run in that case.
@@ -40,9 +47,9 @@ internal static class SuspectRules
         var isManifestTested = resources.Exists(resource =>
             knownSuspects.ByName.GetValueOrDefault(resource.Key) is { IsReleased: true } suspect && suspect.Digest == resource.Value
         );
-        var isManifestSuspect = resources.Count < changes.Count && !isManifestTested;
+        var isManifestSuspect = hasManifestChanged && !isManifestTested;
         var toHoldBack = isManifestSuspect || resources.Count == 1 ? resources : resources.Skip(resources.Count / 2).ToList();
-        var error = !isManifestSuspect && resources.Count == 1 ? rejected.Error : null;
+        var error = !isManifestSuspect && resources.Count == 1 ? serverError : null;
         var gitDigests = context.FilePlan.Candidates.FirstOrDefault(context.FilePlan.WasRejected) is { } rejectedFiles
             ? context.Files.GetResourceDigests(rejectedFiles)
             : null;
@@ -57,7 +64,7 @@ internal static class SuspectRules
             new ServerStep.Suspect(
                 knownSuspects.With(suspects),
                 error is null
-                    ? $"hold back {Plural.Format(toHoldBack.Count, "changed resource")} to find the cause of this error: {rejected.Error}"
+                    ? $"hold back {Plural.Format(toHoldBack.Count, "changed resource")} to find the cause of this error: {serverError}"
                     : $"record that {toHoldBack[0].Key} was rejected: {error}"
             )
         );
@@ -68,11 +75,12 @@ internal static class SuspectRules
     /// rest of the configuration.
     /// </summary>
     public static Act? RetrySuspects(ServerComparison context) =>
-        context.Live.Suspects.IsAnyUntried
-        && (context.FilePlan.ToPublish ?? context.FilePlan.Preferred) is { } files
-        && context.Live.Confirmed?.Digest == files.Digest
+        context.Live.Suspects.IsAnyUntried && AreCurrentFilesConfirmed(context)
             ? new(new ServerStep.Suspect(context.Live.Suspects.WithUntriedReleased(), "retry the group of resources that was held back"))
             : null;
+
+    private static bool AreCurrentFilesConfirmed(ServerComparison context) =>
+        (context.FilePlan.ToPublish ?? context.FilePlan.Preferred) is { } files && context.Live.Confirmed?.Digest == files.Digest;
 
     /// <summary>
     /// Returns true if servers are running but no last known good configuration is stored, for example during a takeover. In that case,

@@ -1,7 +1,7 @@
 using System.Net;
-using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Monitoring.Access;
 using GitOpsOperator.Monitoring.Live;
+using GitOpsOperator.Reconcile.Deciding;
 
 namespace GitOpsOperator.Monitoring.Planning;
 
@@ -11,18 +11,18 @@ namespace GitOpsOperator.Monitoring.Planning;
 /// </summary>
 internal static class UnreachableBlocker
 {
-    public static Blocker Create(string name, ReplicaLive replica, int port)
+    public static Blocker Create(string podName, ReplicaLive replica, int port)
     {
         if (replica.Address?.UnreadCertificate is { } certificate)
         {
             return CreateBlocker(
-                $"cannot query {name}, because its HTTPS certificate cannot be verified: {certificate} is missing, "
+                $"cannot query {podName}, because its HTTPS certificate cannot be verified: {certificate} is missing, "
                     + "or the operator does not have permission to read it",
                 "Add the certificate if it is missing, or grant the operator permission to read it"
             );
         }
 
-        var symptom = $"{name} is ready but {replica.DescribeDenial() ?? "does not respond to the operator"} at {replica.Address?.Root}";
+        var symptom = $"{podName} is ready but {replica.DescribeDenial() ?? "does not respond to the operator"} at {replica.Address?.Root}";
 
         // A mesh resets the connection or returns 403. A 401 comes from the server itself or from an authenticating proxy.
         if (replica is { Address.Mesh: { } mesh, DenialStatus: not HttpStatusCode.Unauthorized })

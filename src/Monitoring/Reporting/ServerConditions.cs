@@ -25,13 +25,18 @@ public static class ServerConditions
         var unverified = ListUnverifiedReplicas(context).ToLookup(entry => entry.State, entry => entry.Text);
         if (unverified.Count > 0)
         {
-            var lists = unverified
+            var sentences = unverified
                 .OrderBy(group => group.Key != Availability.Down)
                 .Select(group =>
                     $"{(group.Key == Availability.Down ? "Not serving" : "Ready, but unreachable from the operator")}: "
                     + Abbreviate(", ", [.. group])
                 );
-            return new("Degraded", true, unverified.Contains(Availability.Down) ? "ReplicasDown" : Unreachable, string.Join(". ", lists));
+            return new(
+                "Degraded",
+                true,
+                unverified.Contains(Availability.Down) ? "ReplicasDown" : Unreachable,
+                string.Join(". ", sentences)
+            );
         }
 
         return DescribeInvalidResources(context.Live.Outcome) is { } errors
@@ -81,7 +86,8 @@ public static class ServerConditions
             .Where(entry => ProcessComparison.IsServing(entry.replica))
             .Select(entry => context.Processes.RunsPublished(entry.shard, entry.replica))
             .ToList();
-        return loadStates.Count > 0 && !loadStates.Contains(false) && !ListUnverifiedReplicas(context).Any()
+        var isLoadedEverywhere = loadStates.Count > 0 && !loadStates.Contains(false) && !ListUnverifiedReplicas(context).Any();
+        return isLoadedEverywhere
             ? "Every replica has loaded the configuration from Git"
             : $"The configuration from Git is the last known good configuration. "
                 + $"Replicas serving with it: {loadStates.Count(isLoaded => isLoaded)}";
@@ -89,8 +95,10 @@ public static class ServerConditions
 
     private static IEnumerable<(Availability State, string Text)> ListUnverifiedReplicas(ServerComparison context) =>
         from shard in context.Pods.ActiveShards
-        let replicas = (context.Live.FindShard(shard)?.Replicas ?? []).ToLookup(replica => replica.Ordinal)
-        from ordinal in Enumerable.Range(0, Math.Max(context.Desired.Replicas, context.Live.FindShard(shard)?.Set?.Replicas ?? 0))
+        let liveShard = context.Live.FindShard(shard)
+        let replicas = (liveShard?.Replicas ?? []).ToLookup(replica => replica.Ordinal)
+        let replicaCount = Math.Max(context.Desired.Replicas, liveShard?.Set?.Replicas ?? 0)
+        from ordinal in Enumerable.Range(0, replicaCount)
         let replica = replicas[ordinal].FirstOrDefault()
         let state = replica is null ? Availability.Down : ProcessComparison.GetAvailability(replica)
         where state != Availability.Serving

@@ -35,18 +35,15 @@ public sealed class ServerReport(ServerComparison context)
         var readyCount = live
             .Shards.Where(shard => shard.Index < desired.Shards)
             .Sum(shard => shard.Replicas.Count(ProcessComparison.IsReady));
+        var originSuffix = desired is { SpecRejection: null, SpecOrigin: { } origin }
+            ? $", from {origin.Chart ?? "Kubernetes"} (generation {origin.Generation})"
+            : "";
         return new()
         {
             Cluster = live.Cluster,
             Revision = desired.Commit,
             Path = desired.Source.Entry.Path,
-            Desired =
-                context.DescribeDesired()
-                + (
-                    desired is { SpecRejection: null, SpecOrigin: { } origin }
-                        ? $", from {origin.Chart ?? "Kubernetes"} (generation {origin.Generation})"
-                        : ""
-                ),
+            Desired = context.DescribeDesired() + originSuffix,
             Spec = Spec.ToJsonString(),
             Phase = phase,
             Summary = $"{readyCount}/{desired.Shards * desired.Replicas} ready{GetSuffix(phase)}{Health.SummarySuffix}",
@@ -72,10 +69,8 @@ public sealed class ServerReport(ServerComparison context)
         var confirmedShards = context.Pods.ActiveShards.Where(index =>
             context.Desired.Replicas > 0 && index < context.Live.Confirmed?.ShardCount
         );
-        return Condition.ReportOutage(
-            Conditions.First(condition => condition.Type == "Ready"),
-            shouldServe: confirmedShards.Any(index => context.Live.FindShard(index)?.Replicas.Any(ProcessComparison.IsReady) != true)
-        );
+        var isAnyShardDown = confirmedShards.Any(index => context.Live.FindShard(index)?.Replicas.Any(ProcessComparison.IsReady) != true);
+        return Condition.ReportOutage(Conditions.First(condition => condition.Type == "Ready"), shouldServe: isAnyShardDown);
     }
 
     private Condition IncludeHealth(Condition condition) =>

@@ -50,7 +50,7 @@ public sealed class CandidateSources(ClusterDocument server, ISelectableObjects?
     public IEnumerable<Candidate> CollectCandidates()
     {
         var invalidKeys = InvalidKeys.ToHashSet();
-        var unreadable = ListUnreadable(invalidKeys).ToLookup(candidate => candidate.Path is not null);
+        var unreadable = ListUnreadable(invalidKeys).ToList();
         var gitCandidates = GitManifests.Select(document =>
             CreateCandidate(document, $"{document.Location.Path}:{document.Location.Line}", document.Location.Path) with
             {
@@ -60,9 +60,9 @@ public sealed class CandidateSources(ClusterDocument server, ISelectableObjects?
 
         // The first candidate with a key wins. A loaded resource whose file was not recorded may have come from the cluster.
         return gitCandidates
-            .Concat(unreadable[true])
+            .Concat(unreadable.Where(candidate => candidate.Path is not null))
             .Concat(ListInCluster().Where(candidate => !invalidKeys.Contains(candidate.Key)))
-            .Concat(unreadable[false])
+            .Concat(unreadable.Where(candidate => candidate.Path is null))
             .DistinctBy(candidate => candidate.Key)
             .OrderBy(candidate => candidate.Key);
     }
@@ -80,7 +80,8 @@ public sealed class CandidateSources(ClusterDocument server, ISelectableObjects?
         var loadedResources = ListLoaded();
         var files = loadedResources.Values.OfType<string>().ToHashSet();
         return from resource in loadedResources
-            where FindKind(resource.Key) is not null && (invalidKeys.Contains(resource.Key) || Unread.MayContain(resource.Value, files))
+            where FindKind(resource.Key) is not null
+            where invalidKeys.Contains(resource.Key) || Unread.MayContain(resource.Value, files)
             let location = string.IsNullOrEmpty(resource.Value) ? "in Git" : resource.Value
             select new Candidate(FindKind(resource.Key)!, resource.Key, location, resource.Value) { Error = UnreadableError };
     }

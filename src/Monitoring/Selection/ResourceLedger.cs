@@ -70,8 +70,16 @@ public abstract class ResourceLedger(ClusterKey server, IncompleteResources inco
     }
 
     /// <summary>Calls <see cref="Reject"/> with each name and error. Returns false if no resource changed its form.</summary>
-    public bool RejectAll(IEnumerable<KeyValuePair<string, string>> errors) =>
-        errors.ToList().Aggregate(false, (hasChanged, entry) => Reject(entry.Key, entry.Value) || hasChanged);
+    public bool RejectAll(IEnumerable<KeyValuePair<string, string>> errors)
+    {
+        var hasChanged = false;
+        foreach (var (name, error) in errors.ToList())
+        {
+            hasChanged |= Reject(name, error);
+        }
+
+        return hasChanged;
+    }
 
     /// <summary>Removes a resource from the configuration without trying its last known good form.</summary>
     public void Skip(string name, string error) => _entries[name] = _entries[name] with { Form = ResourceForm.Skipped, Error = error };
@@ -116,7 +124,11 @@ public abstract class ResourceLedger(ClusterKey server, IncompleteResources inco
             );
         }
 
-        AddWarnings(sources.KnowsNamespaces ? [] : selectors.Select(selector => selector.NamespaceScopeWarning).OfType<string>());
+        if (!sources.KnowsNamespaces)
+        {
+            AddWarnings(selectors.Select(selector => selector.NamespaceScopeWarning).OfType<string>());
+        }
+
         var fromCluster = ListResources(ResourceForm.Current).Where(resource => resource.Location == SelectableObjects.LocationText);
         AddWarnings(
             from finding in sources.ClusterFindings

@@ -18,7 +18,7 @@ public static class AlertDestinationValidator
     public static IEnumerable<Finding> Check(ClusterDocument manifest, IReadOnlyCollection<ClusterDocument> manifests) =>
         from other in manifests
         let pair = manifest.Key.Domain == "prometheus" ? (Sender: manifest, Receiver: other) : (Sender: other, Receiver: manifest)
-        where pair is ({ Key.Domain: "prometheus" }, { Key.Domain: "alertmanager", AwaitsSpec: false })
+        where pair.Sender.Key.Domain == "prometheus" && pair.Receiver is { Key.Domain: "alertmanager", AwaitsSpec: false }
         from mismatch in FindMismatches(pair.Sender, pair.Receiver)
         select new Finding(
             FindingSeverity.Warning,
@@ -37,12 +37,12 @@ public static class AlertDestinationValidator
 
         // Services are not in the repository. These are the names that the chart and kube-prometheus give them.
         string?[] services = [SharedService, receiver.Key.Name, $"alertmanager-{receiver.Key.Name}", server["serviceName"].Text];
-        var entries =
+        var mismatchesByEntry =
             from entry in ((IHasSpec)sender).Spec["alerting"]["alertmanagers"].Items.Index()
             where (entry.Item["namespace"].NonEmptyText ?? sender.Key.Namespace) == receiver.Key.Namespace
             where services.Contains(entry.Item["name"].Text)
             select CompareEntry(entry.Item, $"spec.alerting.alertmanagers[{entry.Index}]", server).ToList();
-        return entries.MinBy(mismatches => mismatches.Count) ?? [];
+        return mismatchesByEntry.MinBy(mismatches => mismatches.Count) ?? [];
     }
 
     private static IEnumerable<Mismatch> CompareEntry(SpecNode entry, string path, SpecNode server)

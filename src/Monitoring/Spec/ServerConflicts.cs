@@ -12,9 +12,11 @@ public static class ServerConflicts
     {
         CheckWebConfigFile(spec, values);
         CheckReplacedArguments(spec, container);
-        CheckShell(spec, values, container);
-        var incomplete = selectorPrefixes.Where(name => !values[$"{name}NamespaceSelector"].IsBlank && !values[$"{name}Selector"].Exists);
-        foreach (var prefix in incomplete)
+        CheckImageHasShell(spec, values, container);
+        var unusedPrefixes = selectorPrefixes.Where(name =>
+            !values[$"{name}NamespaceSelector"].IsBlank && !values[$"{name}Selector"].Exists
+        );
+        foreach (var prefix in unusedPrefixes)
         {
             spec.Warn(
                 $"{prefix}NamespaceSelector",
@@ -79,7 +81,7 @@ public static class ServerConflicts
     /// The probes for <c>listenLocal</c> run in the server's container. The reloader containers run the image of <c>spec.image</c>, even if
     /// a patch replaces the image of the server's container.
     /// </summary>
-    private static void CheckShell(Fields spec, SpecNode values, string container)
+    private static void CheckImageHasShell(Fields spec, SpecNode values, string container)
     {
         var listensLocally = values["listenLocal"].Boolean == true;
         if (!listensLocally && values["mode"].Text != "DaemonSet")
@@ -98,8 +100,9 @@ public static class ServerConflicts
 
         // Only the default Prometheus image includes the suffix of the version in its tag.
         var field = values["image"].NonEmptyText is null && container == "prometheus" ? "version" : "image";
-        var isImageUsed = !HasImage("containers", "config-reloader") || (listensLocally && patches.Count == 0);
-        isImageUsed |= values["mode"].Text == "DaemonSet" && !HasImage("initContainers", "init-config-reloader");
+        var isUsedByProbes = listensLocally && patches.Count == 0;
+        var isUsedByInitContainer = values["mode"].Text == "DaemonSet" && !HasImage("initContainers", "init-config-reloader");
+        var isImageUsed = isUsedByProbes || isUsedByInitContainer || !HasImage("containers", "config-reloader");
         if (isImageUsed && IsDistroless(values[field].Text))
         {
             spec.Warn(field, message, ServerValidationRules.ImageWithoutShell);

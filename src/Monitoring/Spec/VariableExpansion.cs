@@ -38,7 +38,8 @@ public sealed partial class VariableExpansion(ReloaderVariables variables, Func<
         var isChanged = false;
         foreach (var (key, value) in mapping)
         {
-            var (newKey, newValue) = (Expand(key), Expand(value));
+            var newKey = Expand(key);
+            var newValue = Expand(value);
             isChanged |= newKey != key || newValue != value;
             expanded.Add(newKey, newValue);
         }
@@ -56,9 +57,10 @@ public sealed partial class VariableExpansion(ReloaderVariables variables, Func<
             case ConfigSequence sequence:
                 var items = new ConfigSequence(sequence.Select(item => Expand(item)));
                 return items.SequenceEqual(sequence) ? sequence : items;
-            case ConfigScalar scalar when Expand(scalar.Text) is var text && text != scalar.Text:
+            case ConfigScalar scalar:
+                var text = Expand(scalar.Text);
                 // A variable can provide a number, as in "sample_limit: $(LIMIT)". String fields also accept unquoted numbers.
-                return new ConfigScalar(text, isText: !NumberOrBooleanRegex().IsMatch(text));
+                return text == scalar.Text ? scalar : new ConfigScalar(text, isText: !NumberOrBooleanRegex().IsMatch(text));
             default:
                 return node;
         }

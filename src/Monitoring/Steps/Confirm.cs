@@ -1,5 +1,5 @@
-using GitOpsOperator.Reconcile.Steps;
 using GitOpsOperator.Monitoring.Live;
+using GitOpsOperator.Reconcile.Steps;
 
 namespace GitOpsOperator.Monitoring.Steps;
 
@@ -37,10 +37,8 @@ public abstract partial record ServerStep
                 return $"record configuration {Files.Digest} as last known good (unverified, because spec.listenLocal is set)";
             }
 
-            var replicas =
-                IsFullyRolledOut && !liveReplicas.Exists(replica => replica.IsNodeUnresponsive)
-                    ? "all replicas"
-                    : "all responsive replicas";
+            var areAllResponsive = IsFullyRolledOut && !liveReplicas.Exists(replica => replica.IsNodeUnresponsive);
+            var replicas = areAllResponsive ? "all replicas" : "all responsive replicas";
             return $"record that {replicas} have loaded configuration {Files.Digest}";
         }
     }

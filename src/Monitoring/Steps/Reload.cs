@@ -1,7 +1,7 @@
 using GitOpsOperator.Monitoring.Access;
+using GitOpsOperator.Monitoring.Live;
 using GitOpsOperator.Reconcile.Steps;
 using GitOpsOperator.Reconcile.Writing;
-using GitOpsOperator.Monitoring.Live;
 
 namespace GitOpsOperator.Monitoring.Steps;
 
@@ -45,10 +45,9 @@ public abstract partial record ServerStep
         public override async Task<StepOutcome> ExecuteAsync(ServerExecution execution, CancellationToken cancellationToken)
         {
             var live = execution.Live;
-            if (
-                live.FindShard(Shard) is not { } shard
-                || shard.Replicas.FirstOrDefault(replica => replica.PodUid == PodUid) is not { Address: { } address } replica
-            )
+            var shard = live.FindShard(Shard);
+            var replica = shard?.Replicas.FirstOrDefault(candidate => candidate.PodUid == PodUid);
+            if (shard is null || replica is not { Address: { } address })
             {
                 return new StepOutcome.NotYet("the pod no longer exists");
             }
@@ -77,21 +76,13 @@ public abstract partial record ServerStep
             return new StepOutcome.NotYet(delivery.Reason);
         }
 
-        public override ServersLive ApplyTo(ServersLive live, ServerModel model) =>
-            ServerModel.WithShard(
-                live,
-                Shard,
-                shard =>
-                    shard with
-                    {
-                        Replicas =
-                        [
-                            .. shard.Replicas.Select(replica =>
-                                replica.PodUid == PodUid ? model.SimulateReload(live, shard, replica) : replica
-                            ),
-                        ],
-                    }
-            );
+        public override ServersLive ApplyTo(ServersLive live, ServerModel model)
+        {
+            return ServerModel.WithShard(live, Shard, shard => shard with { Replicas = [.. ReloadReplica(shard)] });
+
+            IEnumerable<ReplicaLive> ReloadReplica(ShardLive shard) =>
+                shard.Replicas.Select(replica => replica.PodUid == PodUid ? model.SimulateReload(live, shard, replica) : replica);
+        }
 
         /// <summary>Prompts the kubelets of this replica and of the next replicas to deliver the published files.</summary>
         private async Task<ReloadSchedule.Delivery> StartDeliveryAsync(ServerExecution execution, CancellationToken cancellationToken)

@@ -1,6 +1,6 @@
 using GitOpsOperator.Drift.Owners;
-using GitOpsOperator.Reconcile.Steps;
 using GitOpsOperator.Monitoring.Live;
+using GitOpsOperator.Reconcile.Steps;
 
 namespace GitOpsOperator.Monitoring.Steps;
 
@@ -40,17 +40,12 @@ public abstract partial record ServerStep
             return Done;
         }
 
-        public override ServersLive ApplyTo(ServersLive live, ServerModel model) =>
-            SimulateRevert(
-                live with
-                {
-                    Shards = live.MarkForRestart(fact => fact.Workload == Target, replica => replica.IsRestartDue),
-                },
-                model
-            ) with
-            {
-                Drifts = live.Drifts.RemoveAll(fact => fact.Target == Target),
-            };
+        public override ServersLive ApplyTo(ServersLive live, ServerModel model)
+        {
+            var markedShards = live.MarkForRestart(fact => fact.Workload == Target, replica => replica.IsRestartDue);
+            var revertedState = SimulateRevert(live with { Shards = markedShards }, model);
+            return revertedState with { Drifts = live.Drifts.RemoveAll(fact => fact.Target == Target) };
+        }
 
         /// <summary>
         /// Returns the simulated state after the revert. If the operator reverts any field of a StatefulSet, the StatefulSet's replica
@@ -63,12 +58,10 @@ public abstract partial record ServerStep
                 return model.WithNextGeneration(live, Target);
             }
 
-            if (
-                live.Shards.FirstOrDefault(shard =>
-                    shard.Set is not null && Target == $"StatefulSet/{live.Names.GetShardName(shard.Index)}"
-                )
-                is not { } driftedShard
-            )
+            var driftedShard = live.Shards.FirstOrDefault(shard =>
+                shard.Set is not null && Target == $"StatefulSet/{live.Names.GetShardName(shard.Index)}"
+            );
+            if (driftedShard is null)
             {
                 return live;
             }
@@ -77,21 +70,15 @@ public abstract partial record ServerStep
             var replicas = context.Pods.GetReplicaCount(driftedShard);
 
             // If an older operator version rendered the pod template, the revert keeps that template.
-            var isOlder = live.Drifts.Any(fact => fact.Target == Target && fact.IsOlderRendering);
-            return ServerModel.WithShard(
-                live,
-                driftedShard.Index,
-                shard =>
-                    shard with
-                    {
-                        Set = isOlder
-                            ? shard.Set! with
-                            {
-                                Replicas = replicas,
-                            }
-                            : context.Pods.PredictSet(shard.Index, replicas, shard.Set!.Uid),
-                    }
-            );
+            var keepsTemplate = live.Drifts.Any(fact => fact.Target == Target && fact.IsOlderRendering);
+            var liveSet = driftedShard.Set!;
+            var set = keepsTemplate
+                ? liveSet with
+                {
+                    Replicas = replicas,
+                }
+                : context.Pods.PredictSet(driftedShard.Index, replicas, liveSet.Uid);
+            return ServerModel.WithShard(live, driftedShard.Index, shard => shard with { Set = set });
         }
 
         /// <summary>

@@ -1,5 +1,5 @@
-using GitOpsOperator.Reconcile.Loop;
 using GitOpsOperator.Monitoring.Live;
+using GitOpsOperator.Reconcile.Loop;
 
 namespace GitOpsOperator.Monitoring.Steps;
 
@@ -14,7 +14,7 @@ public static class ServerAdmission
     public static (bool Urgent, bool? HasStarted) Classify(ServersLive live, ServerStep step)
     {
         var isContinuation = step is ServerStep.Restart || step.Purpose == StepPurpose.Continuation;
-        return (IsUrgent(live, step), isContinuation ? null : false);
+        return (Urgent: IsUrgent(live, step), HasStarted: isContinuation ? null : false);
     }
 
     /// <summary>

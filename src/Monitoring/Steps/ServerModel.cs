@@ -40,10 +40,8 @@ public abstract class ServerModel
                 return WithShard(live, shard.Index, before => before with { Set = null });
             }
 
-            var replicas = SimulatePeers([
-                    .. AdvanceReplicas(live, shard).Concat(CreateMissingReplicas(live, shard)).OrderBy(replica => replica.Ordinal),
-                ])
-                .ToImmutableArray();
+            var nextReplicas = AdvanceReplicas(live, shard).Concat(CreateMissingReplicas(live, shard)).OrderBy(replica => replica.Ordinal);
+            var replicas = SimulatePeers([.. nextReplicas]).ToImmutableArray();
             var claims = SimulateClaims(shard).Select(ExpandClaim).ToImmutableArray();
             if (!replicas.SequenceEqual(shard.Replicas) || !claims.SequenceEqual(shard.Claims))
             {
@@ -77,22 +75,7 @@ public abstract class ServerModel
             }
             else if (ProcessComparison.IsServing(replica) && !AwaitsAutoReload(live, shard, replica))
             {
-                var health = replica.Server!.Health;
-                var isPending = health.Any(result => result.IsPending);
-                yield return !isPending && replica.Server.HasSettled && replica.HasBeenReady && ProcessComparison.IsReady(replica)
-                    ? replica
-                    : replica with
-                    {
-                        Ready = true,
-                        IsPodReady = true,
-                        HasBeenReady = true,
-                        NotReadyReason = null,
-                        Server = replica.Server with
-                        {
-                            HasSettled = true,
-                            Health = isPending ? [.. health.Select(result => result.AssumeSettled())] : health,
-                        },
-                    };
+                yield return SettleReplica(replica);
             }
             else
             {
@@ -101,9 +84,35 @@ public abstract class ServerModel
         }
     }
 
+    private static ReplicaLive SettleReplica(ReplicaLive replica)
+    {
+        var health = replica.Server!.Health;
+        var isPending = health.Any(result => result.IsPending);
+        if (!isPending && replica.Server.HasSettled && replica.HasBeenReady && ProcessComparison.IsReady(replica))
+        {
+            return replica;
+        }
+
+        return replica with
+        {
+            Ready = true,
+            IsPodReady = true,
+            HasBeenReady = true,
+            NotReadyReason = null,
+            Server = replica.Server with
+            {
+                HasSettled = true,
+                Health = isPending ? [.. health.Select(result => result.AssumeSettled())] : health,
+            },
+        };
+    }
+
+    private static int CountCreatableReplicas(ShardLive shard) =>
+        shard.Replicas.Where(shard.Set!.IsBlockedBy).Select(replica => replica.Ordinal).Append(shard.Set.Replicas).Min();
+
     private IEnumerable<ReplicaLive> CreateMissingReplicas(ServersLive live, ShardLive shard) =>
         Enumerable
-            .Range(0, shard.Replicas.Where(shard.Set!.IsBlockedBy).Select(replica => replica.Ordinal).Append(shard.Set.Replicas).Min())
+            .Range(0, CountCreatableReplicas(shard))
             .Where(ordinal => !shard.Replicas.Any(replica => replica.Ordinal == ordinal && !replica.Terminating))
             .Select(ordinal => SimulateServing(live, shard, CreateReplica(shard, ordinal)));
 

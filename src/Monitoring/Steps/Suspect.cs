@@ -1,5 +1,5 @@
-using GitOpsOperator.Reconcile.Steps;
 using GitOpsOperator.Monitoring.Live;
+using GitOpsOperator.Reconcile.Steps;
 
 namespace GitOpsOperator.Monitoring.Steps;
 
@@ -15,15 +15,8 @@ public abstract partial record ServerStep
             var now = execution.Time.GetUtcNow();
             var storedSuspects = execution.Live.Suspects.ByName;
             var newSuspects = Resources.ByName.Where(suspect => storedSuspects.GetValueOrDefault(suspect.Key) != suspect.Value);
-            return execution.StoreAsync(
-                execution.Live with
-                {
-                    Suspects = Resources.With(
-                        newSuspects.Select(suspect => KeyValuePair.Create(suspect.Key, suspect.Value with { RejectedAt = now }))
-                    ),
-                },
-                cancellationToken
-            );
+            var datedSuspects = newSuspects.Select(suspect => KeyValuePair.Create(suspect.Key, suspect.Value with { RejectedAt = now }));
+            return execution.StoreAsync(execution.Live with { Suspects = Resources.With(datedSuspects) }, cancellationToken);
         }
 
         public override ServersLive ApplyTo(ServersLive live, ServerModel model) => live with { Suspects = Resources };

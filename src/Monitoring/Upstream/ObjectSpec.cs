@@ -19,12 +19,14 @@ public sealed record ObjectSpec(ClusterDocument? Manifest, ImmutableArray<Findin
             spec["paused"] = true;
         }
 
-        var item = new CustomObject
+        var resource = new CustomObject
         {
             Metadata = new() { Name = manifest.Key.Name, NamespaceProperty = manifest.Key.Namespace },
             Spec = spec,
         };
-        var state = new DocumentReader([kind], policy: manifest.Policy).Read([new("object.yaml", "", CustomObjectYaml.Write(kind, item))]);
+        var state = new DocumentReader([kind], policy: manifest.Policy).Read([
+            new("object.yaml", "", CustomObjectYaml.Write(kind, resource)),
+        ]);
         return new(
             state.Documents is [var parsed] ? manifest.WithSpecFrom(parsed) : null,
             [.. state.Findings.Select(finding => finding with { Location = manifest.Location, Subject = manifest.Key })]

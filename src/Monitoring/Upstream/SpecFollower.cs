@@ -1,9 +1,9 @@
 using System.Net;
 using System.Runtime.CompilerServices;
 using GitOpsOperator.Drift.Cache;
+using GitOpsOperator.Monitoring.Live;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Writing;
-using GitOpsOperator.Monitoring.Live;
 using k8s;
 using k8s.Autorest;
 using k8s.Models;
@@ -26,14 +26,14 @@ internal sealed class SpecFollower(IKubernetes client, DocumentKind kind)
         CancellationToken cancellationToken
     )
     {
-        var (item, error) = await ReadObjectAsync(declared, cancellationToken);
-        var version = $"{item?.Uid()} {item?.Generation()} {item?.GetLabel("chart")} {error}";
+        var (resource, error) = await ReadObjectAsync(declared, cancellationToken);
+        var version = $"{resource?.Uid()} {resource?.Generation()} {resource?.GetLabel("chart")} {error}";
         if (_results.TryGetValue(declared, out var cacheEntry) && cacheEntry.Version == version)
         {
             return cacheEntry.Desired;
         }
 
-        var spec = item is null ? null : ObjectSpec.Read(kind, declared.Source, item.Spec?.ToJsonString());
+        var spec = resource is null ? null : ObjectSpec.Read(kind, declared.Source, resource.Spec?.ToJsonString());
         var desired = spec?.Manifest is { } manifest
             ? declared.WithManifest(manifest)
             : UseAcceptedSpec(declared, readAcceptedSpec(), error ?? spec!.DescribeFindings(FindingSeverity.Error).First());
@@ -42,7 +42,11 @@ internal sealed class SpecFollower(IKubernetes client, DocumentKind kind)
         desired = desired with
         {
             Reviewed = null,
-            SpecOrigin = new(item?.GetLabel("chart"), item?.Generation(), [.. spec?.DescribeFindings(FindingSeverity.Warning) ?? []]),
+            SpecOrigin = new(
+                resource?.GetLabel("chart"),
+                resource?.Generation(),
+                [.. spec?.DescribeFindings(FindingSeverity.Warning) ?? []]
+            ),
         };
         _results.AddOrUpdate(declared, new(version, desired));
         return desired;
@@ -58,12 +62,15 @@ internal sealed class SpecFollower(IKubernetes client, DocumentKind kind)
         {
             RefusesDocument = true,
         };
-        return acceptedSpec is not null && ObjectSpec.Read(kind, declared.Source, acceptedSpec).Manifest is { } manifest
-            ? declared.WithManifest(manifest) with
-            {
-                SpecRejection = rejection,
-            }
-            : throw new MissingSpecException(rejection);
+        if (acceptedSpec is null || ObjectSpec.Read(kind, declared.Source, acceptedSpec).Manifest is not { } manifest)
+        {
+            throw new MissingSpecException(rejection);
+        }
+
+        return declared.WithManifest(manifest) with
+        {
+            SpecRejection = rejection,
+        };
     }
 
     private async Task<(CustomObject? Item, string? Error)> ReadObjectAsync(ServersDesired declared, CancellationToken cancellationToken)
@@ -71,8 +78,8 @@ internal sealed class SpecFollower(IKubernetes client, DocumentKind kind)
         var (upstream, cluster) = (declared.Names.Upstream, declared.Cluster);
         try
         {
-            var item = await upstream.ReadResourceAsync(client, cluster.Namespace, cluster.Name, cancellationToken);
-            return (item, item is null ? "the object does not exist" : null);
+            var resource = await upstream.ReadResourceAsync(client, cluster.Namespace, cluster.Name, cancellationToken);
+            return (resource, resource is null ? "the object does not exist" : null);
         }
         catch (HttpOperationException exception) when (exception.Response.StatusCode == HttpStatusCode.Forbidden)
         {

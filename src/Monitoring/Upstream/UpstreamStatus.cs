@@ -8,7 +8,7 @@ using k8s.Models;
 namespace GitOpsOperator.Monitoring.Upstream;
 
 /// <summary>Renders a report in the format of prometheus-operator, which kubectl shows in its columns.</summary>
-internal sealed class UpstreamStatus(DocumentKind kind, ServersDesired desired, CustomObject item, DateTimeOffset now)
+internal sealed class UpstreamStatus(DocumentKind kind, ServersDesired desired, CustomObject resource, DateTimeOffset now)
 {
     /// <param name="context">The observation, or null if the pass failed.</param>
     public JsonObject Render(ServerComparison? context, ClusterReport report)
@@ -102,7 +102,7 @@ internal sealed class UpstreamStatus(DocumentKind kind, ServersDesired desired, 
 
     private string[] ListIgnoredFields()
     {
-        if (ObjectSpec.Read(kind, desired.Source, item.Spec?.ToJsonString()).Manifest is not { } manifest)
+        if (ObjectSpec.Read(kind, desired.Source, resource.Spec?.ToJsonString()).Manifest is not { } manifest)
         {
             return ["spec"];
         }
@@ -114,7 +114,7 @@ internal sealed class UpstreamStatus(DocumentKind kind, ServersDesired desired, 
 
     private JsonObject RenderCondition(string type, string status, string reason, string message)
     {
-        var sameCondition = (item.Status?["conditions"] as JsonArray)
+        var sameCondition = (resource.Status?["conditions"] as JsonArray)
             ?.OfType<JsonObject>()
             .FirstOrDefault(condition => $"{condition["type"]}" == type && $"{condition["status"]}" == status);
         return new()
@@ -123,7 +123,7 @@ internal sealed class UpstreamStatus(DocumentKind kind, ServersDesired desired, 
             ["status"] = status,
             ["reason"] = reason,
             ["message"] = message,
-            ["observedGeneration"] = desired.SpecOrigin?.Generation ?? item.Generation(),
+            ["observedGeneration"] = desired.SpecOrigin?.Generation ?? resource.Generation(),
             ["lastTransitionTime"] =
                 sameCondition?["lastTransitionTime"]?.DeepClone() ?? now.UtcDateTime.ToString("s", CultureInfo.InvariantCulture) + "Z",
         };

@@ -53,16 +53,16 @@ internal sealed partial class UpstreamStatusWriter(DomainServices services, Docu
 
         try
         {
-            var item = await desired.Names.Upstream.ReadResourceAsync(
+            var resource = await desired.Names.Upstream.ReadResourceAsync(
                 services.Kubernetes,
                 cluster.Namespace,
                 cluster.Name,
                 cancellationToken
             );
-            if (item is not null && IsOnlyWriter(cluster, item, context))
+            if (resource is not null && IsOnlyWriter(cluster, resource, context))
             {
-                var status = new UpstreamStatus(kind, desired, item, services.Time.GetUtcNow()).Render(context, report);
-                await PatchAsync(desired, item, status, cancellationToken);
+                var status = new UpstreamStatus(kind, desired, resource, services.Time.GetUtcNow()).Render(context, report);
+                await PatchStatusAsync(desired, resource, status, cancellationToken);
             }
 
             _loggedErrors.TryRemove(cluster, out _);
@@ -83,46 +83,51 @@ internal sealed partial class UpstreamStatusWriter(DomainServices services, Docu
     }
 
     /// <summary>prometheus-operator also writes the status of a paused object. If it overwrites ours, the two must not compete.</summary>
-    private bool IsOnlyWriter(ClusterKey cluster, CustomObject item, ServerComparison? context)
+    private bool IsOnlyWriter(ClusterKey cluster, CustomObject resource, ServerComparison? context)
     {
         if (context?.Live.ForeignObjects is { IsEmpty: false })
         {
             return false;
         }
 
-        if (item.GetAnnotation(ControllerAnnotation) == ObjectLabels.FieldManager)
+        if (resource.GetAnnotation(ControllerAnnotation) == ObjectLabels.FieldManager)
         {
             return true;
         }
 
-        if (_lastWrites.TryGetValue(cluster, out var lastWrite) && lastWrite.Uid() == item.Uid())
+        if (_lastWrites.TryGetValue(cluster, out var lastWrite) && lastWrite.Uid() == resource.Uid())
         {
-            return JsonNode.DeepEquals(lastWrite.Status, item.Status);
+            return JsonNode.DeepEquals(lastWrite.Status, resource.Status);
         }
 
         return context is { Live.OtherOperator: null or OtherOperatorState.Released };
     }
 
-    private async Task PatchAsync(ServersDesired desired, CustomObject item, JsonObject status, CancellationToken cancellationToken)
+    private async Task PatchStatusAsync(
+        ServersDesired desired,
+        CustomObject resource,
+        JsonObject status,
+        CancellationToken cancellationToken
+    )
     {
-        if (status.Any(entry => !JsonNode.DeepEquals(entry.Value, item.Status?[entry.Key])))
+        if (status.Any(entry => !JsonNode.DeepEquals(entry.Value, resource.Status?[entry.Key])))
         {
             services.Leadership.EnsureLeader();
             var upstream = desired.Names.Upstream;
             var patch = new V1Patch(new JsonObject { ["status"] = status }.ToJsonString(), V1Patch.PatchType.MergePatch);
-            item = await services.Kubernetes.CustomObjects.PatchNamespacedCustomObjectStatusAsync<CustomObject>(
+            resource = await services.Kubernetes.CustomObjects.PatchNamespacedCustomObjectStatusAsync<CustomObject>(
                 patch,
                 upstream.Group,
                 upstream.Version,
-                item.Namespace(),
+                resource.Namespace(),
                 upstream.Plural,
-                item.Name(),
+                resource.Name(),
                 fieldManager: ObjectLabels.FieldManager,
                 cancellationToken: cancellationToken
             );
         }
 
-        _lastWrites[desired.Cluster] = item;
+        _lastWrites[desired.Cluster] = resource;
     }
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "{Cluster}: cannot update the status of the {Kind} object: {Cause}")]

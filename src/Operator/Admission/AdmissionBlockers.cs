@@ -43,7 +43,6 @@ internal static class AdmissionBlockers
     /// </remarks>
     public static readonly BlockerRule TooManyChanged = new("too-many-clusters-changed");
 
-    /// <summary>Returns whether a rule ID belongs to one of the admission rules in this class.</summary>
     public static bool Contains(string? rule) =>
         new[] { OperatorStopped, MaintenanceWindow, TooManyAtOnce, WaveNotStarted, RolloutStopped, TooManyChanged }.Any(blocker =>
             blocker.Id == rule

@@ -59,18 +59,17 @@ internal sealed class BulkChangeLimit(int limit)
             : $"{changedCount + removedCount} clusters would be affected ({changedCount} changed, {removedCount} removed from Git)";
     }
 
-    private static string ComputeDigest(IEnumerable<ClusterDocument> changedManifests, IEnumerable<ClusterKey> removedClusters) =>
-        ContentDigest.Compute(
-            changedManifests
-                .OrderBy(document => document.Key)
-                .SelectMany(document =>
-                    document.DesiredFields.SelectMany(field => new[] { field.Key, field.Value }).Prepend(document.Key.ToString())
-                )
-                .Concat(removedClusters.Order().SelectMany(cluster => new[] { "no longer defined", cluster.ToString() }))
-        );
+    private static string ComputeDigest(IEnumerable<ClusterDocument> changedManifests, IEnumerable<ClusterKey> removedClusters)
+    {
+        var changes = changedManifests.OrderBy(document => document.Key).SelectMany(ListKeyAndFields);
+        var removals = removedClusters.Order().SelectMany(cluster => new[] { "no longer defined", cluster.ToString() });
+        return ContentDigest.Compute(changes.Concat(removals));
+
+        static IEnumerable<string> ListKeyAndFields(ClusterDocument document) =>
+            document.DesiredFields.SelectMany(field => new[] { field.Key, field.Value }).Prepend(document.Key.ToString());
+    }
 }
 
-/// <summary>The reason why the bulk change limit rejected a commit, and the instructions for approving that commit.</summary>
 internal sealed record BulkRefusal(string Reason, string Remediation)
 {
     public override string ToString() => $"{Reason}. {Remediation}";

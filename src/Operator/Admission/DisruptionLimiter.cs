@@ -43,25 +43,7 @@ internal sealed class DisruptionLimiter(int limit, ChangeSignal changes, TimePro
         lock (_lock)
         {
             var now = time.GetTimestamp();
-            foreach (
-                var expiredHolder in _holders
-                    .Where(entry => time.GetElapsedTime(entry.Value.RenewedAt, now) >= SlotTimeout)
-                    .Select(entry => entry.Key)
-                    .ToList()
-            )
-            {
-                _holders.Remove(expiredHolder);
-            }
-
-            foreach (
-                var expiredWaiter in _waiters
-                    .Where(entry => time.GetElapsedTime(entry.Value.RequestedAt, now) >= WaitTimeout)
-                    .Select(entry => entry.Key)
-                    .ToList()
-            )
-            {
-                _waiters.Remove(expiredWaiter);
-            }
+            RemoveExpiredEntries(now);
 
             if (_holders.TryGetValue(cluster, out var slot))
             {
@@ -74,21 +56,10 @@ internal sealed class DisruptionLimiter(int limit, ChangeSignal changes, TimePro
                 _holders.Remove(cluster);
             }
 
-            _waiters[cluster] = _waiters.TryGetValue(cluster, out var waiter)
-                ? waiter with
-                {
-                    RequestedAt = now,
-                    Urgent = urgent,
-                }
-                : new(now, now, urgent);
-            var queuePosition = _waiters
-                .Where(entry => entry.Value.Urgent == urgent)
-                .OrderBy(entry => entry.Value.Since)
-                .ThenBy(entry => entry.Key)
-                .TakeWhile(entry => entry.Key != cluster)
-                .Count();
+            var waitingSince = _waiters.GetValueOrDefault(cluster)?.Since ?? now;
+            _waiters[cluster] = new(waitingSince, now, urgent);
             var holders = _holders.Where(entry => entry.Value.Urgent == urgent).Select(entry => entry.Key).Order().ToList();
-            if (queuePosition < limit - holders.Count)
+            if (GetQueuePosition(cluster, urgent) < limit - holders.Count)
             {
                 _waiters.Remove(cluster);
                 _holders[cluster] = new(now, urgent);
@@ -100,9 +71,6 @@ internal sealed class DisruptionLimiter(int limit, ChangeSignal changes, TimePro
         }
     }
 
-    /// <summary>
-    /// Resets the timeout of the cluster's slot after a completed step. Has no effect if the cluster does not hold a slot.
-    /// </summary>
     public void Renew(ClusterKey cluster)
     {
         lock (_lock)
@@ -127,6 +95,27 @@ internal sealed class DisruptionLimiter(int limit, ChangeSignal changes, TimePro
             changes.Notify();
         }
     }
+
+    private void RemoveExpiredEntries(long now)
+    {
+        foreach (var holder in _holders.Where(entry => time.GetElapsedTime(entry.Value.RenewedAt, now) >= SlotTimeout).ToList())
+        {
+            _holders.Remove(holder.Key);
+        }
+
+        foreach (var waiter in _waiters.Where(entry => time.GetElapsedTime(entry.Value.RequestedAt, now) >= WaitTimeout).ToList())
+        {
+            _waiters.Remove(waiter.Key);
+        }
+    }
+
+    private int GetQueuePosition(ClusterKey cluster, bool urgent) =>
+        _waiters
+            .Where(entry => entry.Value.Urgent == urgent)
+            .OrderBy(entry => entry.Value.Since)
+            .ThenBy(entry => entry.Key)
+            .TakeWhile(entry => entry.Key != cluster)
+            .Count();
 
     private sealed record Slot(long RenewedAt, bool Urgent);
 

@@ -34,8 +34,7 @@ internal sealed class OperatorAdmission(
             return null;
         }
 
-        var waitsForWindow = !step.Urgent && !(step.HasStarted ?? limiter.IsChanging(step.Cluster));
-        if (waitsForWindow && (step.Superseded ?? findWindows(step.Cluster)?.FindDenial(step.Cluster)) is { } denial)
+        if (!step.Urgent && !HasStarted(step) && FindStartDenial(step) is { } denial)
         {
             return denial;
         }
@@ -46,4 +45,8 @@ internal sealed class OperatorAdmission(
     public void RenewSlot(ClusterKey cluster) => limiter.Renew(cluster);
 
     public void ReleaseSlot(ClusterKey cluster) => limiter.Release(cluster);
+
+    private bool HasStarted(StepRequest step) => step.HasStarted ?? limiter.IsChanging(step.Cluster);
+
+    private Denied? FindStartDenial(StepRequest step) => step.Superseded ?? findWindows(step.Cluster)?.FindDenial(step.Cluster);
 }

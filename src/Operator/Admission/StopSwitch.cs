@@ -17,7 +17,7 @@ internal sealed class StopSwitch
 
     private const int MaxReasonLength = 200;
 
-    private readonly WatchedConfigMap[] _maps = [];
+    private readonly WatchedConfigMap[] _configMaps = [];
 
     /// <param name="names">
     /// The names of the ConfigMaps to watch, starting with the operator's own ConfigMap. A shard also watches a ConfigMap that all shards
@@ -28,7 +28,7 @@ internal sealed class StopSwitch
     public StopSwitch(KubernetesCache cache, string @namespace, IEnumerable<string> names, OperatorState state, ChangeSignal changes)
     {
         var stateLock = new Lock();
-        _maps = [.. names.Distinct().Select(name => cache.Watch(@namespace, name, PublishState))];
+        _configMaps = [.. names.Distinct().Select(name => cache.Watch(@namespace, name, PublishState))];
 
         void PublishState()
         {
@@ -42,21 +42,21 @@ internal sealed class StopSwitch
     }
 
     /// <summary>The operator's own ConfigMap. It also carries other annotations, such as restart and reconcile requests.</summary>
-    public WatchedConfigMap Map => _maps[0];
+    public WatchedConfigMap Map => _configMaps[0];
 
     /// <summary>The reason for the stop, or null if the operator is not stopped.</summary>
     public Denied? State
     {
         get
         {
-            foreach (var map in _maps)
+            foreach (var configMap in _configMaps)
             {
-                if (map.Current?.GetAnnotation(Annotation) is { } reason)
+                if (configMap.Current?.GetAnnotation(Annotation) is { } reason)
                 {
                     return new(
                         AdmissionBlockers.OperatorStopped,
                         FormatMessage(reason),
-                        $"Remove the annotation: kubectl -n {map.Namespace} annotate configmap {map.Name} {Annotation}-"
+                        $"Remove the annotation: kubectl -n {configMap.Namespace} annotate configmap {configMap.Name} {Annotation}-"
                     );
                 }
             }
@@ -74,7 +74,8 @@ internal sealed class StopSwitch
     }
 
     public Task WaitSyncedAsync(CancellationToken cancellationToken) =>
-        Task.WhenAll(_maps.Select(map => map.WaitSyncedAsync(cancellationToken)));
+        Task.WhenAll(_configMaps.Select(configMap => configMap.WaitSyncedAsync(cancellationToken)));
 
-    public Task RunAsync(CancellationToken cancellationToken) => Task.WhenAll(_maps.Select(map => map.RunAsync(cancellationToken)));
+    public Task RunAsync(CancellationToken cancellationToken) =>
+        Task.WhenAll(_configMaps.Select(configMap => configMap.RunAsync(cancellationToken)));
 }

@@ -8,22 +8,20 @@ namespace GitOpsOperator.Operator.Clusters;
 /// repository is unreadable. Another repository may take over the cluster only after the operator has confirmed that the owner no longer
 /// defines the cluster.
 /// </summary>
-/// <param name="managers">The name of the owning repository for each managed cluster.</param>
 /// <param name="origins">The repository URL and file path that are recorded on each cluster in Kubernetes.</param>
 internal sealed class ClusterOwners(
     RepositoryScopes scopes,
-    IReadOnlyDictionary<ClusterKey, string> managers,
+    IReadOnlyDictionary<ClusterKey, string> repositoryByCluster,
     IReadOnlyDictionary<ClusterKey, ClusterOrigin> origins,
     ClusterReportStore reports
 )
 {
     /// <summary>Returns null if the repository may own the cluster.</summary>
-    /// <param name="repository">The name of the repository.</param>
     public OwnershipConflict? FindOwnershipConflict(ClusterKey cluster, string repository)
     {
-        if (managers.TryGetValue(cluster, out var manager))
+        if (repositoryByCluster.TryGetValue(cluster, out var owningRepository))
         {
-            return manager == repository ? null : new OwnershipConflict(ConflictCause.Owned, manager);
+            return owningRepository == repository ? null : new OwnershipConflict(ConflictCause.Owned, owningRepository);
         }
 
         if (!origins.TryGetValue(cluster, out var origin))
@@ -31,19 +29,19 @@ internal sealed class ClusterOwners(
             return null;
         }
 
-        return scopes.Find(origin, cluster) switch
+        if (scopes.Find(origin, cluster) is not { } owner)
         {
-            null => new OwnershipConflict(ConflictCause.UnknownOrigin, origin.Repository),
-            var owner when owner.Name == repository || reports.IsFullyListed(owner.Name) => null,
-            var owner => new OwnershipConflict(ConflictCause.Owned, owner.Name),
-        };
+            return new OwnershipConflict(ConflictCause.UnknownOrigin, origin.Repository);
+        }
+
+        var mayOwn = owner.Name == repository || reports.IsFullyListed(owner.Name);
+        return mayOwn ? null : new OwnershipConflict(ConflictCause.Owned, owner.Name);
     }
 
     /// <summary>Returns true if the cluster has no objects in Kubernetes and no repository manages it.</summary>
-    public bool IsNew(ClusterKey cluster) => !managers.ContainsKey(cluster) && !origins.ContainsKey(cluster);
+    public bool IsNew(ClusterKey cluster) => !repositoryByCluster.ContainsKey(cluster) && !origins.ContainsKey(cluster);
 
     /// <summary>Returns the clusters that the repository is not allowed to define, each with the reason and the fix.</summary>
-    /// <param name="repository">The name of the repository.</param>
     public IReadOnlyDictionary<ClusterKey, string> FindOwnedByOthers(IEnumerable<ClusterKey> clusters, string repository) =>
         clusters
             .Select(cluster => (Cluster: cluster, Reason: FindOwnershipConflict(cluster, repository)))
@@ -55,14 +53,16 @@ internal sealed class ClusterOwners(
     /// the current repository URL and a file in the folder that is configured for this repository. If a Kustomization or an Argo CD
     /// Application includes the manifest, the annotations must name the file of that Kustomization or Application.
     /// </summary>
-    /// <param name="repository">The name of the repository.</param>
-    public bool HasOutdatedOrigin(ClusterDocument document, string repository, string url) =>
-        origins.TryGetValue(document.Key, out var origin)
-        && (
-            origin.Repository != url
-            || scopes.Find(origin)?.Name != repository
-            || (document.Origin is not null && origin.Path != document.Entry.Path)
-        );
+    public bool HasOutdatedOrigin(ClusterDocument document, string repository, string url)
+    {
+        if (!origins.TryGetValue(document.Key, out var origin))
+        {
+            return false;
+        }
+
+        var hasEntryMoved = document.Origin is not null && origin.Path != document.Entry.Path;
+        return origin.Repository != url || scopes.Find(origin)?.Name != repository || hasEntryMoved;
+    }
 
     public static string DescribeOwner(ClusterKey cluster, string owner) =>
         $"{cluster} belongs to repository '{owner}'. To transfer the cluster, remove its manifest from '{owner}'. "

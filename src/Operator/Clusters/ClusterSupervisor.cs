@@ -9,7 +9,6 @@ namespace GitOpsOperator.Operator.Clusters;
 /// Runs a separate reconcile loop for each managed cluster, so that a stuck or failing cluster does not delay other clusters. The reports
 /// from these loops are stored in the operator's state.
 /// </summary>
-/// <param name="scopes">The URL and folder of each configured repository.</param>
 /// <param name="shard">This operator's shard. The supervisor ignores the clusters of other shards.</param>
 /// <param name="notify">Receives an event when the operator stops managing a cluster that is still running.</param>
 internal sealed class ClusterSupervisor(
@@ -37,8 +36,6 @@ internal sealed class ClusterSupervisor(
         }
     }
 
-    /// <summary>Sets a manifest as the desired state of its cluster.</summary>
-    /// <param name="repository">The name of the repository that contains the manifest.</param>
     /// <param name="origin">
     /// The repository URL and file path to record on the cluster's objects. Null if the recorded values are already correct.
     /// </param>
@@ -126,7 +123,6 @@ internal sealed class ClusterSupervisor(
         }
     }
 
-    /// <summary>Returns whether accepting the manifest would change the desired state of an existing cluster.</summary>
     public bool IsChange(ClusterDocument document)
     {
         lock (_lock)
@@ -144,18 +140,13 @@ internal sealed class ClusterSupervisor(
     /// Keeps a cluster at its last accepted spec because the cluster's manifest in Git cannot be used. The call has no effect for a
     /// monitor, rule or other selected resource. Errors in those resources are reported on the clusters that select them.
     /// </summary>
-    /// <param name="repository">The name of the repository.</param>
     /// <param name="source">The manifest's repository and commit, and the reason why the manifest cannot be used.</param>
     public void KeepAccepted(ClusterKey cluster, string repository, DocumentSource source)
     {
         lock (_lock)
         {
-            if (
-                !_isDisposed
-                && shard.Contains(cluster)
-                && _domains.ContainsKey(cluster.Domain)
-                && TryManage(cluster, repository) is { } managed
-            )
+            var canManage = !_isDisposed && shard.Contains(cluster) && _domains.ContainsKey(cluster.Domain);
+            if (canManage && TryManage(cluster, repository) is { } managed)
             {
                 managed.HasDesiredState = managed.Control.KeepAccepted(source);
                 if (managed is { HasDesiredState: true, Control.IsCurrent: false })

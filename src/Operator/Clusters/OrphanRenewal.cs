@@ -41,10 +41,11 @@ internal sealed partial class OrphanRenewal(
 
             foreach (var orphan in orphans)
             {
-                if (!lastChecks.TryGetValue(orphan, out var checkedAt) || time.GetElapsedTime(checkedAt) >= CheckInterval)
+                var isDue = !lastChecks.TryGetValue(orphan, out var checkedAt) || time.GetElapsedTime(checkedAt) >= CheckInterval;
+                if (isDue)
                 {
                     lastChecks[orphan] = time.GetTimestamp();
-                    await RenewAsync(orphan, cancellationToken);
+                    await RenewCertificatesAsync(orphan, cancellationToken);
                 }
             }
 
@@ -52,7 +53,7 @@ internal sealed partial class OrphanRenewal(
         }
     }
 
-    private async Task RenewAsync(Orphan orphan, CancellationToken cancellationToken)
+    private async Task RenewCertificatesAsync(Orphan orphan, CancellationToken cancellationToken)
     {
         var domain = domains.First(domain => domain.Domain == orphan.Cluster.Domain);
         try

@@ -1,9 +1,7 @@
 namespace GitOpsOperator.Operator.Clusters;
 
 /// <summary>Identifies the repository and folder that one entry in the configuration tracks.</summary>
-/// <param name="Name">The name of the entry in the configuration.</param>
 /// <param name="Path">The folder, relative to the repository's root. Empty for the whole repository.</param>
-/// <param name="FormerUrls">The previous URLs of the repository.</param>
 internal sealed record RepositoryScope(string Name, string Url, string Path, ImmutableArray<string> FormerUrls)
 {
     /// <summary>

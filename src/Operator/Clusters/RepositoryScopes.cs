@@ -4,10 +4,6 @@ using GitOpsOperator.Sync.Git;
 
 namespace GitOpsOperator.Operator.Clusters;
 
-/// <summary>
-/// Finds the repository that owns a running cluster. The candidates are the entries under <c>repositories</c> in the operator's
-/// configuration.
-/// </summary>
 internal sealed class RepositoryScopes(params IEnumerable<RepositoryScope> scopes)
 {
     private readonly ImmutableArray<RepositoryScope> _scopes = [.. scopes];

@@ -35,12 +35,13 @@ public readonly record struct Shard(int Index, int Of)
     /// Lists the operator's shards, based on the shard count in the shared Lease's holder identity. Returns only <c>Unsharded</c> if the
     /// holder is a replica of an unsharded operator.
     /// </summary>
-    /// <param name="holder">The Lease's <c>holderIdentity</c>.</param>
-    public static IEnumerable<Shard> ListFromHolder(string? holder) =>
-        holder?.EndsWith(HolderSuffix, StringComparison.Ordinal) == true
-        && int.TryParse(holder[..^HolderSuffix.Length], NumberStyles.None, CultureInfo.InvariantCulture, out var count)
+    public static IEnumerable<Shard> ListFromHolder(string? holder)
+    {
+        var countText = holder?.EndsWith(HolderSuffix, StringComparison.Ordinal) == true ? holder[..^HolderSuffix.Length] : null;
+        return int.TryParse(countText, NumberStyles.None, CultureInfo.InvariantCulture, out var count)
             ? Enumerable.Range(0, count).Select(index => new Shard(index, count))
             : [Unsharded];
+    }
 
     /// <summary>Returns this shard's ID, such as <c>default-shard-1</c>. Without sharding, returns the operator ID.</summary>
     public string GetInstanceName(string operatorId) =>
@@ -59,7 +60,11 @@ public readonly record struct Shard(int Index, int Of)
         {
             var text = string.Create(CultureInfo.InvariantCulture, $"{index} {cluster}");
             var hash = BinaryPrimitives.ReadUInt64BigEndian(SHA256.HashData(Encoding.UTF8.GetBytes(text)));
-            (maxHash, owner) = hash > maxHash ? (hash, index) : (maxHash, owner);
+            if (hash > maxHash)
+            {
+                maxHash = hash;
+                owner = index;
+            }
         }
 
         return owner == Index;

@@ -43,7 +43,6 @@ internal static class CommandBuilder
         return option;
     }
 
-    /// <summary>Rejects a combination of arguments and options.</summary>
     /// <param name="isInvalid">Receives a function that returns whether the user set an argument or option.</param>
     public static void Reject(this Command command, Func<Func<Symbol, bool>, bool> isInvalid, string error) =>
         command.Validators.Add(result =>

@@ -6,7 +6,6 @@ namespace GitOpsOperator.Operator.Commands;
 
 internal static class CommonOptions
 {
-    /// <summary>Adds <c>--output</c>. Every command that has this option supports the formats <c>text</c> and <c>json</c>.</summary>
     public static Option<string> AddOutput(this Command command, params string[] moreFormats)
     {
         string[] formats = ["text", "json", .. moreFormats];
@@ -16,7 +15,6 @@ internal static class CommonOptions
         return option.WithDefault(() => "text");
     }
 
-    /// <summary>Adds <c>--color</c> and makes the command's terminal use it.</summary>
     public static void AddColor(this OperatorCommand command)
     {
         const string Help = "When to use color: always, never or auto. With auto, terminal output is colored unless NO_COLOR is set";
@@ -32,7 +30,6 @@ internal static class CommonOptions
     /// Returns whether <c>--color auto</c> enables colors. The terminal must support colors, and the <c>NO_COLOR</c> variable must be empty
     /// or unset (https://no-color.org).
     /// </summary>
-    /// <param name="getVariable">Returns the value of an environment variable.</param>
     public static bool ShouldUseColors(bool isTerminal, Func<string, string?> getVariable) =>
         isTerminal && string.IsNullOrEmpty(getVariable("NO_COLOR")) && getVariable("TERM") != "dumb";
 
@@ -53,7 +50,6 @@ internal static class CommonOptions
     public static Option<TimeSpan> AddQueryTimeout(this Command command) =>
         command.AddTimeout(KubernetesAccess.Timeout, "How long to wait for a response");
 
-    /// <summary>Adds <c>--timeout</c>, which accepts a number of seconds or a duration.</summary>
     public static Option<TimeSpan> AddTimeout(this Command command, TimeSpan defaultTimeout, string description)
     {
         var option = command.AddOption<TimeSpan>("--timeout", $"{description}, in seconds or as a duration such as 90s or 15m");

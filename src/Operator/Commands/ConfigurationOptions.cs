@@ -35,7 +35,6 @@ internal sealed class ConfigurationOptions(Command command, ModuleFactory module
     public OperatorConfiguration ReadIfExists(ParseResult parsed, bool isOutside) =>
         HasFile(parsed) ? Read(parsed, isOutside) : ReadWithFallback(parsed, "", []);
 
-    /// <summary>Reads an optional configuration file and uses fallback settings for the options that the file omits.</summary>
     /// <param name="settings">
     /// The fallback settings. See <see cref="ConfigurationReader.ReadWithFallback"/> for this parameter and for
     /// <paramref name="differingKeys"/>.
@@ -59,7 +58,6 @@ internal sealed class ConfigurationOptions(Command command, ModuleFactory module
 
     public bool IsSpecified(ParseResult parsed) => parsed.GetResult(_config) is { Implicit: false } || PathInEnvironment is not null;
 
-    /// <summary>Returns whether a configuration file is specified or exists at the default path.</summary>
     public bool HasFile(ParseResult parsed) => IsSpecified(parsed) || File.Exists(GetPath(parsed));
 
     public bool HasConfiguredSection(ParseResult parsed, string section) =>

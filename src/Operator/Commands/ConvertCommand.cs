@@ -58,8 +58,11 @@ internal static class ConvertCommand
         await using var input = isPiped ? Console.OpenStandardInput() : File.OpenRead(path);
         var content = new byte[MaxInput + 1];
         var length = await input.ReadAtLeastAsync(content, content.Length, throwOnEndOfStream: false, cancellationToken);
-        return length > MaxInput
-            ? throw new CommandException($"{name} is too large for a manifest file (more than {MaxInput} bytes)")
-            : new(name, "", content.AsMemory(0, length)) { IsExplicit = isPiped };
+        if (length > MaxInput)
+        {
+            throw new CommandException($"{name} is too large for a manifest file (more than {MaxInput} bytes)");
+        }
+
+        return new(name, "", content.AsMemory(0, length)) { IsExplicit = isPiped };
     }
 }

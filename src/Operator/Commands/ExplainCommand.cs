@@ -6,8 +6,6 @@ using GitOpsOperator.Reconcile.Preview;
 
 namespace GitOpsOperator.Operator.Commands;
 
-/// <summary>Implements <c>explain</c>, which shows why a cluster is in its current state.</summary>
-/// <param name="clusterName">The name of the cluster as the user specified it.</param>
 internal sealed class ExplainCommand(string clusterName, ParseResult parsed, Terminal terminal)
 {
     private ImmutableArray<Finding> _findings = [];
@@ -90,7 +88,7 @@ internal sealed class ExplainCommand(string clusterName, ParseResult parsed, Ter
                     + $"gitops-operator validate {folder.Path} to check the manifest"
             );
         var explanation = await explainer.ExplainAsync(manifest, parsed, cancellationToken);
-        if ((explainer as IOfflineAlertRouter)?.ReadRoutes(manifest, parsed) is not { } routes)
+        if (explainer is not IOfflineAlertRouter router || router.ReadRoutes(manifest, parsed) is not { } routes)
         {
             return (explanation.Text, explanation.IsUsable);
         }
@@ -100,19 +98,13 @@ internal sealed class ExplainCommand(string clusterName, ParseResult parsed, Ter
             let source = FindExplainer(document) as IOfflineAlertSource
             where source is not null
             select (document.Key, source.ReadRules(document));
-        return (
-            $"{explanation.Text}\n\n{await OfflineRouting.DescribeAsync(manifest.Key, routes, sources, cancellationToken)}",
-            explanation.IsUsable
-        );
+        var routing = await OfflineRouting.DescribeAsync(manifest.Key, routes, sources, cancellationToken);
+        return ($"{explanation.Text}\n\n{routing}", explanation.IsUsable);
 
         IDocumentExplainer? FindExplainer(ClusterDocument document) =>
             modules.First(module => module.Kinds.Any(kind => kind.Domain == document.Key.Domain)).Explainer;
     }
 
-    /// <summary>
-    /// Queries the running operator for an explanation of the cluster's state. If the operator has no explanation and a configuration file
-    /// specifies where to find the manifests, observes the cluster directly.
-    /// </summary>
     private async Task<string> ExplainClusterAsync(PlanningOptions options, TerminalColors colors, CancellationToken cancellationToken)
     {
         var selection = ClusterSelection.Parse(clusterName, @namespace: null);
@@ -135,11 +127,12 @@ internal sealed class ExplainCommand(string clusterName, ParseResult parsed, Ter
         await using var session = await LiveClusterSession.BeginAsync(configuration, terminal, cancellationToken);
         var revision = await session.ReadRepositoriesAsync(cancellationToken);
         ReportFindings(revision.Findings);
-        return revision.Documents.FirstOrDefault(entry => entry.Cluster == cluster) is var (document, source)
-            ? await session.Domains[cluster.Domain].ExplainAsync(document, source, cancellationToken)
-            : throw new CommandException(
+        var manifest =
+            revision.Documents.FirstOrDefault(entry => entry.Cluster == cluster)
+            ?? throw new CommandException(
                 $"Cannot find a manifest for {clusterName} in the configured repositories. Use a name such as etcd/orders"
             );
+        return await session.Domains[cluster.Domain].ExplainAsync(manifest.Document, manifest.Source, cancellationToken);
     }
 
     /// <summary>Prints the findings immediately, because an invalid manifest may be the reason why the cluster is not found.</summary>

@@ -20,17 +20,21 @@ internal static class IgnoredManifests
         where !module.IsEnabled
         let reason = $"{module.Options?.Section}.enabled is false or missing in the configuration. "
             + "This warning may not apply if a Kustomize component adds the missing setting during installation"
-        from warning in Find(files, module.Kinds, DisabledRule, reason)
+        from warning in WarnAboutManifests(files, module.Kinds, DisabledRule, reason)
         select warning;
 
-    /// <param name="files">The files that are outside the folders that the operator reads.</param>
     public static IEnumerable<Finding> FindOutside(
         ImmutableArray<SourceFile> files,
         IEnumerable<DocumentKind> kinds,
         FolderLocation location
-    ) => Find(files, kinds, OutsideRule, $"only {location.TrackedFolders} is read from this repository");
+    ) => WarnAboutManifests(files, kinds, OutsideRule, $"only {location.TrackedFolders} is read from this repository");
 
-    private static IEnumerable<Finding> Find(ImmutableArray<SourceFile> files, IEnumerable<DocumentKind> kinds, Rule rule, string reason)
+    private static IEnumerable<Finding> WarnAboutManifests(
+        ImmutableArray<SourceFile> files,
+        IEnumerable<DocumentKind> kinds,
+        Rule rule,
+        string reason
+    )
     {
         var state = new DocumentReader(kinds).Read(files);
         var message = $"the operator ignores this manifest, because {reason}";

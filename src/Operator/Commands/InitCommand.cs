@@ -7,7 +7,6 @@ using GitOpsOperator.Reconcile.Modules;
 
 namespace GitOpsOperator.Operator.Commands;
 
-/// <summary>Implements <c>init</c> and <c>schema</c>, which print a starter manifest and its JSON Schema.</summary>
 internal static partial class InitCommand
 {
     public static Command Create(ModuleFactory modules)

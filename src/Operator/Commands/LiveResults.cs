@@ -41,7 +41,7 @@ internal sealed class LiveResults(LiveClusterSession session, CommandResult resu
         CancellationToken cancellationToken
     )
     {
-        var byCluster = reports.DistinctBy(report => report.Cluster).ToDictionary(report => report.Cluster);
+        var reportsByCluster = reports.DistinctBy(report => report.Cluster).ToDictionary(report => report.Cluster);
         var entries = documents.OrderBy(entry => entry.Cluster).ToList();
         var definedClusters = entries.Select(entry => entry.Cluster).ToHashSet();
         foreach (var (document, source) in entries)
@@ -71,22 +71,16 @@ internal sealed class LiveResults(LiveClusterSession session, CommandResult resu
             if (RenamedClusters.FindReplacedCluster(document, definedClusters, origins.ToDictionary()) is { } former)
             {
                 source = source with { Note = RenamedClusters.DescribeRename(document.Key, former) };
-                if (source.IsDraft && byCluster.GetValueOrDefault(former)?.Phase != ClusterPhase.Orphaned)
+                if (source.IsDraft && reportsByCluster.GetValueOrDefault(former)?.Phase != ClusterPhase.Orphaned)
                 {
                     result.AddUnmanaged(former);
                 }
             }
 
+            var report = reportsByCluster.GetValueOrDefault(document.Key);
             IEnumerable<PlanView> plans = loss is { } simulatedLoss
                 ? await domain.PlanAfterLossAsync(simulatedLoss, document, source, cancellationToken)
-                :
-                [
-                    WithBlocker(
-                        await domain.PlanAsync(document, source, cancellationToken),
-                        source,
-                        byCluster.GetValueOrDefault(document.Key)
-                    ),
-                ];
+                : [WithBlocker(await domain.PlanAsync(document, source, cancellationToken), source, report)];
             foreach (var plan in plans)
             {
                 result.Add(source.IsDraft ? WithLocalPath(plan, document, source) : plan);

@@ -18,7 +18,6 @@ internal sealed class PlanningOptions(Command command, ModuleFactory modules)
     private readonly ConfigurationOptions _configuration = new(command, modules);
     private readonly OperatorConnectionOptions _operator = new(command);
 
-    /// <summary>Returns whether a configuration file is specified or exists at the operator's default path.</summary>
     public bool HasFile(ParseResult parsed) => _configuration.HasFile(parsed);
 
     /// <summary>
@@ -95,22 +94,20 @@ internal sealed class PlanningOptions(Command command, ModuleFactory modules)
         await new LiveResults(session, result, loss).AddRepositoriesAsync(shards, cancellationToken);
     }
 
-    /// <summary>
-    /// Reads the settings for planning. Prints a warning to standard error if the configuration file differs from the running operator's
-    /// settings. Also prints a warning if the command must assume values for missing settings.
-    /// </summary>
     public async Task<OperatorConfiguration> ReadAsync(ParseResult parsed, OperatorShards shards, CancellationToken cancellationToken)
     {
         // Validate the operator's name first. Otherwise, an invalid name would look like an unresponsive operator, and the command would
         // continue with assumed settings.
-        var (id, name) = (shards.SharedClient.Id, shards.SharedClient.Name);
+        var id = shards.SharedClient.Id;
+        var name = shards.SharedClient.Name;
         var terminal = new Terminal(parsed.InvocationConfiguration);
         string? settings = null;
         var reason = $"Cannot read the settings of operator {name}, because the operator is older than this CLI";
         try
         {
             // All shards have the same settings.
-            settings = await (await shards.ListShardsAsync(cancellationToken))[0].ReadSettingsAsync(cancellationToken);
+            var shardClients = await shards.ListShardsAsync(cancellationToken);
+            settings = await shardClients[0].ReadSettingsAsync(cancellationToken);
         }
         catch (CommandException exception)
         {

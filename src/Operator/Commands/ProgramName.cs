@@ -22,9 +22,6 @@ internal static partial class ProgramName
             ? Plugin
             : Default;
 
-    /// <summary>
-    /// Replaces the program's default name in the text with the command that the user must type, such as the kubectl plugin's name.
-    /// </summary>
     public static string ReplaceIn(string text, string name) => name == Default ? text : Command().Replace(text, name);
 
     private static IEnumerable<string?> ReadInvokedPath() =>

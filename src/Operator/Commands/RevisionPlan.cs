@@ -20,7 +20,6 @@ namespace GitOpsOperator.Operator.Commands;
 /// Implements <c>plan --revision</c>, which shows the effect of merging a branch. The output matches the operator's comment on a pull
 /// request.
 /// </summary>
-/// <param name="repository">The value of <c>--repository</c>.</param>
 internal sealed class RevisionPlan(OperatorConfiguration configuration, string? repository, CommandResult result)
 {
     /// <summary>The rollout derives failures and skipped resources from cluster reports, which only the running operator has.</summary>
@@ -44,7 +43,9 @@ internal sealed class RevisionPlan(OperatorConfiguration configuration, string? 
         var (head, error) = await mirror.FetchProposalAsync(revision, "revision", cancellationToken);
         var proposed = head ?? throw new IOException(error!.Message);
         await using var session = isLive ? await LiveClusterSession.BeginAsync(configuration, terminal, cancellationToken) : null;
-        var (clusters, rollout) = session is null ? (new NoClusters(), null) : await ObserveAsync(session, mirror, cancellationToken);
+        var (clusters, rollout) = session is null
+            ? (new NoClusters(), null)
+            : await PrepareLiveReviewAsync(session, mirror, cancellationToken);
 
         using var loggers = OperatorLogging.Create(LogLevel.Warning);
         var proposals = new Proposals(mirror, configuration.GetKinds(_repository), configuration.GetPolicy(_repository));
@@ -67,50 +68,52 @@ internal sealed class RevisionPlan(OperatorConfiguration configuration, string? 
 
         var hasWaves = isLive && !_repository.RolloutWaves.IsEmpty && !review.Clusters.IsEmpty;
         result.Add(hasWaves ? review with { NotChecked = review.NotChecked.Add(UnknownHolds) } : review);
-        result.Findings.AddRange(FindIgnored(mirror, proposal));
+        result.Findings.AddRange(WarnAboutIgnoredManifests(mirror, proposal));
     }
 
-    /// <summary>Returns the repository that <c>--repository</c> names. Without that flag, returns the only configured repository.</summary>
-    public static RepositoryConfiguration SelectRepository(OperatorConfiguration configuration, string? name) =>
-        (name, configuration.Repositories) switch
+    public static RepositoryConfiguration SelectRepository(OperatorConfiguration configuration, string? name)
+    {
+        var repositories = configuration.Repositories;
+        if (name is null && repositories.Count != 1)
         {
-            (null, [var onlyRepository]) => onlyRepository,
-            (null, var repositories) => throw new ConfigurationException([
+            throw new ConfigurationException([
                 $"--revision requires a single repository, but {repositories.Count} are configured. Select a repository with --repository",
-            ]),
-            (_, var repositories) => repositories.FirstOrDefault(repository => repository.Name == name)
-                ?? throw new ConfigurationException([
-                    $"--repository: unknown repository {name}. Configured repositories: "
-                        + string.Join(", ", repositories.Select(repository => repository.Name)),
-                ]),
-        };
+            ]);
+        }
+
+        return repositories.FirstOrDefault(repository => name is null || repository.Name == name)
+            ?? throw new ConfigurationException([
+                $"--repository: unknown repository {name}. Configured repositories: "
+                    + string.Join(", ", repositories.Select(repository => repository.Name)),
+            ]);
+    }
 
     /// <summary>Selects the render mode as the operator would, and returns the live state of the clusters and of the rollout.</summary>
-    private async Task<(ILiveClusters, LiveRollout?)> ObserveAsync(
+    private async Task<(ILiveClusters, LiveRollout?)> PrepareLiveReviewAsync(
         LiveClusterSession session,
         GitMirror mirror,
         CancellationToken cancellationToken
     )
     {
-        var (services, name) = (session.Services.GetRequiredService<RepositoryServiceScopes>()[_repository.Name], _repository.Name);
+        var name = _repository.Name;
+        var services = session.Services.GetRequiredService<RepositoryServiceScopes>()[name];
         var supervisor = services.GetRequiredService<ClusterSupervisor>();
         await services.Create<RenderChoice>(mirror).SelectModeAsync(mirror.Revision!, cancellationToken);
         var clusters = new LiveClusters(session.Domains.Values, supervisor, services.GetRequiredService<OperatorState>(), name);
         return (clusters, new(services.GetRequiredService<RepositoryRollout>().CreateInputAsync, supervisor.IsChange));
     }
 
-    /// <summary>
-    /// Returns warnings for changed manifests that the operator ignores because their workload type, such as Prometheus, is disabled.
-    /// </summary>
-    private ImmutableArray<Finding> FindIgnored(GitMirror mirror, Proposal proposal)
+    private ImmutableArray<Finding> WarnAboutIgnoredManifests(GitMirror mirror, Proposal proposal)
     {
         if (mirror.ReadFiles(proposal.Head) is not RevisionFiles.Read head)
         {
             return [];
         }
 
-        var before = (mirror.ReadFiles(proposal.Target) as RevisionFiles.Read)?.Files.Select(file => (file.Path, file.BlobId)).ToHashSet();
-        var changedFiles = head.Files.Where(file => before?.Contains((file.Path, file.BlobId)) != true);
+        var targetFiles = (mirror.ReadFiles(proposal.Target) as RevisionFiles.Read)
+            ?.Files.Select(file => (file.Path, file.BlobId))
+            .ToHashSet();
+        var changedFiles = head.Files.Where(file => targetFiles?.Contains((file.Path, file.BlobId)) != true);
         return [.. IgnoredManifests.FindDisabled([.. changedFiles], configuration.Modules)];
     }
 

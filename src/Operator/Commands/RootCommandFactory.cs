@@ -11,7 +11,6 @@ namespace GitOpsOperator.Operator.Commands;
 
 internal static class RootCommandFactory
 {
-    /// <summary>Creates the root command with the built-in commands and the commands that are specific to each workload type.</summary>
     public static RootCommand Create(ModuleFactory modules)
     {
         var root = CreateBuiltIn(modules);

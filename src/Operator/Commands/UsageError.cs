@@ -13,7 +13,8 @@ internal static partial class UsageError
     {
         var command = parsed.CommandResult.Command;
         var unknownToken = FindUnknownOption(parsed) ?? (parsed.UnmatchedTokens is [var first, ..] ? first : null);
-        if (parsed.Action is not ParseErrorAction && (unknownToken is null || parsed.Action != command.Action))
+        var wouldRunWithUnknownToken = unknownToken is not null && parsed.Action == command.Action;
+        if (parsed.Action is not ParseErrorAction && !wouldRunWithUnknownToken)
         {
             return null;
         }

@@ -5,10 +5,6 @@ using GitOpsOperator.Reconcile.Modules;
 
 namespace GitOpsOperator.Operator.Commands;
 
-/// <summary>
-/// Implements <c>validate PATH</c>, which prints all errors and warnings for the manifests in a folder or file. It does not need a
-/// Kubernetes cluster.
-/// </summary>
 internal static class ValidateCommand
 {
     public static Command Create(ModuleFactory factory)
@@ -91,7 +87,9 @@ internal static class ValidateCommand
         CancellationToken cancellationToken
     )
     {
-        var (path, config, repository) = (request.Folder.Path, request.ConfigFile, request.Repository);
+        var path = request.Folder.Path;
+        var config = request.ConfigFile;
+        var repository = request.Repository;
         var configuration = ReadConfiguration(config, repository, factory);
         var modules = configuration.Modules;
         var kinds = ListValidatedKinds(configuration);
@@ -148,9 +146,12 @@ internal static class ValidateCommand
             throw new CommandException($"cannot validate {path}: {cause}");
         }
 
-        return manifests.Files.IsEmpty && !pathWarnings.IsEmpty
-            ? throw new CommandException($"cannot validate {path}: the path is outside the folders that the operator reads")
-            : Verdicts.Combine(findings.Select(Verdicts.From));
+        if (manifests.Files.IsEmpty && !pathWarnings.IsEmpty)
+        {
+            throw new CommandException($"cannot validate {path}: the path is outside the folders that the operator reads");
+        }
+
+        return Verdicts.Combine(findings.Select(Verdicts.From));
     }
 
     private static OperatorConfiguration ReadConfiguration(string? config, string? repository, ModuleFactory factory)

@@ -98,14 +98,10 @@ public sealed class AllowConfiguration
             yield return $"{path}.importFrom: '{server}' must not contain '/'. Use HOST or HOST:PORT, such as old-client.shop.svc:2379";
         }
 
-        foreach (
-            var kind in (Kinds ?? []).Where(kind =>
-                !kind.Contains('*', StringComparison.Ordinal) && !kinds.Any(knownKind => knownKind.Name == kind)
-            )
-        )
+        var validKinds = kinds.Select(kind => kind.Name).Distinct().ToList();
+        foreach (var kind in (Kinds ?? []).Where(kind => !kind.Contains('*', StringComparison.Ordinal) && !validKinds.Contains(kind)))
         {
-            yield return $"{path}.kinds: unknown kind '{kind}'. Valid kinds: "
-                + string.Join(", ", kinds.Select(knownKind => knownKind.Name).Distinct());
+            yield return $"{path}.kinds: unknown kind '{kind}'. Valid kinds: " + string.Join(", ", validKinds);
         }
 
         foreach (var privilege in (Privileges ?? []).Where(name => name != "*" && !PodPrivileges.Names.ContainsKey(name)))

@@ -31,7 +31,8 @@ internal sealed class ConfigurationBinder
     /// <exception cref="ConfigurationException">A value has the wrong type. The exception lists all errors.</exception>
     public static OperatorConfiguration Bind(YamlNode? root, ModuleFactory modules, bool isStrict)
     {
-        var (binder, configuration) = (new ConfigurationBinder(isStrict), new OperatorConfiguration(modules()));
+        var binder = new ConfigurationBinder(isStrict);
+        var configuration = new OperatorConfiguration(modules());
         binder.BindSection(root, configuration, "");
         return binder._errors.Count == 0 ? configuration : throw new ConfigurationException(binder._errors);
     }

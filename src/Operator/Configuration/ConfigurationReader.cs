@@ -71,7 +71,6 @@ public static class ConfigurationReader
         return configuration;
     }
 
-    /// <summary>Applies environment variables and flags, and then validates the resulting configuration.</summary>
     private static OperatorConfiguration OverrideAndValidate(
         OperatorConfiguration configuration,
         string path,
@@ -92,7 +91,6 @@ public static class ConfigurationReader
         return errors.Count == 0 ? configuration : throw new ConfigurationException(errors);
     }
 
-    /// <summary>Applies the environment variables to a configuration.</summary>
     internal static void ApplyEnvironment(OperatorConfiguration configuration, Func<string, string?> environment)
     {
         configuration.OperatorId = ReadVariable("GITOPS_OPERATOR_ID") ?? configuration.OperatorId;

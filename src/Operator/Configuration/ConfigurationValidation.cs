@@ -18,7 +18,19 @@ internal static partial class ConfigurationValidation
     /// </summary>
     private static readonly TimeSpan MinStaleness = TimeSpan.FromSeconds(3);
 
-    public static IEnumerable<string> Validate(OperatorConfiguration configuration)
+    public static IEnumerable<string> Validate(OperatorConfiguration configuration) =>
+        ValidateIdAndWorkloads(configuration)
+            .Concat(configuration.AlertPreview.Validate())
+            .Concat(ValidateRepositoryList(configuration))
+            .Concat(ValidateNamespaces(configuration))
+            .Concat(ValidateRepositoryEntries(configuration))
+            .Concat(ValidateHttp(configuration))
+            .Concat(ValidateLimits(configuration))
+            .Concat(configuration.Shard.Validate(configuration))
+            .Concat(Validate(configuration.Timing))
+            .Concat(Validate(configuration.LeaderElection));
+
+    private static IEnumerable<string> ValidateIdAndWorkloads(OperatorConfiguration configuration)
     {
         if (!IsValidName(configuration.OperatorId))
         {
@@ -32,12 +44,10 @@ internal static partial class ConfigurationValidation
                 yield return $"{domain.Section}.{error}";
             }
         }
+    }
 
-        foreach (var error in configuration.AlertPreview.Validate())
-        {
-            yield return error;
-        }
-
+    private static IEnumerable<string> ValidateRepositoryList(OperatorConfiguration configuration)
+    {
         if (configuration.Repositories.Count == 0)
         {
             yield return "repositories: no repository is configured. Add at least one repository with 'name' and 'url'";
@@ -48,18 +58,20 @@ internal static partial class ConfigurationValidation
             yield return $"repositories: the name '{name.Key}' is used {name.Count()} times. Repository names must be unique";
         }
 
-        foreach (
-            var entries in configuration
-                .Repositories.Where(repository => repository.WriteBack)
-                .GroupBy(repository => (RepositoryUrl.GetIdentity(repository.Url), configuration.GetStatusId(repository)))
-                .Where(group => group.Count() > 1)
-        )
+        var branchConflicts = configuration
+            .Repositories.Where(repository => repository.WriteBack)
+            .GroupBy(repository => (RepositoryUrl.GetIdentity(repository.Url), StatusId: configuration.GetStatusId(repository)))
+            .Where(group => group.Count() > 1);
+        foreach (var entries in branchConflicts)
         {
             yield return $"repositories: {string.Join(" and ", entries.Select(repository => $"'{repository.Name}'"))} refer to the same "
-                + $"Git repository and would write to the same branch, {StatusBranch.Prefix}{entries.Key.Item2}. "
+                + $"Git repository and would write to the same branch, {StatusBranch.Prefix}{entries.Key.StatusId}. "
                 + $"Set a different statusBranch for each entry, such as {StatusBranch.Prefix}{entries.Last().Name}";
         }
+    }
 
+    private static IEnumerable<string> ValidateNamespaces(OperatorConfiguration configuration)
+    {
         foreach (var name in configuration.Namespaces.Where(name => !IsValidName(name ?? "")))
         {
             yield return $"namespaces: invalid namespace name '{name}'. Use at most 63 lowercase letters, digits or hyphens";
@@ -69,39 +81,40 @@ internal static partial class ConfigurationValidation
         {
             yield return $"namespaces: '{name.Key}' is listed {name.Count()} times";
         }
+    }
 
-        foreach (
-            var error in configuration.Repositories.SelectMany(
-                (repository, index) =>
-                    RepositoryValidation
-                        .Validate(repository, $"repositories[{index}]", configuration.Modules)
-                        .Concat(repository.Webhook?.Validate($"repositories[{index}].webhook", configuration.Http) ?? [])
-            )
-        )
+    private static IEnumerable<string> ValidateRepositoryEntries(OperatorConfiguration configuration)
+    {
+        var errors = configuration.Repositories.SelectMany(
+            (repository, index) =>
+                RepositoryValidation
+                    .Validate(repository, $"repositories[{index}]", configuration.Modules)
+                    .Concat(repository.Webhook?.Validate($"repositories[{index}].webhook", configuration.Http) ?? [])
+        );
+        foreach (var error in errors)
         {
             yield return error;
         }
 
-        foreach (
-            var repository in configuration.Repositories.Where(repository =>
-                repository.WriteBack && repository.Ref.EndsWith($"gitops-status/{configuration.OperatorId}", StringComparison.Ordinal)
-            )
-        )
+        var statusBranchFollowers = configuration.Repositories.Where(repository =>
+            repository.WriteBack && repository.Ref.EndsWith($"gitops-status/{configuration.OperatorId}", StringComparison.Ordinal)
+        );
+        foreach (var repository in statusBranchFollowers)
         {
             yield return $"repositories: {repository.Name} tracks {repository.Ref}, which is the operator's status branch. "
                 + "Set ref to a different branch";
         }
+    }
 
+    private static IEnumerable<string> ValidateHttp(OperatorConfiguration configuration)
+    {
         if (configuration.Http.Listen.Length > 0 && configuration.Http.Endpoint is null)
         {
             yield return $"http.listen: invalid address '{configuration.Http.Listen}'. Specify an address and port, such as 127.0.0.1:8080 "
                 + "or *:8080";
         }
 
-        if (
-            configuration.Http.PageUrl is { Length: > 0 } page
-            && !(Uri.TryCreate(page, UriKind.Absolute, out var url) && url.Scheme is "https" or "http" && page == url.AbsoluteUri)
-        )
+        if (configuration.Http.PageUrl is { Length: > 0 } page && !IsFullHttpUrl(page))
         {
             yield return $"http.pageUrl: invalid URL '{page}'. Specify the full URL of the web UI, such as https://gitops.example.com/";
         }
@@ -118,12 +131,10 @@ internal static partial class ConfigurationValidation
                 + "Set http.listen to an address such as *:8080";
         }
 
-        foreach (
-            var error in configuration.Http.Viewers.SelectMany(
-                (viewer, index) =>
-                    viewer.Validate($"http.viewers[{index}]", configuration.Repositories.Select(repository => repository.Name))
-            )
-        )
+        var viewerErrors = configuration.Http.Viewers.SelectMany(
+            (viewer, index) => viewer.Validate($"http.viewers[{index}]", configuration.Repositories.Select(repository => repository.Name))
+        );
+        foreach (var error in viewerErrors)
         {
             yield return error;
         }
@@ -132,7 +143,10 @@ internal static partial class ConfigurationValidation
         {
             yield return $"http.address: invalid IP address '{address}'. Specify this replica's IP address, such as 10.0.0.7";
         }
+    }
 
+    private static IEnumerable<string> ValidateLimits(OperatorConfiguration configuration)
+    {
         if (configuration.Limits.ClustersDisruptedAtOnce < 1)
         {
             yield return $"limits.clustersDisruptedAtOnce: must be at least 1, but is {configuration.Limits.ClustersDisruptedAtOnce}. "
@@ -145,28 +159,13 @@ internal static partial class ConfigurationValidation
                 + "number of clusters, or 0 for no limit";
         }
 
-        foreach (
-            var (option, bytes) in new[]
-            {
-                ("diskBytes", configuration.Limits.DiskBytes),
-                ("memoryBytes", configuration.Limits.MemoryBytes),
-            }
-        )
+        var byteLimits = new[] { ("diskBytes", configuration.Limits.DiskBytes), ("memoryBytes", configuration.Limits.MemoryBytes) };
+        foreach (var (option, bytes) in byteLimits)
         {
             if (bytes is not (0 or (>= 1 << 20 and <= 1L << 60)))
             {
                 yield return $"limits.{option}: {bytes} is out of range. Specify at least 1048576 bytes, or 0 to use the pod's limit";
             }
-        }
-
-        foreach (var error in configuration.Shard.Validate(configuration))
-        {
-            yield return error;
-        }
-
-        foreach (var error in Validate(configuration.Timing).Concat(Validate(configuration.LeaderElection)))
-        {
-            yield return error;
         }
     }
 
@@ -209,6 +208,9 @@ internal static partial class ConfigurationValidation
 
     internal static IEnumerable<string> ValidateMinimum(string path, TimeSpan value, TimeSpan minimum) =>
         value >= minimum ? [] : [$"{path}: {value.TotalSeconds} s is too short. The minimum is {minimum.TotalSeconds} s"];
+
+    private static bool IsFullHttpUrl(string text) =>
+        Uri.TryCreate(text, UriKind.Absolute, out var url) && url.Scheme is "https" or "http" && text == url.AbsoluteUri;
 
     internal static bool IsValidName(string text) => NamePattern().IsMatch(text);
 

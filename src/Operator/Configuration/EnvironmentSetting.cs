@@ -8,6 +8,5 @@ internal static class EnvironmentSetting
 {
     public static string? Read(string name) => ToNullIfEmpty(Environment.GetEnvironmentVariable(name));
 
-    /// <summary>Returns the text, or null if it is empty.</summary>
     public static string? ToNullIfEmpty(string? text) => string.IsNullOrEmpty(text) ? null : text;
 }

@@ -106,11 +106,9 @@ public sealed class OperatorConfiguration
     /// <summary>The manifest kinds of the enabled workload types. The operator ignores other kinds.</summary>
     public ImmutableArray<DocumentKind> Kinds => [.. Modules.Where(module => module.IsEnabled).SelectMany(module => module.Kinds)];
 
-    /// <summary>Returns the manifest kinds that the operator reads from a repository.</summary>
     internal ImmutableArray<DocumentKind> GetKinds(RepositoryConfiguration repository) =>
         [.. Kinds, .. Operator.Modules.ListForeignKinds(Modules.Where(module => module.IsEnabled), repository.AlsoRead)];
 
-    /// <summary>Opens the local Git mirror of a repository, using the repository's configured folder and render mode.</summary>
     internal GitMirror OpenMirror(
         RepositoryConfiguration repository,
         string directory,
@@ -154,7 +152,6 @@ public sealed class OperatorConfiguration
     internal string GetStatusId(RepositoryConfiguration repository) =>
         repository.StatusBranch.Length > 0 ? repository.StatusBranch[(repository.StatusBranch.IndexOf('/') + 1)..] : InstanceId;
 
-    /// <summary>Returns the path of a repository's subdirectory in the state directory.</summary>
     internal string GetStateFolder(RepositoryConfiguration repository, string folder) =>
         Path.Combine(StateDirectory, "repositories", repository.Name, folder);
 }

@@ -13,13 +13,16 @@ public sealed class FilePlan
     {
         _context = context;
         var files = context.Files;
-        (Desired, var forRunningPods, Preferred, Fallback) = files.Variants;
-        Candidates = [.. new[] { Preferred, Desired, forRunningPods }.OfType<ServerFiles>().DistinctBy(variant => variant.Digest)];
+        var variants = files.Variants;
+        Desired = variants.Desired;
+        Preferred = variants.Preferred;
+        Fallback = variants.Fallback;
+        Candidates = [.. new[] { Preferred, Desired, variants.ForRunningPods }.OfType<ServerFiles>().DistinctBy(variant => variant.Digest)];
         IsRejected = Candidates.Any(WasRejected);
 
         var nextFiles = IsRejected ? Fallback : Preferred;
         var confirmed = context.Live.Confirmed;
-        ToPublish = nextFiles is null || WasRejected(nextFiles) || !files.CanStartWith(nextFiles) ? null : nextFiles;
+        ToPublish = nextFiles is not null && !WasRejected(nextFiles) && files.CanStartWith(nextFiles) ? nextFiles : null;
         ToRollBackTo = confirmed is not null && files.CanStartWith(confirmed) ? confirmed : null;
         ToLoad = new[] { ToPublish, confirmed }.OfType<ServerFiles>().FirstOrDefault(files.IsPublished);
     }
@@ -77,18 +80,21 @@ public sealed class FilePlan
     /// </summary>
     public bool CanLoad(ShardLive shard, ReplicaLive replica)
     {
-        if (ToLoad is not { } files || !files.FitsInto(replica.Layout ?? shard.Set?.Layout ?? _context.Desired.Layout))
+        if (ToLoad is not { } files)
         {
             return false;
         }
 
-        if (!_context.Processes.CanLoadSafely(replica, files))
+        var layout = replica.Layout ?? shard.Set?.Layout ?? _context.Desired.Layout;
+        if (!files.FitsInto(layout) || !_context.Processes.CanLoadSafely(replica, files))
         {
             return false;
         }
 
         var isOutdated = replica.TemplateHash != shard.Set?.TemplateHash || !_context.Pods.IsTemplateAsDesired(shard);
-        return replica.Refusal?.Digest != files.Digest || !(isOutdated || HasNoEarlierFiles);
+        return replica.Refusal?.Digest != files.Digest || MayRetry();
+
+        bool MayRetry() => !isOutdated && !HasNoEarlierFiles;
     }
 
     /// <summary>Returns true if a reload or restart of the replica would drop targets that no other replica scrapes yet.</summary>
@@ -102,9 +108,10 @@ public sealed class FilePlan
     public bool WasRejected(ServerFiles files) =>
         _context.Live.Rejected is { IsRetryDue: false } rejected
         && (rejected.Digest == files.Digest || rejected.FallbackDigest == files.Digest)
-        && (
-            rejected.TemplateHash is null
-            || _context.Pods.RetainedShards.Any(shard => shard.Set!.TemplateHash == rejected.TemplateHash)
-            || _context.Pods.ActiveShards.Any(shard => _context.Pods.GetTemplateHash(shard) == rejected.TemplateHash)
-        );
+        && MayUseTemplate(rejected.TemplateHash);
+
+    private bool MayUseTemplate(string? templateHash) =>
+        templateHash is null
+        || _context.Pods.RetainedShards.Any(shard => shard.Set!.TemplateHash == templateHash)
+        || _context.Pods.ActiveShards.Any(shard => _context.Pods.GetTemplateHash(shard) == templateHash);
 }

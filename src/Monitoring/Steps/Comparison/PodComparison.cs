@@ -1,6 +1,6 @@
-using GitOpsOperator.Reconcile.Rendering;
 using GitOpsOperator.Monitoring.Live;
 using GitOpsOperator.Monitoring.Rendering;
+using GitOpsOperator.Reconcile.Rendering;
 
 namespace GitOpsOperator.Monitoring.Steps;
 
@@ -76,11 +76,14 @@ public abstract class PodComparison(ServersDesired desired, ServersLive live, Se
     /// shard also gets no budget if a third-party budget selects its pods, because Kubernetes refuses to evict a pod that has two budgets.
     /// A shard that is waiting to be scaled down to one replica keeps its budget, because the scale-down may wait days for an approval.
     /// </summary>
-    public bool NeedsDisruptionBudget(ShardLive shard) =>
-        (desired.Replicas > 1 || (shard.DisruptionBudgetHash is not null && (shard.Set?.Replicas ?? shard.Replicas.Length) > 1))
-        && !desired.OnEachNode
-        && !desired.IsLeaving(shard)
-        && live is { ServesDisruptionBudgets: true, HasOtherBudget: false };
+    public bool NeedsDisruptionBudget(ShardLive shard)
+    {
+        var liveCount = shard.Set?.Replicas ?? shard.Replicas.Length;
+        var keepsBudget = shard.DisruptionBudgetHash is not null && liveCount > 1;
+        var isReplicated = desired.Replicas > 1 || keepsBudget;
+        var canHaveBudget = !desired.OnEachNode && live is { ServesDisruptionBudgets: true, HasOtherBudget: false };
+        return isReplicated && canHaveBudget && !desired.IsLeaving(shard);
+    }
 
     /// <summary>
     /// The pod template hash of the first shard. This hash represents all shards, because their templates differ only in the shard number.
@@ -141,13 +144,7 @@ public abstract class PodComparison(ServersDesired desired, ServersLive live, Se
     /// are ignored, unless the manifest sets the rollout policy to <c>Always</c>. The operator applies such differences with the next
     /// change to the manifest. Always returns true for a shard that is being removed.
     /// </summary>
-    public bool IsAsDesired(ShardLive shard) =>
-        desired.IsLeaving(shard)
-        || (
-            shard.Set is { } set
-            && set.Replicas == GetReplicaCount(shard)
-            && (IsUnchanged(set) || (set.Hash == GetSetHash(shard.Index) && set.TemplateHash == GetTemplateHash(shard.Index)))
-        );
+    public bool IsAsDesired(ShardLive shard) => desired.IsLeaving(shard) || HasDesiredSet(shard);
 
     /// <summary>
     /// Returns true if a shard's pod template matches the desired state. Differences that result only from an operator upgrade are treated
@@ -158,6 +155,12 @@ public abstract class PodComparison(ServersDesired desired, ServersLive live, Se
 
     /// <summary>Returns true if the operator used the current manifest when it last applied the StatefulSet or DaemonSet.</summary>
     protected virtual bool IsAppliedAsDesired(ShardSetLive set) => IsRolledOut;
+
+    private bool HasDesiredSet(ShardLive shard) =>
+        shard.Set is { } set && set.Replicas == GetReplicaCount(shard) && (IsUnchanged(set) || HasDesiredHashes(set, shard.Index));
+
+    private bool HasDesiredHashes(ShardSetLive set, int shard) =>
+        set.Hash == GetSetHash(shard) && set.TemplateHash == GetTemplateHash(shard);
 
     private bool IsUnchanged(ShardSetLive set) =>
         IsAppliedAsDesired(set) && !desired.RollsForRendering && set.Layout.Covers(desired.Layout);

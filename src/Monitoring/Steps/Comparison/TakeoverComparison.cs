@@ -44,7 +44,7 @@ public sealed class TakeoverComparison
         Lost =
         [
             .. runningItems
-                .SelectMany(items => FindMissing(items, desired))
+                .SelectMany(items => FindMissingItems(items, desired))
                 .DistinctBy(GetKey)
                 .OrderBy(item => item.Kind)
                 .ThenBy(item => item.Name, StringComparer.Ordinal)
@@ -127,13 +127,16 @@ public sealed class TakeoverComparison
     /// Pairs each running item with one desired item, and returns the rest. Group names are unique only within a PrometheusRule. A group
     /// therefore counts as moved to another PrometheusRule only if an unpaired group has the same name and all of its rules.
     /// </summary>
-    private static List<ConfiguredItem> FindMissing(ImmutableArray<ConfiguredItem> runningItems, ImmutableArray<ConfiguredItem> desired)
+    private static List<ConfiguredItem> FindMissingItems(
+        ImmutableArray<ConfiguredItem> runningItems,
+        ImmutableArray<ConfiguredItem> desired
+    )
     {
         var unpaired = desired.GroupBy(item => (item.Kind, item.Name)).ToDictionary(group => group.Key, group => group.ToList());
-        var unmatched = runningItems.Where(item => !TryPair(item, other => other.Source == item.Source)).ToList();
-        return unmatched.FindAll(item => !TryPair(item, other => item.Rules.All(other.Rules.Contains)));
+        var unmatched = runningItems.Where(item => !TryTakeMatch(item, other => other.Source == item.Source)).ToList();
+        return unmatched.FindAll(item => !TryTakeMatch(item, other => item.Rules.All(other.Rules.Contains)));
 
-        bool TryPair(ConfiguredItem item, Predicate<ConfiguredItem> matches) =>
+        bool TryTakeMatch(ConfiguredItem item, Predicate<ConfiguredItem> matches) =>
             unpaired.TryGetValue((item.Kind, item.Name), out var candidates)
             && candidates.Find(matches) is { } match
             && candidates.Remove(match);

@@ -1,14 +1,14 @@
 using System.Collections.Concurrent;
 using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Drift.Owners;
+using GitOpsOperator.Monitoring.Access;
+using GitOpsOperator.Monitoring.Live;
+using GitOpsOperator.Monitoring.Rendering;
 using GitOpsOperator.Reconcile.Approvals;
 using GitOpsOperator.Reconcile.Checking;
-using GitOpsOperator.Monitoring.Access;
 using GitOpsOperator.Reconcile.Pods;
 using GitOpsOperator.Reconcile.Steps;
 using GitOpsOperator.Reconcile.Writing;
-using GitOpsOperator.Monitoring.Live;
-using GitOpsOperator.Monitoring.Rendering;
 using k8s.Models;
 
 namespace GitOpsOperator.Monitoring.Steps;
@@ -111,7 +111,9 @@ internal sealed class ConfigurationChecks
     /// <summary>Creates the pod, or reads its result. Deletes a pod that has finished or has outdated inputs.</summary>
     private static async Task<ToolResult> RunCheckPodAsync(ServerExecution execution, ShardLive shard, CancellationToken cancellationToken)
     {
-        var (context, rendering, objects) = (execution.Context, execution.Rendering, execution.Objects);
+        var context = execution.Context;
+        var rendering = execution.Rendering;
+        var objects = execution.Objects;
         var inputs = IdentifyInputs(context);
         var commands = rendering.ListCheckCommands(context.FilePlan.ToLoad ?? context.FilePlan.Desired!, shard.Index);
         var desiredPod = CheckPod.Render(
@@ -138,7 +140,8 @@ internal sealed class ConfigurationChecks
 
         var isCurrent = pod.GetAnnotation(ObjectLabels.SpecHashAnnotation) == inputs && pod.DeletionTimestamp() is null;
         var result = isCurrent ? ReadResult(pod, desiredPod, output => rendering.MaskSecrets(output, shard.Index)) : starting;
-        if (!isCurrent || result is not ToolResult.NotChecked || pod.Status?.Phase == "Failed")
+        var hasFinished = result is not ToolResult.NotChecked || pod.Status?.Phase == "Failed";
+        if (!isCurrent || hasFinished)
         {
             await objects.DeleteAsync(objects.Kinds.Pods, key, execution.Desired.Owner, pod.Uid(), cancellationToken);
         }

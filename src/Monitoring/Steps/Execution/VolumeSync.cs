@@ -28,7 +28,8 @@ public sealed class VolumeSync(IKubernetes client, KubernetesView view, ILeaders
         try
         {
             // A mutating webhook can change an image during any update of a pod, which restarts the container.
-            if (!ListImages(await PatchAsync(dryRun: "All")).SequenceEqual(ListImages(pod)))
+            var previewedPod = await PatchAsync(dryRun: "All");
+            if (!ListImages(previewedPod).SequenceEqual(ListImages(pod)))
             {
                 return "cannot annotate the pod to speed up the delivery, because an admission webhook would change its images";
             }

@@ -43,9 +43,9 @@ internal static class CheckCommand
             {
                 var isJson = parsed.GetValue(output) == "json";
                 var results = new List<CheckResult>();
-                if (ReadConfiguration(options, parsed, Add) is { } configuration)
+                if (ReadConfiguration(options, parsed, ReportResult) is { } configuration)
                 {
-                    await RunAsync(configuration, parsed.GetValue(account), Add, cancellationToken);
+                    await RunAsync(configuration, parsed.GetValue(account), ReportResult, cancellationToken);
                 }
 
                 if (isJson)
@@ -56,7 +56,7 @@ internal static class CheckCommand
                 return results.Exists(result => result.Severity == CheckSeverity.Error) ? Verdict.Blocked : Verdict.Done;
 
                 // Print each result immediately, because some checks are slow.
-                void Add(CheckResult result)
+                void ReportResult(CheckResult result)
                 {
                     results.Add(result);
                     terminal.Print(isJson ? null : result.ToText(terminal.Colors));
@@ -74,12 +74,12 @@ internal static class CheckCommand
     {
         var access = KubernetesAccess.LoadConfiguration(configuration.Kubeconfig, configuration.Context);
         using var connection = ApiConnection.Open(access, KubernetesAccess.Timeout, TimeProvider.System);
-        var cluster = new ClusterChecks(connection.Client, configuration, account);
-        var server = await cluster.CheckServerAsync(cancellationToken);
-        report(server);
-        if (server.Severity != CheckSeverity.Error)
+        var clusterChecks = new ClusterChecks(connection.Client, configuration, account);
+        var serverResult = await clusterChecks.CheckServerAsync(cancellationToken);
+        report(serverResult);
+        if (serverResult.Severity != CheckSeverity.Error)
         {
-            await cluster.RunAsync(report, cancellationToken);
+            await clusterChecks.RunAsync(report, cancellationToken);
         }
 
         ToolCheck.Run(configuration).ToList().ForEach(report);
@@ -88,7 +88,7 @@ internal static class CheckCommand
             await new RepositoryChecks(configuration, repository).RunAsync(report, cancellationToken);
         }
 
-        if (server.Severity != CheckSeverity.Error)
+        if (serverResult.Severity != CheckSeverity.Error)
         {
             report(await CheckOperatorAsync(configuration, cancellationToken));
         }

@@ -14,7 +14,6 @@ internal enum CheckSeverity
     Error,
 }
 
-/// <summary>The result of one prerequisite check.</summary>
 /// <param name="Check">The subject of the check, such as <c>api-server</c> or <c>repository platform</c>.</param>
 /// <param name="Remediation">The suggested fix, or null if no action is needed.</param>
 internal sealed record CheckResult(CheckSeverity Severity, string Check, string Message, string? Remediation = null)
@@ -27,7 +26,6 @@ internal sealed record CheckResult(CheckSeverity Severity, string Check, string 
     public static CheckResult Error(string check, string message, string remediation) =>
         new(CheckSeverity.Error, check, message, remediation);
 
-    /// <summary>Formats the result as one line. The line starts with the severity, in color.</summary>
     public string ToText(TerminalColors colors) =>
         $"{colors.Colorize(Label.Word, Label.Color)}{new string(' ', 9 - Label.Word.Length)}{Check}: {Message.TrimEnd('.')}"
         + (Remediation is null ? "" : $". {Remediation}");

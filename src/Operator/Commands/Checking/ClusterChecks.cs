@@ -7,7 +7,6 @@ using k8s.Autorest;
 
 namespace GitOpsOperator.Operator.Commands.Checking;
 
-/// <summary>Checks the operator's prerequisites in Kubernetes.</summary>
 /// <param name="account">The service account whose permissions are checked, as <c>NAMESPACE/NAME</c>. Null means the current user.</param>
 internal sealed class ClusterChecks(Kubernetes client, OperatorConfiguration configuration, string? account)
 {
@@ -37,8 +36,8 @@ internal sealed class ClusterChecks(Kubernetes client, OperatorConfiguration con
         (await new PermissionsCheck(new(client, account), configuration, lease).RunAsync(cancellationToken)).ForEach(report);
         foreach (var repository in configuration.Repositories.Where(repository => repository.Impersonate.Length > 0))
         {
-            var team = new TeamAccountCheck(client, configuration, repository, account, lease.Namespace);
-            (await team.RunAsync(cancellationToken)).ForEach(report);
+            var teamCheck = new TeamAccountCheck(client, configuration, repository, account, lease.Namespace);
+            (await teamCheck.RunAsync(cancellationToken)).ForEach(report);
         }
 
         foreach (var @namespace in configuration.Namespaces.Append(lease.Namespace).Distinct())

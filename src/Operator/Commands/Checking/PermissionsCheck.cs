@@ -3,8 +3,6 @@ using k8s.Autorest;
 
 namespace GitOpsOperator.Operator.Commands.Checking;
 
-/// <summary>Checks that the operator's account has every permission that the roles in <c>deploy/</c> grant.</summary>
-/// <param name="lease">The namespace and name of the operator's Lease.</param>
 internal sealed class PermissionsCheck(AccessReviews reviews, OperatorConfiguration configuration, (string Namespace, string Name) lease)
 {
     private const string Check = "rights";
@@ -16,18 +14,16 @@ internal sealed class PermissionsCheck(AccessReviews reviews, OperatorConfigurat
         try
         {
             var denied = await reviews.FindDeniedAsync(permissions, cancellationToken);
+            if (denied.Count == 0)
+            {
+                var message = $"{reviews.Subject} has all {permissions.Count} permissions listed in {string.Join(" and ", files)}";
+                return [CheckResult.Ok(Check, message)];
+            }
+
             var groups = denied
                 .GroupBy(permission => (permission.File, permission.Group, permission.Resource, permission.Namespace))
                 .OrderBy(group => group.Key);
-            return denied.Count == 0
-                ?
-                [
-                    CheckResult.Ok(
-                        Check,
-                        $"{reviews.Subject} has all {permissions.Count} permissions listed in {string.Join(" and ", files)}"
-                    ),
-                ]
-                : [.. groups.Select(group => DescribeDenied([.. group]))];
+            return [.. groups.Select(group => DescribeDenied([.. group]))];
         }
         catch (HttpOperationException exception) when (AccessReviews.IsReviewRejected(exception))
         {
@@ -48,10 +44,6 @@ internal sealed class PermissionsCheck(AccessReviews reviews, OperatorConfigurat
         );
     }
 
-    /// <summary>
-    /// Returns whether the operator can work without a permission. Permissions for cluster-scoped resources and for the operator's custom
-    /// resources are optional.
-    /// </summary>
     private static bool IsOptional(RbacPermission permission) =>
         permission is { IsClusterScoped: true } or { Group: "gitops-operator.dev" };
 

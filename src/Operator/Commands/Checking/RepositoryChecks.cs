@@ -8,10 +8,6 @@ using GitOpsOperator.Sync.Git.Signatures;
 
 namespace GitOpsOperator.Operator.Commands.Checking;
 
-/// <summary>
-/// Checks a repository by fetching it into a temporary directory with the operator's settings. Also checks access to the Git provider's
-/// API.
-/// </summary>
 internal sealed class RepositoryChecks(OperatorConfiguration configuration, RepositoryConfiguration repository)
 {
     private const string CheckInPod =
@@ -22,7 +18,7 @@ internal sealed class RepositoryChecks(OperatorConfiguration configuration, Repo
 
     public async Task RunAsync(Action<CheckResult> report, CancellationToken cancellationToken)
     {
-        if (Credentials.FirstOrDefault(file => file.Length > 0 && !File.Exists(file)) is { } file)
+        if (CredentialFiles.FirstOrDefault(file => file.Length > 0 && !File.Exists(file)) is { } file)
         {
             report(
                 CheckResult.Warning(_check, $"cannot check {repository.Url}, because {file} exists only in the operator's pod", CheckInPod)
@@ -42,7 +38,7 @@ internal sealed class RepositoryChecks(OperatorConfiguration configuration, Repo
         }
     }
 
-    private IEnumerable<string> Credentials =>
+    private IEnumerable<string> CredentialFiles =>
         [
             repository.TokenFile,
             repository.SshKeyFile,
@@ -122,9 +118,8 @@ internal sealed class RepositoryChecks(OperatorConfiguration configuration, Repo
         var branch = PullRequestValidation.FindBranch(repository)!;
         try
         {
-            var pulls = (await ForgeFactory.Open(options, TimeProvider.System).ListOpenAsync(branch, cancellationToken)).ListByTarget(
-                branch
-            );
+            var openPulls = await ForgeFactory.Open(options, TimeProvider.System).ListOpenAsync(branch, cancellationToken);
+            var pulls = openPulls.ListByTarget(branch);
             return CheckResult.Ok(
                 check,
                 $"the token can list pull requests for {options.Repository} at {options.Api} ({pulls.Count} open)"

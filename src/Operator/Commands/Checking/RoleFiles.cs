@@ -4,7 +4,6 @@ using k8s.Models;
 
 namespace GitOpsOperator.Operator.Commands.Checking;
 
-/// <summary>An RBAC permission for one verb on one resource.</summary>
 /// <param name="Resource">The resource, including any subresource, such as <c>pods/eviction</c>.</param>
 /// <param name="Name">The name of the object, or null for any object.</param>
 internal sealed record RbacPermission(string Group, string Resource, string Verb, string? Name)
@@ -26,7 +25,6 @@ internal static class RoleFiles
 {
     public const string Common = "deploy/rbac.yaml";
 
-    /// <summary>Lists the RBAC files that are required for the given workload types (etcd, Prometheus or Alertmanager).</summary>
     public static List<string> List(IEnumerable<IDomainModule> modules) =>
         [
             .. modules
@@ -38,15 +36,15 @@ internal static class RoleFiles
         ];
 
     public static IEnumerable<RbacPermission> ReadClusterRoles(string file) =>
-        ListPermissions(file, Read(file).OfType<V1ClusterRole>().SelectMany(role => role.Rules));
+        ListPermissions(file, ReadObjects(file).OfType<V1ClusterRole>().SelectMany(role => role.Rules));
 
     public static IEnumerable<RbacPermission> ReadRoles(string file) =>
-        ListPermissions(file, Read(file).OfType<V1Role>().SelectMany(role => role.Rules));
+        ListPermissions(file, ReadObjects(file).OfType<V1Role>().SelectMany(role => role.Rules));
 
     /// <summary>Returns the name of the file's first ClusterRole.</summary>
-    public static string ReadName(string file) => Read(file).OfType<V1ClusterRole>().First().Metadata.Name;
+    public static string ReadName(string file) => ReadObjects(file).OfType<V1ClusterRole>().First().Metadata.Name;
 
-    private static List<object> Read(string file)
+    private static List<object> ReadObjects(string file)
     {
         using var reader = new StreamReader(typeof(RoleFiles).Assembly.GetManifestResourceStream(file)!);
         return KubernetesYaml.LoadAllFromString(reader.ReadToEnd());

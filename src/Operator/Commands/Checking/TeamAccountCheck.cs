@@ -1,6 +1,7 @@
 using System.Net;
 using GitOpsOperator.Operator.Commands.Running;
 using GitOpsOperator.Operator.Configuration;
+using GitOpsOperator.Reconcile.Modules;
 using k8s;
 using k8s.Autorest;
 
@@ -34,8 +35,8 @@ internal sealed class TeamAccountCheck(
         {
             var impersonate = new RbacPermission("", "serviceaccounts", "impersonate", _name) { Namespace = _namespace };
             var mayImpersonate = (await _operator.FindDeniedAsync([impersonate], cancellationToken)).Count == 0;
-            var namespaces = await ListNamespacesAsync(cancellationToken);
-            var results = await FindMissingAsync(namespaces, cancellationToken);
+            var namespaces = await ListAllowedNamespacesAsync(cancellationToken);
+            var results = await WarnAboutMissingObjectsAsync(namespaces, cancellationToken);
             if (!mayImpersonate)
             {
                 results.Add(DescribeImpersonationDenied());
@@ -84,7 +85,7 @@ internal sealed class TeamAccountCheck(
     /// Returns a warning for each missing namespace of the team, and then a warning if the service account is missing. The warnings are in
     /// the order in which the user must create the objects.
     /// </summary>
-    private async Task<List<CheckResult>> FindMissingAsync(List<string> namespaces, CancellationToken cancellationToken)
+    private async Task<List<CheckResult>> WarnAboutMissingObjectsAsync(List<string> namespaces, CancellationToken cancellationToken)
     {
         var missing = new List<CheckResult>();
         foreach (var namespaceName in namespaces.Prepend(_namespace).Distinct())
@@ -145,11 +146,8 @@ internal sealed class TeamAccountCheck(
         var policy = configuration.GetPolicy(repository);
         var permissions =
             from namespaceName in namespaces
-            from file in RoleFiles.List(
-                configuration.Modules.Where(module =>
-                    module.IsEnabled && module.Kinds.Any(kind => kind.DefinesCluster && policy.Allows(kind.Name, namespaceName))
-                )
-            )
+            let modules = configuration.Modules.Where(module => module.IsEnabled && MayDefineCluster(module, namespaceName))
+            from file in RoleFiles.List(modules)
             from permission in RoleFiles.ReadClusterRoles(file).Where(IsUsedByClusters)
             select permission with
             {
@@ -159,6 +157,9 @@ internal sealed class TeamAccountCheck(
         return denied
             .GroupBy(permission => (permission.Namespace, permission.File))
             .Select(group => DescribeDenied(group.Key.Namespace!, group.Key.File, group));
+
+        bool MayDefineCluster(IDomainModule module, string namespaceName) =>
+            module.Kinds.Any(kind => kind.DefinesCluster && policy.Allows(kind.Name, namespaceName));
     }
 
     /// <summary>
@@ -194,7 +195,7 @@ internal sealed class TeamAccountCheck(
     /// Lists the namespaces that the repository may use. If all namespaces are allowed, the service account's own namespace is checked as a
     /// sample.
     /// </summary>
-    private async Task<List<string>> ListNamespacesAsync(CancellationToken cancellationToken)
+    private async Task<List<string>> ListAllowedNamespacesAsync(CancellationToken cancellationToken)
     {
         var patterns = repository.Allow.Namespaces;
         var names = patterns.Where(name => name.AsSpan().IndexOfAny('*', '?') < 0).ToList();
@@ -202,7 +203,7 @@ internal sealed class TeamAccountCheck(
         {
             // Exclude the operator's namespace from wildcard matches. The check must never advise granting a team permissions in that
             // namespace.
-            var candidates = patterns.Contains("*") ? [_namespace] : await ListExistingAsync(cancellationToken);
+            var candidates = patterns.Contains("*") ? [_namespace] : await ListExistingNamespacesAsync(cancellationToken);
             names.AddRange(candidates.Where(name => name != operatorNamespace));
         }
 
@@ -213,7 +214,7 @@ internal sealed class TeamAccountCheck(
     /// If the user is not allowed to list namespaces, returns the namespaces from the configuration. The command's output names each
     /// namespace that was checked.
     /// </summary>
-    private async Task<IEnumerable<string>> ListExistingAsync(CancellationToken cancellationToken)
+    private async Task<IEnumerable<string>> ListExistingNamespacesAsync(CancellationToken cancellationToken)
     {
         var namespaces = await client
             .CoreV1.ListNamespaceAsync(cancellationToken: cancellationToken)

@@ -27,7 +27,6 @@ internal sealed class ClusterArgument(Command command, string? defaultHelp = nul
     public ClusterSelection Read(ParseResult parsed) => ClusterSelection.Parse(parsed.GetValue(_cluster), parsed.GetValue(_namespace));
 }
 
-/// <summary>The clusters that a command applies to.</summary>
 /// <param name="Cluster">The selected cluster, or null for all clusters in the namespace.</param>
 /// <param name="Namespace">The selected namespace, or null for all namespaces.</param>
 internal sealed record ClusterSelection(ClusterKey? Cluster, string? Namespace)
@@ -55,7 +54,6 @@ internal sealed record ClusterSelection(ClusterKey? Cluster, string? Namespace)
         );
     }
 
-    /// <summary>Returns the operator's reports for the selected clusters.</summary>
     /// <exception cref="CommandException">The operator does not know the named cluster.</exception>
     public IEnumerable<ClusterReportDto> Select(OperatorStatusDto status)
     {
@@ -65,11 +63,13 @@ internal sealed record ClusterSelection(ClusterKey? Cluster, string? Namespace)
             return reports.Where(cluster => ClusterKey.TryParse(cluster.Cluster, out var key) && Contains(key));
         }
 
-        if (reports.FirstOrDefault(cluster => cluster.Cluster == selectedKey.ToString()) is { } report)
-        {
-            return [report];
-        }
+        var report = reports.FirstOrDefault(cluster => cluster.Cluster == selectedKey.ToString());
+        return [report ?? throw new CommandException(DescribeUnknownCluster(selectedKey, status))];
+    }
 
+    private static string DescribeUnknownCluster(ClusterKey selectedKey, OperatorStatusDto status)
+    {
+        var reports = status.Clusters ?? [];
         var firstNames = string.Join(", ", reports.Take(5).Select(cluster => cluster.Cluster));
         var remainder = reports.Count > 5 ? $" and {reports.Count - 5} more" : "";
         var hint = reports.Count == 0 ? "The operator reports no clusters" : $"Known clusters: {firstNames}{remainder}";
@@ -78,7 +78,7 @@ internal sealed record ClusterSelection(ClusterKey? Cluster, string? Namespace)
                 .Where(repository => repository.Error is not null || repository.Polled is null)
                 .Select(repository => $". Repository {repository.Name} {DescribeSyncProblem(repository)}")
         );
-        throw new CommandException($"Unknown cluster {selectedKey}. {hint}{syncProblems}");
+        return $"Unknown cluster {selectedKey}. {hint}{syncProblems}";
 
         static string DescribeSyncProblem(RepositoryStatusDto repository) =>
             repository.Error is { } error ? $"cannot be synced: {error}" : "has not been read yet";

@@ -15,7 +15,6 @@ namespace GitOpsOperator.Operator.Commands.Running;
 /// </summary>
 internal sealed class LastStatus(OperatorClient client, ClusterSelection selection)
 {
-    /// <summary>Prints a line for each selected cluster that has a custom resource, with the age of its status.</summary>
     public async Task PrintAsync(Terminal terminal, CancellationToken cancellationToken)
     {
         var time = TimeProvider.System;
@@ -28,11 +27,11 @@ internal sealed class LastStatus(OperatorClient client, ClusterSelection selecti
             try
             {
                 rows.AddRange(
-                    from item in await ListAsync(kind, cancellation.Token)
-                    let cluster = new ClusterKey(kind.Domain, item.Namespace(), item.Name())
-                    where selection.Contains(cluster) && item.Status is not null
+                    from resource in await ListResourcesAsync(kind, cancellation.Token)
+                    let cluster = new ClusterKey(kind.Domain, resource.Namespace(), resource.Name())
+                    where selection.Contains(cluster) && resource.Status is not null
                     orderby cluster
-                    select ReadRow(cluster, item, time.GetUtcNow())
+                    select ReadRow(cluster, resource, time.GetUtcNow())
                 );
             }
             catch (Exception exception) when (!cancellationToken.IsCancellationRequested && DescribeFailure(exception) is { } failure)
@@ -41,11 +40,14 @@ internal sealed class LastStatus(OperatorClient client, ClusterSelection selecti
             }
         }
 
-        if (rows.Count == 0)
+        if (rows.Count > 0)
         {
-            return;
+            PrintRows(terminal, rows);
         }
+    }
 
+    private static void PrintRows(Terminal terminal, List<Row> rows)
+    {
         terminal.Print(
             "The operator is not responding. Showing the last status that it wrote to Kubernetes. This status may be out of date.",
             "Clusters without a custom resource are not shown.",
@@ -62,24 +64,24 @@ internal sealed class LastStatus(OperatorClient client, ClusterSelection selecti
     }
 
     /// <summary>Lists the operator's custom resources of one kind. Returns an empty list if the CRD is not installed.</summary>
-    private async Task<IList<CustomObject>> ListAsync(ProjectedKind kind, CancellationToken cancellationToken)
+    private async Task<IList<CustomObject>> ListResourcesAsync(ProjectedKind kind, CancellationToken cancellationToken)
     {
         var objects = client.Client.CustomObjects;
         var selector = $"{ObjectLabels.Owner}={new OwnerId(client.Id).Label}";
-        var (group, version, plural) = (ProjectedKind.Group, ProjectedKind.Version, kind.Plural);
+
         var listing = (selection.Cluster?.Namespace ?? selection.Namespace) is { } namespaceName
             ? objects.ListNamespacedCustomObjectAsync<CustomObjectList>(
-                group,
-                version,
+                ProjectedKind.Group,
+                ProjectedKind.Version,
                 namespaceName,
-                plural,
+                kind.Plural,
                 labelSelector: selector,
                 cancellationToken: cancellationToken
             )
             : objects.ListClusterCustomObjectAsync<CustomObjectList>(
-                group,
-                version,
-                plural,
+                ProjectedKind.Group,
+                ProjectedKind.Version,
+                kind.Plural,
                 labelSelector: selector,
                 cancellationToken: cancellationToken
             );
@@ -96,10 +98,12 @@ internal sealed class LastStatus(OperatorClient client, ClusterSelection selecti
             _ => null,
         };
 
-    private static Row ReadRow(ClusterKey cluster, CustomObject item, DateTimeOffset now)
+    private static Row ReadRow(ClusterKey cluster, CustomObject resource, DateTimeOffset now)
     {
-        var status = item.Status!;
-        var updatedAt = item.Metadata.ManagedFields?.Where(entry => entry.Manager == ObjectLabels.FieldManager).Max(entry => entry.Time);
+        var status = resource.Status!;
+        var updatedAt = resource
+            .Metadata.ManagedFields?.Where(entry => entry.Manager == ObjectLabels.FieldManager)
+            .Max(entry => entry.Time);
         var activity = status["blocked"] is JsonObject blocked ? $"{blocked["rule"]}: {blocked["reason"]}" : $"{status["currentStep"]}";
         var age = updatedAt is { } time ? $"{AgeText.Format(now.UtcDateTime - time)} ago" : "unknown";
         return new(cluster, $"{status["phase"]}", age, $"{status["summary"]}", activity);

@@ -28,8 +28,13 @@ internal static partial class ObjectOwners
     {
         // A forbidden list counts as empty. Missing permissions are reported later, when the clusters are observed.
         var owners = new Dictionary<ClusterKey, string>();
-        var ids = await FindIdsAsync(client, @namespace, cancellationToken);
-        foreach (var group in clusters.Where(_ => ids.Count > 0).GroupBy(cluster => cluster.Namespace))
+        var idsByLabel = await ReadOperatorIdsByLabelAsync(client, @namespace, cancellationToken);
+        if (idsByLabel.Count == 0)
+        {
+            return owners;
+        }
+
+        foreach (var group in clusters.GroupBy(cluster => cluster.Namespace))
         {
             var sets = client.AppsV1.ListNamespacedStatefulSetAsync(
                 group.Key,
@@ -58,7 +63,7 @@ internal static partial class ObjectOwners
                 var workload = sets?.FirstOrDefault(set =>
                     set.GetLabel(ObjectLabels.Cluster) == cluster.Name && BelongsToDomain(set, cluster.Domain)
                 );
-                if (workload is not null && ids.TryGetValue(workload.GetLabel(ObjectLabels.Owner), out var id))
+                if (workload is not null && idsByLabel.TryGetValue(workload.GetLabel(ObjectLabels.Owner), out var id))
                 {
                     owners.TryAdd(cluster, id);
                 }
@@ -73,16 +78,16 @@ internal static partial class ObjectOwners
     public static bool BelongsToDomain(IMetadata<V1ObjectMeta> item, string domain) =>
         item.GetLabel(ObjectLabels.Application)?.Replace("-", "", StringComparison.Ordinal) == domain;
 
-    /// <returns>The operator IDs, keyed by the value of their owner label.</returns>
-    private static async Task<Dictionary<string, string>> FindIdsAsync(
+    private static async Task<Dictionary<string, string>> ReadOperatorIdsByLabelAsync(
         IKubernetes client,
         string @namespace,
         CancellationToken cancellationToken
     )
     {
-        var maps = client.CoreV1.ListNamespacedConfigMapAsync(@namespace, cancellationToken: cancellationToken);
-        return ((await maps.IgnoreStatusAsync(HttpStatusCode.Forbidden))?.Items ?? [])
-            .Select(map => Revisions().Match(map.Metadata.Name))
+        var request = client.CoreV1.ListNamespacedConfigMapAsync(@namespace, cancellationToken: cancellationToken);
+        var configMaps = (await request.IgnoreStatusAsync(HttpStatusCode.Forbidden))?.Items ?? [];
+        return configMaps
+            .Select(configMap => RevisionsNameRegex().Match(configMap.Metadata.Name))
             .Where(match => match.Success)
             .Select(match => match.Groups["id"].Value)
             .Distinct()
@@ -91,5 +96,5 @@ internal static partial class ObjectOwners
 
     /// <summary>Matches the name of the ConfigMap in which an operator or shard records its accepted revisions.</summary>
     [GeneratedRegex(@"^gitops-operator-(?<id>.+?)(-shard-\d+)?-revisions$")]
-    private static partial Regex Revisions();
+    private static partial Regex RevisionsNameRegex();
 }

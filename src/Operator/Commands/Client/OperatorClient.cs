@@ -88,7 +88,6 @@ internal sealed partial class OperatorClient(string operatorName, Uri? server, s
         };
     }
 
-    /// <summary>The API client for the Kubernetes cluster in which the operator runs.</summary>
     public Kubernetes Client => _client ??= new(KubernetesAccess.LoadConfiguration(kubeconfig, context));
 
     private OperatorConnection Connection =>
@@ -109,7 +108,6 @@ internal sealed partial class OperatorClient(string operatorName, Uri? server, s
     /// <param name="revision">
     /// An optional commit ID. If the ID is set, the status shows whether each repository has applied that commit or a descendant.
     /// </param>
-    /// <param name="onUnresponsive">A callback that runs each time the operator does not respond.</param>
     /// <returns>Whether the condition was met before the timeout, and the last status.</returns>
     /// <exception cref="CommandException">The operator was unresponsive when the timeout expired.</exception>
     public async Task<(bool IsMet, OperatorStatusDto Status)> WaitAsync(
@@ -121,9 +119,14 @@ internal sealed partial class OperatorClient(string operatorName, Uri? server, s
     )
     {
         OperatorStatusDto? lastStatus = null;
-        return (await RetryUntilAsync(IsMetAsync, timeout, onUnresponsive, cancellationToken), lastStatus!);
+        var isMet = await RetryUntilAsync(PollStatusAsync, timeout, onUnresponsive, cancellationToken);
+        return (isMet, lastStatus!);
 
-        async Task<bool> IsMetAsync() => condition(lastStatus = await ReadAsync(cancellationToken, revision));
+        async Task<bool> PollStatusAsync()
+        {
+            lastStatus = await ReadAsync(cancellationToken, revision);
+            return condition(lastStatus);
+        }
     }
 
     /// <param name="poll">Sends one request and returns true if the wait is over.</param>
@@ -221,9 +224,6 @@ internal sealed partial class OperatorClient(string operatorName, Uri? server, s
         ];
     }
 
-    /// <summary>
-    /// Creates a client for one shard. The name of the shard's Lease is derived from the name of the Lease that all shards share.
-    /// </summary>
     private OperatorClient CreateShardClient(Shard shard) =>
         new(shard.GetInstanceName(operatorName), null, kubeconfig, context, time)
         {
@@ -271,8 +271,11 @@ internal sealed partial class OperatorClient(string operatorName, Uri? server, s
     }
 
     /// <returns>The response body, or null if the operator returns 404.</returns>
-    private async Task<string?> QueryAsync(string path, CancellationToken cancellationToken) =>
-        await Connection.SendAsync(HttpMethod.Get, path, cancellationToken) is (not HttpStatusCode.NotFound, var body) ? body : null;
+    private async Task<string?> QueryAsync(string path, CancellationToken cancellationToken)
+    {
+        var (code, body) = await Connection.SendAsync(HttpMethod.Get, path, cancellationToken);
+        return code == HttpStatusCode.NotFound ? null : body;
+    }
 
     public void Dispose()
     {

@@ -30,35 +30,37 @@ internal sealed class OperatorConfigMap(IKubernetes client, string @namespace, s
     )
     {
         // A conflict means that another client modified or created the ConfigMap in the meantime.
-        V1ConfigMap? savedMap = null;
-        while (savedMap is null)
+        V1ConfigMap? savedConfigMap = null;
+        while (savedConfigMap is null)
         {
-            savedMap = await PatchOrCreateAsync()
+            savedConfigMap = await PatchOrCreateAsync()
                 .IgnoreStatusAsync(HttpStatusCode.Conflict)
                 .ExplainRefusalAsync($"annotate the ConfigMap {this}");
         }
 
         async Task<V1ConfigMap> PatchOrCreateAsync()
         {
-            var maps = client.CoreV1;
+            var coreApi = client.CoreV1;
             try
             {
-                var map = readsFirst
-                    ? await maps.ReadNamespacedConfigMapAsync(name, @namespace, cancellationToken: cancellationToken)
+                var configMap = readsFirst
+                    ? await coreApi.ReadNamespacedConfigMapAsync(name, @namespace, cancellationToken: cancellationToken)
                     : null;
-                var annotations = new Dictionary<string, string?> { [annotation] = change(map?.GetAnnotation(annotation)) };
-                object metadata = map is null ? new { annotations } : new { annotations, resourceVersion = map.ResourceVersion() };
+                var annotations = new Dictionary<string, string?> { [annotation] = change(configMap?.GetAnnotation(annotation)) };
+                object metadata = configMap is null
+                    ? new { annotations }
+                    : new { annotations, resourceVersion = configMap.ResourceVersion() };
                 var patch = new V1Patch(new { metadata }, V1Patch.PatchType.MergePatch);
-                return await maps.PatchNamespacedConfigMapAsync(patch, name, @namespace, cancellationToken: cancellationToken);
+                return await coreApi.PatchNamespacedConfigMapAsync(patch, name, @namespace, cancellationToken: cancellationToken);
             }
             catch (HttpOperationException exception) when (exception.Response.StatusCode == HttpStatusCode.NotFound)
             {
-                var map = new V1ConfigMap { Metadata = new() { Name = name } };
+                var configMap = new V1ConfigMap { Metadata = new() { Name = name } };
                 var value = change(null);
-                map.SetAnnotation(annotation, value);
+                configMap.SetAnnotation(annotation, value);
                 return value is null
-                    ? map
-                    : await maps.CreateNamespacedConfigMapAsync(map, @namespace, cancellationToken: cancellationToken);
+                    ? configMap
+                    : await coreApi.CreateNamespacedConfigMapAsync(configMap, @namespace, cancellationToken: cancellationToken);
             }
         }
     }

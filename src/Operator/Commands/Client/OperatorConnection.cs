@@ -9,8 +9,8 @@ namespace GitOpsOperator.Operator.Commands.Running;
 
 /// <summary>Connects to the active replica of an operator, directly or through the API server.</summary>
 /// <param name="server">The operator's URL, or null to discover the URL from the Lease.</param>
-/// <param name="connect">Creates the connector for reaching pods.</param>
-internal sealed class OperatorConnection(OperatorClient owner, Uri? server, Func<PodConnections> connect, TimeProvider time) : IDisposable
+internal sealed class OperatorConnection(OperatorClient owner, Uri? server, Func<PodConnections> createPodConnections, TimeProvider time)
+    : IDisposable
 {
     /// <summary>The environment variable with the viewer token, which is required if the operator sets <c>http.viewers</c>.</summary>
     private const string TokenVariable = "GITOPS_OPERATOR_TOKEN";
@@ -95,7 +95,7 @@ internal sealed class OperatorConnection(OperatorClient owner, Uri? server, Func
         var address = new Uri(pageUrl);
         if (!address.IsLoopback)
         {
-            var connections = connect();
+            var connections = createPodConnections();
             connections.AddHost(address.Host, new(LeaseCalls.GetPodNamespace(lease), GetPodName(holder)));
             _http = CreateClient(new() { ConnectCallback = connections.ConnectAsync });
         }

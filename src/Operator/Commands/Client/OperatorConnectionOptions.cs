@@ -37,7 +37,6 @@ internal sealed class OperatorConnectionOptions(Command command)
         || EnvironmentSetting.Read("GITOPS_OPERATOR") is not null
         || EnvironmentSetting.Read(ServerVariable) is not null;
 
-    /// <summary>Returns a client for all shards of the operator that the flags identify.</summary>
     /// <param name="id">
     /// The ID of an operator in <c>gitops-operator-system</c>. If the ID is null, the value of <c>--operator</c> is used.
     /// </param>
@@ -49,8 +48,10 @@ internal sealed class OperatorConnectionOptions(Command command)
     {
         var name = id is null ? parsed.GetRequiredValue(_operator) : $"{Namespace}/{id}";
         var server = (parsed.GetValue(_server) ?? EnvironmentSetting.Read(ServerVariable)) is { } url ? new Uri(url) : null;
-        var file = parsed.GetValue(_kubeconfig) ?? EnvironmentSetting.Read("GITOPS_OPERATOR_KUBECONFIG") ?? kubeconfig ?? "";
+        var kubeconfigPath = parsed.GetValue(_kubeconfig) ?? EnvironmentSetting.Read("GITOPS_OPERATOR_KUBECONFIG") ?? kubeconfig ?? "";
         var context = parsed.GetValue(_context);
-        return new(new(name, server, file, context, TimeProvider.System) { ResponseTimeout = timeout ?? KubernetesAccess.Timeout });
+        return new(
+            new(name, server, kubeconfigPath, context, TimeProvider.System) { ResponseTimeout = timeout ?? KubernetesAccess.Timeout }
+        );
     }
 }

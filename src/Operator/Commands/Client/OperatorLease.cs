@@ -27,30 +27,35 @@ internal sealed class OperatorLease(OperatorClient owner, string @namespace, Imm
     /// <exception cref="CommandException">The user lacks permission to read the Lease.</exception>
     public async Task<V1Lease> ReadAsync(CancellationToken cancellationToken)
     {
-        foreach (var name in _resolvedName is { } resolvedName ? [resolvedName] : names)
+        ImmutableArray<string> candidateNames = _resolvedName is null ? names : [_resolvedName];
+        foreach (var name in candidateNames)
         {
             var request = owner.Client.CoordinationV1.ReadNamespacedLeaseAsync(name, @namespace, cancellationToken: cancellationToken);
             var operation = $"read the operator's Lease {@namespace}/{name}";
             if (await request.IgnoreStatusAsync(HttpStatusCode.NotFound).ExplainRefusalAsync(operation) is { } lease)
             {
-                (_resolvedName, LastRenewal) = (name, DescribeRenewal(lease.Spec));
+                _resolvedName = name;
+                LastRenewal = DescribeRenewal(lease.Spec);
                 return lease;
             }
         }
 
+        throw new NoOperatorException(await DescribeMissingLeaseAsync(cancellationToken));
+    }
+
+    private async Task<string> DescribeMissingLeaseAsync(CancellationToken cancellationToken)
+    {
         // The list of other operators is only a hint, so the message omits it if the user is not allowed to list Leases.
         var listTask = owner.Client.CoordinationV1.ListNamespacedLeaseAsync(@namespace, cancellationToken: cancellationToken);
-        var leaseNames = ((await listTask.IgnoreStatusAsync(HttpStatusCode.Forbidden))?.Items ?? [])
+        var leases = (await listTask.IgnoreStatusAsync(HttpStatusCode.Forbidden))?.Items ?? [];
+        var leaseNames = leases
             .Where(lease => lease.GetAnnotation(LeaseCalls.PageAnnotation) is not null)
             .Select(lease => $"{@namespace}/{lease.Metadata.Name}");
         var hint = string.Join(", ", leaseNames) is { Length: > 0 } list ? $". Other operators found: {list}" : "";
-        throw new NoOperatorException(
-            $"Cannot find operator {owner.Name} in this Kubernetes cluster: the Lease {@namespace}/{names[0]} does not exist{hint}. "
-                + "Use --operator NAMESPACE/ID to select another operator, or --server URL if the operator runs outside Kubernetes"
-        );
+        return $"Cannot find operator {owner.Name} in this Kubernetes cluster: the Lease {@namespace}/{names[0]} does not exist{hint}. "
+            + "Use --operator NAMESPACE/ID to select another operator, or --server URL if the operator runs outside Kubernetes";
     }
 
-    /// <summary>Returns the Lease and its holder identity.</summary>
     /// <exception cref="OperatorUnresponsiveException">The Lease has no holder.</exception>
     /// <exception cref="CommandException">The Lease does not exist, or the user lacks permission to read it.</exception>
     public async Task<(V1Lease Lease, string Holder)> ReadLeaseAndHolderAsync(CancellationToken cancellationToken)

@@ -15,7 +15,6 @@ internal sealed class OperatorShards(OperatorClient sharedClient) : IDisposable
     /// <summary>The operator as the user specified it. This client refers to the Lease that all shards share.</summary>
     public OperatorClient SharedClient => sharedClient;
 
-    /// <summary>Returns the merged status of all shards.</summary>
     public async Task<OperatorStatusDto> ReadStatusAsync(CancellationToken cancellationToken)
     {
         var statuses = new List<OperatorStatusDto>();
@@ -37,24 +36,32 @@ internal sealed class OperatorShards(OperatorClient sharedClient) : IDisposable
         ];
         foreach (var repository in merged.Repositories ?? [])
         {
-            var copies = statuses.SelectMany(status => status.Repositories ?? []).Where(copy => copy.Name == repository.Name).ToList();
-            var failedCopy = repository.Error is null ? copies.Find(copy => copy.Error is not null) : repository;
-            repository.Error = failedCopy?.Error;
-            repository.ErrorKind = failedCopy?.ErrorKind;
-            repository.StatusError ??= copies.Select(copy => copy.StatusError).FirstOrDefault(error => error is not null);
-            repository.Polled = copies.Exists(copy => copy.Polled is null) ? null : repository.Polled;
-            repository.Findings = [.. copies.SelectMany(copy => copy.Findings ?? []).Distinct()];
-            repository.FindingDetails = [.. copies.SelectMany(copy => copy.FindingDetails ?? []).Distinct()];
+            MergeRepository(repository, statuses);
         }
 
         return merged;
     }
 
+    private static void MergeRepository(RepositoryStatusDto repository, List<OperatorStatusDto> statuses)
+    {
+        var copies = statuses.SelectMany(status => status.Repositories ?? []).Where(copy => copy.Name == repository.Name).ToList();
+        var failedCopy = repository.Error is null ? copies.Find(copy => copy.Error is not null) : repository;
+        repository.Error = failedCopy?.Error;
+        repository.ErrorKind = failedCopy?.ErrorKind;
+        repository.StatusError ??= copies.Select(copy => copy.StatusError).FirstOrDefault(error => error is not null);
+        repository.Polled = copies.Exists(copy => copy.Polled is null) ? null : repository.Polled;
+        repository.Findings = [.. copies.SelectMany(copy => copy.Findings ?? []).Distinct()];
+        repository.FindingDetails = [.. copies.SelectMany(copy => copy.FindingDetails ?? []).Distinct()];
+    }
+
     public async Task<OperatorClient> FindShardAsync(ClusterKey cluster, CancellationToken cancellationToken) =>
-        (_shards ??= await sharedClient.FindShardsAsync(cancellationToken)).First(entry => entry.Shard.Contains(cluster)).Operator;
+        (await LoadShardsAsync(cancellationToken)).First(entry => entry.Shard.Contains(cluster)).Operator;
 
     public async Task<IReadOnlyList<OperatorClient>> ListShardsAsync(CancellationToken cancellationToken) =>
-        [.. (_shards ??= await sharedClient.FindShardsAsync(cancellationToken)).Select(entry => entry.Operator)];
+        [.. (await LoadShardsAsync(cancellationToken)).Select(entry => entry.Operator)];
+
+    private async Task<IReadOnlyList<(Shard Shard, OperatorClient Operator)>> LoadShardsAsync(CancellationToken cancellationToken) =>
+        _shards ??= await sharedClient.FindShardsAsync(cancellationToken);
 
     public void Dispose()
     {

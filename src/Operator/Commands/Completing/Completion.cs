@@ -26,25 +26,30 @@ internal static class Completion
 
     private static async Task<IEnumerable<string>> ListCandidatesAsync(RootCommand root, string[] before, string prefix)
     {
-        if (before is not [var name, .. var arguments] || root.Subcommands.FirstOrDefault(child => child.Name == name) is not { } command)
+        if (before is not [var name, .. var arguments])
         {
-            if (before.Length > 0)
-            {
-                return [];
-            }
-
             return prefix.StartsWith('-')
                 ? ["--help", "--version"]
                 : root.Subcommands.Where(child => !child.Hidden).Select(child => child.Name);
         }
 
+        return root.Subcommands.FirstOrDefault(child => child.Name == name) is { } command
+            ? await CompleteArgumentAsync(command, arguments, prefix)
+            : [];
+    }
+
+    private static async Task<IEnumerable<string>> CompleteArgumentAsync(Command command, string[] arguments, string prefix)
+    {
         var position = 0;
         Option? pendingOption = null;
         foreach (var word in arguments)
         {
             var isValue = pendingOption is not null;
             pendingOption = isValue ? null : command.Options.FirstOrDefault(option => TakesValue(option) && IsNamed(option, word));
-            position += isValue || word.StartsWith('-') ? 0 : 1;
+            if (!isValue && !word.StartsWith('-'))
+            {
+                position++;
+            }
         }
 
         if (pendingOption is not null)
@@ -87,7 +92,7 @@ internal static class Completion
         {
             using var shards = options.CreateClient(command.Parse(arguments));
             var status = await shards.ReadStatusAsync(deadline.Token);
-            var repositories = (status.Repositories ?? []).Where(_ => withRepositories).Select(repository => repository.Name);
+            var repositories = withRepositories ? (status.Repositories ?? []).Select(repository => repository.Name) : [];
             return repositories.Concat((status.Clusters ?? []).Select(cluster => cluster.Cluster)).OfType<string>();
         }
         catch (Exception exception)

@@ -9,7 +9,6 @@ using GitOpsOperator.Reconcile.Reviews;
 
 namespace GitOpsOperator.Operator.Commands.Running;
 
-/// <summary>Implements <c>reconcile</c>, which makes the running operator poll its repositories and reconcile immediately.</summary>
 /// <param name="target">The name of a repository or cluster, or null for all repositories.</param>
 /// <param name="failedPass">The verdict if the operator handles the request, but a reconcile pass fails.</param>
 internal sealed class ReconcileCommand(string? target, Verdict failedPass, Terminal terminal)
@@ -99,9 +98,6 @@ internal sealed class ReconcileCommand(string? target, Verdict failedPass, Termi
         return PrintOutcome(status, outcome);
     }
 
-    /// <summary>
-    /// Prints the result of the request, including the revisions that were read and any errors that prevent manifests from being applied.
-    /// </summary>
     private Verdict PrintOutcome(OperatorStatusDto status, ReconcileRequestDto outcome)
     {
         var cluster = ClusterKey.TryParse(target, out var key) ? $"{key}" : null;
@@ -118,14 +114,9 @@ internal sealed class ReconcileCommand(string? target, Verdict failedPass, Termi
             problems.AddRange(errors.Select(error => new Problem(Verdict.Blocked, error)));
         }
 
-        terminal.Print(
-            cluster is not null && clusters is [var single] && single.ToReport() is { } report ? StatusText.Summarize(report) : null
-        );
-        foreach (var entry in clusters.Where(entry => entry.Pending == true || entry.Blocked?.Rule == ReconcileBlockers.PassFailed.Id))
-        {
-            var cause = entry.Pending == true ? "" : $": {entry.Blocked?.Reason}";
-            problems.Add(new(entry.Pending == true ? Verdict.Waiting : failedPass, $"{entry.Cluster}: not reconciled yet{cause}"));
-        }
+        var report = cluster is not null && clusters.Count == 1 ? clusters[0].ToReport() : null;
+        terminal.Print(report is null ? null : StatusText.Summarize(report));
+        problems.AddRange(clusters.Select(FindReconcileProblem).OfType<Problem>());
 
         if (outcome.GoesOn == true)
         {
@@ -134,6 +125,17 @@ internal sealed class ReconcileCommand(string? target, Verdict failedPass, Termi
 
         var verdict = Problem.Report(terminal, problems);
         return repositories.Exists(repository => repository.Error is not null) ? Verdict.Unknown : verdict;
+    }
+
+    private Problem? FindReconcileProblem(ClusterReportDto cluster)
+    {
+        var message = $"{cluster.Cluster}: not reconciled yet";
+        if (cluster.Pending == true)
+        {
+            return new(Verdict.Waiting, message);
+        }
+
+        return cluster.Blocked?.Rule == ReconcileBlockers.PassFailed.Id ? new(failedPass, $"{message}: {cluster.Blocked?.Reason}") : null;
     }
 
     private static List<ClusterReportDto> ListRequestedClusters(OperatorStatusDto status, ReconcileRequestDto request) =>

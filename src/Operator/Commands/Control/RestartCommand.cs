@@ -5,7 +5,6 @@ using GitOpsOperator.Reconcile.Reporting;
 
 namespace GitOpsOperator.Operator.Commands.Running;
 
-/// <summary>Implements <c>restart</c>, which requests a rolling restart of a cluster's pods from the running operator.</summary>
 internal static class RestartCommand
 {
     public static Command Create()

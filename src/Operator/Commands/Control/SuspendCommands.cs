@@ -55,9 +55,6 @@ internal sealed class SuspendCommands(string? reason, Terminal terminal)
         );
     }
 
-    /// <summary>
-    /// Sets or removes the stop annotation for every shard. A failure for one shard does not affect the remaining shards.
-    /// </summary>
     private async Task<Verdict> SetSuspensionAsync(OperatorShards client, CancellationToken cancellationToken)
     {
         var shards = await client.ListShardsAsync(cancellationToken);
@@ -66,17 +63,20 @@ internal sealed class SuspendCommands(string? reason, Terminal terminal)
         // The suspend command must not wait for an unresponsive operator. It queries the operator first only if the user specified a URL,
         // because the ConfigMap's name is then unknown. The resume command reports whether the operator was suspended.
         var queriesFirst = reason is null || !client.SharedClient.IsFoundByLease;
-        var before = queriesFirst
+        var previousStatuses = queriesFirst
             ? await Task.WhenAll(shards.Select(shard => shard.ReadAsync(cancellationToken).IgnoreFailureAsync()))
             : new OperatorStatusDto?[shards.Count];
         var results = new List<Problem>();
         if (shards.Count > 1)
         {
             // All shards watch this ConfigMap, so the stop also applies to shards that are added later.
-            results.AddRange(await TryAnnotateAsync(client.SharedClient.GetConfigMap(status: null)) is { } refusal ? [refusal] : []);
+            if (await TryAnnotateAsync(client.SharedClient.GetConfigMap(status: null)) is { } refusal)
+            {
+                results.Add(refusal);
+            }
         }
 
-        results.AddRange(await Task.WhenAll(shards.Zip(before, UpdateShardAsync)));
+        results.AddRange(await Task.WhenAll(shards.Zip(previousStatuses, UpdateShardAsync)));
         terminal.Print(results.Where(result => result.Verdict == Verdict.Done).Select(result => result.Text).Distinct());
         return Problem.Report(terminal, results.FindAll(result => result.Verdict != Verdict.Done));
 
@@ -127,6 +127,7 @@ internal sealed class SuspendCommands(string? reason, Terminal terminal)
             return exception.Message;
         }
 
-        bool IsAcknowledged(OperatorStatusDto status) => (status.Operator?.Stopped is null) == (reason is null);
+        bool IsAcknowledged(OperatorStatusDto status) =>
+            reason is null ? status.Operator?.Stopped is null : status.Operator?.Stopped is not null;
     }
 }

@@ -11,7 +11,6 @@ namespace GitOpsOperator.Operator.Commands;
 /// Predicts whether the operator would reject the manifests in a local folder after they are committed. Also lists the checks that cannot
 /// run locally.
 /// </summary>
-/// <param name="scopes">The URL and folder of each configured repository.</param>
 /// <param name="origins">The repository URL and file path that are recorded on each running cluster.</param>
 internal sealed class FolderAdmission(RepositoryScopes scopes, IReadOnlyDictionary<ClusterKey, ClusterOrigin> origins)
 {
@@ -37,14 +36,11 @@ internal sealed class FolderAdmission(RepositoryScopes scopes, IReadOnlyDictiona
         ];
     }
 
-    /// <summary>
-    /// Returns the checks that the command skipped, each with the reason. The operator would run these checks after the folder is
-    /// committed.
-    /// </summary>
     /// <param name="limit">The maximum number of clusters that one commit may change, or 0 for no limit.</param>
     public IEnumerable<string> ListNotChecked(FolderDocuments folder, int limit)
     {
-        if (limit > 0 && (folder.Documents.Length > limit || !folder.RemovedClusters.IsEmpty))
+        var mayExceedLimit = folder.Documents.Length > limit || !folder.RemovedClusters.IsEmpty;
+        if (limit > 0 && mayExceedLimit)
         {
             yield return $"Not checked: the limit on the number of clusters that one commit may change ({limit}). "
                 + "Use plan --revision to check this limit.";

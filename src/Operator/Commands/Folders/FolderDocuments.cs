@@ -9,7 +9,6 @@ using GitOpsOperator.Sync.Rendering;
 namespace GitOpsOperator.Operator.Commands;
 
 /// <summary>The manifests in a local folder, as the operator would read them after a commit.</summary>
-/// <param name="RemovedClusters">The clusters whose manifests were removed from the folder.</param>
 internal sealed record FolderDocuments(
     ImmutableArray<SourcedDocument> Documents,
     ImmutableArray<Finding> Findings,
@@ -33,26 +32,14 @@ internal sealed record FolderDocuments(
             .Repositories.SelectMany(repository => configuration.GetKinds(repository))
             .Union(configuration.Kinds)
             .ToImmutableArray();
-        var manifests = folder.Read(configuration, location: null).Interpret(new(kinds)).Documents;
-        var location = FolderLocation.Find(folder.Path, configuration.Repositories, manifests, reports);
-        if (location is null && configuration.Repositories.Any(repository => repository.Render == RenderMode.Plain))
-        {
-            // Retry without Kustomize. A Kustomize build can rename clusters, so the built names may not match running clusters that were
-            // created from plain files.
-            var plainManifests = new LocalFolder(folder.Path, configuration.Modules, RenderMode.Plain)
-                .Read()
-                .Interpret(new(kinds))
-                .Documents;
-            location = FolderLocation.Find(folder.Path, configuration.Repositories, plainManifests, reports);
-        }
-
+        var location = FindLocation(folder, configuration, kinds, reports);
         var (trackedFiles, pathWarnings) = SplitByTrackedPath(folder.Read(configuration, location), location, kinds);
         var state = trackedFiles.Validate(kinds, configuration, location).State;
         var source = new DocumentSource(folder.Path, "the working folder") { Approvals = state.Approvals, IsDraft = true };
         return new(
             [.. state.Documents.Select(document => new SourcedDocument(document, GetSource(document)))],
             [.. state.Findings, .. pathWarnings, .. IgnoredManifests.FindDisabled(trackedFiles.Files, configuration.Modules)],
-            location is null ? [] : [.. FindRemoved(location, state, reports)]
+            location is null ? [] : [.. FindRemovedClusters(location, state, reports)]
         )
         {
             Location = location,
@@ -92,7 +79,30 @@ internal sealed record FolderDocuments(
         );
     }
 
-    private static IEnumerable<ClusterKey> FindRemoved(
+    private static FolderLocation? FindLocation(
+        LocalFolder folder,
+        OperatorConfiguration configuration,
+        ImmutableArray<DocumentKind> kinds,
+        IReadOnlyCollection<ClusterReportDto> reports
+    )
+    {
+        var manifests = folder.Read(configuration, location: null).Interpret(new(kinds)).Documents;
+        var location = FolderLocation.Find(folder.Path, configuration.Repositories, manifests, reports);
+        if (location is null && configuration.Repositories.Any(repository => repository.Render == RenderMode.Plain))
+        {
+            // Retry without Kustomize. A Kustomize build can rename clusters, so the built names may not match running clusters that were
+            // created from plain files.
+            var plainManifests = new LocalFolder(folder.Path, configuration.Modules, RenderMode.Plain)
+                .Read()
+                .Interpret(new(kinds))
+                .Documents;
+            location = FolderLocation.Find(folder.Path, configuration.Repositories, plainManifests, reports);
+        }
+
+        return location;
+    }
+
+    private static IEnumerable<ClusterKey> FindRemovedClusters(
         FolderLocation location,
         DesiredState state,
         IEnumerable<ClusterReportDto> reports

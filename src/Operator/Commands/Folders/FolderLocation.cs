@@ -22,7 +22,6 @@ internal sealed record FolderLocation(string Path, bool IsFile, ImmutableArray<R
     /// Finds the folder's location in its Git checkout. If the checkout matches no configured repository, uses the location of a running
     /// cluster whose manifest is in the folder.
     /// </summary>
-    /// <param name="documents">The manifests in the folder.</param>
     /// <param name="reports">The running operator's cluster reports. Empty if the operator was not queried.</param>
     /// <returns>The location, or null if the folder is not in a configured repository.</returns>
     public static FolderLocation? Find(
@@ -32,20 +31,18 @@ internal sealed record FolderLocation(string Path, bool IsFile, ImmutableArray<R
         IReadOnlyCollection<ClusterReportDto> reports
     )
     {
-        var match = documents
-            .Join(
-                reports,
-                document => document.Key.ToString(),
-                cluster => cluster.Cluster,
-                (document, cluster) => (document.Entry.Path, cluster)
-            )
-            .FirstOrDefault(pair => $"/{pair.cluster.Path}".EndsWith($"/{pair.Path}", StringComparison.Ordinal));
+        var matches =
+            from document in documents
+            join report in reports on document.Key.ToString() equals report.Cluster
+            where $"/{report.Path}".EndsWith($"/{document.Entry.Path}", StringComparison.Ordinal)
+            select (document.Entry.Path, report);
+        var (localPath, runningCluster) = matches.FirstOrDefault();
         var checkout = WorkingCopy.Find(folder);
         var repositories = configured.Where(repository => checkout?.MatchesUrl(repository.Url) == true).ToImmutableArray();
         var isGuessed = repositories.IsEmpty;
-        if (isGuessed && match.cluster is { } cluster)
+        if (isGuessed && runningCluster is not null)
         {
-            repositories = [.. configured.Where(repository => cluster.Repository is null || repository.Name == cluster.Repository)];
+            repositories = [.. configured.Where(repository => MayBelongTo(runningCluster, repository))];
         }
 
         if (repositories.IsEmpty)
@@ -53,7 +50,7 @@ internal sealed record FolderLocation(string Path, bool IsFile, ImmutableArray<R
             return null;
         }
 
-        var path = checkout?.GetRelativePath(folder) ?? match.cluster!.Path![..^match.Path.Length].TrimEnd('/');
+        var path = checkout?.GetRelativePath(folder) ?? runningCluster!.Path![..^localPath.Length].TrimEnd('/');
         return new(path, File.Exists(folder), repositories) { IsGuessed = isGuessed };
     }
 
@@ -70,8 +67,11 @@ internal sealed record FolderLocation(string Path, bool IsFile, ImmutableArray<R
     /// <summary>Returns whether a live cluster's manifest is expected to be in this folder.</summary>
     public bool Contains(ClusterReportDto cluster) =>
         cluster.Path is { } file
-        && (Path.Length == 0 || file == Path || file.StartsWith($"{Path}/", StringComparison.Ordinal))
-        && Repositories.Any(repository =>
-            repository.Scope.Contains(file) && (cluster.Repository is null || cluster.Repository == repository.Name)
-        );
+        && ContainsFile(file)
+        && Repositories.Any(repository => repository.Scope.Contains(file) && MayBelongTo(cluster, repository));
+
+    private bool ContainsFile(string file) => Path.Length == 0 || file == Path || file.StartsWith($"{Path}/", StringComparison.Ordinal);
+
+    private static bool MayBelongTo(ClusterReportDto cluster, RepositoryConfiguration repository) =>
+        cluster.Repository is null || cluster.Repository == repository.Name;
 }

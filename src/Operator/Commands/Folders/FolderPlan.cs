@@ -38,7 +38,7 @@ internal sealed class FolderPlan(
             if (!folder.Documents.IsEmpty || !folder.RemovedClusters.IsEmpty)
             {
                 isEmpty = false;
-                await AddAsync(folder, configuration, status, cancellationToken);
+                await AddLivePlansAsync(folder, configuration, status, cancellationToken);
             }
 
             bool IsOwned(ClusterKey cluster) => operators.Count == 1 || clusters.Contains(cluster);
@@ -74,7 +74,7 @@ internal sealed class FolderPlan(
     }
 
     /// <param name="status">The status of the running operator, or null if it does not respond.</param>
-    private async Task AddAsync(
+    private async Task AddLivePlansAsync(
         FolderDocuments folder,
         OperatorConfiguration configuration,
         OperatorStatusDto? status,
@@ -94,7 +94,8 @@ internal sealed class FolderPlan(
         var origins = session.Domains.Values.SelectMany(domain => domain.ManagedClusters).ToDictionary();
         var admission = new FolderAdmission(scopes, origins);
         var conflicts = admission.FindOwnershipConflicts(folder, status?.Clusters ?? []);
-        if (status is null && folder.Location is not null && origins.Keys.Except(folder.Documents.Select(entry => entry.Cluster)).Any())
+        var hasOtherClusters = origins.Keys.Except(folder.Documents.Select(entry => entry.Cluster)).Any();
+        if (status is null && folder.Location is not null && hasOtherClusters)
         {
             result.NotChecked.Add("Not checked: whether manifests were removed from the folder. The operator does not respond.");
         }
@@ -111,7 +112,8 @@ internal sealed class FolderPlan(
     {
         foreach (var repository in configuration.Repositories)
         {
-            repository.Render = (repository.Render, status?.Repositories?.FirstOrDefault(report => report.Name == repository.Name)) switch
+            var repositoryStatus = status?.Repositories?.FirstOrDefault(report => report.Name == repository.Name);
+            repository.Render = (repository.Render, repositoryStatus) switch
             {
                 (RenderMode.Auto, { ReadPlain: true }) => RenderMode.Plain,
                 (RenderMode.Auto or RenderMode.Kustomize, { ReadAsKustomizeV1: true or null }) => RenderMode.KustomizeV1,

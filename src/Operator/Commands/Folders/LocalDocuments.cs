@@ -32,7 +32,7 @@ internal sealed record LocalDocuments(ImmutableArray<SourceFile> Files, Immutabl
                 .Repositories.Select(candidate => new ValidatedFolder(
                     Interpret(new(kinds, policy: configuration.GetPolicy(candidate))),
                     [candidate.Name],
-                    true
+                    IsGuessed: true
                 ))
                 .MinBy(guess => guess.State.Findings.Count(finding => finding.Severity == FindingSeverity.Error))!;
         }

@@ -56,18 +56,12 @@ internal sealed class LocalFolder(string path, ImmutableArray<IDomainModule> mod
 
         // Also list the files that no configured repository uses. The command warns that the operator ignores these files.
         var plainDocuments = ToDocuments(Render(RenderMode.Plain, RepositoryIdentity.Unknown, trackedPath: null));
-        return new(
-            [
-                .. folders.SelectMany(folder => folder.Documents.Files).DistinctBy(file => (file.Path, file.BlobId)),
-                .. plainDocuments.Files.Where(file => IsUncovered(file.Path)),
-            ],
-            [
-                .. folders
-                    .SelectMany(folder => folder.Documents.Findings)
-                    .Concat(plainDocuments.Findings.Where(finding => IsUncovered(finding.Location.Path)))
-                    .Distinct(),
-            ]
-        );
+        var trackedFiles = folders.SelectMany(folder => folder.Documents.Files).DistinctBy(file => (file.Path, file.BlobId));
+        var findings = folders
+            .SelectMany(folder => folder.Documents.Findings)
+            .Concat(plainDocuments.Findings.Where(finding => IsUncovered(finding.Location.Path)))
+            .Distinct();
+        return new([.. trackedFiles, .. plainDocuments.Files.Where(file => IsUncovered(file.Path))], [.. findings]);
 
         bool IsUncovered(string file) => !folders.Exists(folder => folder.Covers(location!.ToRepositoryPath(file), file));
     }
@@ -80,10 +74,12 @@ internal sealed class LocalFolder(string path, ImmutableArray<IDomainModule> mod
         }
 
         var remotes = _checkout?.ReadRemotes().ToList() ?? [];
-        var identity = new RepositoryIdentity([.. remotes, .. remotes is [] ? [] : repository?.FormerUrls ?? []], Ref: null)
+        if (remotes.Count > 0 && repository is not null)
         {
-            ArgoDestinations = repository?.ListArgoDestinations() ?? [],
-        };
+            remotes.AddRange(repository.FormerUrls);
+        }
+
+        var identity = new RepositoryIdentity([.. remotes], Ref: null) { ArgoDestinations = repository?.ListArgoDestinations() ?? [] };
         return Directory.Exists(path)
             ? ToDocuments(Render(mode ?? defaultMode, identity, trackedPath: null))
             : throw new FileNotFoundException($"{path}: no such file or directory");
@@ -123,12 +119,9 @@ internal sealed class LocalFolder(string path, ImmutableArray<IDomainModule> mod
             repository.Path
         );
         var revision = files as RevisionFiles.Read;
-        var isAffected = files is RevisionFiles.BuildFailed failed
-            ? failed.Error.Rule == RevisionFiles.LinkRule
-                || IsInside(failed.Error.Location.Path)
-                || TreePath.IsWithin(localPath, repository.Path)
-            : revision?.Inputs.Any(IsInside) == true;
-        if (files is RevisionFiles.PathMissing || !(isContained || isAffected))
+        var isAffected = files is RevisionFiles.BuildFailed failed ? IsAffectedBy(failed.Error) : revision?.Inputs.Any(IsInFolder) == true;
+        var usesFolder = isContained || isAffected;
+        if (files is RevisionFiles.PathMissing || !usesFolder)
         {
             return null;
         }
@@ -136,29 +129,32 @@ internal sealed class LocalFolder(string path, ImmutableArray<IDomainModule> mod
         var documents = ToDocuments(files);
         return new(
             repository.Path,
-            isContained ? documents : SelectAffected(documents),
+            isContained ? documents : SelectAffectedBuilds(documents),
             revision?.Inputs ?? [],
             IsFailed: files is RevisionFiles.BuildFailed
         );
+
+        bool IsAffectedBy(Finding error) =>
+            error.Rule == RevisionFiles.LinkRule || IsInFolder(error.Location.Path) || TreePath.IsWithin(localPath, repository.Path);
     }
 
     /// <summary>
     /// Keeps only the Kustomize builds that use a file from this folder. All manifests of such a build are kept, because planning a cluster
     /// requires all of its resources.
     /// </summary>
-    private static LocalDocuments SelectAffected(LocalDocuments documents)
+    private static LocalDocuments SelectAffectedBuilds(LocalDocuments documents)
     {
         var entries = documents
-            .Files.Where(file => IsInside(file.Path) || file.Rendering?.Origin.Inputs.Paths.Any(IsInside) == true)
+            .Files.Where(file => IsInFolder(file.Path) || file.Rendering?.Origin.Inputs.Paths.Any(IsInFolder) == true)
             .Select(file => file.EntryPath)
             .ToHashSet();
         return new(
             documents.Files.RemoveAll(file => !entries.Contains(file.EntryPath)),
-            documents.Findings.RemoveAll(finding => finding.Severity == FindingSeverity.Warning && !IsInside(finding.Location.Path))
+            documents.Findings.RemoveAll(finding => finding.Severity == FindingSeverity.Warning && !IsInFolder(finding.Location.Path))
         );
     }
 
-    private static bool IsInside(string file) => !file.StartsWith("../", StringComparison.Ordinal);
+    private static bool IsInFolder(string file) => !file.StartsWith("../", StringComparison.Ordinal);
 
     private RevisionFiles Render(RenderMode renderMode, RepositoryIdentity identity, string? trackedPath)
     {

@@ -3,9 +3,6 @@ using GitOpsOperator.Sync.Rendering;
 
 namespace GitOpsOperator.Operator.Commands;
 
-/// <summary>
-/// The <c>--render</c> option, which overrides the repository's <c>render</c> setting for the folder that a command reads.
-/// </summary>
 internal sealed class RenderOption : Option<string?>
 {
     public RenderOption()

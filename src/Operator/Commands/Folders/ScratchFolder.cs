@@ -5,7 +5,6 @@ internal sealed class ScratchFolder : IDisposable
 {
     public string Path { get; } = Directory.CreateTempSubdirectory("gitops-operator-").FullName;
 
-    /// <summary>The location for a temporary Git mirror.</summary>
     public string Mirror => System.IO.Path.Combine(Path, "mirror");
 
     public void Dispose() => Directory.Delete(Path, recursive: true);

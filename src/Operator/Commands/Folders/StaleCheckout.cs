@@ -28,9 +28,9 @@ internal static class StaleCheckout
         }
 
         // Check only the configured repositories that read these files. Other entries with the same URL may track other branches.
-        var names = files.Select(file => location.FindRepository(file.EntryPath)?.Name).OfType<string>().ToHashSet();
+        var repositoryNames = files.Select(file => location.FindRepository(file.EntryPath)?.Name).OfType<string>().ToHashSet();
         return (status?.Repositories ?? [])
-            .Where(repository => repository is { Name: { } name, Revision.Length: >= ShortCommit } && names.Contains(name))
+            .Where(repository => repository is { Name: { } name, Revision.Length: >= ShortCommit } && repositoryNames.Contains(name))
             .DistinctBy(repository => repository.Revision)
             .Select(repository => FindWarning(checkout, repository.Name!, repository.Revision!))
             .OfType<string>();

@@ -38,8 +38,8 @@ internal sealed class WorkingCopy(string root)
     public bool Contains(string commit) => CheckoutHistory.Contains(root, commit);
 
     public IEnumerable<string> ReadRemotes() =>
-        File.Exists(Configuration)
-            ? from line in File.ReadLines(Configuration)
+        File.Exists(ConfigurationPath)
+            ? from line in File.ReadLines(ConfigurationPath)
             let parts = line.Split('=', 2, StringSplitOptions.TrimEntries)
             where parts is ["url" or "pushurl", _]
             select parts[1]
@@ -49,13 +49,14 @@ internal sealed class WorkingCopy(string root)
     /// The path of the checkout's Git configuration file. A linked worktree uses the configuration of the main worktree. The
     /// <c>commondir</c> file points to the main worktree's Git directory.
     /// </summary>
-    private string Configuration
+    private string ConfigurationPath
     {
         get
         {
             const string Link = "gitdir:";
             var git = Path.Combine(root, ".git");
-            if (!File.Exists(git) || File.ReadAllText(git) is not { } text || !text.StartsWith(Link, StringComparison.Ordinal))
+            var text = File.Exists(git) ? File.ReadAllText(git) : "";
+            if (!text.StartsWith(Link, StringComparison.Ordinal))
             {
                 return Path.Combine(git, "config");
             }

@@ -1,6 +1,5 @@
 namespace GitOpsOperator.Operator.Commands.Help;
 
-/// <summary>The short help for one command.</summary>
 /// <param name="Group">The heading under which the main help lists the command.</param>
 /// <param name="Summary">The command's line in the main help. The name and the summary together must fit in 80 columns.</param>
 /// <param name="Example">A typical command line, which is shown in the command's own help and in docs/cli.md.</param>

@@ -20,12 +20,11 @@ internal static class HelpText
         Run "gitops-operator COMMAND --help" for details and an example.
         """;
 
-    /// <summary>Formats the main help, which lists each visible command on one line, grouped by purpose.</summary>
     public static string FormatRoot(Command root)
     {
         var visible = root.Subcommands.Where(command => !command.Hidden).ToList();
         var listed = CommandCatalog.Entries.Where(entry => visible.Exists(command => command.Name == entry.Name));
-        var unlisted = visible.Where(command => CommandCatalog.Find(command.Name) is null).Select(CreateFallback);
+        var unlisted = visible.Where(command => CommandCatalog.Find(command.Name) is null).Select(CreateFallbackEntry);
         var width = visible.Max(command => command.Name.Length);
         var text = new StringBuilder($"{root.Description}\n\n");
         foreach (var section in listed.Concat(unlisted).GroupBy(entry => entry.Group))
@@ -45,6 +44,6 @@ internal static class HelpText
     public static string AppendExample(string help, Command command) =>
         CommandCatalog.Find(command.Name) is { } entry ? $"{help.TrimEnd()}\n\nExample:\n  {entry.Example}\n" : help;
 
-    private static CatalogEntry CreateFallback(Command command) =>
+    private static CatalogEntry CreateFallbackEntry(Command command) =>
         new(CommandCatalog.Other, command.Name, (command.Description ?? "").Split('\n')[0], Example: "");
 }

@@ -106,14 +106,13 @@ internal sealed class CommandResult
                     Add(PlanView.Create(plan, new("", plan.Commit)), cluster.Verdict.ToCommandVerdict());
                     break;
                 default:
-                    AddFields(cluster);
+                    AddChangedFields(cluster);
                     break;
             }
         }
     }
 
-    /// <summary>Adds a cluster's changed manifest fields. This output is used if the user did not request a plan.</summary>
-    private void AddFields(ClusterReview cluster)
+    private void AddChangedFields(ClusterReview cluster)
     {
         var json = new
         {
@@ -133,12 +132,12 @@ internal sealed class CommandResult
         };
         var text = string.Join(
             "\n  ",
-            cluster.Fields.Select(change => Describe(change).ReplaceLineEndings(" ")).Prepend($"{cluster.Cluster}")
+            cluster.Fields.Select(change => DescribeChange(change).ReplaceLineEndings(" ")).Prepend($"{cluster.Cluster}")
         );
         Clusters.Add(new(Verdict.Changes, text, Markdown: "", JsonSerializer.Serialize(json, JsonSerializerOptions.Web)));
     }
 
-    private static string Describe(FieldChange change) =>
+    private static string DescribeChange(FieldChange change) =>
         change switch
         {
             { OldValue: null } => $"{change.Path}: {change.NewValue}",

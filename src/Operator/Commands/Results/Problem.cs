@@ -25,7 +25,8 @@ internal sealed record Problem(Verdict Verdict, string Text)
     /// <summary>Describes an incomplete rollout. The result is empty if every cluster has started to apply the newest commit.</summary>
     public static IEnumerable<Problem> FromRollout(string? repository, RolloutReportDto? rollout)
     {
-        if (rollout?.Waves?.Sum(wave => wave.Clusters - wave.Begun) is > 0 and var pendingCount)
+        var pendingCount = rollout?.Waves?.Sum(wave => wave.Clusters - wave.Begun) ?? 0;
+        if (rollout is not null && pendingCount > 0)
         {
             var clusters = pendingCount == 1 ? "1 cluster has" : $"{pendingCount} clusters have";
             var progress = rollout.Stopped is { } reason ? $"{rollout.Summary}. {reason}" : rollout.Summary;

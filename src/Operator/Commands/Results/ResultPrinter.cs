@@ -35,9 +35,14 @@ internal static class ResultPrinter
             return result.Verdict;
         }
 
+        PrintParagraphs(result, isMarkdown: format == "markdown", terminal);
+        return result.Verdict;
+    }
+
+    private static void PrintParagraphs(CommandResult result, bool isMarkdown, Terminal terminal)
+    {
         // Warnings, skipped checks and the conclusion belong in standard output, because a CI job may omit standard error when it posts a
         // pull request comment.
-        var isMarkdown = format == "markdown";
         string?[] paragraphs =
         [
             .. result.Warnings.Distinct().Select(warning => isMarkdown ? $"> **Warning:** {warning}" : $"Warning: {warning}"),
@@ -47,7 +52,6 @@ internal static class ResultPrinter
             DescribeConclusion(result),
         ];
         terminal.PrintText(string.Join("\n\n", paragraphs.OfType<string>().Select(paragraph => paragraph.TrimEnd('\n'))));
-        return result.Verdict;
     }
 
     private static string WriteAlerts(AlertPreview alerts, bool isMarkdown) =>
@@ -94,7 +98,7 @@ internal static class ResultPrinter
         var blockedCount = result.Clusters.Exists(cluster => cluster.HasNoSteps)
             ? result.Clusters.Count(cluster => cluster.Verdict == Verdict.Blocked)
             : 0;
-        (int Count, string Noun, string Words)[] kinds =
+        (int Count, string Noun, string Description)[] kinds =
         [
             (result.Findings.Distinct().Count(finding => Verdicts.From(finding) == Verdict.Blocked), "error", "in the manifests"),
             (blockedCount, "cluster", "waiting for a new commit"),
@@ -102,9 +106,7 @@ internal static class ResultPrinter
             (result.ListProblems(Verdict.Waiting).Count(), "item", "not yet in sync with Git"),
             (result.ListProblems(Verdict.Unknown).Count(), "item", "not checked"),
         ];
-        var counts = kinds
-            .Where(kind => kind.Count > 0)
-            .Select(kind => $"{Plural.Format(kind.Count, kind.Noun)} {kind.Words}");
+        var counts = kinds.Where(kind => kind.Count > 0).Select(kind => $"{Plural.Format(kind.Count, kind.Noun)} {kind.Description}");
         return string.Join(", ", counts) is { Length: > 0 } summary ? $"Problems found: {summary}." : null;
     }
 }

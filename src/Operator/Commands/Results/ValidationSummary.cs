@@ -15,25 +15,25 @@ internal sealed class ValidationSummary(
     ImmutableArray<DocumentKind> kinds
 )
 {
-    private readonly ImmutableArray<ClusterKey> _valid = [.. state.Documents.Concat(state.Resources).Select(document => document.Key)];
+    private readonly ImmutableArray<ClusterKey> _validKeys = [.. state.Documents.Concat(state.Resources).Select(document => document.Key)];
     private readonly ImmutableArray<Finding> _errors = [.. findings.Where(finding => finding.Severity == FindingSeverity.Error)];
-    private readonly int _files = files.Select(file => file.Path).Distinct().Count();
+    private readonly int _fileCount = files.Select(file => file.Path).Distinct().Count();
 
-    private int Warnings => findings.Length - _errors.Length;
+    private int WarningCount => findings.Length - _errors.Length;
 
     /// <summary>Returns a line such as <c>1 cluster and 2 rules in 3 files: 0 errors, 1 warning</c>.</summary>
     public string ToText()
     {
-        var valid = CountByNoun(_valid)
+        var valid = CountByNoun(_validKeys)
             .Where(entry => entry.Count > 0 || entry.Noun == DocumentKind.ClusterNoun)
             .Select(entry => Plural.Format(entry.Count, entry.Noun))
             .ToArray();
-        var invalid = CountByNoun(_errors.Select(error => error.Subject).OfType<ClusterKey>().Except(_valid))
+        var invalid = CountByNoun(_errors.Select(error => error.Subject).OfType<ClusterKey>().Except(_validKeys))
             .Where(entry => entry.Count > 0)
             .Select(entry => Plural.Format(entry.Count, $"invalid {entry.Noun}"))
             .ToArray();
-        return $"{Join(valid)} in {Plural.Format(_files, "file")}: "
-            + $"{Plural.Format(_errors.Length, "error")}, {Plural.Format(Warnings, "warning")}"
+        return $"{Join(valid)} in {Plural.Format(_fileCount, "file")}: "
+            + $"{Plural.Format(_errors.Length, "error")}, {Plural.Format(WarningCount, "warning")}"
             + (invalid.Length == 0 ? "" : $" (not counted: {Join(invalid)})");
     }
 
@@ -47,17 +47,15 @@ internal sealed class ValidationSummary(
     /// <summary>Returns null if manifests were checked, or if the only findings concern the files of other tools.</summary>
     public string? ExplainNoManifests()
     {
-        if (_valid.Length + _errors.Length > 0)
+        if (_validKeys.Length + _errors.Length > 0)
         {
             return null;
         }
 
-        if (
-            findings
-                .Where(RenderRules.IsOmission)
-                .MaxBy(finding => (finding.Rule != RenderRules.ManifestOmitted.Id, finding.Members.Count)) is
-            { } mainOmission
-        )
+        var mainOmission = findings
+            .Where(RenderRules.IsOmission)
+            .MaxBy(finding => (finding.Rule != RenderRules.ManifestOmitted.Id, finding.Members.Count));
+        if (mainOmission is not null)
         {
             return $"no manifest was checked. Main reason: {mainOmission.Message}";
         }
@@ -68,21 +66,17 @@ internal sealed class ValidationSummary(
     public JsonObject ToJson()
     {
         var counts = new JsonObject();
-        foreach (var (noun, count) in CountByNoun(_valid))
+        foreach (var (noun, count) in CountByNoun(_validKeys))
         {
             counts[$"{noun}s"] = count;
         }
 
-        counts["files"] = _files;
+        counts["files"] = _fileCount;
         counts["errors"] = _errors.Length;
-        counts["warnings"] = Warnings;
+        counts["warnings"] = WarningCount;
         return counts;
     }
 
-    /// <summary>
-    /// Returns the number of manifests for each noun in the summary, such as "cluster" or "rule". Counts of zero are included, and clusters
-    /// are listed first.
-    /// </summary>
     private IEnumerable<(string Noun, int Count)> CountByNoun(IEnumerable<ClusterKey> keys)
     {
         var byNoun = keys.ToLookup(key => kinds.FirstOrDefault(kind => kind.Domain == key.Domain)?.SummaryNoun);

@@ -27,7 +27,8 @@ internal static class ColumnWidths
         int[] widths = [.. naturalWidths];
         foreach (var column in optional)
         {
-            if (SumWidths(widths.Select((width, index) => index == 0 ? width : Math.Min(width, PreferredWidth))) > limit)
+            var preferredWidths = widths.Select((width, index) => index == 0 ? width : Math.Min(width, PreferredWidth));
+            if (SumWidths(preferredWidths) > limit)
             {
                 widths[column] = 0;
             }

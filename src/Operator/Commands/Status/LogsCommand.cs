@@ -45,12 +45,11 @@ internal static class LogsCommand
                         cancellationToken
                     )
                     : await ListOperatorPodsAsync(shards, cancellationToken);
-                var (follows, isPrevious) = (parsed.GetValue(follow), parsed.GetValue(previous));
                 var logs = new PodLogs(
                     shards.SharedClient.Client,
                     terminal,
-                    follows,
-                    isPrevious,
+                    parsed.GetValue(follow),
+                    parsed.GetValue(previous),
                     parsed.GetValue(tail),
                     parsed.GetValue(container)
                 );
@@ -60,7 +59,6 @@ internal static class LogsCommand
         );
     }
 
-    /// <summary>Returns the pods of all replicas of all shards of an operator.</summary>
     /// <exception cref="CommandException">The operator does not run in a pod, or the user lacks permission to list pods.</exception>
     private static async Task<IReadOnlyList<V1Pod>> ListOperatorPodsAsync(OperatorShards shards, CancellationToken cancellationToken)
     {

@@ -81,17 +81,19 @@ internal sealed class StatusCommand(ClusterSelection selection, Terminal termina
         if (output == "json")
         {
             terminal.PrintJson(JsonSerializer.Serialize((object?)cluster ?? status, IndentedJson));
-            return;
         }
-
-        terminal.PrintText(
-            (output, cluster) switch
-            {
-                ("yaml", _) => StatusYaml.Write((object?)cluster ?? status),
-                (_, null) => StatusText.Format(status, terminal.Colors, TextTable.TerminalWidth, showWarnings),
-                _ => StatusText.Format(status, cluster, terminal.Colors, TextTable.TerminalWidth, showWarnings),
-            }
-        );
+        else if (output == "yaml")
+        {
+            terminal.PrintText(StatusYaml.Write((object?)cluster ?? status));
+        }
+        else if (cluster is null)
+        {
+            terminal.PrintText(StatusText.Format(status, terminal.Colors, TextTable.TerminalWidth, showWarnings));
+        }
+        else
+        {
+            terminal.PrintText(StatusText.Format(status, cluster, terminal.Colors, TextTable.TerminalWidth, showWarnings));
+        }
     }
 
     private async Task WatchAsync(OperatorShards shards, OperatorStatusDto status, CancellationToken cancellationToken)

@@ -5,10 +5,6 @@ using GitOpsOperator.Reconcile.Reviews;
 
 namespace GitOpsOperator.Operator.Commands.Running;
 
-/// <summary>
-/// Formats manifest errors and warnings for command output. Each line starts with the repository's name if the operator has several
-/// repositories.
-/// </summary>
 internal static class StatusFindings
 {
     private const int MaxNotes = 5;
@@ -21,9 +17,6 @@ internal static class StatusFindings
             .Where(entry => entry.Finding.Severity == severity)
             .Select(entry => FormatPrefix(status, repository) + entry.Text);
 
-    /// <summary>
-    /// Returns an error for each monitor, rule or other selected resource that the repository's clusters skipped. Duplicates are removed.
-    /// </summary>
     public static List<string> ListSkippedErrors(
         OperatorStatusDto status,
         RepositoryStatusDto repository,
@@ -54,7 +47,6 @@ internal static class StatusFindings
         return (errors, notes, [.. warnings.Except(notes)]);
     }
 
-    /// <summary>Returns one line with the number of warnings and the command that prints them.</summary>
     /// <param name="cluster">The cluster that the warnings belong to, or null for the warnings of all repositories.</param>
     public static string SummarizeWarnings(int count, ClusterKey? cluster)
     {

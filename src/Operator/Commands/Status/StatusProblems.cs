@@ -12,9 +12,6 @@ internal static class StatusProblems
     /// <summary>The maximum number of cluster names to print if several clusters have the same blocker.</summary>
     private const int MaxNames = 3;
 
-    /// <summary>
-    /// Lists operator and repository problems, then unavailable, blocked and degraded clusters, and then manifest errors.
-    /// </summary>
     public static List<string> List(OperatorStatusDto status, TerminalColors colors)
     {
         var lines = new List<string>();

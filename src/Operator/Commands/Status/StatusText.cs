@@ -19,10 +19,6 @@ internal static class StatusText
         ["FormerVolumesKept"] = "old volumes",
     };
 
-    /// <summary>
-    /// Formats the status of all clusters in four parts: errors and blockers, the cluster table, rollout progress and warnings. The table
-    /// has one row per cluster and starts with the clusters that need attention.
-    /// </summary>
     /// <param name="width">The maximum width of the table, or null for no limit.</param>
     /// <param name="showWarnings">True to print each warning. False to print only their number.</param>
     public static string Format(OperatorStatusDto status, TerminalColors colors, int? width = null, bool showWarnings = false)
@@ -46,7 +42,6 @@ internal static class StatusText
         return string.Join("\n\n", sections.Where(section => section.Length > 0)) + "\n";
     }
 
-    /// <summary>Formats the detailed status of one cluster, starting with its blocker and errors.</summary>
     /// <param name="width">The maximum width of the tables, or null for no limit.</param>
     /// <param name="showWarnings">True to print each warning. False to print only their number.</param>
     public static string Format(
@@ -79,10 +74,8 @@ internal static class StatusText
         var revision = report.Revision is null ? "" : $" at {ShortenCommit(report.Revision)}";
         AppendRow("desired", report.Path is null ? report.Desired : $"{report.Desired}, {report.Path}{revision}");
         AppendRow("repository", DescribeRepository(status.Repositories?.Find(repository => repository.Name == cluster.Repository)));
-        AppendRow(
-            "activity",
-            report.Activity is { Length: > 0 } activity && report.Blocker is null ? activity + FormatDuration(report.StepSince) : null
-        );
+        var showsActivity = report.Activity is { Length: > 0 } && report.Blocker is null;
+        AppendRow("activity", showsActivity ? report.Activity + FormatDuration(report.StepSince) : null);
         foreach (var (index, step) in report.NextSteps.Index())
         {
             AppendRow(index == 0 ? "next steps" : "", step);
@@ -138,11 +131,11 @@ internal static class StatusText
 
     private static IEnumerable<TextCell[]> ListMembers(ClusterReport report, DateTimeOffset now)
     {
-        var names = report.Members.SelectMany(member => member.Figures).Select(figure => figure.Name).Distinct().ToList();
-        yield return ["MEMBER", "ROLE", "VERSION", "SINCE", .. names.Select(name => name.ToUpperInvariant()), "HEALTH"];
+        var figureNames = report.Members.SelectMany(member => member.Figures).Select(figure => figure.Name).Distinct().ToList();
+        yield return ["MEMBER", "ROLE", "VERSION", "SINCE", .. figureNames.Select(name => name.ToUpperInvariant()), "HEALTH"];
         foreach (var member in report.Members)
         {
-            var figures = names.Select(name => member.Figures.FirstOrDefault(figure => figure.Name == name)?.Text ?? "-");
+            var figures = figureNames.Select(name => member.Figures.FirstOrDefault(figure => figure.Name == name)?.Text ?? "-");
             var health = new TextCell(member.Detail, member.Healthy ? TextColor.Green : TextColor.Red);
             yield return [member.Name, member.Role, member.Version, AgeText.FormatSince(member.Since, now), .. figures, health];
         }
@@ -161,10 +154,10 @@ internal static class StatusText
     {
         var showsRepository = StatusFindings.HasSeveralRepositories(status);
         var rows = status
-            .Clusters!.Select(cluster => (StoreReport: cluster.ToReport()!, Written: cluster))
-            .Where(cluster => cluster.StoreReport is not null)
-            .OrderBy(cluster => cluster.StoreReport, ReportOrder.BySeverity)
-            .Select(cluster => CreateCells(cluster.StoreReport, cluster.Written));
+            .Clusters!.Select(cluster => (Report: cluster.ToReport()!, Dto: cluster))
+            .Where(cluster => cluster.Report is not null)
+            .OrderBy(cluster => cluster.Report, ReportOrder.BySeverity)
+            .Select(cluster => CreateCells(cluster.Report, cluster.Dto));
         return TextTable.Format(
             [
                 ["CLUSTER", "PHASE", "SINCE", "CURRENT", "DESIRED", "DRIFT", .. CreateRepositoryCell("REPOSITORY"), "ACTIVITY"],

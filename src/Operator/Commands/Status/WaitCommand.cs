@@ -5,7 +5,6 @@ using GitOpsOperator.Reconcile.Reporting;
 
 namespace GitOpsOperator.Operator.Commands.Running;
 
-/// <summary>Implements <c>wait</c>, which blocks until a cluster matches its manifest in Git.</summary>
 internal sealed class WaitCommand(OperatorClient client, ClusterKey cluster, string? revision, TimeSpan timeout)
 {
     private const string NoResponseMessage = "waiting for the operator to respond";
@@ -113,7 +112,7 @@ internal sealed class WaitCommand(OperatorClient client, ClusterKey cluster, str
 
         if (revision is null)
         {
-            _ = new ClusterSelection(cluster, Namespace: null).Select(await ReadConclusiveStatusAsync(cancellationToken));
+            ThrowIfClusterUnknown(await ReadConclusiveStatusAsync(cancellationToken));
         }
 
         var timeLeft = timeout - TimeProvider.System.GetElapsedTime(startedAt);
@@ -137,6 +136,8 @@ internal sealed class WaitCommand(OperatorClient client, ClusterKey cluster, str
         );
         return status;
     }
+
+    private void ThrowIfClusterUnknown(OperatorStatusDto status) => _ = new ClusterSelection(cluster, Namespace: null).Select(status);
 
     private WaitProgress RecordProgress(OperatorStatusDto status)
     {

@@ -21,10 +21,13 @@ internal sealed record WaitProgress(bool IsFinal, Verdict Verdict, string Text, 
     /// Returns true if the status proves that the cluster exists or does not exist. The cluster exists if the status lists it. An unlisted
     /// cluster is known not to exist only after the operator has read every repository successfully.
     /// </summary>
-    public static bool IsExistenceKnown(OperatorStatusDto status, ClusterKey cluster) =>
-        (status.Clusters ?? []).Exists(entry => entry.Cluster == cluster.ToString())
-        || (status.Repositories ?? []) is { Count: > 0 } repositories
+    public static bool IsExistenceKnown(OperatorStatusDto status, ClusterKey cluster)
+    {
+        var areAllRead =
+            status.Repositories is { Count: > 0 } repositories
             && repositories.TrueForAll(repository => repository is { Polled: not null, Error: null });
+        return areAllRead || (status.Clusters ?? []).Exists(entry => entry.Cluster == cluster.ToString());
+    }
 
     /// <summary>
     /// Returns true if the operator has already applied a descendant of the given commit. If the result is true, the caller should request
@@ -38,8 +41,8 @@ internal sealed record WaitProgress(bool IsFinal, Verdict Verdict, string Text, 
     /// <param name="revision">The commit to wait for, or null for the commit that the operator currently tracks.</param>
     public static WaitProgress FromStatus(OperatorStatusDto status, ClusterKey cluster, string? revision)
     {
-        var dto = (status.Clusters ?? []).FirstOrDefault(entry => entry.Cluster == cluster.ToString());
-        if (revision is not null && FindLagging(status.Repositories ?? [], dto) is { Count: > 0 } laggingRepositories)
+        var clusterStatus = (status.Clusters ?? []).FirstOrDefault(entry => entry.Cluster == cluster.ToString());
+        if (revision is not null && FindLaggingRepositories(status.Repositories ?? [], clusterStatus) is { Count: > 0 } laggingRepositories)
         {
             var error = laggingRepositories.Select(repository => repository.Error).FirstOrDefault(error => error is not null);
             return CreateWaiting(cluster, $"the operator has not read commit {revision} yet{(error is null ? "" : $": {error}")}");
@@ -47,30 +50,31 @@ internal sealed record WaitProgress(bool IsFinal, Verdict Verdict, string Text, 
 
         // If a force push reset the branch to the requested commit, the operator rejects the rewritten history. The requested commit is
         // still an ancestor of the applied commit, so the check above misses this case.
-        if (
-            FindFailedRepository(status.Repositories ?? [], dto) is { } failedRepository
-            && (revision is null || failedRepository.IsRewritten)
-        )
+        var failedRepository = FindFailedRepository(status.Repositories ?? [], clusterStatus);
+        if (failedRepository is not null && (revision is null || failedRepository.IsRewritten))
         {
             return CreateWaiting(cluster, $"cannot read repository {failedRepository.Name}: {failedRepository.Error}");
         }
 
-        if (dto is null && revision is not null && IsExistenceKnown(status, cluster))
+        if (clusterStatus is null && revision is not null && IsExistenceKnown(status, cluster))
         {
-            return new(true, Verdict.Unknown, $"{cluster}: no manifest in commit {revision} defines this cluster");
+            return new(IsFinal: true, Verdict.Unknown, $"{cluster}: no manifest in commit {revision} defines this cluster");
         }
 
-        return dto?.ToReport() is { } report && dto.Pending != true ? FromReport(report) : CreateWaiting(cluster, "not reconciled yet");
+        return clusterStatus?.ToReport() is { } report && clusterStatus.Pending != true
+            ? FromReport(report)
+            : CreateWaiting(cluster, "not reconciled yet");
     }
 
-    private static WaitProgress CreateWaiting(ClusterKey cluster, string reason) => new(false, Verdict.Waiting, $"{cluster}: {reason}");
+    private static WaitProgress CreateWaiting(ClusterKey cluster, string reason) =>
+        new(IsFinal: false, Verdict.Waiting, $"{cluster}: {reason}");
 
     /// <summary>
     /// Returns the repositories that have not applied the requested commit yet. Normally, only the cluster's own repository is checked. If
     /// the cluster's repository is unknown, the method finds the Git URLs that are known to have the commit. It then checks every
     /// configured repository with one of those URLs.
     /// </summary>
-    private static List<RepositoryStatusDto> FindLagging(List<RepositoryStatusDto> repositories, ClusterReportDto? cluster)
+    private static List<RepositoryStatusDto> FindLaggingRepositories(List<RepositoryStatusDto> repositories, ClusterReportDto? cluster)
     {
         if (cluster?.Repository is { } name)
         {
@@ -78,14 +82,10 @@ internal sealed record WaitProgress(bool IsFinal, Verdict Verdict, string Text, 
         }
 
         var urls = repositories.Where(repository => repository.HasRevision == true).Select(GetIdentity).ToHashSet();
-        return repositories.FindAll(repository =>
-            repository.HasRevision != true && (urls.Count == 0 || urls.Contains(GetIdentity(repository)))
-        );
+        var candidates = repositories.Where(repository => urls.Count == 0 || urls.Contains(GetIdentity(repository)));
+        return [.. candidates.Where(repository => repository.HasRevision != true)];
     }
 
-    /// <summary>
-    /// Returns the cluster's repository if the operator failed to read the repository's newest commit. Otherwise, returns null.
-    /// </summary>
     private static RepositoryStatusDto? FindFailedRepository(List<RepositoryStatusDto> repositories, ClusterReportDto? cluster) =>
         repositories.Find(repository => repository.Name == cluster?.Repository && repository.Error is not null);
 
@@ -98,7 +98,7 @@ internal sealed record WaitProgress(bool IsFinal, Verdict Verdict, string Text, 
         if (report is { Phase: ClusterPhase.Converged, Skipped.IsEmpty: false })
         {
             var skippedText = $"{report.Cluster}: {ClusterReport.DescribeSkipped(report.Skipped.Length)}, {report.Summary}";
-            return new(true, Verdict.Blocked, skippedText, "Correct each listed resource at the location shown")
+            return new(IsFinal: true, Verdict.Blocked, skippedText, "Correct each listed resource at the location shown")
             {
                 SkippedErrors = [.. report.Skipped.Select(resource => resource.Message)],
             };
@@ -107,17 +107,16 @@ internal sealed record WaitProgress(bool IsFinal, Verdict Verdict, string Text, 
         var verdict = Verdicts.FromFinalReport(report);
         if (verdict == Verdict.Done)
         {
-            return new(true, verdict, text + DescribeDegradation(report));
+            return new(IsFinal: true, verdict, text + DescribeDegradation(report));
         }
 
         // If the newest manifest was rejected, waiting cannot help, even if the cluster is still applying an older manifest.
         var rejection = Verdicts.FindRejection(report);
         var isTransient = report.Phase is ClusterPhase.Progressing or ClusterPhase.Blocked && !Verdicts.NeedsCommit(report.Blocker);
         var remediation = isTransient || report.IsAtRest ? rejection : null;
-        return new(!isTransient || rejection is not null, verdict, text, remediation ?? report.Blocker?.Remediation);
+        return new(IsFinal: !isTransient || rejection is not null, verdict, text, remediation ?? report.Blocker?.Remediation);
     }
 
-    /// <summary>Returns a message suffix if a converged cluster is degraded, for example because a replica is unavailable.</summary>
     private static string DescribeDegradation(ClusterReport report) =>
         report.Conditions.FirstOrDefault(condition => condition is { Type: "Degraded", Status: true }) is { Message: var error }
             ? $"; {error}"

@@ -56,19 +56,19 @@ internal sealed class InstalledOperator(IKubernetes client, OperatorConfiguratio
         {
             _lease = await FindLeaseAsync(cancellationToken);
             _isLeaseHeld = IsHeld(_lease);
-            var names = Shard
+            var configMapNames = Shard
                 .ListFromHolder(_lease?.Spec?.HolderIdentity)
                 .Select(shard => shard.GetInstanceName(_ownLease.Name))
                 .Prepend(_ownLease.Name);
-            foreach (var (@namespace, name) in names.Select(name => (Namespace, name)).Append(_ownLease).Distinct())
+            foreach (var (@namespace, name) in configMapNames.Select(name => (Namespace, name)).Append(_ownLease).Distinct())
             {
                 // The role of a namespace-scoped operator permits listing this ConfigMap by name, but does not permit getting it.
-                var maps = await client.CoreV1.ListNamespacedConfigMapAsync(
+                var configMaps = await client.CoreV1.ListNamespacedConfigMapAsync(
                     @namespace,
                     fieldSelector: $"metadata.name={name}",
                     cancellationToken: cancellationToken
                 );
-                if (maps.Items.SingleOrDefault()?.GetAnnotation(StopSwitch.Annotation) is { } reason)
+                if (configMaps.Items.SingleOrDefault()?.GetAnnotation(StopSwitch.Annotation) is { } reason)
                 {
                     return new(
                         Verdict.Blocked,
@@ -143,10 +143,8 @@ internal sealed class InstalledOperator(IKubernetes client, OperatorConfiguratio
         {
             var (documents, findings) = await repository.ReadWithoutApplyingAsync(cancellationToken);
             var keys = documents.Select(entry => $"{entry.Cluster}").Concat(findings.Select(finding => $"{finding.Subject}")).ToHashSet();
-            if (
-                status.Reports.FirstOrDefault(report => report.Phase != ClusterPhase.Orphaned && keys.Contains($"{report.Cluster}")) is
-                { } managedReport
-            )
+            var managedReports = status.Reports.Where(report => report.Phase != ClusterPhase.Orphaned);
+            if (managedReports.FirstOrDefault(report => keys.Contains($"{report.Cluster}")) is { } managedReport)
             {
                 throw CreateRefusal($"manages {managedReport.Cluster}. {Fix}");
             }
@@ -170,10 +168,10 @@ internal sealed class InstalledOperator(IKubernetes client, OperatorConfiguratio
             return null;
         }
 
-        var leases = client.CoordinationV1;
+        var leaseApi = client.CoordinationV1;
         var allLeases = IsNamespaceSet
             ? null
-            : await leases
+            : await leaseApi
                 .ListLeaseForAllNamespacesAsync(fieldSelector: $"metadata.name={_ownLease.Name}", cancellationToken: cancellationToken)
                 .IgnoreStatusAsync(HttpStatusCode.Forbidden);
 
@@ -187,7 +185,7 @@ internal sealed class InstalledOperator(IKubernetes client, OperatorConfiguratio
 
         return candidates switch
         {
-            null => await leases
+            null => await leaseApi
                 .ReadNamespacedLeaseAsync(_ownLease.Name, Namespace, cancellationToken: cancellationToken)
                 .IgnoreStatusAsync(HttpStatusCode.NotFound),
             { Count: > 1 } duplicates => throw new CommandException(

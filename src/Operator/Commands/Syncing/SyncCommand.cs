@@ -8,7 +8,6 @@ using GitOpsOperator.Reconcile.Commands;
 
 namespace GitOpsOperator.Operator.Commands;
 
-/// <summary>Implements <c>sync</c>, which applies the newest commit of each repository and exits.</summary>
 internal sealed class SyncCommand(OperatorConfiguration configuration, Terminal terminal)
 {
     public static Command Create(ModuleFactory modules)

@@ -27,12 +27,11 @@ internal sealed class SyncRun(
 
     private static DateTimeOffset Now => TimeProvider.System.GetUtcNow();
 
-    private IEnumerable<(ClusterKey Cluster, ClusterReport? StoreReport, bool IsPending)> Snapshot =>
+    private IEnumerable<(ClusterKey Cluster, ClusterReport? Report, bool IsPending)> Snapshot =>
         repositories.Values.SelectMany(repository => state.Clusters.TakeSnapshot(repository.Name));
 
     /// <summary>A cluster whose wave has just started still has its old report, so the supervisor alone would consider it idle.</summary>
-    private bool IsIdle =>
-        !Snapshot.Any(entry => entry.IsPending || entry.StoreReport?.Phase == ClusterPhase.Progressing) && clusters.IsIdle;
+    private bool IsIdle => !Snapshot.Any(entry => entry.IsPending || entry.Report?.Phase == ClusterPhase.Progressing) && clusters.IsIdle;
 
     /// <summary>Reconciles and then writes the status to Git. After a timeout, the reports show which clusters are still busy.</summary>
     /// <param name="leaseLost">Completes if another process takes the Lease.</param>
@@ -84,7 +83,8 @@ internal sealed class SyncRun(
         foreach (var (cluster, report, isPending) in Snapshot)
         {
             // An outdated report describes an older commit. The report of a failed pass is shown anyway, because it contains the error.
-            if (report is null || (isPending && report.Blocker?.Kind != ReconcileBlockers.PassFailed))
+            var isOutdated = isPending && report?.Blocker?.Kind != ReconcileBlockers.PassFailed;
+            if (report is null || isOutdated)
             {
                 terminal.Print($"{cluster}: not reconciled yet");
                 verdicts.Add(Verdict.Waiting);
@@ -106,7 +106,7 @@ internal sealed class SyncRun(
     {
         // Check the clusters before the rollouts. Otherwise, the last cluster of a wave could finish unnoticed between the two checks.
         var isBusy = !IsIdle;
-        foreach (var repository in repositories.Values.Where(entry => entry.Report.Rollout is not null && MayContinue(entry.Report)))
+        foreach (var repository in repositories.Values.Where(entry => entry.Report.Rollout is not null && CanRolloutContinue(entry.Report)))
         {
             var rollout = rollouts[repository.Name];
             if (rollout.HasOutcomeChanged || rollout.DueAt <= Now)
@@ -116,14 +116,15 @@ internal sealed class SyncRun(
                 isBusy = true;
             }
 
-            isBusy |= rollout.DueAt < deadline && rollout.Report?.Waves.Any(wave => wave.Begun < wave.Clusters) == true;
+            var isNextWaveDueInTime = rollout.DueAt < deadline && rollout.Report?.Waves.Any(wave => wave.Begun < wave.Clusters) == true;
+            isBusy |= isNextWaveDueInTime;
         }
 
         return isBusy;
     }
 
     /// <summary>A rollout continues while the Git server is unavailable. Polling again does not clear other errors.</summary>
-    private static bool MayContinue(RepositoryReport report) =>
+    private static bool CanRolloutContinue(RepositoryReport report) =>
         report.Error is null || report.ErrorKind is SyncErrorKind.Unreachable or SyncErrorKind.TimedOut or SyncErrorKind.Busy;
 
     /// <summary>Suspended and orphaned clusters count as done, because the user excluded them from reconciliation in Git.</summary>
