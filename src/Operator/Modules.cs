@@ -37,9 +37,6 @@ internal static class Modules
     public static ImmutableArray<DocumentKind> ListReadableKinds(ImmutableArray<IDomainModule> modules) =>
         [.. modules.SelectMany(module => module.Kinds.Concat(module.ForeignKinds))];
 
-    /// <summary>
-    /// Returns the manifest kinds in the given API groups. Only kinds that other Kubernetes operators define are included.
-    /// </summary>
     public static IEnumerable<DocumentKind> ListForeignKinds(IEnumerable<IDomainModule> modules, IEnumerable<string> groups) =>
         modules.SelectMany(module => module.ForeignKinds).Where(kind => groups.Contains(kind.ApiGroup));
 

@@ -40,7 +40,6 @@ internal static class PlanSettings
         "statusBranch",
     ];
 
-    /// <summary>Writes the settings as YAML.</summary>
     /// <param name="isVisible">Returns whether the viewer may see the repository with the given name.</param>
     /// <param name="namespaces">The namespaces in which the viewer can see clusters. Null if the viewer can see all repositories.</param>
     public static string Write(OperatorConfiguration configuration, Predicate<string> isVisible, IReadOnlySet<string>? namespaces = null)
@@ -49,12 +48,7 @@ internal static class PlanSettings
         var visibleSettings = new OperatorConfiguration(configuration.Modules)
         {
             OperatorId = configuration.OperatorId,
-            Namespaces =
-            [
-                .. configuration.Namespaces.Where(name =>
-                    namespaces is null || namespaces.Contains(name) || repositories.Any(repository => IsExplicitlyAllowed(repository, name))
-                ),
-            ],
+            Namespaces = [.. configuration.Namespaces.Where(IsNamespaceVisible)],
             Timing = configuration.Timing,
             Limits = configuration.Limits,
             AlertPreview = configuration.AlertPreview,
@@ -70,6 +64,9 @@ internal static class PlanSettings
         }
 
         return ConfigWriter.Write(root);
+
+        bool IsNamespaceVisible(string name) =>
+            namespaces is null || namespaces.Contains(name) || repositories.Any(repository => IsExplicitlyAllowed(repository, name));
     }
 
     /// <summary>

@@ -2,7 +2,6 @@ using GitOpsOperator.Sync.Forges;
 
 namespace GitOpsOperator.Operator.Configuration;
 
-/// <summary>Validates the <c>pullRequests</c> section of a repository.</summary>
 internal static class PullRequestValidation
 {
     public static IEnumerable<string> Validate(RepositoryConfiguration repository, PullRequestConfiguration settings, string path) =>
@@ -126,9 +125,10 @@ internal static class PullRequestValidation
             : "app tokens can only be sent over HTTPS. Use an https:// URL for the repository";
     }
 
-    private static bool IsSafeForToken(Uri api) =>
-        (api.Scheme == Uri.UriSchemeHttps || (api.Scheme == Uri.UriSchemeHttp && api.IsLoopback))
-        && api.UserInfo.Length == 0
-        && api.Query.Length == 0
-        && api.Fragment.Length == 0;
+    private static bool IsSafeForToken(Uri api)
+    {
+        var isLocalHttp = api.Scheme == Uri.UriSchemeHttp && api.IsLoopback;
+        var isSecure = api.Scheme == Uri.UriSchemeHttps || isLocalHttp;
+        return isSecure && api is { UserInfo: "", Query: "", Fragment: "" };
+    }
 }

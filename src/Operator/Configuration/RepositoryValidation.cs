@@ -3,10 +3,19 @@ using GitOpsOperator.Sync.Git.Status;
 
 namespace GitOpsOperator.Operator.Configuration;
 
-/// <summary>Validates the configuration of one repository.</summary>
 internal static class RepositoryValidation
 {
-    public static IEnumerable<string> Validate(RepositoryConfiguration repository, string path, ImmutableArray<IDomainModule> modules)
+    public static IEnumerable<string> Validate(RepositoryConfiguration repository, string path, ImmutableArray<IDomainModule> modules) =>
+        ValidateIdentity(repository, path)
+            .Concat(ValidatePullRequests(repository, $"{path}.pullRequests"))
+            .Concat(repository.Allow.Validate($"{path}.allow", Modules.ListKinds(modules)))
+            .Concat(ValidateApiGroups(repository, path, Modules.ListForeignGroups(modules)))
+            .Concat(ValidateWaves(repository, path))
+            .Concat(repository.MaintenanceWindows.SelectMany((window, index) => window.Validate($"{path}.maintenanceWindows[{index}]")))
+            .Concat(ConfigurationValidation.ValidateMinimum($"{path}.interval", repository.Interval, TimeSpan.FromSeconds(1)))
+            .Concat(ConfigurationValidation.ValidateMinimum($"{path}.timeout", repository.Timeout, TimeSpan.FromSeconds(1)));
+
+    private static IEnumerable<string> ValidateIdentity(RepositoryConfiguration repository, string path)
     {
         if (!ConfigurationValidation.IsValidName(repository.Name))
         {
@@ -18,26 +27,13 @@ internal static class RepositoryValidation
             yield return $"{path}.{error}";
         }
 
-        if (
-            repository.StatusBranch.Length > 0
-            && !(
-                repository.StatusBranch.StartsWith(StatusBranch.Prefix, StringComparison.Ordinal)
-                && ConfigurationValidation.IsValidName(repository.StatusBranch[StatusBranch.Prefix.Length..])
-            )
-        )
+        if (repository.StatusBranch.Length > 0 && !IsValidStatusBranch(repository.StatusBranch))
         {
             yield return $"{path}.statusBranch: invalid branch name '{repository.StatusBranch}'. Use {StatusBranch.Prefix}NAME, "
                 + "where NAME consists of lowercase letters, digits and hyphens";
         }
 
-        if (
-            repository.Impersonate.Length > 0
-            && !(
-                repository.Impersonate.Split('/') is [var @namespace, var account]
-                && ConfigurationValidation.IsValidName(@namespace)
-                && ConfigurationValidation.IsValidName(account)
-            )
-        )
+        if (repository.Impersonate.Length > 0 && !IsValidServiceAccount(repository.Impersonate))
         {
             yield return $"{path}.impersonate: invalid service account '{repository.Impersonate}'. Use NAMESPACE/NAME";
         }
@@ -46,27 +42,30 @@ internal static class RepositoryValidation
         {
             yield return $"{path}.formerUrls: invalid URL '{formerUrl}'";
         }
+    }
 
-        foreach (
-            var error in repository.PullRequests is { } pullRequests
-                ? PullRequestValidation.Validate(repository, pullRequests, $"{path}.pullRequests")
-                : []
-        )
-        {
-            yield return error;
-        }
+    private static bool IsValidStatusBranch(string branch) =>
+        branch.StartsWith(StatusBranch.Prefix, StringComparison.Ordinal)
+        && ConfigurationValidation.IsValidName(branch[StatusBranch.Prefix.Length..]);
 
-        foreach (var error in repository.Allow.Validate($"{path}.allow", Modules.ListKinds(modules)))
-        {
-            yield return error;
-        }
+    private static bool IsValidServiceAccount(string account) =>
+        account.Split('/') is [var @namespace, var name]
+        && ConfigurationValidation.IsValidName(@namespace)
+        && ConfigurationValidation.IsValidName(name);
 
-        var groups = Modules.ListForeignGroups(modules);
+    private static IEnumerable<string> ValidatePullRequests(RepositoryConfiguration repository, string path) =>
+        repository.PullRequests is { } settings ? PullRequestValidation.Validate(repository, settings, path) : [];
+
+    private static IEnumerable<string> ValidateApiGroups(RepositoryConfiguration repository, string path, ImmutableArray<string> groups)
+    {
         foreach (var group in repository.AlsoRead.Where(group => !groups.Contains(group)))
         {
             yield return $"{path}.alsoRead: unsupported API group '{group}'. Supported groups: {string.Join(", ", groups)}";
         }
+    }
 
+    private static IEnumerable<string> ValidateWaves(RepositoryConfiguration repository, string path)
+    {
         foreach (var error in repository.Waves.SelectMany((wave, index) => wave.Validate($"{path}.waves[{index}]")))
         {
             yield return error;
@@ -80,23 +79,6 @@ internal static class RepositoryValidation
         if (repository.StopAfterFailures < 1)
         {
             yield return $"{path}.stopAfterFailures: must be at least 1, but is {repository.StopAfterFailures}";
-        }
-
-        foreach (
-            var error in repository.MaintenanceWindows.SelectMany((window, index) => window.Validate($"{path}.maintenanceWindows[{index}]"))
-        )
-        {
-            yield return error;
-        }
-
-        foreach (var error in ConfigurationValidation.ValidateMinimum($"{path}.interval", repository.Interval, TimeSpan.FromSeconds(1)))
-        {
-            yield return error;
-        }
-
-        foreach (var error in ConfigurationValidation.ValidateMinimum($"{path}.timeout", repository.Timeout, TimeSpan.FromSeconds(1)))
-        {
-            yield return error;
         }
     }
 }

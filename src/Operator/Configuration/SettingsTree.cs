@@ -24,11 +24,11 @@ internal static class SettingsTree
         var merged = Merge(file, fallback, "", differingPaths);
         if (file[Repositories] is YamlSequence fileEntries)
         {
-            var entries = GetItems(fallback, Repositories).OfType<YamlMapping>().ToList();
+            var operatorEntries = GetItems(fallback, Repositories).OfType<YamlMapping>().ToList();
             SetList(
                 merged,
                 Repositories,
-                fileEntries.Items.OfType<YamlMapping>().Select(repository => MergeRepository(repository, entries, differingPaths))
+                fileEntries.Items.OfType<YamlMapping>().Select(repository => MergeRepository(repository, operatorEntries, differingPaths))
             );
         }
 
@@ -41,7 +41,8 @@ internal static class SettingsTree
         merged.Entries.AddRange(fallback.Entries);
         foreach (var (key, value) in file.Entries)
         {
-            var (path, fallbackValue) = ($"{prefix}{key.Text}", fallback[key.Text]);
+            var path = $"{prefix}{key.Text}";
+            var fallbackValue = fallback[key.Text];
             if (value is YamlMapping section && fallbackValue is YamlMapping fallbackSection)
             {
                 SetEntry(merged, key.Text, Merge(section, fallbackSection, $"{path}.", differingPaths));
@@ -64,12 +65,15 @@ internal static class SettingsTree
         return merged;
     }
 
-    /// <summary>Merges a repository entry from the file with the operator's entry for the same repository.</summary>
-    private static YamlMapping MergeRepository(YamlMapping repository, List<YamlMapping> entries, ICollection<string> differingPaths)
+    private static YamlMapping MergeRepository(
+        YamlMapping repository,
+        List<YamlMapping> operatorEntries,
+        ICollection<string> differingPaths
+    )
     {
-        if (FindMatchingRepository(repository, entries) is not { } match)
+        if (FindMatchingRepository(repository, operatorEntries) is not { } match)
         {
-            if (entries.Find(other => HasSameName(other, repository)) is { } sameName)
+            if (operatorEntries.Find(other => HasSameName(other, repository)) is { } sameName)
             {
                 differingPaths.Add(
                     $"{Repositories}.{GetText(repository, Name)}.{Url} (the URLs differ, so the operator's settings for this repository "
@@ -98,22 +102,23 @@ internal static class SettingsTree
     /// For a repository in the configuration file, finds the matching repository in the running operator's settings. Repositories are
     /// matched by URL, because different repositories may have the same name. An entry without a URL is matched by name.
     /// </summary>
-    private static YamlMapping? FindMatchingRepository(YamlMapping repository, List<YamlMapping> entries)
+    private static YamlMapping? FindMatchingRepository(YamlMapping repository, List<YamlMapping> operatorEntries)
     {
         if (repository[Url] is null)
         {
-            return entries.Find(other => HasSameName(other, repository));
+            return operatorEntries.Find(other => HasSameName(other, repository));
         }
 
-        var sameUrl = entries.Where(other => GetIdentity(other) == GetIdentity(repository)).ToList();
+        var sameUrl = operatorEntries.Where(other => GetIdentity(other) == GetIdentity(repository)).ToList();
         if (sameUrl.Count == 0)
         {
-            sameUrl = [.. entries.Where(other => ListIdentities(other).Intersect(ListIdentities(repository)).Any())];
+            sameUrl = [.. operatorEntries.Where(other => ListIdentities(other).Intersect(ListIdentities(repository)).Any())];
         }
 
+        var onlyMatch = sameUrl.Count == 1 ? sameUrl[0] : null;
         return sameUrl.Find(other => HasSameName(other, repository))
-            ?? (sameUrl.Count == 1 ? sameUrl[0] : null)
-            ?? entries.Find(other => HasSameName(other, repository) && IsMirror(GetIdentity(other), GetIdentity(repository)));
+            ?? onlyMatch
+            ?? operatorEntries.Find(other => HasSameName(other, repository) && IsMirror(GetIdentity(other), GetIdentity(repository)));
     }
 
     /// <summary>Returns whether two URLs have the same path on different hosts. One of the paths may have an additional prefix.</summary>

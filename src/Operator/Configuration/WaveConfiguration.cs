@@ -83,7 +83,7 @@ public sealed class LabelSelectorConfiguration
             yield return $"{path}: the selector is empty. To match clusters regardless of their labels, omit the selector";
         }
 
-        foreach (var (condition, index) in MatchExpressions.Select((condition, index) => (condition, index)))
+        foreach (var (index, condition) in MatchExpressions.Index())
         {
             foreach (var error in condition.Validate($"{path}.matchExpressions[{index}]"))
             {
@@ -115,14 +115,16 @@ public sealed class LabelConditionConfiguration
             yield return $"{path}.key: missing label key";
         }
 
-        if (!ValueOperators.Contains(Operator) && !ExistenceOperators.Contains(Operator))
+        var needsValues = ValueOperators.Contains(Operator);
+        var hasValues = Values.Count > 0;
+        if (!needsValues && !ExistenceOperators.Contains(Operator))
         {
             yield return $"{path}.operator: unknown selector operator '{Operator}'. Valid values: "
                 + string.Join(", ", ValueOperators.Concat(ExistenceOperators));
         }
-        else if (ValueOperators.Contains(Operator) != Values.Count > 0)
+        else if (needsValues != hasValues)
         {
-            yield return ValueOperators.Contains(Operator)
+            yield return needsValues
                 ? $"{path}.values: the '{Operator}' operator requires at least one value"
                 : $"{path}.values: the '{Operator}' operator does not accept values. Remove the values";
         }

@@ -29,11 +29,10 @@ internal sealed class LeadershipSession : IAsyncDisposable
             var acquisitions = elections.Select(election => election.AcquireAsync(stop.Token)).ToArray();
 
             // Renew each acquired Lease while waiting for the remaining Leases.
-            var leaseLost = elections.IsEmpty
-                ? Task.Delay(Timeout.Infinite, stop.Token)
-                : Task.WhenAny(elections.Zip(acquisitions, (election, task) => KeepLeaseAsync(election, task, stop.Token)).ToArray())
-                    .Unwrap();
-            await await Task.WhenAny(Task.WhenAll(acquisitions), leaseLost);
+            var renewals = elections.Zip(acquisitions, (election, task) => KeepLeaseAsync(election, task, stop.Token)).ToArray();
+            var leaseLost = elections.IsEmpty ? Task.Delay(Timeout.Infinite, stop.Token) : Task.WhenAny(renewals).Unwrap();
+            var firstCompleted = await Task.WhenAny(Task.WhenAll(acquisitions), leaseLost);
+            await firstCompleted;
             cancellationToken.ThrowIfCancellationRequested();
             if (!acquisitions.All(task => task.IsCompletedSuccessfully))
             {

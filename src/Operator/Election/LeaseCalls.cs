@@ -19,7 +19,6 @@ internal sealed class LeaseCalls(IKubernetes client, LeaseOptions options, TimeP
     /// </summary>
     private const string PodNamespaceAnnotation = "gitops-operator.dev/pod-namespace";
 
-    /// <summary>Returns the namespace in which the holder of a Lease runs.</summary>
     public static string GetPodNamespace(V1Lease lease) => lease.GetAnnotation(PodNamespaceAnnotation) ?? lease.Metadata.NamespaceProperty;
 
     /// <returns>The Lease, or null if it does not exist.</returns>
@@ -42,6 +41,36 @@ internal sealed class LeaseCalls(IKubernetes client, LeaseOptions options, TimeP
     /// <param name="before">The version to replace, or null to create the Lease.</param>
     /// <param name="pageUrl">The URL of the holder's web UI, or null if the holder does not serve the web UI.</param>
     public async Task<V1Lease?> TryWriteAsync(V1Lease? before, string holder, Uri? pageUrl, CancellationToken cancellationToken)
+    {
+        var lease = BuildLease(before, holder, pageUrl);
+        try
+        {
+            return await CallWithTimeoutAsync(
+                token =>
+                    before is null
+                        ? client.CoordinationV1.CreateNamespacedLeaseAsync(lease, options.Namespace, cancellationToken: token)
+                        : client.CoordinationV1.ReplaceNamespacedLeaseAsync(
+                            lease,
+                            options.Name,
+                            options.Namespace,
+                            cancellationToken: token
+                        ),
+                cancellationToken
+            );
+        }
+        catch (HttpOperationException exception)
+            when (exception.Response.StatusCode == HttpStatusCode.Conflict
+                || (before is not null && exception.Response.StatusCode == HttpStatusCode.NotFound)
+            )
+        {
+            return null;
+        }
+    }
+
+    public static bool IsTransient(Exception error) =>
+        error is HttpOperationException or HttpRequestException or IOException or TimeoutException;
+
+    private V1Lease BuildLease(V1Lease? before, string holder, Uri? pageUrl)
     {
         var now = time.GetUtcNow().UtcDateTime;
         var isNewHolder = before?.Spec?.HolderIdentity != holder;
@@ -74,32 +103,8 @@ internal sealed class LeaseCalls(IKubernetes client, LeaseOptions options, TimeP
             lease.Metadata.Annotations[PodNamespaceAnnotation] = podNamespace;
         }
 
-        try
-        {
-            return await CallWithTimeoutAsync(
-                token =>
-                    before is null
-                        ? client.CoordinationV1.CreateNamespacedLeaseAsync(lease, options.Namespace, cancellationToken: token)
-                        : client.CoordinationV1.ReplaceNamespacedLeaseAsync(
-                            lease,
-                            options.Name,
-                            options.Namespace,
-                            cancellationToken: token
-                        ),
-                cancellationToken
-            );
-        }
-        catch (HttpOperationException exception)
-            when (exception.Response.StatusCode == HttpStatusCode.Conflict
-                || (before is not null && exception.Response.StatusCode == HttpStatusCode.NotFound)
-            )
-        {
-            return null;
-        }
+        return lease;
     }
-
-    public static bool IsTransient(Exception error) =>
-        error is HttpOperationException or HttpRequestException or IOException or TimeoutException;
 
     private async Task<T> CallWithTimeoutAsync<T>(Func<CancellationToken, Task<T>> call, CancellationToken cancellationToken)
     {

@@ -9,7 +9,6 @@ namespace GitOpsOperator.Operator.Election;
 /// cannot produce two leaders. The leader election in the Kubernetes client library is not used, because that implementation relies on the
 /// wall clock and can still report leadership after the Lease is lost.
 /// </summary>
-/// <param name="leadership">Receives updates about the state of the Lease.</param>
 internal sealed partial class LeaseElection(
     IKubernetes client,
     LeaseOptions options,
@@ -183,10 +182,11 @@ internal sealed partial class LeaseElection(
 
     private bool CanAcquire(V1Lease lease, long seenAt)
     {
-        var duration = TimeSpan.FromSeconds(lease.Spec?.LeaseDurationSeconds ?? 0);
-        return string.IsNullOrEmpty(lease.Spec?.HolderIdentity)
-            || (options.IsShared && lease.Spec.HolderIdentity == options.Identity)
-            || time.GetElapsedTime(seenAt) >= (duration > options.Duration ? duration : options.Duration);
+        var holder = lease.Spec?.HolderIdentity;
+        var isSharedWithHolder = options.IsShared && holder == options.Identity;
+        var holderDuration = TimeSpan.FromSeconds(lease.Spec?.LeaseDurationSeconds ?? 0);
+        var expiresAfter = holderDuration > options.Duration ? holderDuration : options.Duration;
+        return string.IsNullOrEmpty(holder) || isSharedWithHolder || time.GetElapsedTime(seenAt) >= expiresAfter;
     }
 
     [LoggerMessage(

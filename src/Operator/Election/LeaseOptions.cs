@@ -1,6 +1,5 @@
 namespace GitOpsOperator.Operator.Election;
 
-/// <summary>Specifies the Lease, the candidate's identity and the timing of a leader election.</summary>
 /// <param name="Identity">
 /// The holder identity. It is unique to this process, even across restarts in the same pod, so a Lease with this identity was written by
 /// this process.

@@ -51,7 +51,8 @@ internal sealed class BackgroundWork(
     public async Task StartAsync(IEnumerable<Func<CancellationToken, Task>> tasks, CancellationToken cancellationToken)
     {
         _runningTasks.AddRange(tasks.Select(task => Task.Run(() => task(_lifetime.Token), CancellationToken.None)));
-        await await Task.WhenAny([WaitSyncedAsync(cancellationToken), .. _runningTasks]);
+        var firstCompleted = await Task.WhenAny([WaitSyncedAsync(cancellationToken), .. _runningTasks]);
+        await firstCompleted;
     }
 
     /// <summary>Starts the watches for a command, and waits until their caches have synced.</summary>

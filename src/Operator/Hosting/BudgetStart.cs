@@ -70,8 +70,8 @@ internal sealed partial class BudgetStart(
         {
             // The kubelet evicts a pod that exceeds the sizeLimit, but the limit is not visible inside the container. Read the limit from
             // the pod's spec. The pod's name is the container's host name.
-            var name = Environment.MachineName;
-            var pod = await api.Client.CoreV1.ReadNamespacedPodAsync(name, @namespace, cancellationToken: cancellationToken);
+            var podName = Environment.MachineName;
+            var pod = await api.Client.CoreV1.ReadNamespacedPodAsync(podName, @namespace, cancellationToken: cancellationToken);
             return FindSizeLimit(pod, Path.GetFullPath(configuration.StateDirectory)) ?? FindFileSystemBytes();
         }
         catch (Exception exception)

@@ -35,14 +35,18 @@ internal static class ClusterServices
     public static IServiceCollection AddAdmission(this IServiceCollection services, OperatorConfiguration configuration)
     {
         var (@namespace, name) = configuration.LeaseKey;
-        List<string> stopMaps = [name, configuration.LeaderElection.GetLeaseKey(configuration.OperatorId, configuration.Kubeconfig).Name];
+        List<string> stopConfigMapNames =
+        [
+            name,
+            configuration.LeaderElection.GetLeaseKey(configuration.OperatorId, configuration.Kubeconfig).Name,
+        ];
         return services
             .AddScoped((provider, repository) => provider.Create<MaintenanceWindows>(repository.Windows))
             .AddByRepository<MaintenanceWindows>()
             .AddSingleton<ChangeSignal>()
             .AddSingleton(new BulkChangeLimit(configuration.Limits.ClustersChangedAtOnce))
             .AddSingleton(provider => provider.Create<DisruptionLimiter>(configuration.Limits.ClustersDisruptedAtOnce))
-            .AddSingleton(provider => provider.Create<StopSwitch>(@namespace, stopMaps))
+            .AddSingleton(provider => provider.Create<StopSwitch>(@namespace, stopConfigMapNames))
             .AddSingleton<IAdmission>(provider =>
             {
                 var reports = provider.GetRequiredService<ClusterReportStore>();

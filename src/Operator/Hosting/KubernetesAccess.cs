@@ -31,9 +31,12 @@ internal static class KubernetesAccess
             }
 
             IReadOnlyList<string> files = kubeconfig.Length > 0 ? [kubeconfig] : KubeconfigFiles.Existing;
-            return files.Count > 0
-                ? KubernetesClientConfiguration.BuildConfigFromConfigObject(UserKubeconfig.Merge([.. files.Select(ReadFile)]), context)
-                : throw new KubeConfigException("the file does not exist");
+            if (files.Count == 0)
+            {
+                throw new KubeConfigException("the file does not exist");
+            }
+
+            return KubernetesClientConfiguration.BuildConfigFromConfigObject(UserKubeconfig.Merge([.. files.Select(ReadFile)]), context);
         }
         catch (Exception exception)
             when (exception

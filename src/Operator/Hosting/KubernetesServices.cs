@@ -11,7 +11,6 @@ namespace GitOpsOperator.Operator.Hosting;
 
 internal static class KubernetesServices
 {
-    /// <summary>Registers a single API connection and a single cache of Kubernetes objects.</summary>
     public static IServiceCollection AddKubernetes(this IServiceCollection services, OperatorConfiguration configuration) =>
         services
             .AddSingleton(provider =>
@@ -65,7 +64,8 @@ internal static class KubernetesServices
     public static IServiceCollection AddElection(this IServiceCollection services, OperatorConfiguration configuration)
     {
         services.AddSingleton<ILeadership>(provider => provider.GetRequiredService<LeadershipState>());
-        var (election, shard) = (configuration.LeaderElection, configuration.Shard.Shard);
+        var election = configuration.LeaderElection;
+        var shard = configuration.Shard.Shard;
         if (election.CreateLeaseOptions(configuration.OperatorId, configuration.Kubeconfig, shard) is not { } ownLease)
         {
             return services

@@ -25,12 +25,11 @@ internal static class OperatorHost
     /// </summary>
     private const string SchedulerName = "polls";
 
-    /// <summary>Builds the operator, which writes its log to standard output.</summary>
     /// <param name="clock">The clock to use, or null for the system clock.</param>
     public static IHost Build(OperatorConfiguration configuration, TimeProvider? clock = null)
     {
         clock ??= TimeProvider.System;
-        var time = new MonotonicTimeProvider(clock);
+        var monotonicClock = new MonotonicTimeProvider(clock);
 
         // By default, the host watches its whole working directory for changes to appsettings.json. In the image, that directory is "/".
         var builder = Host.CreateApplicationBuilder(["--hostBuilder:reloadConfigOnChange=false"]);
@@ -46,8 +45,8 @@ internal static class OperatorHost
             .AddOperator(configuration)
             .AddPodConnectionsFromOutside(configuration)
             .AddHttp(configuration)
-            .AddWebhooks(configuration, time, clock)
-            .AddQuartz(SchedulerName, quartz => ScheduleJobs(quartz, configuration, time))
+            .AddWebhooks(configuration, monotonicClock, clock)
+            .AddQuartz(SchedulerName, quartz => ScheduleJobs(quartz, configuration, monotonicClock))
             .AddSingleton(provider => provider.GetRequiredKeyedService<ISchedulerFactory>(SchedulerName));
 
         // The host starts these services in order, and stops them in reverse order.

@@ -9,9 +9,6 @@ internal static class OperatorLogging
     public static ILoggerFactory Create(LogLevel minLevel) =>
         LoggerFactory.Create(logging => Configure(logging, minLevel, toStandardError: true));
 
-    /// <summary>
-    /// Configures logging with one line per event. If a command prints its result to standard output, the log is written to standard error.
-    /// </summary>
     public static void Configure(ILoggingBuilder logging, LogLevel minLevel, bool toStandardError, LogFormat format = LogFormat.Text)
     {
         logging.ClearProviders();

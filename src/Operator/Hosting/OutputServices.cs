@@ -49,15 +49,13 @@ internal static class OutputServices
                 )
             )
             .ToImmutableArray();
-        foreach (
-            var (kind, projection) in configuration.Kinds.Where(kind => kind.Projected is not null).Select(kind => (kind, kind.Projected!))
-        )
+        foreach (var kind in configuration.Kinds.Where(kind => kind.Projected is not null))
         {
             services.AddSingleton<CustomResourceMirror>(provider =>
                 new(
                     provider.GetRequiredService<ApiConnection>().Client,
                     provider.GetRequiredService<KubernetesCache>(),
-                    projection,
+                    kind.Projected!,
                     new(kind, repositories),
                     provider.GetRequiredService<OperatorState>(),
                     provider.GetRequiredService<EventWriter>().Write,
@@ -75,7 +73,7 @@ internal static class OutputServices
 
     public static IServiceCollection AddStatusBranches(this IServiceCollection services, OperatorConfiguration configuration)
     {
-        var slots = new SemaphoreSlim(MaxConcurrentStatusWrites);
+        var writeSlots = new SemaphoreSlim(MaxConcurrentStatusWrites);
         return services
             .AddScoped((provider, repository) => repository.WriteBack ? OpenBranch(provider, repository) : null)
             .AddScoped((provider, repository) => repository.WriteBack ? CreateWriter(provider, repository) : null)
@@ -100,7 +98,7 @@ internal static class OutputServices
                 state,
                 new(repository.Name, state.Clusters, cluster => [.. mirrors.SelectMany(mirror => mirror.GetDrifts(cluster))]),
                 provider.GetRequiredService<StatusBranch>(),
-                slots,
+                writeSlots,
                 cancellationToken => GetWriterIdAsync(provider, configuration, repository, cancellationToken),
                 configuration.Timing.StatusWindow,
                 provider.GetRequiredService<TimeProvider>(),
@@ -156,18 +154,18 @@ internal static class OutputServices
             .AddSingleton<StartReport>();
     }
 
-    /// <param name="time">The time source for scheduling repository polls.</param>
-    /// <param name="clock">
+    /// <param name="monotonicClock">The time source for scheduling repository polls.</param>
+    /// <param name="wallClock">
     /// The wall clock for checking signature timestamps. It is passed explicitly because the scheduler registers its own time provider.
     /// </param>
     public static IServiceCollection AddWebhooks(
         this IServiceCollection services,
         OperatorConfiguration configuration,
-        TimeProvider time,
-        TimeProvider clock
+        TimeProvider monotonicClock,
+        TimeProvider wallClock
     ) =>
         services
-            .AddSingleton(provider => provider.Create<PollHints>(time))
+            .AddSingleton(provider => provider.Create<PollHints>(monotonicClock))
             .AddSingleton<RolloutWaker>()
             .AddSingleton<OnDemandPolls>()
             .AddSingleton(provider => provider.Create<ViewerFilter>(provider.GetRequiredService<HttpOptions>().Viewers))
@@ -182,7 +180,7 @@ internal static class OutputServices
                             repository.Webhook!.FindSignatureScheme(repository.PullRequests)!,
                             repository.Webhook.SecretFile
                         )),
-                    clock
+                    wallClock
                 )
             );
 }

@@ -39,7 +39,6 @@ internal sealed class RepositoryServiceScopes : IDisposable
         }
     }
 
-    /// <summary>The repository that a scope belongs to.</summary>
     internal sealed class Current
     {
         public RepositoryConfiguration Repository

@@ -101,10 +101,9 @@ internal static class RepositoryServices
                     )
             )
             .AddScoped((provider, repository) => provider.Create<Reviewer>(repository.Url, repository.Mode))
-            .AddScoped((provider, repository) => CreatePass(provider, configuration, repository))
+            .AddScoped((provider, repository) => CreatePullRequestPass(provider, configuration, repository))
             .AddByRepository<PullRequestPass>();
 
-    /// <summary>Returns a repository's connection options, including its share of the disk and memory budgets.</summary>
     public static RepositoryOptions CreateRemoteOptions(IServiceProvider provider, RepositoryConfiguration repository) =>
         repository.OpenRemote(provider.GetRequiredService<TimeProvider>()) with
         {
@@ -113,7 +112,8 @@ internal static class RepositoryServices
 
     private static Func<CancellationToken, Task<RecordedClusterStatuses>> CreateStatusReader(IServiceProvider provider)
     {
-        var (branch, memory) = (provider.GetService<StatusBranch>(), provider.GetRequiredService<RepositoryMemory>());
+        var branch = provider.GetService<StatusBranch>();
+        var memory = provider.GetRequiredService<RepositoryMemory>();
         return async cancellationToken =>
             branch is null
                 ? RecordedClusterStatuses.None
@@ -122,7 +122,7 @@ internal static class RepositoryServices
                 );
     }
 
-    private static PullRequestPass? CreatePass(
+    private static PullRequestPass? CreatePullRequestPass(
         IServiceProvider provider,
         OperatorConfiguration configuration,
         RepositoryConfiguration repository
@@ -133,11 +133,12 @@ internal static class RepositoryServices
             return null;
         }
 
-        var forge = PullRequestValidation.CreateOptions(repository, pullRequests)! with
+        var forgeOptions = PullRequestValidation.CreateOptions(repository, pullRequests)! with
         {
             Backoffs = provider.GetRequiredService<ServerBackoffs>(),
         };
-        var (clusters, proposals) = (provider.GetRequiredService<ILiveClusters>(), provider.GetRequiredService<Proposals>());
+        var clusters = provider.GetRequiredService<ILiveClusters>();
+        var proposals = provider.GetRequiredService<Proposals>();
         var branch = provider.GetService<StatusBranch>();
         return new(
             new(
@@ -150,7 +151,7 @@ internal static class RepositoryServices
                 Links = ForgeLinks.FromUrl(repository.Url, pullRequests.Forge),
                 PageUrl = configuration.Http.PageUrl is { Length: > 0 } page ? page : null,
             },
-            ForgeFactory.Open(forge, provider.GetRequiredService<TimeProvider>()),
+            ForgeFactory.Open(forgeOptions, provider.GetRequiredService<TimeProvider>()),
             provider.GetRequiredService<GitMirror>(),
             proposals,
             clusters,

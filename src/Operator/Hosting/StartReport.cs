@@ -17,7 +17,7 @@ internal sealed partial class StartReport(
     private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(2);
 
     private readonly TaskCompletionSource _connected = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private Task<string>? _query;
+    private Task<string>? _firstVersionRequest;
 
     public Task Connected => _connected.Task;
 
@@ -27,7 +27,7 @@ internal sealed partial class StartReport(
     /// </summary>
     public Task StartAsync(CancellationToken cancellationToken)
     {
-        _query = Task.Run(() => GetVersionAsync(CancellationToken.None), cancellationToken);
+        _firstVersionRequest = Task.Run(() => GetVersionAsync(CancellationToken.None), cancellationToken);
         return Task.CompletedTask;
     }
 
@@ -52,7 +52,8 @@ internal sealed partial class StartReport(
         {
             try
             {
-                LogApiServer(connection.Client.BaseUri, await (_query?.WaitAsync(cancellationToken) ?? GetVersionAsync(cancellationToken)));
+                var versionRequest = _firstVersionRequest?.WaitAsync(cancellationToken) ?? GetVersionAsync(cancellationToken);
+                LogApiServer(connection.Client.BaseUri, await versionRequest);
                 _connected.SetResult();
                 return;
             }
@@ -65,7 +66,7 @@ internal sealed partial class StartReport(
                 }
             }
 
-            _query = null;
+            _firstVersionRequest = null;
             await Task.Delay(RetryDelay, time, cancellationToken);
         }
     }

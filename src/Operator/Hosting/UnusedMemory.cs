@@ -31,21 +31,23 @@ internal static class UnusedMemory
     public static async Task ReleasePeriodicallyAsync(CancellationToken cancellationToken)
     {
         using var timer = new PeriodicTimer(Interval);
-        var before = GC.GetTotalAllocatedBytes();
+        var bytesAtLastTick = GC.GetTotalAllocatedBytes();
         var bytesAtLastGc = 0L;
         while (await timer.WaitForNextTickAsync(cancellationToken))
         {
             var totalBytes = GC.GetTotalAllocatedBytes();
             var memory = GC.GetGCMemoryInfo(GCKind.Any);
             var unusedBytes = memory.TotalCommittedBytes - (memory.HeapSizeBytes - memory.FragmentedBytes);
-            if (totalBytes - before < MaxIdleBytes && (unusedBytes > MinUnusedBytes || totalBytes - bytesAtLastGc > MaxUncollectedBytes))
+            var isIdle = totalBytes - bytesAtLastTick < MaxIdleBytes;
+            var isWorthCollecting = unusedBytes > MinUnusedBytes || totalBytes - bytesAtLastGc > MaxUncollectedBytes;
+            if (isIdle && isWorthCollecting)
             {
                 GC.Collect(GC.MaxGeneration, GCCollectionMode.Aggressive, blocking: true, compacting: true);
                 TrimNativeHeap();
                 bytesAtLastGc = totalBytes;
             }
 
-            before = totalBytes;
+            bytesAtLastTick = totalBytes;
         }
     }
 

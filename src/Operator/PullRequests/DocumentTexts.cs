@@ -21,14 +21,15 @@ internal sealed class DocumentTexts(IEnumerable<SourceFile> files)
         if (!_files.TryGetValue(location.Path, out var file))
         {
             // The finding points to a line in a Kustomize base or patch, so search the built manifests by name instead.
-            var name = Encoding.UTF8.GetBytes($"\n  name: {finding.Subject?.Name}\n");
-            var manifests = _builtFiles.Where(output => output.Content.Span.IndexOf(name) >= 0 && HasSource(output, location.Path));
+            var nameLine = Encoding.UTF8.GetBytes($"\n  name: {finding.Subject?.Name}\n");
+            var manifests = _builtFiles.Where(output => output.Content.Span.IndexOf(nameLine) >= 0 && HasSource(output, location.Path));
             return string.Concat(manifests.Select(output => Encoding.UTF8.GetString(output.Content.Span)));
         }
 
         if (!_lines.TryGetValue(location.Path, out var lines))
         {
-            _lines[location.Path] = lines = Encoding.UTF8.GetString(file.Content.Span).Split('\n');
+            lines = Encoding.UTF8.GetString(file.Content.Span).Split('\n');
+            _lines[location.Path] = lines;
         }
 
         var lineIndex = Math.Clamp(location.Line - 1, 0, lines.Length - 1);

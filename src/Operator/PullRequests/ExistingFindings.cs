@@ -12,12 +12,11 @@ internal sealed class ExistingFindings(IEnumerable<Finding> existing, IEnumerabl
     /// Returns the errors and warnings that the pull request introduces. An existing message also counts if it occurs more often than on
     /// the target branch.
     /// </summary>
-    public ImmutableArray<Finding> FindIntroduced(ImmutableArray<Finding> findings, IEnumerable<SourceFile> files) =>
-        [
-            .. WarningGroups
-                .Combine(GroupByIdentity(findings, files).SelectMany(group => group.Skip(_counts.GetValueOrDefault(group.Key))))
-                .Select(finding => finding with { Members = [] }),
-        ];
+    public ImmutableArray<Finding> FindIntroduced(ImmutableArray<Finding> findings, IEnumerable<SourceFile> files)
+    {
+        var introduced = GroupByIdentity(findings, files).SelectMany(group => group.Skip(_counts.GetValueOrDefault(group.Key)));
+        return [.. WarningGroups.Combine(introduced).Select(finding => finding with { Members = [] })];
+    }
 
     private static IEnumerable<IGrouping<FindingIdentity, Finding>> GroupByIdentity(
         IEnumerable<Finding> findings,

@@ -5,10 +5,6 @@ using GitOpsOperator.Reconcile.Reporting;
 
 namespace GitOpsOperator.Operator.PullRequests;
 
-/// <summary>
-/// Provides cluster data for pull request comments. A comment shows each cluster's plan before the merge and the rollout progress after the
-/// merge.
-/// </summary>
 internal interface ILiveClusters
 {
     Task<PlanForecast> PlanAsync(ClusterDocument document, DocumentSource source, CancellationToken cancellationToken);

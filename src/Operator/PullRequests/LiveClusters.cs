@@ -11,7 +11,6 @@ using GitOpsOperator.Reconcile.Writing;
 
 namespace GitOpsOperator.Operator.PullRequests;
 
-/// <summary>Provides plans and reports for the clusters that the operator manages.</summary>
 /// <param name="repository">The name of the repository whose pull requests are reviewed.</param>
 /// <param name="account">The service account to impersonate, as <c>NAMESPACE/NAME</c>, or null to use the operator's own account.</param>
 /// <param name="records">The ConfigMap that stores the last revision that passed the bulk change limit. Null in a CLI command.</param>
@@ -46,12 +45,14 @@ internal sealed class LiveClusters(
         ClusterDocument document,
         DocumentSource source,
         CancellationToken cancellationToken
-    ) =>
-        [
-            .. (await Impersonation.RunAsync(account, () => GetDomain(document.Key).FindDriftsAsync(document, source, cancellationToken)))
-                .Select(entry => entry.Fact)
-                .Where(fact => fact.IsDrift),
-        ];
+    )
+    {
+        var drifts = await Impersonation.RunAsync(
+            account,
+            () => GetDomain(document.Key).FindDriftsAsync(document, source, cancellationToken)
+        );
+        return [.. drifts.Select(entry => entry.Fact).Where(fact => fact.IsDrift)];
+    }
 
     public ClusterReport? FindReport(ClusterKey cluster) =>
         state.Clusters.IsPending(cluster) ? null : state.Clusters.Find(repository, cluster);

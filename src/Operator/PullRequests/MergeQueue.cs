@@ -58,10 +58,15 @@ internal sealed class MergeQueue(
             return;
         }
 
-        if (
-            await heads.FetchProposalAsync(merge.Ref, GetProposalName(merge.Pull.Number), head, cache, target, cancellationToken)
-            is not { } proposal
-        )
+        var proposal = await heads.FetchProposalAsync(
+            merge.Ref,
+            GetProposalName(merge.Pull.Number),
+            head,
+            cache,
+            target,
+            cancellationToken
+        );
+        if (proposal is null)
         {
             // The entry was removed from the queue in the meantime.
             return;

@@ -23,10 +23,6 @@ internal sealed class MergedPulls(
     /// </summary>
     private const int MaxResumed = 10;
 
-    /// <summary>
-    /// True if <c>ResumeTrackingAsync</c> has finished its search. The search finds pull requests that were merged before the operator
-    /// started and still need comment updates.
-    /// </summary>
     private bool _hasResumed;
 
     /// <summary>The target branch's revision at the time of the last search by <c>ResumeTrackingAsync</c>.</summary>
@@ -56,10 +52,8 @@ internal sealed class MergedPulls(
                 continue;
             }
 
-            if (
-                await comments.FindCommentAsync(pull.Number, cancellationToken) is { } comment
-                && !ProgressMarkdown.IsDone(PlanComment.GetText(comment.Body))
-            )
+            var comment = await comments.FindCommentAsync(pull.Number, cancellationToken);
+            if (comment is not null && !ProgressMarkdown.IsDone(PlanComment.GetText(comment.Body)))
             {
                 var digest = comments.FindValidDigest(comment);
 
@@ -111,16 +105,7 @@ internal sealed class MergedPulls(
             var proposal = isReviewed
                 ? proposals.WithMergedManifests(cache.FullProposal ?? cache.Proposal!, commit)
                 : proposals.CheckBudget(await CompareMergeAsync(mergedPull, parent, cancellationToken), isTrusted: true);
-            if (proposal.IsOverBudget)
-            {
-                // If the changes exceed the memory budget, the list of changes is empty and the rollout would appear complete. Throw to
-                // retry after a backoff.
-                throw new IOException(proposal.Blocker!.Cause.Reason);
-            }
-
-            cache.Proposal = proposal;
-            cache.FullProposal = null;
-            cache.HasMergedManifests = true;
+            CacheMergedProposal(cache, proposal);
         }
 
         if (!cache.HasMergedManifests && !isReviewed)
@@ -144,25 +129,41 @@ internal sealed class MergedPulls(
         }
     }
 
+    private static void CacheMergedProposal(PullRequestCache cache, Proposal proposal)
+    {
+        if (proposal.IsOverBudget)
+        {
+            // If the changes exceed the memory budget, the list of changes is empty and the rollout would appear complete. Throw to
+            // retry after a backoff.
+            throw new IOException(proposal.Blocker!.Cause.Reason);
+        }
+
+        cache.Proposal = proposal;
+        cache.FullProposal = null;
+        cache.HasMergedManifests = true;
+    }
+
     /// <summary>After a rebase or fast-forward, the merge commit is only the last of the pull request's commits.</summary>
     private async Task<Proposal> CompareMergeAsync(PullRequest pull, string parent, CancellationToken cancellationToken)
     {
         var commit = pull.MergeCommit!;
-        if (commit != pull.Head && mirror.Contains(commit, pull.Head))
+        var isFastForward = commit == pull.Head;
+        if (!isFastForward && mirror.Contains(commit, pull.Head))
         {
             return proposals.Compare(parent, commit);
         }
 
-        if (
-            !mirror.HasCommit(pull.Head)
-            && await mirror.FetchProposalAsync(forge.GetHeadRef(pull.Number), $"{pull.Number}", cancellationToken) is (_, { } error)
-        )
+        if (!mirror.HasCommit(pull.Head))
         {
-            throw new IOException(error.Message);
+            var (_, error) = await mirror.FetchProposalAsync(forge.GetHeadRef(pull.Number), $"{pull.Number}", cancellationToken);
+            if (error is not null)
+            {
+                throw new IOException(error.Message);
+            }
         }
 
         // Git does not record where a fast-forward began. GitLab reports that commit only for a single merge request.
-        var targetBefore = commit == pull.Head ? pull.Base ?? (await forge.FindAsync(pull.Number, cancellationToken))?.Base : parent;
+        var targetBefore = isFastForward ? pull.Base ?? (await forge.FindAsync(pull.Number, cancellationToken))?.Base : parent;
         return mirror.FindMergeBase(targetBefore ?? "", pull.Head) is { } mergeBase && mergeBase != pull.Head
             ? proposals.WithMergedManifests(proposals.Compare(mergeBase, pull.Head), commit)
             : proposals.Compare(parent, commit);

@@ -3,7 +3,6 @@ using GitOpsOperator.Sync.Forges;
 namespace GitOpsOperator.Operator.PullRequests;
 
 /// <summary>Creates and updates the operator's comment on each pull request. A comment that is up to date is not rewritten.</summary>
-/// <param name="markerPrefix">The marker prefix that identifies the operator's comments.</param>
 internal sealed class PlanCommentWriter(IForge forge, string markerPrefix, TimeProvider time)
 {
     /// <summary>How often the operator checks whether a user has edited its comment.</summary>
@@ -28,10 +27,8 @@ internal sealed class PlanCommentWriter(IForge forge, string markerPrefix, TimeP
     /// </summary>
     public async Task DetectEditAsync(int number, PullRequestCache cache, CancellationToken cancellationToken)
     {
-        if (
-            await forge.ReadCommentAsync(number, cache.Comment!.Id, cancellationToken) is { } liveComment
-            && FindValidDigest(liveComment) != cache.Digest
-        )
+        var liveComment = await forge.ReadCommentAsync(number, cache.Comment!.Id, cancellationToken);
+        if (liveComment is not null && FindValidDigest(liveComment) != cache.Digest)
         {
             cache.Digest = null;
         }
@@ -40,7 +37,6 @@ internal sealed class PlanCommentWriter(IForge forge, string markerPrefix, TimeP
     }
 
     /// <summary>Writes the operator's comment, unless the pull request's conversation is locked.</summary>
-    /// <param name="createIfMissing">True to create the comment if it does not exist.</param>
     public async Task WriteCommentAsync(
         int number,
         PullRequestCache cache,

@@ -9,7 +9,7 @@ namespace GitOpsOperator.Operator.PullRequests;
 
 /// <summary>Determines the rollout progress of a merged pull request from the cluster reports.</summary>
 /// <param name="review">The review from before the merge, or null if it is not available.</param>
-internal sealed class Progress(GitMirror mirror, Proposals documents, ILiveClusters clusters, Review? review)
+internal sealed class Progress(GitMirror mirror, Proposals proposals, ILiveClusters clusters, Review? review)
 {
     /// <param name="proposal">The changes of the merge, with the manifests from the merge commit.</param>
     public MergeProgress Evaluate(string mergeCommit, Proposal proposal)
@@ -19,7 +19,7 @@ internal sealed class Progress(GitMirror mirror, Proposals documents, ILiveClust
             return new(mergeCommit, [.. proposal.Changes.Select(change => new ClusterProgress(change.Cluster, ProgressStage.NotYetSeen))]);
         }
 
-        var manifests = documents.ReadManifests(revision);
+        var manifests = proposals.ReadManifests(revision);
         var files = proposal.Changes.Select(change => manifests.GetValueOrDefault(change.Cluster)?.Files).OfType<ManifestFiles>();
         var commits = mirror.FindLastChanges(revision, files);
         return new(
@@ -27,7 +27,7 @@ internal sealed class Progress(GitMirror mirror, Proposals documents, ILiveClust
             [.. proposal.Changes.Select(change => EvaluateCluster(change, revision, manifests.GetValueOrDefault(change.Cluster), commits))]
         )
         {
-            Errors = documents.FindRemainingErrors(proposal, revision),
+            Errors = proposals.FindRemainingErrors(proposal, revision),
         };
     }
 
@@ -49,7 +49,7 @@ internal sealed class Progress(GitMirror mirror, Proposals documents, ILiveClust
         var effectiveFields = latestManifest is null
             ? change.Fields
             : ListEffectiveChanges(change.Fields, document, latestManifest.WithLastKnownGood(document));
-        if (effectiveFields.IsEmpty || (latestManifest is null && documents.IsWithdrawn(revision, change.Cluster)))
+        if (effectiveFields.IsEmpty || (latestManifest is null && proposals.IsWithdrawn(revision, change.Cluster)))
         {
             return new(change.Cluster, ProgressStage.Superseded);
         }
@@ -100,11 +100,12 @@ internal sealed class Progress(GitMirror mirror, Proposals documents, ILiveClust
         [
             .. (desired.IsEmpty ? changes : desired)
                 .GroupBy(field => field.Resource ?? field.Path)
-                .Where(group =>
-                    group.All(field => merged.Fields.GetValueOrDefault(field.Path) == newest.Fields.GetValueOrDefault(field.Path))
-                )
+                .Where(group => group.All(IsStillCurrent))
                 .SelectMany(group => group),
         ];
+
+        bool IsStillCurrent(FieldChange field) =>
+            merged.Fields.GetValueOrDefault(field.Path) == newest.Fields.GetValueOrDefault(field.Path);
     }
 
     private ProgressStage GetRemovalStage(ClusterKey cluster, ClusterDocument? latestManifest)
@@ -127,7 +128,8 @@ internal sealed class Progress(GitMirror mirror, Proposals documents, ILiveClust
         var stopReason = SkippedByChange.FindEdited(change.Fields, report.Skipped).FirstOrDefault()?.Message;
 
         // A cluster that is hibernating or in report mode is at rest even if it has not accepted its manifest. Only its plan shows that.
-        var isInactive = report.IsAtRest && (report.Blocker is not null || !report.Members.Any(member => member.Healthy));
+        var isBlockedOrDown = report.Blocker is not null || !report.Members.Any(member => member.Healthy);
+        var isInactive = report.IsAtRest && isBlockedOrDown;
         var plan = isInactive ? clusters.FindCurrentPlan(change.Cluster) : null;
         stopReason ??= plan?.Verdict switch
         {

@@ -44,17 +44,22 @@ internal sealed class ProposalMemory(BudgetAccount account, TimeSpan maxReadTime
 
     public ReadingMeter CreateHeadMeter() => new(Subject, account) { MaxBytes = account.AvailableBytes / 2, MaxTime = maxReadTime / 4 };
 
-    /// <summary>
-    /// Checks that a pull request's changes fit in the memory budget together with the cached changes of other pull requests. Returns the
-    /// proposal with its estimated size.
-    /// </summary>
     /// <param name="proposal">The changes to check. On input, <c>Bytes</c> covers only the changed files.</param>
     /// <exception cref="OverBudgetException">The proposal exceeds the memory budget.</exception>
     public Proposal CheckBudget(Proposal proposal, bool isTrusted)
     {
         var bytes = proposal.Bytes + proposal.Changes.Sum(EstimateBytes) + proposal.Findings.Sum(MemoryEstimate.MeasureFinding);
-        var freeBytes = Math.Max(0, ((_proposals.Bytes + account.AvailableBytes) / (isTrusted ? 2 : 4)) - _proposals.Bytes);
-        return bytes <= freeBytes ? proposal with { Bytes = bytes } : throw ReadingMeter.CreateError(Subject, account, freeBytes);
+        var allowedBytes = (_proposals.Bytes + account.AvailableBytes) / (isTrusted ? 2 : 4);
+        var freeBytes = Math.Max(0, allowedBytes - _proposals.Bytes);
+        if (bytes > freeBytes)
+        {
+            throw ReadingMeter.CreateError(Subject, account, freeBytes);
+        }
+
+        return proposal with
+        {
+            Bytes = bytes,
+        };
     }
 
     /// <summary>

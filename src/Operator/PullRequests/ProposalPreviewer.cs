@@ -21,12 +21,14 @@ internal sealed class ProposalPreviewer(
         CancellationToken cancellationToken
     )
     {
-        if (cache.Preview is not { } cached || now - cached.Time >= previewer.RefreshInterval)
+        if (cache.Preview is { } cached && now - cached.Time < previewer.RefreshInterval)
         {
-            cache.Preview = cached = (await PreviewAsync(proposal, cancellationToken), now);
+            return cached.Alerts;
         }
 
-        return cached.Alerts;
+        var alerts = await PreviewAsync(proposal, cancellationToken);
+        cache.Preview = (alerts, now);
+        return alerts;
     }
 
     public async Task<AlertPreview> PreviewAsync(Proposal proposal, CancellationToken cancellationToken) =>

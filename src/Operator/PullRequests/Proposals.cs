@@ -16,10 +16,6 @@ internal sealed class Proposals(GitMirror mirror, ImmutableArray<DocumentKind> k
 
     private TargetRevisions Targets => field ??= new(mirror, _reader, memory);
 
-    /// <summary>
-    /// Records the total size of the cached changes of all pull requests. This size reduces the memory that is available for the next pull
-    /// request.
-    /// </summary>
     public void SetCachedBytes(long bytes) => memory?.SetCachedBytes(bytes);
 
     /// <summary>
@@ -39,7 +35,6 @@ internal sealed class Proposals(GitMirror mirror, ImmutableArray<DocumentKind> k
         }
     }
 
-    /// <param name="target">The revision to merge into.</param>
     /// <param name="head">The pull request's head commit, which must already be fetched.</param>
     /// <exception cref="IOException">The local Git mirror is damaged, or the target revision is too large.</exception>
     public Proposal Compare(string target, string head)
@@ -95,30 +90,7 @@ internal sealed class Proposals(GitMirror mirror, ImmutableArray<DocumentKind> k
     private Proposal Compare(string target, string head, string tree, RevisionFiles files, IReadingMeter? meter)
     {
         files = files.RejectLostSource(Targets.Read(target).Sources, path => mirror.HasInTree(tree, path));
-        var blocker = files switch
-        {
-            RevisionFiles.PathMissing missing => new ReviewBlocker(
-                ProposalBlockers.PathMissing,
-                missing.Message.TrimEnd('.'),
-                "Restore the folder that the operator watches",
-                []
-            ),
-            RevisionFiles.Empty empty => new ReviewBlocker(
-                ProposalBlockers.NoDocuments,
-                empty.Message.TrimEnd('.'),
-                "Keep at least one YAML file in the folder that the operator watches",
-                []
-            ),
-            RevisionFiles.TooLarge tooLarge => CreateSizeBlocker(tooLarge.Message),
-            RevisionFiles.BuildFailed { Error: var error } => new ReviewBlocker(
-                ProposalBlockers.BuildFailed,
-                $"{error.Location}: {error.Message.TrimEnd('.')}",
-                "Correct the error and push again. If you merge now, the operator cannot update any cluster until the build is fixed",
-                []
-            ),
-            _ => null,
-        };
-        if (blocker is not null)
+        if (FindReadBlocker(files) is { } blocker)
         {
             return Proposal.CreateUnusable(target, head, blocker);
         }
@@ -192,10 +164,6 @@ internal sealed class Proposals(GitMirror mirror, ImmutableArray<DocumentKind> k
         return proposal with { Changes = ProposedChanges.Compute(before, after, FindDefiningFiles(before)) };
     }
 
-    /// <summary>
-    /// Checks the manifests that a merged pull request made invalid. Returns the errors that those manifests still have at the given
-    /// revision.
-    /// </summary>
     /// <exception cref="IOException">The revision is missing, or the local Git mirror is damaged.</exception>
     public ImmutableArray<Finding> FindRemainingErrors(Proposal proposal, string revision)
     {
@@ -207,9 +175,12 @@ internal sealed class Proposals(GitMirror mirror, ImmutableArray<DocumentKind> k
             .. proposal
                 .Findings.Where(IsError)
                 .DistinctBy(finding => finding.Subject is { } subject ? $"{subject}" : finding.Location.Path)
-                .Select(finding => errors.Find(error => IsOfSameDocument(error, finding)) ?? (IsStillLost(finding) ? finding : null))
+                .Select(FindCurrentError)
                 .OfType<Finding>(),
         ];
+
+        Finding? FindCurrentError(Finding finding) =>
+            errors.Find(error => IsOfSameDocument(error, finding)) ?? (IsStillLost(finding) ? finding : null);
 
         bool IsStillLost(Finding finding) =>
             (finding.Rule == RepositoryValidationRules.NothingDefined.Id || finding.Rule == RepositoryValidationRules.FileTruncated.Id)
@@ -221,7 +192,6 @@ internal sealed class Proposals(GitMirror mirror, ImmutableArray<DocumentKind> k
     private static bool IsOfSameDocument(Finding first, Finding other) =>
         first.Subject == other.Subject && (first.Subject is not null || first.Location.Path == other.Location.Path);
 
-    /// <summary>Updates the changes of a merged pull request to use the manifests from the actual merge commit.</summary>
     /// <exception cref="IOException">The commit is missing, or the local Git mirror is damaged.</exception>
     public Proposal WithMergedManifests(Proposal proposal, string mergeCommit)
     {
@@ -276,6 +246,31 @@ internal sealed class Proposals(GitMirror mirror, ImmutableArray<DocumentKind> k
     private bool IsCluster(ClusterKey key) => kinds.Any(kind => kind.DefinesCluster && kind.Domain == key.Domain);
 
     private static bool IsError(Finding finding) => finding.Severity == FindingSeverity.Error;
+
+    private static ReviewBlocker? FindReadBlocker(RevisionFiles files) =>
+        files switch
+        {
+            RevisionFiles.PathMissing missing => new ReviewBlocker(
+                ProposalBlockers.PathMissing,
+                missing.Message.TrimEnd('.'),
+                "Restore the folder that the operator watches",
+                []
+            ),
+            RevisionFiles.Empty empty => new ReviewBlocker(
+                ProposalBlockers.NoDocuments,
+                empty.Message.TrimEnd('.'),
+                "Keep at least one YAML file in the folder that the operator watches",
+                []
+            ),
+            RevisionFiles.TooLarge tooLarge => CreateSizeBlocker(tooLarge.Message),
+            RevisionFiles.BuildFailed { Error: var error } => new ReviewBlocker(
+                ProposalBlockers.BuildFailed,
+                $"{error.Location}: {error.Message.TrimEnd('.')}",
+                "Correct the error and push again. If you merge now, the operator cannot update any cluster until the build is fixed",
+                []
+            ),
+            _ => null,
+        };
 
     private static ReviewBlocker CreateSizeBlocker(string message) =>
         new(ProposalBlockers.TooLarge, message.TrimEnd('.'), "Reduce the size of the pull request", []);

@@ -26,12 +26,10 @@ internal static class ProposedChanges
     {
         var oldManifests = before.Documents.ToDictionary(document => document.Key);
         var newManifests = after.Documents.ToDictionary(document => document.Key);
-        return
-        [
-            .. paths.Keys.Where(key =>
-                newManifests.TryGetValue(key, out var proposed) ? LosesResource(proposed) : !after.IsRemovedFromGit(key)
-            ),
-        ];
+        return [.. paths.Keys.Where(IsInvalid)];
+
+        bool IsInvalid(ClusterKey key) =>
+            newManifests.TryGetValue(key, out var proposed) ? LosesResource(proposed) : !after.IsRemovedFromGit(key);
 
         bool LosesResource(ClusterDocument proposed) =>
             oldManifests.TryGetValue(proposed.Key, out var previous)

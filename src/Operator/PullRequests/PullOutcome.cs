@@ -4,10 +4,6 @@ using GitOpsOperator.Sync.Forges;
 
 namespace GitOpsOperator.Operator.PullRequests;
 
-/// <summary>
-/// Converts a pull request review into a commit status. Also extracts the reviewed plans, which the operator compares with the actual plans
-/// after the merge.
-/// </summary>
 internal static class PullOutcome
 {
     /// <param name="url">The URL of the review comment.</param>

@@ -72,13 +72,16 @@ internal sealed class PullRequestCache
     /// </summary>
     public PullRequest? MergedPull { get; set; }
 
-    /// <summary>True if <see cref="Proposal"/> contains the manifests from the merge commit.</summary>
     public bool HasMergedManifests { get; set; }
 
     /// <summary>Records where the commit status is stored. If that location has changed, the operator sets the status again.</summary>
     public void RecordStatusTarget(string? target, string? activity, DateTimeOffset now)
     {
-        Status = target == StatusTarget ? Status : null;
+        if (target != StatusTarget)
+        {
+            Status = null;
+        }
+
         StatusTarget = target;
 
         // GitLab selects the head pipeline asynchronously, so the target is read once more after any activity.
@@ -86,9 +89,6 @@ internal sealed class PullRequestCache
         StatusActivity = activity;
     }
 
-    /// <summary>
-    /// Records whether the conversation is locked. When the conversation is unlocked, the operator retries a comment that was rejected.
-    /// </summary>
     public void RecordLockState(bool isLocked)
     {
         if (IsMuted && !isLocked)

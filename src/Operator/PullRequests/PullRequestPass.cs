@@ -100,10 +100,10 @@ internal sealed partial class PullRequestPass(
         openPullRequests.Set(
             settings.Repository,
             [
-                .. pulls
-                    .Select(pull => (pull, _tracker.Find(pull.Number)?.Review))
-                    .Where(pull => pull.Review is not null)
-                    .Select(pull => new OpenPull(settings.Repository, pull.pull.Number, pull.pull.Title, pull.pull.Author, pull.Review!)),
+                .. from pull in pulls
+                let review = _tracker.Find(pull.Number)?.Review
+                where review is not null
+                select new OpenPull(settings.Repository, pull.Number, pull.Title, pull.Author, review),
             ]
         );
         foreach (var number in _tracker.ListNumbersExcept(pulls.Select(pull => pull.Number)))
@@ -139,7 +139,8 @@ internal sealed partial class PullRequestPass(
             .ToHashSet();
 
         // New commits come first, because a rate limit ends the poll.
-        foreach (var pull in pulls.OrderBy(pull => _tracker.Find(pull.Number)?.Status?.Commit == pull.Head))
+        var newCommitsFirst = pulls.OrderBy(pull => _tracker.Find(pull.Number)?.Status?.Commit == pull.Head);
+        foreach (var pull in newCommitsFirst)
         {
             await _tracker.RunWithBackoffAsync(
                 pull.Number,
@@ -149,11 +150,8 @@ internal sealed partial class PullRequestPass(
                     var activity = activities.GetValueOrDefault(pull.Number) ?? cache.StatusActivity;
                     if (activity != cache.StatusActivity || idleChecks.Contains(pull))
                     {
-                        cache.RecordStatusTarget(
-                            await forge.FindStatusTargetAsync(pull.Number, cancellationToken),
-                            activity,
-                            time.GetUtcNow()
-                        );
+                        var statusTarget = await forge.FindStatusTargetAsync(pull.Number, cancellationToken);
+                        cache.RecordStatusTarget(statusTarget, activity, time.GetUtcNow());
                     }
 
                     if (!AwaitsMergeNotice(pull, cache.Proposal, target))
@@ -195,41 +193,69 @@ internal sealed partial class PullRequestPass(
 
     private async Task ReviewAsync(PullRequest pull, PullRequestCache cache, string target, CancellationToken cancellationToken)
     {
-        if (
-            cache.Proposal is not { } proposal
-            || proposal.Target != target
-            || proposal.Head != pull.Head
-            || cache.ReadAgainAt <= time.GetUtcNow()
-        )
+        var proposal = await RefreshProposalAsync(pull, cache, target, cancellationToken);
+        if (proposal is null)
         {
-            proposals.SetCachedBytes(_tracker.Bytes - (cache.Proposal?.Bytes ?? 0));
-            if (await _heads.FetchProposalAsync(pull, cache, target, cancellationToken) is not { } newProposal)
-            {
-                LogHeadChanged(settings.Repository, pull.Number);
-                return;
-            }
-
-            cache.Proposal = proposal = proposals.CheckBudget(newProposal, isTrusted: settings.FindUntrustedReason(pull) is null);
-            cache.FullProposal = null;
-            cache.Preview = null;
-            cache.ReadAgainAt = proposal.IsOverBudget ? time.GetUtcNow() + OverBudgetPause : null;
+            LogHeadChanged(settings.Repository, pull.Number);
+            return;
         }
 
         cache.RecordLockState(pull.IsLocked);
-        cache.FullProposal = proposal = await IncludeHeldAsync(proposal, cancellationToken);
-        var review = await reviewer.ReviewAsync(proposal, settings.FindUntrustedReason(pull), cancellationToken) with
-        {
-            AsOf = settings.FindUntrustedReason(pull) is null ? time.GetUtcNow() : null,
-        };
+        proposal = await IncludeHeldChangesAsync(proposal, cancellationToken);
+        cache.FullProposal = proposal;
+        var untrustedReason = settings.FindUntrustedReason(pull);
+        var review = await reviewer.ReviewAsync(proposal, untrustedReason, cancellationToken);
+        review = review with { AsOf = untrustedReason is null ? time.GetUtcNow() : null };
         if (Previewer is not null && review.WithoutLiveState is null)
         {
             review = review with { Alerts = await Previewer.PreviewAsync(proposal, cache, time.GetUtcNow(), cancellationToken) };
         }
 
+        await PublishReviewAsync(pull, cache, proposal, review, cancellationToken);
+    }
+
+    /// <returns>Null if the head commit has changed in the meantime.</returns>
+    private async Task<Proposal?> RefreshProposalAsync(
+        PullRequest pull,
+        PullRequestCache cache,
+        string target,
+        CancellationToken cancellationToken
+    )
+    {
+        var hasSameCommits = cache.Proposal is { } cached && cached.Target == target && cached.Head == pull.Head;
+        var needsFetch = !hasSameCommits || cache.ReadAgainAt <= time.GetUtcNow();
+        if (!needsFetch)
+        {
+            return cache.Proposal;
+        }
+
+        proposals.SetCachedBytes(_tracker.Bytes - (cache.Proposal?.Bytes ?? 0));
+        var proposal = await _heads.FetchProposalAsync(pull, cache, target, cancellationToken);
+        if (proposal is null)
+        {
+            return null;
+        }
+
+        cache.Proposal = proposals.CheckBudget(proposal, isTrusted: settings.FindUntrustedReason(pull) is null);
+        cache.FullProposal = null;
+        cache.Preview = null;
+        cache.ReadAgainAt = cache.Proposal.IsOverBudget ? time.GetUtcNow() + OverBudgetPause : null;
+        return cache.Proposal;
+    }
+
+    private async Task PublishReviewAsync(
+        PullRequest pull,
+        PullRequestCache cache,
+        Proposal proposal,
+        Review review,
+        CancellationToken cancellationToken
+    )
+    {
         var links = new ReviewLinks(location => settings.Links?.GetLineUrl(pull.Head, location.Path, location.Line), settings.PageUrl);
         var comment = _comments.Render(maxLength => ReviewMarkdown.Write(review, maxLength, links));
         var status = CreateStatus();
-        if ((comment.Digest == cache.Digest || _commentAttempts.IsPaused(pull)) && cache.Status == (pull.Head, status))
+        var canSkipComment = comment.Digest == cache.Digest || _commentAttempts.IsPaused(pull);
+        if (canSkipComment && cache.Status == (pull.Head, status))
         {
             // A commit to the target branch can change the merged manifests without changing the comment.
             StorePlans();
@@ -237,10 +263,8 @@ internal sealed partial class PullRequestPass(
         }
 
         // The pull request may have changed during planning. In that case, discard the review. The next poll reviews the new head commit.
-        if (
-            await forge.FindAsync(pull.Number, cancellationToken) is not { State: PullRequestState.Open } latest
-            || latest.Head != pull.Head
-        )
+        var latest = await forge.FindAsync(pull.Number, cancellationToken);
+        if (latest is not { State: PullRequestState.Open } || latest.Head != pull.Head)
         {
             LogHeadChanged(settings.Repository, pull.Number);
             return;
@@ -285,7 +309,7 @@ internal sealed partial class PullRequestPass(
     /// Extends the pull request's changes with any changes on the target branch that are still blocked by the bulk change limit. After the
     /// merge, both sets of changes are either applied together or blocked together.
     /// </summary>
-    private async Task<Proposal> IncludeHeldAsync(Proposal proposal, CancellationToken cancellationToken) =>
+    private async Task<Proposal> IncludeHeldChangesAsync(Proposal proposal, CancellationToken cancellationToken) =>
         proposal.Blocker is null && await clusters.FindHeldRevisionAsync(cancellationToken) is { } revision && mirror.HasCommit(revision)
             ? proposals.IncludeChangesSince(revision, proposal)
             : proposal;
@@ -297,7 +321,8 @@ internal sealed partial class PullRequestPass(
             return;
         }
 
-        if (!await forge.SetStatusAsync(pull, status, cancellationToken) && cache.Status is null)
+        var isSet = await forge.SetStatusAsync(pull, status, cancellationToken);
+        if (!isSet && cache.Status is null)
         {
             LogNoStatus(settings.Repository, pull.Number);
         }

@@ -2,7 +2,6 @@ using GitOpsOperator.Sync.Forges;
 
 namespace GitOpsOperator.Operator.PullRequests;
 
-/// <summary>The pull request settings of one repository.</summary>
 /// <param name="Repository">The repository's name in the configuration.</param>
 /// <param name="Branch">The short name of the tracked branch. Pull requests that target other branches are ignored.</param>
 /// <param name="TrustedAuthors">

@@ -2,7 +2,6 @@ using GitOpsOperator.Sync.Forges;
 
 namespace GitOpsOperator.Operator.PullRequests;
 
-/// <summary>Tracks the cached state and the backoff of each pull request.</summary>
 /// <param name="repository">The repository's name in the configuration.</param>
 internal sealed partial class PullRequestTracker(string repository, TimeProvider time, ILogger logger)
 {
@@ -19,7 +18,6 @@ internal sealed partial class PullRequestTracker(string repository, TimeProvider
 
     public void Remove(int number) => _pulls.Remove(number);
 
-    /// <returns>The tracked pull request numbers that are not in the given list.</returns>
     public IReadOnlyList<int> ListNumbersExcept(IEnumerable<int> numbers) => [.. _pulls.Keys.Except(numbers)];
 
     /// <summary>
@@ -29,7 +27,8 @@ internal sealed partial class PullRequestTracker(string repository, TimeProvider
     /// <param name="head">The head commit to process. A new head commit bypasses the backoff.</param>
     public async Task RunWithBackoffAsync(int number, string? head, Func<PullRequestCache, Task> action)
     {
-        var cache = _pulls.TryGetValue(number, out var before) ? before : _pulls[number] = new();
+        var cache = Find(number) ?? new();
+        Set(number, cache);
         if (cache.Backoff is { } backoff && backoff.IsActive(head, time.GetUtcNow()))
         {
             return;
@@ -45,9 +44,11 @@ internal sealed partial class PullRequestTracker(string repository, TimeProvider
         {
             // Rethrow to pause all requests to the Git provider. After a server error, also back off this pull request, so that the other
             // pull requests are processed first on the next attempt.
-            cache.Backoff = error.Kind is ForgeErrorKind.Server or ForgeErrorKind.Unreachable
-                ? PullRequestBackoff.CreateNext(cache.Backoff, head, time.GetUtcNow())
-                : cache.Backoff;
+            if (error.Kind is ForgeErrorKind.Server or ForgeErrorKind.Unreachable)
+            {
+                cache.Backoff = PullRequestBackoff.CreateNext(cache.Backoff, head, time.GetUtcNow());
+            }
+
             throw;
         }
         catch (Exception error) when (error is not OperationCanceledException)

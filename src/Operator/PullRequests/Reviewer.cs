@@ -24,17 +24,21 @@ internal sealed partial class Reviewer(
     /// <param name="offlineReason">The reason why live state must not be used, or null if it may be used.</param>
     public async Task<Review> ReviewAsync(Proposal proposal, string? offlineReason, CancellationToken cancellationToken)
     {
-        var conflicts = offlineReason is null
+        var useLiveState = offlineReason is null;
+        var conflicts = useLiveState
             ? clusters.FindOwnedByOthers(proposal.Changes.Where(change => change.Document is not null).Select(change => change.Cluster))
             : ImmutableDictionary<ClusterKey, string>.Empty;
         var reviews = ImmutableArray.CreateBuilder<ClusterReview>();
         foreach (var change in proposal.Changes.Where(change => !conflicts.ContainsKey(change.Cluster)))
         {
-            reviews.Add(await ReviewAsync(proposal, change, offlineReason is null, cancellationToken));
+            reviews.Add(await ReviewClusterAsync(proposal, change, useLiveState, cancellationToken));
         }
 
         var refusal = FindBulkRefusal(proposal);
-        var rollout = await waves.ForecastRolloutAsync(proposal, offlineReason is null, cancellationToken);
+        var rollout = await waves.ForecastRolloutAsync(proposal, useLiveState, cancellationToken);
+        var conflictErrors = proposal
+            .Changes.Where(change => conflicts.ContainsKey(change.Cluster))
+            .Select(change => RepositoryValidationRules.CreateOwnershipConflict(change.Document!, conflicts[change.Cluster]));
         return new()
         {
             Head = proposal.Head,
@@ -43,9 +47,7 @@ internal sealed partial class Reviewer(
             Findings =
             [
                 .. proposal.Findings,
-                .. proposal
-                    .Changes.Where(change => conflicts.ContainsKey(change.Cluster))
-                    .Select(change => RepositoryValidationRules.CreateOwnershipConflict(change.Document!, conflicts[change.Cluster])),
+                .. conflictErrors,
                 .. FindRenames(proposal),
                 .. refusal is null
                     ? Array.Empty<Finding>()
@@ -53,14 +55,13 @@ internal sealed partial class Reviewer(
             ],
             HoldReason = refusal?.Reason ?? rollout.BlockedReason,
             Waves = rollout.Lines,
-            NotChecked = offlineReason is null ? DescribeOtherShards(proposal) : [],
+            NotChecked = useLiveState ? DescribeOtherShards(proposal) : [],
             ErrorsBefore = proposal.ErrorsBefore,
             Blocker = proposal.Blocker,
             WithoutLiveState = offlineReason,
         };
     }
 
-    /// <summary>Describes the checks that are skipped because another shard manages the affected clusters.</summary>
     private ImmutableArray<string> DescribeOtherShards(Proposal proposal)
     {
         const int MaxNames = 3;
@@ -92,9 +93,6 @@ internal sealed partial class Reviewer(
             proposal.Approvals
         );
 
-    /// <summary>
-    /// Returns the changes to the desired state of existing clusters. Clusters whose manifests disable reconciliation are excluded.
-    /// </summary>
     private static IEnumerable<ProposedChange> ListSpecChanges(Proposal proposal) =>
         proposal.Changes.Where(change =>
             change is { Change: DocumentChange.Changed, Document.IsSuspended: false }
@@ -113,7 +111,7 @@ internal sealed partial class Reviewer(
         where removal is not null
         select RenamedClusters.CreateWarning(addition.Document!, removal.Cluster);
 
-    private async Task<ClusterReview> ReviewAsync(
+    private async Task<ClusterReview> ReviewClusterAsync(
         Proposal proposal,
         ProposedChange change,
         bool useLiveState,
@@ -141,7 +139,8 @@ internal sealed partial class Reviewer(
                 Note = windows.FindDenial(change.Cluster)?.Reason,
             };
             var plan = await clusters.PlanAsync(document, source, cancellationToken);
-            return await AddSkippedAsync(review, change, plan, source, cancellationToken) with
+            var reviewWithSkipped = await AddSkippedAsync(review, change, plan, source, cancellationToken);
+            return reviewWithSkipped with
             {
                 Plan = plan,
                 Approved = plan.Stop?.Approval is { } approval

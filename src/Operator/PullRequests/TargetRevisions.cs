@@ -4,9 +4,6 @@ using GitOpsOperator.Sync.Git.Mirror;
 
 namespace GitOpsOperator.Operator.PullRequests;
 
-/// <summary>
-/// The manifests, errors and warnings of one revision of the target branch. Pull requests are compared with this revision.
-/// </summary>
 internal sealed record TargetRevision(
     string Revision,
     DesiredState State,
@@ -36,7 +33,8 @@ internal sealed class TargetRevisions(GitMirror mirror, DocumentReader reader, P
         var files = ReadLastBuildable(revision, meter is null ? null : meter.TrackMemory) as RevisionFiles.Read ?? new([], [], []);
         var state = reader.Read(files.Files, files.Refused, meter: meter);
         state = state with { Findings = files.Findings.AddRange(state.Findings) };
-        return _last = new(revision, state, new(state.Findings, files.Files), new(files), files.Sources);
+        _last = new(revision, state, new(state.Findings, files.Files), new(files), files.Sources);
+        return _last;
     }
 
     /// <summary>

@@ -38,7 +38,8 @@ internal sealed class WaveReviewer(
     /// <exception cref="IOException">The API server does not respond, or the local Git mirror is damaged.</exception>
     public async Task<RolloutForecast> ForecastRolloutAsync(Proposal proposal, bool usesLiveState, CancellationToken cancellationToken)
     {
-        if (waves.IsEmpty || (proposal.Changes.IsEmpty && proposal.InvalidClusters.IsEmpty))
+        var affectsNoCluster = proposal.Changes.IsEmpty && proposal.InvalidClusters.IsEmpty;
+        if (waves.IsEmpty || affectsNoCluster)
         {
             return RolloutForecast.None;
         }
@@ -49,9 +50,12 @@ internal sealed class WaveReviewer(
             _revisions.Clear();
         }
 
-        var state = usesLiveState ? live : null;
-        var mergeTarget = CreateTarget(proposal, state);
-        if (state is not null && await state.CreateInputAsync(mergeTarget, cancellationToken) is { Rollout.Base: not null } input)
+        var liveRollout = usesLiveState ? live : null;
+        var mergeTarget = CreateTarget(proposal, liveRollout);
+        if (
+            liveRollout is not null
+            && await liveRollout.CreateInputAsync(mergeTarget, cancellationToken) is { Rollout.Base: not null } input
+        )
         {
             return CreateForecast(proposal, input);
         }
@@ -73,7 +77,7 @@ internal sealed class WaveReviewer(
         );
     }
 
-    private RolloutTarget CreateTarget(Proposal proposal, LiveRollout? state)
+    private RolloutTarget CreateTarget(Proposal proposal, LiveRollout? liveRollout)
     {
         // While the bulk change limit holds a commit, the changes include its edits of manifests that the pull request makes invalid.
         var changes = proposal.Changes.ExceptBy(proposal.InvalidClusters, change => change.Cluster).ToDictionary(change => change.Cluster);
@@ -86,14 +90,20 @@ internal sealed class WaveReviewer(
             InvalidClusters: [],
             IsComplete: false,
             GetManifests,
-            state?.IsLive ?? (document => changes.GetValueOrDefault(document.Key)?.Change == DocumentChange.Changed),
+            liveRollout?.IsLive ?? (document => changes.GetValueOrDefault(document.Key)?.Change == DocumentChange.Changed),
             (cluster, _, _) => proposal.Findings.Any(finding => finding.Subject == cluster)
         );
     }
 
-    private IReadOnlyDictionary<ClusterKey, SourcedDocument> GetManifests(string revision) =>
-        _revisions.TryGetValue(revision, out var manifests)
-            ? manifests
-            : _revisions[revision] = readManifests(revision)
+    private IReadOnlyDictionary<ClusterKey, SourcedDocument> GetManifests(string revision)
+    {
+        if (!_revisions.TryGetValue(revision, out var manifests))
+        {
+            manifests = readManifests(revision)
                 .ToDictionary(entry => entry.Key, entry => new SourcedDocument(entry.Value, new("", revision)));
+            _revisions[revision] = manifests;
+        }
+
+        return manifests;
+    }
 }

@@ -19,8 +19,6 @@ internal enum RecordWrite
 }
 
 /// <summary>Persists repository state across pod restarts, as key-value pairs in one ConfigMap.</summary>
-/// <param name="namespace">The operator's namespace.</param>
-/// <param name="name">The name of the ConfigMap.</param>
 /// <param name="isStopped">Returns whether a user has stopped the operator. A stopped operator writes no optional records.</param>
 internal sealed partial class RepositoryRecords(
     IKubernetes client,
@@ -56,11 +54,11 @@ internal sealed partial class RepositoryRecords(
     /// <exception cref="IOException">The API server does not respond.</exception>
     public async Task<(string? Text, bool IsDenied)> TryReadAsync(string key, CancellationToken cancellationToken)
     {
-        V1ConfigMap? map = null;
-        var status = await CallAsync(async () =>
-            map = await client.CoreV1.ReadNamespacedConfigMapAsync(name, @namespace, cancellationToken: cancellationToken)
+        V1ConfigMap? configMap = null;
+        var status = await CallApiAsync(async () =>
+            configMap = await client.CoreV1.ReadNamespacedConfigMapAsync(name, @namespace, cancellationToken: cancellationToken)
         );
-        var text = map?.Data is { } data && data.TryGetValue(key, out var value) ? CompactText.Decode(value) : null;
+        var text = configMap?.Data is { } data && data.TryGetValue(key, out var value) ? CompactText.Decode(value) : null;
         return (text, status == HttpStatusCode.Forbidden);
     }
 
@@ -82,26 +80,26 @@ internal sealed partial class RepositoryRecords(
             return RecordWrite.Inactive;
         }
 
-        if (
+        var isUpToDate =
             _lastWrites.TryGetValue(key, out var lastWrite)
             && lastWrite.Text == text
-            && time.GetElapsedTime(lastWrite.At) < RefreshInterval
-        )
+            && time.GetElapsedTime(lastWrite.At) < RefreshInterval;
+        if (isUpToDate)
         {
             return RecordWrite.Stored;
         }
 
-        var map = new V1ConfigMap
+        var configMap = new V1ConfigMap
         {
             ApiVersion = "v1",
             Kind = "ConfigMap",
             Metadata = new() { Name = name, NamespaceProperty = @namespace },
             Data = new Dictionary<string, string> { [key] = CompactText.Encode(text) },
         };
-        if (
-            await CallAsync(() => PatchAsync(map, cancellationToken)) == HttpStatusCode.OK
-            || await CallAsync(() => CreateAsync(map, cancellationToken)) == HttpStatusCode.OK
-        )
+        var isStored =
+            await CallApiAsync(() => PatchAsync(configMap, cancellationToken)) == HttpStatusCode.OK
+            || await CallApiAsync(() => CreateAsync(configMap, cancellationToken)) == HttpStatusCode.OK;
+        if (isStored)
         {
             _lastWrites[key] = (text, time.GetTimestamp());
             return RecordWrite.Stored;
@@ -110,30 +108,30 @@ internal sealed partial class RepositoryRecords(
         return RecordWrite.Denied;
     }
 
-    private async Task PatchAsync(V1ConfigMap map, CancellationToken cancellationToken) =>
+    private async Task PatchAsync(V1ConfigMap configMap, CancellationToken cancellationToken) =>
         await client.CoreV1.PatchNamespacedConfigMapAsync(
-            new V1Patch(map, V1Patch.PatchType.MergePatch),
+            new V1Patch(configMap, V1Patch.PatchType.MergePatch),
             name,
             @namespace,
             fieldManager: ObjectLabels.FieldManager,
             cancellationToken: cancellationToken
         );
 
-    private async Task CreateAsync(V1ConfigMap map, CancellationToken cancellationToken)
+    private async Task CreateAsync(V1ConfigMap configMap, CancellationToken cancellationToken)
     {
         try
         {
-            await client.CoreV1.CreateNamespacedConfigMapAsync(map, @namespace, cancellationToken: cancellationToken);
+            await client.CoreV1.CreateNamespacedConfigMapAsync(configMap, @namespace, cancellationToken: cancellationToken);
         }
         catch (HttpOperationException exception) when (exception.Response.StatusCode == HttpStatusCode.Conflict)
         {
             // Another repository's write created the ConfigMap in the meantime, so patch the ConfigMap instead.
-            await PatchAsync(map, cancellationToken);
+            await PatchAsync(configMap, cancellationToken);
         }
     }
 
     /// <returns><c>OK</c>, <c>NotFound</c> or <c>Forbidden</c>.</returns>
-    private async Task<HttpStatusCode> CallAsync(Func<Task> call)
+    private async Task<HttpStatusCode> CallApiAsync(Func<Task> call)
     {
         try
         {

@@ -12,11 +12,11 @@ internal sealed class AcceptedRevisions(RepositoryRecords records)
     /// <param name="source">The repository URL and ref. A revision that was stored for a different source is ignored.</param>
     /// <returns>The revision, or null if the record is missing or unreadable.</returns>
     /// <exception cref="IOException">The API server does not respond.</exception>
-    public async Task<string?> ReadAsync(string repository, string source, CancellationToken cancellationToken) =>
-        (await records.ReadAsync(repository, cancellationToken))?.Split(' ', 2) is [var revision, var storedSource]
-        && storedSource == source
-            ? revision
-            : null;
+    public async Task<string?> ReadAsync(string repository, string source, CancellationToken cancellationToken)
+    {
+        var entry = await records.ReadAsync(repository, cancellationToken);
+        return entry?.Split(' ', 2) is [var revision, var storedSource] && storedSource == source ? revision : null;
+    }
 
     /// <inheritdoc cref="ReadAsync"/>
     public Task WriteAsync(string repository, string source, string revision, CancellationToken cancellationToken) =>

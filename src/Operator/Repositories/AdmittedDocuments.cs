@@ -31,9 +31,15 @@ internal sealed class AdmittedDocuments(string repository, RepositoryRecords rec
     )
     {
         await RetryWriteAsync(cancellationToken);
-        return _documents ??= await records.ReadAsync(_key, cancellationToken) is { } revision
-            ? readManifests(revision).ToImmutableDictionary(document => document.Key, document => document.Value.Document)
-            : ImmutableDictionary<ClusterKey, ClusterDocument>.Empty;
+        if (_documents is null)
+        {
+            var revision = await records.ReadAsync(_key, cancellationToken);
+            _documents = revision is not null
+                ? readManifests(revision).ToImmutableDictionary(document => document.Key, document => document.Value.Document)
+                : ImmutableDictionary<ClusterKey, ClusterDocument>.Empty;
+        }
+
+        return _documents;
     }
 
     /// <summary>
@@ -41,7 +47,6 @@ internal sealed class AdmittedDocuments(string repository, RepositoryRecords rec
     /// later commits are still compared with the old baseline.
     /// </summary>
     /// <param name="documents">The valid manifests of the revision.</param>
-    /// <param name="removedClusters">The clusters that no longer have a manifest.</param>
     /// <exception cref="IOException">The API server does not respond.</exception>
     public async Task SetBaselineAsync(
         string revision,

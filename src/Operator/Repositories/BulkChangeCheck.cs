@@ -21,9 +21,6 @@ internal sealed class BulkChangeCheck(BulkChangeLimit limit, ClusterSupervisor c
             .Where(entry => !definedKeys.Contains(entry.Key))
             .ToDictionary();
 
-    /// <summary>
-    /// If the revision changes or removes more clusters than the bulk change limit allows, returns an error for each of those clusters.
-    /// </summary>
     /// <param name="baseline">The manifests that last passed the limit.</param>
     /// <param name="removedClusters">The clusters that the revision no longer defines, each with its former file.</param>
     public ImmutableArray<Finding> FindErrors(
@@ -36,17 +33,20 @@ internal sealed class BulkChangeCheck(BulkChangeLimit limit, ClusterSupervisor c
     {
         // With rollout waves, changed clusters do not count toward the limit, because waves already prevent a mistake from reaching all
         // clusters. A change of render mode still counts, because waves detect only differences between commits.
-        var changes = !usesWaves
-            ? desired.Where(document => IsChange(document, baseline)).Select(document => document.Document).ToList()
-            : [];
+        var changes = usesWaves
+            ? []
+            : desired.Where(document => IsChange(document, baseline)).Select(document => document.Document).ToList();
         var approvals = manifests.Documents.SelectMany(document => document.Document.Approvals);
-        return limit.Check(changes, removedClusters.Keys, [.. approvals]) is { } refusal
-            ?
-            [
-                .. changes.Select(document => CreateError(document.Location, document.Key)),
-                .. removedClusters.Select(entry => CreateError(new(entry.Value ?? ".", 1, 1), entry.Key)),
-            ]
-            : [];
+        if (limit.Check(changes, removedClusters.Keys, [.. approvals]) is not { } refusal)
+        {
+            return [];
+        }
+
+        return
+        [
+            .. changes.Select(document => CreateError(document.Location, document.Key)),
+            .. removedClusters.Select(entry => CreateError(new(entry.Value ?? ".", 1, 1), entry.Key)),
+        ];
 
         Finding CreateError(SourceLocation location, ClusterKey cluster) =>
             new(FindingSeverity.Error, location, "", $"{refusal}", BulkChangeLimit.Rule.Id, cluster);

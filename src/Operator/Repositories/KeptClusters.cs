@@ -7,7 +7,6 @@ namespace GitOpsOperator.Operator.Repositories;
 internal static class KeptClusters
 {
     /// <summary>Returns each cluster that has an error, with the blocker to show in its status.</summary>
-    /// <param name="wasAccepted">Returns whether a manifest was ever accepted for a cluster.</param>
     public static Dictionary<ClusterKey, Blocker> FromFindings(ImmutableArray<Finding> findings, Func<ClusterKey, bool> wasAccepted) =>
         findings
             .Where(finding => finding is { Severity: FindingSeverity.Error, Subject: not null })

@@ -14,8 +14,6 @@ internal static class LostManifests
     /// <param name="previousPaths">
     /// The file that defined each of the repository's clusters. The path is empty if the file is unknown.
     /// </param>
-    /// <param name="files">The files that were read from the revision.</param>
-    /// <param name="documents">The valid manifests in those files.</param>
     /// <param name="findings">The findings for those files. An invalid manifest still counts as defining its cluster.</param>
     /// <param name="exists">Returns whether a file exists in the revision, including outside the configured folder.</param>
     /// <param name="isReleased">Returns true if the operator had already stopped managing a cluster before this revision.</param>
@@ -90,8 +88,6 @@ internal static class LostManifests
 
     /// <summary>Finds clusters whose manifests may have moved to an unreadable file, for example during a rename.</summary>
     /// <param name="clusters">The previously managed clusters whose manifests this process has never read.</param>
-    /// <param name="documents">The valid manifests of the revision.</param>
-    /// <param name="findings">The findings for the revision.</param>
     public static IEnumerable<Finding> FindMoved(
         IEnumerable<ClusterKey> clusters,
         ImmutableArray<ClusterDocument> documents,

@@ -29,9 +29,6 @@ internal sealed class LostSourceGuard(RepositoryScope scope, GitMirror mirror, R
         _appliedSources = (files as RevisionFiles.Read)?.Sources ?? SourceSummary.Empty;
     }
 
-    /// <summary>
-    /// Returns a failure if a source from the applied revision can no longer be resolved. Otherwise, returns the given files.
-    /// </summary>
     public RevisionFiles RejectLostSources(string revision, RevisionFiles files) =>
         files.RejectLostSource(_appliedSources ?? SourceSummary.Empty, path => mirror.HasPath(revision, path));
 

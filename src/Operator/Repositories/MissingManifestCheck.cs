@@ -60,7 +60,7 @@ internal sealed class MissingManifestCheck(RepositoryScope scope, GitMirror mirr
 
         bool IsReleased(ClusterKey cluster) => !managedPaths.ContainsKey(cluster) && !documents.WasManaged(cluster);
 
-        // Unlike IsLetGo, this requires evidence. If a cluster has no recorded status after a restart, it may still have been managed.
+        // Unlike IsReleased, this requires evidence. If a cluster has no recorded status after a restart, it may still have been managed.
         bool IsOrphan(ClusterKey cluster) =>
             !managedPaths.ContainsKey(cluster) && (clusters.IsOrphaned(scope.Name, cluster) || documents.WasOrphaned(cluster));
     }

@@ -7,9 +7,7 @@ internal static class ReadingDifference
 
     /// <param name="earlier">The result of the earlier mode, or null if that failed.</param>
     /// <param name="rendered">The result of rendering, or null if that failed.</param>
-    /// <returns>
-    /// A clause that describes the difference, or null if both modes produce the same manifests.
-    /// </returns>
+    /// <returns>A clause that describes the difference, or null if both modes produce the same manifests.</returns>
     public static string? Describe(DesiredState? earlier, DesiredState? rendered)
     {
         if (rendered is null)
@@ -17,7 +15,8 @@ internal static class ReadingDifference
             return earlier is null ? null : "the folder cannot be rendered";
         }
 
-        var (before, after) = (IndexManifests(earlier), IndexManifests(rendered));
+        var before = IndexManifests(earlier);
+        var after = IndexManifests(rendered);
         var commonKeys = before.Keys.Intersect(after.Keys);
         var newErrors = FindUnreadableFiles(rendered).Except(FindUnreadableFiles(earlier));
         string?[] effects =
@@ -35,7 +34,8 @@ internal static class ReadingDifference
     /// </summary>
     private static Dictionary<ClusterKey, ClusterDocument?> IndexManifests(DesiredState? state)
     {
-        var byKey = (state?.Documents ?? []).Concat(state?.Resources ?? []).ToDictionary(item => item.Key, ClusterDocument? (item) => item);
+        var manifests = (state?.Documents ?? []).Concat(state?.Resources ?? []);
+        var byKey = manifests.ToDictionary(item => item.Key, ClusterDocument? (item) => item);
         foreach (var subject in FindErrors(state).Select(error => error.Subject).OfType<ClusterKey>())
         {
             byKey.TryAdd(subject, null);

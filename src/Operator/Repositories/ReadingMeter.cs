@@ -23,9 +23,6 @@ internal sealed class ReadingMeter(string subject, BudgetAccount account) : IRea
     /// </summary>
     public long CreditBytes { get; init; }
 
-    /// <summary>
-    /// The maximum number of bytes that the read operation may use, even if the repository's memory budget has more available.
-    /// </summary>
     public long MaxBytes { get; init; } = long.MaxValue;
 
     /// <summary>
@@ -72,17 +69,21 @@ internal sealed class ReadingMeter(string subject, BudgetAccount account) : IRea
 
     public void Dispose() => _claim.Dispose();
 
-    /// <param name="freeBytes">The number of bytes that were available.</param>
     public static OverBudgetException CreateError(string subject, BudgetAccount account, long freeBytes) =>
         new(
             $"{subject} is too large: {account.DescribeShortage(freeBytes)}. No changes are applied. "
                 + "Reduce the number or size of the manifests and open pull requests, or increase the operator's memory."
         );
 
-    private static TimeSpan GetThreadCpuTime() =>
-        ReadClock(ThreadClock, out var time) == 0
-            ? TimeSpan.FromSeconds(time.Seconds) + TimeSpan.FromTicks(time.Nanoseconds / TimeSpan.NanosecondsPerTick)
-            : throw new IOException($"Cannot read the CPU time of the current thread (errno {Marshal.GetLastPInvokeError()}).");
+    private static TimeSpan GetThreadCpuTime()
+    {
+        if (ReadClock(ThreadClock, out var time) != 0)
+        {
+            throw new IOException($"Cannot read the CPU time of the current thread (errno {Marshal.GetLastPInvokeError()}).");
+        }
+
+        return TimeSpan.FromSeconds(time.Seconds) + TimeSpan.FromTicks(time.Nanoseconds / TimeSpan.NanosecondsPerTick);
+    }
 
     [DllImport("libc", EntryPoint = "clock_gettime", SetLastError = true)]
     [DefaultDllImportSearchPaths(DllImportSearchPath.SafeDirectories)]

@@ -9,7 +9,6 @@ namespace GitOpsOperator.Operator.Repositories;
 internal static class RenamedClusters
 {
     /// <summary>Returns the cluster that a new manifest replaces, or null if the manifest does not replace a cluster.</summary>
-    /// <param name="definedKeys">The clusters that the current manifests define.</param>
     /// <param name="origins">The running clusters, each with the file that it was created from.</param>
     public static ClusterKey? FindReplacedCluster(
         ClusterDocument document,

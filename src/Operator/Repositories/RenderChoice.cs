@@ -30,6 +30,8 @@ internal sealed class RenderChoice(
     private bool _isEarlierModeKept;
     private (string Revision, Finding Warning)? _lastWarning;
 
+    private string RecordedModeName => RecordedModes.First(entry => entry.Value == mirror.Mode).Key;
+
     private string RecordKey => $"{scope.Name}.render";
 
     /// <summary>
@@ -54,7 +56,8 @@ internal sealed class RenderChoice(
         var effectiveMode = await FindEffectiveModeAsync(revision, cancellationToken);
         if (mirror.Mode is RenderMode.Auto or RenderMode.Kustomize)
         {
-            _isEarlierModeKept = (effectiveMode, mirror.Mode) is (RenderMode.KustomizeV1, _) or (RenderMode.Plain, RenderMode.Auto);
+            var keepsPlain = effectiveMode == RenderMode.Plain && mirror.Mode == RenderMode.Auto;
+            _isEarlierModeKept = keepsPlain || effectiveMode == RenderMode.KustomizeV1;
             mirror.Mode = _isEarlierModeKept ? effectiveMode!.Value : RenderMode.KustomizeV2;
         }
 
@@ -69,10 +72,7 @@ internal sealed class RenderChoice(
     /// <exception cref="IOException">The API server does not respond.</exception>
     public async Task StoreModeAsync(CancellationToken cancellationToken)
     {
-        if (
-            _isDecided
-            && await records.WriteAsync(RecordKey, RecordedModes.First(entry => entry.Value == mirror.Mode).Key, cancellationToken)
-        )
+        if (_isDecided && await records.WriteAsync(RecordKey, RecordedModeName, cancellationToken))
         {
             PreviousMode = null;
         }
@@ -82,14 +82,18 @@ internal sealed class RenderChoice(
     private async Task<RenderMode?> FindEffectiveModeAsync(string revision, CancellationToken cancellationToken)
     {
         var origins = clusters.ListRunningInAllShards(scope.Name).ToList();
-        RenderMode? storedMode = RecordedModes.TryGetValue(await records.ReadAsync(RecordKey, cancellationToken) ?? "", out var mode)
-            ? mode
-            : null;
+        var storedName = await records.ReadAsync(RecordKey, cancellationToken) ?? "";
+        RenderMode? storedMode = RecordedModes.TryGetValue(storedName, out var mode) ? mode : null;
 
         // The first version may have found no cluster where the second version would create some.
-        if (storedMode != RenderMode.KustomizeV1 && (origins.Count == 0 || storedMode is not null))
+        if (origins.Count == 0 && storedMode != RenderMode.KustomizeV1)
         {
-            return origins.Count == 0 ? null : storedMode;
+            return null;
+        }
+
+        if (storedMode is RenderMode.Plain or RenderMode.KustomizeV2)
+        {
+            return storedMode;
         }
 
         // Compare the render modes at the revision that the clusters run, because a newer revision may already rely on Kustomize.
@@ -105,11 +109,11 @@ internal sealed class RenderChoice(
         if (storedMode is null && !origins.Exists(cluster => WasRendered(cluster, filesV1)))
         {
             var plainFiles = mirror.ReadFiles(effectiveRevision, mode: RenderMode.Plain);
-            return CompareResults(plainFiles, filesV2, meter: null) is null ? null : RenderMode.Plain;
+            return FindDifference(plainFiles, filesV2, meter: null) is null ? null : RenderMode.Plain;
         }
 
         var canSwitch =
-            mirror.Mode != RenderMode.KustomizeV1 && filesV2 is RevisionFiles.Read && CompareResults(filesV1, filesV2, meter: null) is null;
+            mirror.Mode != RenderMode.KustomizeV1 && filesV2 is RevisionFiles.Read && FindDifference(filesV1, filesV2, meter: null) is null;
         return canSwitch ? RenderMode.KustomizeV2 : RenderMode.KustomizeV1;
     }
 
@@ -148,7 +152,7 @@ internal sealed class RenderChoice(
         try
         {
             var rendered = mirror.ReadFiles(revision, meter is null ? null : meter.TrackMemory, RenderMode.KustomizeV2);
-            return CompareResults(mirror.ReadFiles(revision), rendered, meter is null ? null : new SpendOnlyMeter(meter))
+            return FindDifference(mirror.ReadFiles(revision), rendered, meter is null ? null : new SpendOnlyMeter(meter))
                 ?? "the manifests are now the same";
         }
         catch (OverBudgetException)
@@ -158,19 +162,21 @@ internal sealed class RenderChoice(
     }
 
     /// <returns>A clause that describes the difference between the two modes, or null if their results are equal.</returns>
-    private string? CompareResults(RevisionFiles earlier, RevisionFiles rendered, IReadingMeter? meter) =>
+    private string? FindDifference(RevisionFiles earlier, RevisionFiles rendered, IReadingMeter? meter) =>
         rendered is RevisionFiles.BuildFailed { Error: var error }
             ? $"the build fails at {error.Location}: {error.Message.TrimEnd('.')}"
             : ReadingDifference.Describe(ParseManifests(earlier, meter), ParseManifests(rendered, meter));
 
-    private DesiredState? ParseManifests(RevisionFiles files, IReadingMeter? meter) =>
-        files is RevisionFiles.Read content
-        && reader.ReadWithoutCaching(content.Files, content.Refused, content.Skipped, meter) is var state
-            ? state with
-            {
-                Findings = content.Findings.AddRange(state.Findings),
-            }
-            : null;
+    private DesiredState? ParseManifests(RevisionFiles files, IReadingMeter? meter)
+    {
+        if (files is not RevisionFiles.Read content)
+        {
+            return null;
+        }
+
+        var state = reader.ReadWithoutCaching(content.Files, content.Refused, content.Skipped, meter);
+        return state with { Findings = content.Findings.AddRange(state.Findings) };
+    }
 
     /// <summary>
     /// Returns true if a cluster's path annotation points to a Kustomize, Flux or Argo CD source. The operator uses this check if the
@@ -179,12 +185,14 @@ internal sealed class RenderChoice(
     private bool WasRendered(KeyValuePair<ClusterKey, ClusterOrigin> cluster, RevisionFiles rendered)
     {
         var path = cluster.Value.Path;
-        return Path.GetFileNameWithoutExtension(path) is "kustomization" or "Kustomization"
-            || (
-                rendered is RevisionFiles.Read content
-                && content.Entries.Contains(path)
-                && content.Files.Any(file => file.EntryPath == path && file.Path != path && reader.ListClusters(file).Contains(cluster.Key))
-            );
+        if (Path.GetFileNameWithoutExtension(path) is "kustomization" or "Kustomization")
+        {
+            return true;
+        }
+
+        return rendered is RevisionFiles.Read content
+            && content.Entries.Contains(path)
+            && content.Files.Any(file => file.EntryPath == path && file.Path != path && reader.ListClusters(file).Contains(cluster.Key));
     }
 
     /// <summary>

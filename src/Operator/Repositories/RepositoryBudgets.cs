@@ -18,34 +18,29 @@ internal sealed class RepositoryBudgets
     private const long MinGitBytes = 16 * Mebibyte;
 
     private readonly SharedBudget _disk;
-    private readonly ChildMemory _children;
+    private readonly ChildMemory _childMemory;
 
     /// <param name="memoryBytes">
     /// The combined memory limit of the operator and its child processes, or 0 to use the container's limit.
     /// </param>
     public RepositoryBudgets(IReadOnlyCollection<string> repositories, long memoryBytes)
     {
-        var memory = memoryBytes > 0 ? memoryBytes : GetContainerMemory();
+        var totalBytes = memoryBytes > 0 ? memoryBytes : GetContainerMemory();
         _disk = new("disk", "limits.diskBytes", long.MaxValue / 2, guaranteedFraction: 0.5, repositories);
 
         // The runtime limits the heap to 75% of the container's memory. Most of the memory budget is shared among all repositories, because
         // one repository often has most of the clusters.
-        Memory = new(
-            "memory",
-            MemoryOption,
-            Math.Max((memory / 4 * 3) - BaseHeapBytes, memory / 4),
-            guaranteedFraction: 0.25,
-            repositories
-        );
+        var heapBytes = Math.Max((totalBytes / 4 * 3) - BaseHeapBytes, totalBytes / 4);
+        Memory = new("memory", MemoryOption, heapBytes, guaranteedFraction: 0.25, repositories);
 
         // Keep one eighth of the memory free, because a child process can grow between two measurements of its size.
-        _children = new(memory / 8 * 7, Math.Max(Memory.Share, MinGitBytes), MemoryOption);
+        _childMemory = new(totalBytes / 8 * 7, Math.Max(Memory.Share, MinGitBytes), MemoryOption);
     }
 
     /// <summary>The memory budget for manifests, clusters, statuses and pull requests.</summary>
     public SharedBudget Memory { get; }
 
-    public RepositoryShare GetShare(string repository) => new(repository, _disk[repository], _children);
+    public RepositoryShare GetShare(string repository) => new(repository, _disk[repository], _childMemory);
 
     /// <summary>
     /// Sets the disk budget from the size of the state directory. One sixteenth of the space is kept free for data that the budget does not

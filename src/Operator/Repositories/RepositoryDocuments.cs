@@ -15,10 +15,6 @@ internal sealed record RevisionDocuments(ImmutableArray<SourcedDocument> Documen
     /// <summary>The revision that was read, or null if the caller does not need it.</summary>
     public string? Revision { get; init; }
 
-    /// <summary>
-    /// Removes the clusters that belong to other repositories. For each removed cluster, adds a validation message that explains the
-    /// ownership conflict.
-    /// </summary>
     public RevisionDocuments WithoutConflicts(IReadOnlyDictionary<ClusterKey, string> conflicts) =>
         new(
             Documents.RemoveAll(document => conflicts.ContainsKey(document.Cluster)),
@@ -103,10 +99,6 @@ internal sealed class RepositoryDocuments(
         );
     }
 
-    /// <summary>
-    /// Returns the repository, commit and recorded status for a cluster. The cluster's reconcile loop receives these values together with
-    /// the manifest.
-    /// </summary>
     /// <param name="commit">The last commit that changed the manifest.</param>
     /// <param name="approvals">The digests from the approval annotations of all manifests in the revision.</param>
     public DocumentSource CreateSource(ClusterKey cluster, string commit, ImmutableArray<string> approvals)

@@ -40,7 +40,6 @@ internal sealed partial class RepositoryFollower(
     /// </summary>
     private const int PauseFactor = 10;
 
-    /// <summary>The last revision that exceeded the memory or CPU time budget, with the error and the earliest time for a retry.</summary>
     private (string Revision, string Reason, DateTimeOffset Until)? _lastRefusal;
 
     /// <summary>
@@ -62,7 +61,7 @@ internal sealed partial class RepositoryFollower(
         var startedAt = time.GetTimestamp();
         var before = snapshots[Name];
         var after = before;
-        var failure = await PollAsync(isApplied: true, cancellationToken);
+        var failure = await PollAsync(acceptsRevision: true, cancellationToken);
         var error = failure?.ToString();
         var errorKind = failure?.Kind;
         var revision = _isRevisionLoaded ? mirror.Revision : null;
@@ -154,7 +153,7 @@ internal sealed partial class RepositoryFollower(
     /// <exception cref="IOException">The repository cannot be read. The message contains the cause.</exception>
     public async Task<RevisionDocuments> ReadWithoutApplyingAsync(CancellationToken cancellationToken)
     {
-        if (await PollAsync(isApplied: false, cancellationToken) is { } error)
+        if (await PollAsync(acceptsRevision: false, cancellationToken) is { } error)
         {
             throw new IOException(error.Message);
         }
@@ -173,11 +172,8 @@ internal sealed partial class RepositoryFollower(
         return manifests with { Revision = revision, Findings = manifests.Findings.AddRange(rendering.GetWarnings(revision, meter: null)) };
     }
 
-    /// <param name="isApplied">
-    /// True if the fetched revision will be applied. The revision is then stored as the last accepted revision.
-    /// </param>
     /// <returns>The sync error, or null if the poll succeeded.</returns>
-    private async Task<SyncError?> PollAsync(bool isApplied, CancellationToken cancellationToken)
+    private async Task<SyncError?> PollAsync(bool acceptsRevision, CancellationToken cancellationToken)
     {
         var source = $"{mirror.Options.Url} {mirror.Options.Ref}";
         try
@@ -197,7 +193,7 @@ internal sealed partial class RepositoryFollower(
                 return failure.Error;
             }
 
-            if (isApplied)
+            if (acceptsRevision)
             {
                 await acceptedRevisions.WriteAsync(Name, source, mirror.Revision!, cancellationToken);
             }
@@ -268,7 +264,8 @@ internal sealed partial class RepositoryFollower(
         var renderWarnings = GetRenderWarnings(revision);
         var findings = await handover.ApplyAsync(revision, content, manifests, documents, rendering.PreviousMode, cancellationToken);
         sources.MarkApplied(content);
-        if (!findings.Any(finding => finding.Rule == BulkChangeLimit.Rule.Id) || rendering.PreviousMode is null)
+        var exceedsBulkLimit = findings.Any(finding => finding.Rule == BulkChangeLimit.Rule.Id);
+        if (!exceedsBulkLimit || rendering.PreviousMode is null)
         {
             await rendering.StoreModeAsync(cancellationToken);
         }

@@ -23,8 +23,8 @@ internal sealed class RepositoryMemory(
     private const long Mebibyte = 1024 * 1024;
 
     private readonly BudgetClaim _revisionClaim = account.CreateClaim();
-    private readonly BudgetClaim _statuses = account.CreateClaim();
-    private readonly BudgetClaim _earlierFiles = account.CreateClaim();
+    private readonly BudgetClaim _statusClaim = account.CreateClaim();
+    private readonly BudgetClaim _earlierFilesClaim = account.CreateClaim();
 
     /// <summary>
     /// The size in bytes of the manifests in the last revision that passed the memory check. The initial value is <c>long.MaxValue</c>. The
@@ -106,16 +106,12 @@ internal sealed class RepositoryMemory(
         _restoredBytes = 0;
     }
 
-    /// <summary>
-    /// Reads the status branch within the memory budget. The memory reservation for the new statuses replaces the reservation from the
-    /// previous read.
-    /// </summary>
     /// <exception cref="OverBudgetException">The status branch exceeds the budget.</exception>
     public async Task<T> ReadStatusesAsync<T>(Func<Action<long>, Task<T>> read)
     {
-        using var meter = new ReadingMeter("The status branch", account) { CreditBytes = _statuses.Bytes };
+        using var meter = new ReadingMeter("The status branch", account) { CreditBytes = _statusClaim.Bytes };
         var statuses = await read(meter.TrackMemory);
-        _statuses.Set(meter.SpentBytes);
+        _statusClaim.Set(meter.SpentBytes);
         return statuses;
     }
 
@@ -130,7 +126,7 @@ internal sealed class RepositoryMemory(
         // restart does not need a larger budget.
         using var meter = new ReadingMeter("The status branch", account) { CreditBytes = _revisionClaim.Bytes / 4 };
         await read(meter.TrackMemory);
-        _earlierFiles.Set(Math.Max(0, meter.SpentBytes - meter.CreditBytes));
+        _earlierFilesClaim.Set(Math.Max(0, meter.SpentBytes - meter.CreditBytes));
     }
 
     private static string DescribeRevision(string revision) => $"Revision {revision[..12]}";

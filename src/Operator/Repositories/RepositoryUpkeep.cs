@@ -5,20 +5,20 @@ using GitOpsOperator.Sync.Git.Status;
 namespace GitOpsOperator.Operator.Repositories;
 
 /// <summary>Limits a repository's disk usage by pruning Git data that is no longer needed.</summary>
-/// <param name="status">The status branch, or null if the operator does not write one.</param>
+/// <param name="statusBranch">The status branch, or null if the operator does not write one.</param>
 internal sealed partial class RepositoryUpkeep(
     RepositoryScope scope,
     GitMirror mirror,
-    StatusBranch? status,
+    StatusBranch? statusBranch,
     ILogger<RepositoryUpkeep> logger
 )
 {
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         await PruneAsync("local Git mirror", mirror.PruneAsync, cancellationToken);
-        if (status is not null)
+        if (statusBranch is not null)
         {
-            await PruneAsync("local copy of the status branch", status.PruneAsync, cancellationToken);
+            await PruneAsync("local copy of the status branch", statusBranch.PruneAsync, cancellationToken);
         }
     }
 

@@ -31,9 +31,6 @@ internal sealed class RevisionHandover(
     private readonly BulkChangeCheck _bulkCheck = new(limit, clusters);
     private readonly AdmittedDocuments _baseline = new(scope.Name, records);
 
-    /// <summary>
-    /// The clusters that the last revision defines but that this repository was not allowed to own, each with the reason.
-    /// </summary>
     private Dictionary<ClusterKey, OwnershipConflict> _conflicts = [];
 
     /// <summary>The progress of the commit that is being rolled out in waves, or null if no rollout is in progress.</summary>
@@ -48,7 +45,6 @@ internal sealed class RevisionHandover(
     /// <param name="previousMode">
     /// The render mode in which the clusters were last read, or null if the <c>render</c> setting has not changed.
     /// </param>
-    /// <returns>The findings from validating and applying the revision.</returns>
     /// <exception cref="IOException">The rollout state cannot be persisted. No cluster starts the change.</exception>
     public async Task<ImmutableArray<Finding>> ApplyAsync(
         string revision,
@@ -255,10 +251,6 @@ internal sealed class RevisionHandover(
         }
     }
 
-    /// <summary>
-    /// Retries writing the last applied revision to the repository records ConfigMap. The first write may have been skipped, for example
-    /// because a user had stopped the operator.
-    /// </summary>
     /// <exception cref="IOException">The API server does not respond.</exception>
     public Task RetryBaselineWriteAsync(CancellationToken cancellationToken) => _baseline.RetryWriteAsync(cancellationToken);
 
@@ -268,10 +260,12 @@ internal sealed class RevisionHandover(
     /// clusters only after all repositories listed before it have been polled.
     /// </summary>
     private OwnershipConflict? FindConflict(ClusterOwners owners, ClusterKey cluster) =>
-        owners.IsNew(cluster)
-        && snapshots.All.TakeWhile(other => other.Name != scope.Name).FirstOrDefault(other => !other.IsPolled) is { } first
-            ? new OwnershipConflict(ConflictCause.NotSynced, first.Name)
+        owners.IsNew(cluster) && FindEarlierUnpolledRepository() is { } unpolled
+            ? new OwnershipConflict(ConflictCause.NotSynced, unpolled.Name)
             : owners.FindOwnershipConflict(cluster, scope.Name);
+
+    private RepositorySnapshot? FindEarlierUnpolledRepository() =>
+        snapshots.All.TakeWhile(other => other.Name != scope.Name).FirstOrDefault(other => !other.IsPolled);
 
     /// <summary>
     /// Returns the older manifest that a cluster keeps using until its rollout wave starts. Returns null if no known revision contains that

@@ -20,9 +20,6 @@ internal sealed class RevisionPaths(RevisionFiles.Read content)
     /// </summary>
     public bool IsFullyRead(string file) => _fullyReadPaths.Contains(file);
 
-    /// <summary>
-    /// Returns the files in this revision that may contain a manifest. The search starts at the file that last contained the manifest.
-    /// </summary>
     /// <param name="searchesIncluded">
     /// True to also return the files that the given file includes. After a restart, the operator knows only the file in the cluster's
     /// annotation. That file is the top-level file, such as a kustomization.

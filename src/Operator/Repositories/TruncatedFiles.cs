@@ -25,9 +25,10 @@ internal sealed class TruncatedFiles(DocumentReader reader, Func<string, IEnumer
     {
         if (!_lostClusters.TryGetValue(path, out var clusters))
         {
-            _lostClusters[path] = clusters = FindTruncation(path) is var (current, complete)
+            clusters = FindTruncation(path) is var (current, complete)
                 ? [.. reader.ListClusters(complete).Except(reader.ListClusters(current))]
                 : [];
+            _lostClusters[path] = clusters;
         }
 
         return clusters;
@@ -42,9 +43,9 @@ internal sealed class TruncatedFiles(DocumentReader reader, Func<string, IEnumer
     {
         if (!_endsAbruptly.TryGetValue(path, out var isAbrupt))
         {
-            _endsAbruptly[path] = isAbrupt =
-                readVersions(path).Take(2).DistinctBy(version => version.BlobId).ToList() is [var current, var previous]
-                && Truncation.EndsAbruptly(current.Content.Span, previous.Content.Span);
+            var versions = readVersions(path).Take(2).DistinctBy(version => version.BlobId).ToList();
+            isAbrupt = versions is [var current, var previous] && Truncation.EndsAbruptly(current.Content.Span, previous.Content.Span);
+            _endsAbruptly[path] = isAbrupt;
         }
 
         return isAbrupt;
@@ -74,10 +75,8 @@ internal sealed class TruncatedFiles(DocumentReader reader, Func<string, IEnumer
                 break;
             }
 
-            if (
-                older.Content.Span.StartsWith(completeVersion.Content.Span)
-                && Truncation.IsTruncated(current.Content.Span, older.Content.Span)
-            )
+            var extendsComplete = older.Content.Span.StartsWith(completeVersion.Content.Span);
+            if (extendsComplete && Truncation.IsTruncated(current.Content.Span, older.Content.Span))
             {
                 completeVersion = older;
             }

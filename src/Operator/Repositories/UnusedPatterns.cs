@@ -3,14 +3,9 @@ using GitOpsOperator.Operator.Rollouts;
 
 namespace GitOpsOperator.Operator.Repositories;
 
-/// <summary>
-/// Finds configured waves and maintenance windows that have no effect, because their name patterns or label selectors match no cluster in
-/// the repository.
-/// </summary>
 internal static class UnusedPatterns
 {
     /// <param name="documents">The valid manifests.</param>
-    /// <param name="invalidKeys">The clusters whose manifests are invalid.</param>
     public static IEnumerable<Finding> Find(
         Waves waves,
         MaintenanceWindows windows,
@@ -26,15 +21,15 @@ internal static class UnusedPatterns
 
         foreach (var wave in waves.All.SkipLast(1))
         {
-            var patterns = FindUnused(wave.Clusters, clusters).ToList();
-            foreach (var pattern in patterns)
+            var unusedPatterns = FindUnused(wave.Clusters, clusters).ToList();
+            foreach (var pattern in unusedPatterns)
             {
                 yield return CreateWarning("waves.clusters", $"pattern '{pattern}' in wave '{wave.Name}' matches no cluster");
             }
 
             // The labels of an invalid manifest are unknown, so its cluster may belong to this wave.
             var mayHaveInvalid = invalidKeys.Any(cluster => ClusterPatterns.Match(wave.Clusters, cluster));
-            if (patterns.Count == 0 && !mayHaveInvalid && !documents.Any(document => waves.All[waves.IndexOf(document)] == wave))
+            if (unusedPatterns.Count == 0 && !mayHaveInvalid && !documents.Any(document => waves.All[waves.IndexOf(document)] == wave))
             {
                 yield return CreateWarning(
                     "waves",

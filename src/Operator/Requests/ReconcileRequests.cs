@@ -34,23 +34,23 @@ internal sealed partial class ReconcileRequests(
             await map.WaitAsync(_ => RequestValue is { } value && value != state.HandledRequest?.Value, cancellationToken);
             if (RequestValue is { } annotation)
             {
-                state.HandledRequest = await HandleAsync(ReconcileRequest.Parse(annotation), cancellationToken);
+                state.HandledRequest = await HandleRequestAsync(ReconcileRequest.Parse(annotation), cancellationToken);
             }
         }
     }
 
-    private async Task<HandledRequest> HandleAsync(ReconcileRequest request, CancellationToken cancellationToken)
+    private async Task<HandledRequest> HandleRequestAsync(ReconcileRequest request, CancellationToken cancellationToken)
     {
-        var allNames = state.Repositories.All.Select(repository => repository.Name).ToImmutableArray();
+        var repositoryNames = state.Repositories.All.Select(repository => repository.Name).ToImmutableArray();
         var cluster = ClusterKey.TryParse(request.Target, out var key) ? key : (ClusterKey?)null;
-        var repositories = FindRepositories(request.Target, cluster, allNames);
+        var repositories = FindRepositories(request.Target, cluster, repositoryNames);
         if (repositories.IsEmpty)
         {
             return new(
                 request.Value,
                 [],
                 cluster is null
-                    ? $"unknown repository '{request.Target}'. Configured repositories: {string.Join(", ", allNames)}"
+                    ? $"unknown repository '{request.Target}'. Configured repositories: {string.Join(", ", repositoryNames)}"
                     : $"no repository defines {cluster}"
             );
         }
@@ -77,14 +77,11 @@ internal sealed partial class ReconcileRequests(
         }
     }
 
-    /// <summary>
-    /// Returns the repositories that a request targets: all repositories, the target cluster's repository, or the named repository.
-    /// </summary>
-    private ImmutableArray<string> FindRepositories(string? target, ClusterKey? cluster, ImmutableArray<string> allNames)
+    private ImmutableArray<string> FindRepositories(string? target, ClusterKey? cluster, ImmutableArray<string> repositoryNames)
     {
         if (target is null)
         {
-            return allNames;
+            return repositoryNames;
         }
 
         if (cluster is { } key)
@@ -92,7 +89,7 @@ internal sealed partial class ReconcileRequests(
             return state.Clusters.FindRepository(key) is { } repository ? [repository] : [];
         }
 
-        return allNames.Contains(target) ? [target] : [];
+        return repositoryNames.Contains(target) ? [target] : [];
     }
 
     [LoggerMessage(Level = LogLevel.Information, Message = "reconcile requested (repositories: {Repositories}, cluster: {Cluster})")]

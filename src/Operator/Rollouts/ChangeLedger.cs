@@ -11,10 +11,8 @@ internal static class ChangeLedger
         var changes = input.Rollout.Changes;
 
         // A manifest can become valid without a commit, for example after an upgrade of the operator or a change to its policy.
-        if (
-            input.Rollout.SeenRevision != input.Target.Revision
-            || members.Values.Any(member => !member.Edits.IsEmpty || IsCorrected(changes, member))
-        )
+        var isNewRevision = input.Rollout.SeenRevision != input.Target.Revision;
+        if (isNewRevision || members.Values.Any(member => !member.Edits.IsEmpty || IsCorrected(changes, member)))
         {
             changes = AddRevision(changes, input.Rollout.SeenRevision ?? input.Rollout.Base ?? "", members);
         }
@@ -44,7 +42,7 @@ internal static class ChangeLedger
 
     private static ImmutableArray<RolloutChange> AddRevision(
         ImmutableArray<RolloutChange> changes,
-        string previous,
+        string previousRevision,
         IReadOnlyDictionary<ClusterKey, RolloutMember> members
     )
     {
@@ -64,8 +62,28 @@ internal static class ChangeLedger
             edits[member.Key] = edits.GetValueOrDefault(member.Key, []).RemoveAll(assignedEdits.Contains);
         }
 
+        var parts = CreateParts(members.Values, edits);
+
+        if (parts.Values.All(part => part.IsUnreadable))
+        {
+            return [.. openChanges];
+        }
+
+        // A review cannot always tell whether a pull request edits an invalid manifest, and it must compute the same ID.
+        var content = parts
+            .Where(part => !part.Value.IsUnreadable)
+            .SelectMany(part => part.Value.Edits.Select(edit => $"{part.Key} {edit.Field} {edit.Value}"));
+        var newChange = new RolloutChange(ContentDigest.Compute(content.Prepend(previousRevision)), parts);
+        return [.. openChanges, newChange, .. InheritedTests.List(newChange, openChanges, members)];
+    }
+
+    private static ImmutableSortedDictionary<ClusterKey, ChangePart> CreateParts(
+        IEnumerable<RolloutMember> members,
+        Dictionary<ClusterKey, ImmutableArray<FieldEdit>> edits
+    )
+    {
         var parts = ImmutableSortedDictionary.CreateBuilder<ClusterKey, ChangePart>();
-        foreach (var member in members.Values)
+        foreach (var member in members)
         {
             if (edits.GetValueOrDefault(member.Key, []) is { IsEmpty: false } ownEdits)
             {
@@ -77,17 +95,7 @@ internal static class ChangeLedger
             }
         }
 
-        if (parts.Values.All(part => part.IsUnreadable))
-        {
-            return [.. openChanges];
-        }
-
-        // A review cannot always tell whether a pull request edits an invalid manifest, and it must compute the same ID.
-        var content = parts
-            .Where(part => !part.Value.IsUnreadable)
-            .SelectMany(part => part.Value.Edits.Select(edit => $"{part.Key} {edit.Field} {edit.Value}"));
-        var newChange = new RolloutChange(ContentDigest.Compute(content.Prepend(previous)), parts.ToImmutable());
-        return [.. openChanges, newChange, .. InheritedTests.List(newChange, openChanges, members)];
+        return parts.ToImmutable();
     }
 
     private static ImmutableArray<FieldEdit> ListUnrecordedEdits(ImmutableArray<RolloutChange> changes, RolloutMember member) =>
@@ -104,21 +112,13 @@ internal static class ChangeLedger
         change.Parts.GetValueOrDefault(cluster) is { IsUnreadable: true };
 
     /// <summary>An edit has passed from the start if it restores a value of the known good spec that the cluster runs.</summary>
-    private static ChangePart CreatePart(RolloutMember member, IEnumerable<FieldEdit> edits) =>
-        new(
-            member.WaveIndex,
-            member.Commits,
-            [
-                .. edits.Select(edit =>
-                    member.RunsKnownGoodSpec && member.Running.Value?.TestsEdit(edit) == true
-                        ? edit with
-                        {
-                            Result = EditResult.Passed,
-                        }
-                        : edit
-                ),
-            ]
-        );
+    private static ChangePart CreatePart(RolloutMember member, IEnumerable<FieldEdit> edits)
+    {
+        var evaluatedEdits = edits.Select(edit => IsKnownGood(edit) ? edit with { Result = EditResult.Passed } : edit);
+        return new(member.WaveIndex, member.Commits, [.. evaluatedEdits]);
+
+        bool IsKnownGood(FieldEdit edit) => member.RunsKnownGoodSpec && member.Running.Value?.TestsEdit(edit) == true;
+    }
 
     /// <summary>
     /// Adds clusters to an earlier change if they now receive an identical edit. Splitting a change into several commits therefore does not
@@ -183,8 +183,8 @@ internal static class ChangeLedger
 
         return assignedEdits;
 
-        static bool EditsField(RolloutChange change, string name) =>
-            change.Parts.Values.Any(part => part.Edits.Any(edit => edit.Field == name));
+        static bool EditsField(RolloutChange change, string fieldName) =>
+            change.Parts.Values.Any(part => part.Edits.Any(edit => edit.Field == fieldName));
     }
 
     private static RolloutChange RecordResults(RolloutChange change, IReadOnlyDictionary<ClusterKey, RolloutMember> members)
@@ -192,10 +192,7 @@ internal static class ChangeLedger
         var parts = change.Parts.ToBuilder();
         foreach (var (cluster, part) in change.Parts)
         {
-            if (
-                members.GetValueOrDefault(cluster) is { } member
-                && (member.WaveIndex != part.Wave || part.Edits.Any(edit => HasResultChanged(member, edit)))
-            )
+            if (members.GetValueOrDefault(cluster) is { } member && IsOutdated(part, member))
             {
                 parts[cluster] = new(
                     member.WaveIndex,
@@ -210,19 +207,22 @@ internal static class ChangeLedger
             Parts = parts.ToImmutable(),
         };
 
-        static bool HasResultChanged(RolloutMember member, FieldEdit edit) => EvaluateEdit(member, edit) != edit.Result;
+        static bool IsOutdated(ChangePart part, RolloutMember member) =>
+            member.WaveIndex != part.Wave || part.Edits.Any(edit => EvaluateEdit(member, edit) != edit.Result);
     }
 
     /// <summary>A failure is attributed to the edits that the cluster is testing. After the soak time, it is attributed to all.</summary>
-    private static EditResult EvaluateEdit(RolloutMember member, FieldEdit edit) =>
-        member.Stage switch
+    private static EditResult EvaluateEdit(RolloutMember member, FieldEdit edit)
+    {
+        return member.Stage switch
         {
             RolloutStage.Done when member.Desired!.TestsEdit(edit) => EditResult.Passed,
-            RolloutStage.Failed
-                when member.Desired?.HasEdit(edit) == true && (edit.Result != EditResult.Passed || member.Entry!.Kind == EntryKind.Done) =>
-                EditResult.Failed,
+            RolloutStage.Failed when member.Desired?.HasEdit(edit) == true && MayHaveCausedFailure() => EditResult.Failed,
             _ => edit.Result,
         };
+
+        bool MayHaveCausedFailure() => edit.Result != EditResult.Passed || member.Entry!.Kind == EntryKind.Done;
+    }
 
     private static bool IsDesired(RolloutChange change, IReadOnlyDictionary<ClusterKey, RolloutMember> members) =>
         change.Parts.Any(part => IsDesired(part.Key, part.Value, members));

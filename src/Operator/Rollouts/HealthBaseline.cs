@@ -30,17 +30,20 @@ internal sealed class HealthBaseline(ImmutableArray<string> digests)
     private const string CoversSamples = "2";
 
     /// <summary>Returns the digests to store, or null if the report has no health results.</summary>
-    public static ImmutableArray<string>? ListDigests(ClusterReport? report, ManifestDigest? desired, int clusterCount) =>
-        report is { Health.IsEmpty: false } && desired is not null
-            ?
-            [
-                .. report.Health.SelectMany(
-                    result => ListKeys(result, desired, Math.Min(MaxWorking, MaxWorkingInRecord / Math.Max(1, clusterCount))),
-                    (result, key) => ComputeDigest(result.Check, key)
-                ),
-                CoversSamples,
-            ]
-            : null;
+    public static ImmutableArray<string>? ListDigests(ClusterReport? report, ManifestDigest? desired, int clusterCount)
+    {
+        if (report is null || report.Health.IsEmpty || desired is null)
+        {
+            return null;
+        }
+
+        var maxWorking = Math.Min(MaxWorking, MaxWorkingInRecord / Math.Max(1, clusterCount));
+        var keyDigests =
+            from result in report.Health
+            from key in ListKeys(result, desired, maxWorking)
+            select ComputeDigest(result.Check, key);
+        return [.. keyDigests, CoversSamples];
+    }
 
     public bool WasObserved(HealthCheck check) => HasKey(check, Observed);
 
@@ -55,9 +58,12 @@ internal sealed class HealthBaseline(ImmutableArray<string> digests)
     public bool MayHaveFailed(HealthCheck check, HealthProblem problem) =>
         problem.IsKnown(key => HasKey(check, key)) || (HasKey(check, AnyProblem) && !WasWorking(check, problem));
 
-    public bool WasUnknown(HealthCheck check) =>
-        (HasKey(check, AnyProblem) && !WasObserved(check))
-        || (!digests.Contains(CoversSamples) && (check == HealthCheck.Scrapes || check == HealthCheck.RemoteWrite));
+    public bool WasUnknown(HealthCheck check)
+    {
+        var wasUnobserved = HasKey(check, AnyProblem) && !WasObserved(check);
+        var isSampleCheck = check == HealthCheck.Scrapes || check == HealthCheck.RemoteWrite;
+        return wasUnobserved || (isSampleCheck && !digests.Contains(CoversSamples));
+    }
 
     private bool HasKey(HealthCheck check, string key) => digests.Contains(ComputeDigest(check, key));
 
@@ -89,12 +95,8 @@ internal sealed class HealthBaseline(ImmutableArray<string> digests)
             }
 
             keys.AddRange(Enumerable.Range(1, result.KindsOfWork).Select(number => $"{KindPrefix}{number}"));
-            keys.AddRange(
-                result
-                    .Working.OrderBy(key => ComputeDigest(result.Check, key), StringComparer.Ordinal)
-                    .Take(maxWorking)
-                    .Select(key => WorkingPrefix + key)
-            );
+            var sample = result.Working.OrderBy(key => ComputeDigest(result.Check, key), StringComparer.Ordinal).Take(maxWorking);
+            keys.AddRange(sample.Select(key => WorkingPrefix + key));
         }
 
         return keys;

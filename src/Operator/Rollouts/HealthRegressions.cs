@@ -48,7 +48,8 @@ internal static class HealthRegressions
         // A failure also lasts until its check has a result, for example after a restart of the operator.
         var isPending =
             report.Health.Any(result => result.IsSettling) || problems.Exists(item => item.Problem.State == ProblemState.Suspected);
-        if (isPending || (entry.HasFailed && report.Health.Any(result => result is { IsObserved: true, HasVerdict: false })))
+        var awaitsRecovery = entry.HasFailed && report.Health.Any(result => result is { IsObserved: true, HasVerdict: false });
+        if (isPending || awaitsRecovery)
         {
             return member with { Outcome = ClusterOutcome.InProgress, SoakEnd = entry.HasFailed ? entry.ChangedAt + soak : member.SoakEnd };
         }
@@ -98,7 +99,8 @@ internal static class HealthRegressions
                 return result.FindUnreportedLoss(changesServer && baseline.HadMoreWork(result));
             }
 
-            return !report.Health.IsEmpty && desired.UnknownFields.Except(before?.UnknownFields ?? []).FirstOrDefault() is { } unknownField
+            var newUnknownFields = desired.UnknownFields.Except(before?.UnknownFields ?? []);
+            return !report.Health.IsEmpty && newUnknownFields.FirstOrDefault() is { } unknownField
                 ? $"{check.Type} no longer applies to the manifest, which has the unknown field {unknownField}"
                 : null;
         }

@@ -14,7 +14,7 @@ internal static class InheritedTests
     )
     {
         // Clusters with the same edits inherit the same tests, so the work is linear in the size of a fleet.
-        var groups =
+        var waitingGroups =
             from change in earlierChanges
             from member in newChange.Parts.Keys.Select(cluster => members[cluster])
             where !member.IsRollback && change.Parts.ContainsKey(member.Key)
@@ -25,12 +25,12 @@ internal static class InheritedTests
             )
             from edit in edits.Where(member.BuildsOn)
             group member.Key by (Change: change, member.Key.Domain, member.WaveIndex, edit.Field, Dropped: droppedFields);
-        foreach (var waitingKeys in groups)
+        foreach (var waitingKeys in waitingGroups)
         {
-            var (change, domain, ownWave, name, droppedFields) = waitingKeys.Key;
+            var (change, domain, ownWave, fieldName, droppedFields) = waitingKeys.Key;
             var openWaves = (
                 from wave in change.Parts.Where(part => part.Value.Wave <= ownWave).GroupBy(part => part.Value.Wave)
-                let tests = WaveEvidence.SelectTests(wave, domain, name, [.. droppedFields.Split(',')])
+                let tests = WaveEvidence.SelectTests(wave, domain, fieldName, [.. droppedFields.Split(',')])
                 where CanHoldCluster(tests, wave.Key < ownWave)
                 let edits = ListNewEdits(tests, wave.Key)
                 where !edits.Exists(edit => edit.Member is { IsBehind: true, IsRollback: false })
@@ -40,7 +40,7 @@ internal static class InheritedTests
             // A wave tests a new value instead of the earlier edit. A wave that returns to an old value can test only that exact value.
             var partGroups =
                 from cluster in waitingKeys
-                let part = CreateInheritedPart(newChange.Parts[cluster], change.Parts[cluster], name)
+                let part = CreateInheritedPart(newChange.Parts[cluster], change.Parts[cluster], fieldName)
                 let waves = openWaves.FindAll(wave => !part.Edits.All(edit => wave.Values.Contains((edit.Field, edit.Value))))
                 where waves.Count > 0
                 group (Cluster: cluster, Part: part, Waves: waves) by string.Join(',', waves.Select(wave => wave.Index));
@@ -70,10 +70,13 @@ internal static class InheritedTests
     }
 
     /// <summary>Undoing only the newest edit would bring back the earlier edit, so the part stands for both edits.</summary>
-    private static ChangePart CreateInheritedPart(ChangePart newest, ChangePart earlier, string name)
+    private static ChangePart CreateInheritedPart(ChangePart newest, ChangePart earlier, string fieldName)
     {
-        var oldValue = earlier.Edits.First(edit => edit.Field == name).Replaces;
-        var edits = newest.Edits.Where(edit => edit.Field == name).Select(edit => edit with { Replaces = oldValue }).ToImmutableArray();
+        var oldValue = earlier.Edits.First(edit => edit.Field == fieldName).Replaces;
+        var edits = newest
+            .Edits.Where(edit => edit.Field == fieldName)
+            .Select(edit => edit with { Replaces = oldValue })
+            .ToImmutableArray();
         return new(newest.Wave, [.. newest.Commits.Union(earlier.Commits)], edits.IsEmpty ? newest.Edits : edits);
     }
 

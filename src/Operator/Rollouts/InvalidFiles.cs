@@ -3,7 +3,6 @@ using GitOpsOperator.Sync.Git.Mirror;
 namespace GitOpsOperator.Operator.Rollouts;
 
 /// <summary>Finds out from the Git history whether a revision edits files whose content cannot be compared.</summary>
-/// <param name="findings">The validation errors and warnings of the revision.</param>
 internal sealed class InvalidFiles(GitMirror mirror, string revision, ImmutableArray<Finding> findings)
 {
     /// <inheritdoc cref="InvalidFilesChanged"/>

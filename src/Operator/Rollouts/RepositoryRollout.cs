@@ -7,7 +7,6 @@ using GitOpsOperator.Reconcile.Reporting;
 namespace GitOpsOperator.Operator.Rollouts;
 
 /// <summary>A cluster that keeps running an older revision while it waits for the rollout.</summary>
-/// <param name="Reason">The reason why the cluster is waiting.</param>
 /// <param name="Document">The manifest that the cluster still uses, or null if no known revision contains that manifest.</param>
 internal sealed record HeldCluster(Blocker Reason, SourcedDocument? Document);
 
@@ -41,9 +40,6 @@ internal sealed class RepositoryRollout(
     /// </summary>
     public DateTimeOffset? DueAt => _lastDecision.DueAt;
 
-    /// <summary>
-    /// True if a cluster's outcome has changed since the last call to <c>DecideAsync</c>. The new outcome may advance or stop the rollout.
-    /// </summary>
     public bool HasOutcomeChanged =>
         _lastDecision.Outcomes.Any(entry => entry.Value != ClusterOutcomes.FromReport(FindReport(entry.Key)).Outcome)
         || _lastDecision.Waiting.Any(cluster => ClusterOutcomes.IsBlocked(FindReport(cluster)))

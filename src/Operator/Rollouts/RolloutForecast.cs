@@ -3,7 +3,6 @@ using GitOpsOperator.Reconcile.Reporting;
 namespace GitOpsOperator.Operator.Rollouts;
 
 /// <summary>Describes for a reviewer what the planner would decide after a merge.</summary>
-/// <param name="Lines">The description of the waves.</param>
 /// <param name="BlockedReason">
 /// The reason why a cluster that the merge changes cannot start until a person acts, or null if all can.
 /// </param>
@@ -24,12 +23,9 @@ internal sealed record RolloutForecast(ImmutableArray<string> Lines, string? Blo
     {
         var plan = RolloutPlanner.Decide(input);
         var pending = plan.Members.Where(member => member.Stage == RolloutStage.Pending).ToDictionary(member => member.Key);
-        var isAffected =
-            plan.StartingClusters.Any()
-            || changedClusters.Any(cluster =>
-                pending.ContainsKey(cluster) || plan.Rollout.Changes.Any(change => change.Parts.ContainsKey(cluster))
-            );
-        if (!isAffected || (plan.Holds.Count == 0 && pending.Count < 2))
+        var isAffected = plan.StartingClusters.Any() || changedClusters.Any(IsInRollout);
+        var isTrivial = plan.Holds.Count == 0 && pending.Count < 2;
+        if (!isAffected || isTrivial)
         {
             return None;
         }
@@ -39,25 +35,24 @@ internal sealed record RolloutForecast(ImmutableArray<string> Lines, string? Blo
             .ToHashSet();
         var blockingHolds = plan.Holds.Where(hold => hold.Value.NeedsPerson).ToList();
         var waveClusters = pending.Keys.Except(immediateClusters).Except(blockingHolds.Select(hold => hold.Key)).ToHashSet();
+        var delayedFixes = plan.Holds.Where(hold => pending[hold.Key].IsUrgent && !hold.Value.NeedsPerson);
         ImmutableArray<string> lines =
         [
             .. immediateClusters.Count > 0
                 ? [$"immediately, without waiting for a wave: {RolloutHold.ListNames(immediateClusters, MaxNames)}"]
                 : Array.Empty<string>(),
             .. waveClusters.Count > 0 ? DescribeWaves(input.Waves, plan, waveClusters) : [],
-            .. plan
-                .Holds.Where(hold => pending[hold.Key].IsUrgent && hold.Value is { NeedsPerson: false })
-                .GroupBy(hold => hold.Value.Text, hold => hold.Key)
-                .Select(group => $"delayed although it may be a fix: {RolloutHold.ListNames(group, MaxNames)}. Reason: {group.Key}"),
-            .. blockingHolds
-                .GroupBy(hold => hold.Value.Text, hold => hold.Key)
-                .Select(group => $"blocked: {RolloutHold.ListNames(group, MaxNames)}. Reason: {group.Key}"),
+            .. DescribeHolds("delayed although it may be a fix", delayedFixes),
+            .. DescribeHolds("blocked", blockingHolds),
         ];
 
         // Clusters that the merge does not edit are ignored, so that a revert or a partial fix can be merged during a stopped rollout.
         var editedHolds = blockingHolds.FindAll(hold => !pending[hold.Key].Edits.IsEmpty);
         var names = RolloutHold.ListNames(editedHolds.Select(hold => hold.Key), MaxNames);
         return new(lines, editedHolds.Count == 0 ? null : $"{names} would be blocked: {editedHolds[0].Value.Blocker.Reason}");
+
+        bool IsInRollout(ClusterKey cluster) =>
+            pending.ContainsKey(cluster) || plan.Rollout.Changes.Any(change => change.Parts.ContainsKey(cluster));
     }
 
     /// <param name="waveClusters">The pending clusters that start with their waves.</param>
@@ -84,6 +79,11 @@ internal sealed record RolloutForecast(ImmutableArray<string> Lines, string? Blo
             ? "the rollout stops if any cluster fails"
             : $"the rollout stops if {waves.StopAfterFailures} clusters fail";
     }
+
+    private static IEnumerable<string> DescribeHolds(string label, IEnumerable<KeyValuePair<ClusterKey, RolloutHold>> holds) =>
+        holds
+            .GroupBy(hold => hold.Value.Text, hold => hold.Key)
+            .Select(group => $"{label}: {RolloutHold.ListNames(group, MaxNames)}. Reason: {group.Key}");
 
     private static string DescribeWait(Wave wave) =>
         wave.Soak > TimeSpan.Zero

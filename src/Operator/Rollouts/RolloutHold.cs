@@ -21,7 +21,7 @@ internal sealed record RolloutHold(Blocker Blocker, bool NeedsPerson)
                 "the rollout is paused because the operator is not currently allowed to make changes",
                 "The rollout resumes automatically when changes are allowed again"
             ),
-            false
+            NeedsPerson: false
         );
 
     public static RolloutHold CreateForUnwritableRecord(string configMap) =>
@@ -47,7 +47,7 @@ internal sealed record RolloutHold(Blocker Blocker, bool NeedsPerson)
                 $"Fix the error in the status of {member.Key}, remove the resource from Git, or revert the change"
             )
             : (DescribeInvalid(member), "Correct the manifest in Git");
-        return new(new(AdmissionBlockers.WaveNotStarted, $"{waveLabel}, in which {cause}", fix), true);
+        return new(new(AdmissionBlockers.WaveNotStarted, $"{waveLabel}, in which {cause}", fix), NeedsPerson: true);
     }
 
     /// <summary>Returns the hold of a later wave that waits for the wave with this hold.</summary>
@@ -79,7 +79,7 @@ internal sealed record RolloutHold(Blocker Blocker, bool NeedsPerson)
         var regression = failed.Select(member => member.Regression).FirstOrDefault(candidate => candidate is not null);
         return CreateStop(
             regression is { Problem: var problem } ? $"{reason}: {problem}" : reason,
-            $"Revert {ListCommits(failed.SelectMany(member => FindFailedCommits(member, changes)))} or commit a fix. "
+            $"Revert {FormatCommits(failed.SelectMany(member => FindFailedCommits(member, changes)))} or commit a fix. "
                 + $"The rollout resumes automatically if the failed {(failed.Count == 1 ? "cluster recovers" : "clusters recover")}"
                 + (regression is { Approval: var approval } ? $". {approval}" : "")
         );
@@ -96,7 +96,7 @@ internal sealed record RolloutHold(Blocker Blocker, bool NeedsPerson)
 
         // Only the last commit of each file is known. In a change of several commits, that commit may be a fix.
         var isSameCommit = firstMissing.Tests.Any(test => firstMissing.Change.Parts[test.Cluster].Commits.Any(memberCommits.Contains));
-        var commits = isSameCommit ? ListCommits(memberCommits) : "the pending edits";
+        var commits = isSameCommit ? FormatCommits(memberCommits) : "the pending edits";
         var suspended = firstMissing.Tests.Where(test => test.State == TestState.Suspended).Select(test => test.Cluster).Take(1).ToList();
         var fix = suspended switch
         {
@@ -109,7 +109,7 @@ internal sealed record RolloutHold(Blocker Blocker, bool NeedsPerson)
             $"the change has not passed wave '{firstMissing.Wave.Name}', because {string.Join(", ", causes)}{moreSuffix}",
             $"{fix}. To roll out the change anyway, {DescribeApproval(missing)}"
         );
-        return hold with { Blocker = hold.Blocker with { Approval = ListApprovals(missing) } };
+        return hold with { Blocker = hold.Blocker with { Approval = FormatApprovals(missing) } };
     }
 
     /// <summary>Returns the hold of a broken cluster whose fix also changes an earlier wave.</summary>
@@ -120,7 +120,7 @@ internal sealed record RolloutHold(Blocker Blocker, bool NeedsPerson)
                 $"{waveLabel} is waiting for wave '{missing[0].Wave.Name}' to test the same change",
                 $"The rollout continues automatically. {DescribeShortcut(missing)}"
             ),
-            false
+            NeedsPerson: false
         );
 
     public static string ListNames(IEnumerable<ClusterKey> clusters, int limit)
@@ -130,9 +130,10 @@ internal sealed record RolloutHold(Blocker Blocker, bool NeedsPerson)
     }
 
     private static RolloutHold CreateWait(string reason) =>
-        new(new(AdmissionBlockers.WaveNotStarted, reason, "The rollout continues automatically"), false);
+        new(new(AdmissionBlockers.WaveNotStarted, reason, "The rollout continues automatically"), NeedsPerson: false);
 
-    private static RolloutHold CreateStop(string reason, string fix) => new(new(AdmissionBlockers.RolloutStopped, reason, fix), true);
+    private static RolloutHold CreateStop(string reason, string fix) =>
+        new(new(AdmissionBlockers.RolloutStopped, reason, fix), NeedsPerson: true);
 
     /// <summary>Returns the commits that made the edits with which a cluster failed, newest first.</summary>
     private static IEnumerable<string> FindFailedCommits(RolloutMember member, ImmutableArray<RolloutChange> changes) =>
@@ -143,13 +144,13 @@ internal sealed record RolloutHold(Blocker Blocker, bool NeedsPerson)
             .SelectMany(part => part!.Commits)
             .DefaultIfEmpty(PlanText.ShortenCommit(member.Entry!.Revision));
 
-    private static string ListCommits(IEnumerable<string> commits) => string.Join(", ", commits.Distinct().Take(MaxNames));
+    private static string FormatCommits(IEnumerable<string> commits) => string.Join(", ", commits.Distinct().Take(MaxNames));
 
-    private static string ListApprovals(List<MissingEvidence> missing) =>
+    private static string FormatApprovals(List<MissingEvidence> missing) =>
         string.Join(',', missing.Select(evidence => evidence.Approval).Distinct());
 
     private static string DescribeApproval(List<MissingEvidence> missing) =>
-        $"add the annotation {ClusterDocument.ApprovalAnnotation}: \"{ListApprovals(missing)}\" to any manifest in the repository";
+        $"add the annotation {ClusterDocument.ApprovalAnnotation}: \"{FormatApprovals(missing)}\" to any manifest in the repository";
 
     private static string DescribeShortcut(List<MissingEvidence> missing) =>
         $"To apply the change to the failed clusters now, {DescribeApproval(missing)}";

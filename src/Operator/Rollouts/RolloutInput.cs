@@ -79,18 +79,18 @@ internal sealed class RolloutInput(
         var desired = ManifestDigest.FromDocument(effective);
         var entry = rollout.Entries.GetValueOrDefault(document.Key);
         var runningSpec = entry?.Spec ?? FindBaseSpec(document, before);
-        var settled = FindSettled(document.Key) ?? before;
+        var settled = FindSettledManifest(document.Key) ?? before;
         var wave = waves.IndexOf(document, settled);
         var isRetested = runningSpec is null && wave < RetestedWaves;
         var isUnreadable = desired.Spec != ManifestDigest.FromDocument(document).Spec;
-        var settledManifest = entry?.SettledRevision is null ? before : FindSettled(document.Key);
+        var settledManifest = entry?.SettledRevision is null ? before : FindSettledManifest(document.Key);
+        var isRenamed = entry is null && before is not null && before.Key != document.Key;
         var member = CreateMember(document.Key, wave, desired, isRetested ? RolloutEntry.UnknownSpec : runningSpec, before) with
         {
             IsSuspended = document.IsSuspended,
 
             // A typo in the name of a canary creates a new cluster. Later waves then wait for that cluster instead of the original.
-            StartsImmediately =
-                isRetested || (entry is null && before is not null && before.Key != document.Key && !target.IsLive(document)),
+            StartsImmediately = isRetested || (isRenamed && !target.IsLive(document)),
             Settled = entry is null ? null : ComputeDigest(settledManifest, before),
             HasMoved = settled is not null && waves.IndexOf(settled) != waves.IndexOf(document),
             IsUnreadable = isUnreadable,
@@ -99,15 +99,16 @@ internal sealed class RolloutInput(
         member = HealthRegressions.EvaluateMember(member, findReport(document.Key), before, effective, waves.All[wave].Soak);
 
         // The report of a cluster that is behind describes an older spec, which the newest revision may correct.
-        member = member.IsBehind
-            ? member with
-            {
-                Undone = ComputeDigest(ReadRevision(entry?.UndoneRevision).GetValueOrDefault(document.Key)?.Document, before),
-            }
-            : member with
-            {
-                LostResource = SkippedResources.FindCausedByChange(findReport(document.Key), entry, before, effective),
-            };
+        if (member.IsBehind)
+        {
+            var undone = ReadRevision(entry?.UndoneRevision).GetValueOrDefault(document.Key)?.Document;
+            member = member with { Undone = ComputeDigest(undone, before) };
+        }
+        else
+        {
+            member = member with { LostResource = SkippedResources.FindCausedByChange(findReport(document.Key), entry, before, effective) };
+        }
+
         var isRecorded = member.RunningSpec is null || rollout.SeenRevision == target.Revision;
         return AddUnrecordedEdits(isRecorded ? member : AddEdits(member, sourced, before), sourced);
     }
@@ -120,7 +121,7 @@ internal sealed class RolloutInput(
     {
         var before = ReadRevision(rollout.Base).GetValueOrDefault(cluster)?.Document;
         var running = FindRunningManifest(cluster)?.Document;
-        var wave = running is null ? waves.IndexOf(cluster) : waves.IndexOf(running, FindSettled(cluster) ?? before);
+        var wave = running is null ? waves.IndexOf(cluster) : waves.IndexOf(running, FindSettledManifest(cluster) ?? before);
         return CreateMember(cluster, wave, desired: null, rollout.Entries.GetValueOrDefault(cluster)?.Spec, before) with
         {
             IsSuspended = findReport(cluster)?.Phase == ClusterPhase.Suspended,
@@ -141,6 +142,7 @@ internal sealed class RolloutInput(
 
         // A failure lasts from its stored time, so that retries cannot extend the wait for a tolerated failure.
         var outcomeTime = entry is { HasFailed: true } && outcome != ClusterOutcome.Healthy ? entry.ChangedAt : since ?? now;
+        var soakStart = entry?.ChangedAt > outcomeTime ? entry.ChangedAt : outcomeTime;
         return new(cluster, wave, desired, runningSpec)
         {
             Entry = entry,
@@ -150,7 +152,7 @@ internal sealed class RolloutInput(
             IsBlocked = ClusterOutcomes.IsBlocked(lastReport),
             Skipped = SkippedResources.ListDigests(lastReport, desired),
             Problems = HealthBaseline.ListDigests(lastReport, desired, target.Documents.Count),
-            SoakEnd = (entry?.ChangedAt > outcomeTime ? entry.ChangedAt : outcomeTime) + waves.All[wave].Soak,
+            SoakEnd = soakStart + waves.All[wave].Soak,
             Now = now,
         };
     }
@@ -171,23 +173,26 @@ internal sealed class RolloutInput(
         {
             // An earlier release started this rollout. The cluster is part of it even if the newest revision reverts the cluster.
             edits = [.. edits.UnionBy(running.ListEditsSince(baseline), edit => edit.Field)];
-            member = member with
+            if (!member.FormerSpecs.Contains(baseline.Spec))
             {
-                FormerSpecs = member.FormerSpecs.Contains(baseline.Spec) ? member.FormerSpecs : member.FormerSpecs.Insert(0, baseline.Spec),
-            };
+                member = member with { FormerSpecs = member.FormerSpecs.Insert(0, baseline.Spec) };
+            }
         }
 
-        return edits.IsEmpty && !member.IsUnreadable
-            ? member
-            : member with
-            {
-                Edits = [.. edits.Select(edit => edit with { Replaces = baseline?.FindDifferentList(edit.Field, member.Running.Value) })],
-                HasUnreadableEdits =
-                    member.IsUnreadable && (wasReadable || ChangesInvalidFiles(member.Key, sourced.Document.WithLastKnownGood(before!))),
-                IsReturning = previous is null,
-                Previous = previous is null ? null : baseline,
-                Commits = ListCommits(sourced, previous),
-            };
+        if (edits.IsEmpty && !member.IsUnreadable)
+        {
+            return member;
+        }
+
+        return member with
+        {
+            Edits = [.. edits.Select(edit => edit with { Replaces = baseline?.FindDifferentList(edit.Field, member.Running.Value) })],
+            HasUnreadableEdits =
+                member.IsUnreadable && (wasReadable || ChangesInvalidFiles(member.Key, sourced.Document.WithLastKnownGood(before!))),
+            IsReturning = previous is null,
+            Previous = previous is null ? null : baseline,
+            Commits = ListCommits(sourced, previous),
+        };
     }
 
     /// <summary>
@@ -214,7 +219,7 @@ internal sealed class RolloutInput(
     }
 
     /// <summary>Returns the manifest that a cluster last ran outside a rollout, or null if it is in the base revision or unknown.</summary>
-    private ClusterDocument? FindSettled(ClusterKey cluster) =>
+    private ClusterDocument? FindSettledManifest(ClusterKey cluster) =>
         ReadRevision(rollout.Entries.GetValueOrDefault(cluster)?.SettledRevision).GetValueOrDefault(cluster)?.Document;
 
     private bool ChangesInvalidFiles(ClusterKey cluster, ClusterDocument? lastValid) =>
@@ -271,6 +276,12 @@ internal sealed class RolloutInput(
             return ImmutableDictionary<ClusterKey, SourcedDocument>.Empty;
         }
 
-        return _revisions.TryGetValue(revision, out var documents) ? documents : _revisions[revision] = target.ReadRevision(revision);
+        if (!_revisions.TryGetValue(revision, out var documents))
+        {
+            documents = target.ReadRevision(revision);
+            _revisions[revision] = documents;
+        }
+
+        return documents;
     }
 }

@@ -40,7 +40,7 @@ internal sealed class RolloutPlanner
     private readonly Dictionary<ClusterKey, RolloutHold> _holds = [];
 
     /// <summary>The hold that results from <c>stopAfterFailures</c>, or null if fewer clusters have failed.</summary>
-    private readonly RolloutHold? _stop;
+    private readonly RolloutHold? _failureHold;
 
     private RolloutPlanner(RolloutInput input)
     {
@@ -54,7 +54,8 @@ internal sealed class RolloutPlanner
             input.Target.Documents.SelectMany(sourced => sourced.Document.Approvals).ToHashSet()
         );
         var failed = _members.Values.Where(member => member.Stage == RolloutStage.Failed).ToList();
-        _stop = failed.Count > 0 && failed.Count >= input.Waves.StopAfterFailures ? RolloutHold.CreateForFailures(failed, _changes) : null;
+        _failureHold =
+            failed.Count > 0 && failed.Count >= input.Waves.StopAfterFailures ? RolloutHold.CreateForFailures(failed, _changes) : null;
     }
 
     public static RolloutPlan Decide(RolloutInput input) => new RolloutPlanner(input).Decide();
@@ -76,12 +77,16 @@ internal sealed class RolloutPlanner
         {
             var wave = _input.Waves.All[members.Key];
             var waveLabel = $"wave {index + 1} of {waves.Count} ({wave.Name})";
-            HoldPending(wave, waveLabel, members, earlierHold?.ToLaterWaveHold(waveLabel));
+            HoldPendingMembers(wave, waveLabel, members, earlierHold?.ToLaterWaveHold(waveLabel));
             var waveHold = FindHoldOfLaterWaves(wave, waveLabel, members);
-            earlierHold = earlierHold is null || (!earlierHold.NeedsPerson && waveHold is { NeedsPerson: true }) ? waveHold : earlierHold;
+            var isMoreSevere = earlierHold is { NeedsPerson: false } && waveHold is { NeedsPerson: true };
+            if (earlierHold is null || isMoreSevere)
+            {
+                earlierHold = waveHold;
+            }
         }
 
-        var stop = _stop ?? _holds.Values.FirstOrDefault(hold => hold.Blocker.Kind == AdmissionBlockers.RolloutStopped);
+        var stop = _failureHold ?? _holds.Values.FirstOrDefault(hold => hold.Blocker.Kind == AdmissionBlockers.RolloutStopped);
         return new(
             RolloutTransitions.Continue(_input, _members, _changes, _holds.ContainsKey),
             activeMembers,
@@ -91,13 +96,14 @@ internal sealed class RolloutPlanner
         );
     }
 
-    private void HoldPending(Wave wave, string waveLabel, IEnumerable<RolloutMember> members, RolloutHold? earlierHold)
+    private void HoldPendingMembers(Wave wave, string waveLabel, IEnumerable<RolloutMember> members, RolloutHold? earlierHold)
     {
         var changingCount = members.Count(member => member.IsChanging);
         foreach (var member in members.Where(member => member.Stage == RolloutStage.Pending))
         {
             var limitHold = wave.AtOnce > 0 && changingCount >= wave.AtOnce ? RolloutHold.CreateForLimit(waveLabel, wave) : null;
-            if (!member.IsWithdrawal && (FindHold(member, waveLabel, earlierHold, limitHold) ?? _input.Pause) is { } hold)
+            var hold = member.IsWithdrawal ? null : FindHold(member, waveLabel, earlierHold, limitHold) ?? _input.Pause;
+            if (hold is not null)
             {
                 _holds[member.Key] = hold with { Blocker = hold.Blocker with { SupersedesManifest = member.IsSuperseded } };
             }
@@ -118,9 +124,9 @@ internal sealed class RolloutPlanner
             return null;
         }
 
-        if (_stop is not null && !member.IsUrgent)
+        if (_failureHold is not null && !member.IsUrgent)
         {
-            return _stop;
+            return _failureHold;
         }
 
         var missing = _evidence.FindMissing(member);
@@ -163,7 +169,7 @@ internal sealed class RolloutPlanner
     private bool IsFinished(RolloutMember member) =>
         member.Stage == RolloutStage.Done || (IsTolerated(member) && member.SoakEnd <= member.Now);
 
-    private bool IsTolerated(RolloutMember member) => member is { Stage: RolloutStage.Failed, Desired: not null } && _stop is null;
+    private bool IsTolerated(RolloutMember member) => member is { Stage: RolloutStage.Failed, Desired: not null } && _failureHold is null;
 
     private bool IsWaitingForSoakEnd(RolloutMember member) =>
         (member.Stage == RolloutStage.Soaking || IsTolerated(member)) && member.SoakEnd > member.Now;

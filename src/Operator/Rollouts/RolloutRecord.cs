@@ -26,30 +26,25 @@ internal static class RolloutRecord
     private const string ProblemsFlag = "problems=";
     private const int FormerLength = 10;
 
-    public static string Write(Rollout rollout) =>
-        string.Join(
-            '\n',
-            [
-                $"base {rollout.Base}",
-                $"seen {rollout.SeenRevision}",
-                .. rollout
-                    .Entries.GroupBy(entry => entry.Value.Revision, StringComparer.Ordinal)
-                    .SelectMany(group =>
-                        group.Select(entry => WriteEntry(rollout, entry.Key, entry.Value)).Prepend($"revision {group.Key}")
-                    ),
-                .. rollout.PreviousSpecs.SelectMany(former =>
-                    former
-                        .Value.SkipLast(FindFromSpec(rollout, former.Key) is null ? 0 : 1)
-                        .Select(spec => $"former {former.Key} {Abbreviate(spec)}")
-                ),
-                .. rollout.Changes.SelectMany(change =>
-                    change
-                        .Parts.GroupBy(part => WritePart(part.Value), part => part.Key)
-                        .Select(group => $"{group.Key} {string.Join(' ', group)}")
-                        .Prepend($"change {change.Id}")
-                ),
-            ]
-        );
+    public static string Write(Rollout rollout)
+    {
+        var entryLines = rollout
+            .Entries.GroupBy(entry => entry.Value.Revision, entry => WriteEntry(rollout, entry.Key, entry.Value), StringComparer.Ordinal)
+            .SelectMany(lines => lines.Prepend($"revision {lines.Key}"));
+        var formerLines =
+            from former in rollout.PreviousSpecs
+            let isNewestInEntry = FindFromSpec(rollout, former.Key) is not null
+            from spec in former.Value.SkipLast(isNewestInEntry ? 1 : 0)
+            select $"former {former.Key} {Abbreviate(spec)}";
+        var changeLines = rollout.Changes.SelectMany(WriteChange);
+        return string.Join('\n', [$"base {rollout.Base}", $"seen {rollout.SeenRevision}", .. entryLines, .. formerLines, .. changeLines]);
+    }
+
+    private static IEnumerable<string> WriteChange(RolloutChange change) =>
+        change
+            .Parts.GroupBy(part => WritePart(part.Value), part => part.Key)
+            .Select(group => $"{group.Key} {string.Join(' ', group)}")
+            .Prepend($"change {change.Id}");
 
     /// <summary>Parses the output of <see cref="Write"/>. Unrecognized lines are ignored.</summary>
     public static Rollout Read(string text)

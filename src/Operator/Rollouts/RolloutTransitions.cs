@@ -24,10 +24,8 @@ internal static class RolloutTransitions
         var formerSpecs = input.Rollout.PreviousSpecs.ToBuilder();
         foreach (var member in members.Values)
         {
-            var (entry, specs) =
-                member.Stage == RolloutStage.Pending && !isHeld(member.Key)
-                    ? StartCluster(input, member)
-                    : (RefreshEntry(input, member), member.FormerSpecs);
+            var startsNow = member.Stage == RolloutStage.Pending && !isHeld(member.Key);
+            var (entry, specs) = startsNow ? StartCluster(input, member) : (RefreshEntry(input, member), member.FormerSpecs);
             if (entry is not null)
             {
                 entries[member.Key] = entry;
@@ -102,15 +100,14 @@ internal static class RolloutTransitions
     /// </summary>
     private static (RolloutEntry? Entry, ImmutableArray<string> Former) StartCluster(RolloutInput input, RolloutMember member)
     {
+        var keepsBaseline = member.Entry is { Kind: EntryKind.Started } or { HasFailed: true, Problems: not null };
         var entry = new RolloutEntry(input.Target.Revision, member.Desired!.Spec, EntryKind.Started, input.Now)
         {
             Origin = member.Entry?.SettledRevision,
 
             // The resources that an unfinished change made the cluster skip are not earlier problems.
             Skipped = member.Entry is { Kind: EntryKind.Started } unfinished ? unfinished.Skipped : member.Skipped,
-            Problems = member.Entry is { Kind: EntryKind.Started } or { HasFailed: true, Problems: not null }
-                ? member.Entry.Problems
-                : member.Problems,
+            Problems = keepsBaseline ? member.Entry!.Problems : member.Problems,
         };
         if (member.IsRollback)
         {
@@ -138,14 +135,12 @@ internal static class RolloutTransitions
         if (member.HasStarted)
         {
             var entry = member.Entry!;
+            var isFailedOrRecovering = member.HasFailed || entry is { HasFailed: true, Problems: not null };
             return entry with
             {
                 Revision = hasNewAuthorizations ? input.Target.Revision : entry.Revision,
                 Kind = member.Stage == RolloutStage.Done ? EntryKind.Done : entry.Kind,
-                ChangedAt =
-                    member.HasFailed || entry is { HasFailed: true, Problems: not null }
-                        ? member.SoakEnd - input.Waves.All[member.WaveIndex].Soak
-                        : entry.ChangedAt,
+                ChangedAt = isFailedOrRecovering ? member.SoakEnd - input.Waves.All[member.WaveIndex].Soak : entry.ChangedAt,
                 HasFailed = member.HasFailed,
             };
         }

@@ -36,13 +36,13 @@ internal static class SkippedResources
             return null;
         }
 
-        if (
-            entry is { Kind: EntryKind.Started, Skipped: { } skippedBefore }
-            && ListNames(report, ManifestDigest.FromDocument(desired)).FirstOrDefault(name => !skippedBefore.Contains(ComputeDigest(name)))
-                is { } resourceName
-        )
+        if (entry is { Kind: EntryKind.Started, Skipped: { } skippedBefore })
         {
-            return resourceName;
+            var skippedNames = ListNames(report, ManifestDigest.FromDocument(desired));
+            if (skippedNames.FirstOrDefault(name => !skippedBefore.Contains(ComputeDigest(name))) is { } newlySkipped)
+            {
+                return newlySkipped;
+            }
         }
 
         return before?.Key == desired.Key

@@ -33,7 +33,8 @@ internal sealed class WaitingReviews(string repository, RepositoryRecords record
                 return;
             }
 
-            (_plans, _isRead) = (Parse(text), true);
+            _plans = ParsePlans(text);
+            _isRead = true;
         }
 
         _plans = IndexByDigest(
@@ -56,7 +57,7 @@ internal sealed class WaitingReviews(string repository, RepositoryRecords record
     private static string ComputeDigest(ClusterDocument document) =>
         ContentDigest.Compute(document.Fields.SelectMany(entry => new[] { entry.Key, entry.Value }).Prepend($"{document.Key}"))[..10];
 
-    private static Dictionary<string, ReviewedPlan> Parse(string? text)
+    private static Dictionary<string, ReviewedPlan> ParsePlans(string? text)
     {
         // A damaged record counts as missing, like every other record. The next write replaces it.
         var groups = StoredJson.TryDeserialize<PlanGroup?[]>(text) ?? [];

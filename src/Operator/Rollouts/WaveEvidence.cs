@@ -71,15 +71,8 @@ internal sealed class WaveEvidence(
             var key = (index, member.Key.Domain, member.WaveIndex, fields, isRetry);
             if (!_cache.TryGetValue(key, out var evidence))
             {
-                _cache[key] = evidence = FindMissing(
-                    change,
-                    member.Key.Domain,
-                    member.WaveIndex,
-                    awaitedFields,
-                    droppedFields,
-                    restoredFields,
-                    isRetry
-                );
+                evidence = FindMissing(change, member.Key.Domain, member.WaveIndex, awaitedFields, droppedFields, restoredFields, isRetry);
+                _cache[key] = evidence;
             }
 
             missing.AddRange(evidence);
@@ -108,9 +101,8 @@ internal sealed class WaveEvidence(
     {
         List<MissingEvidence> untested = [];
         List<MissingEvidence> failures = [];
-        foreach (
-            var parts in change.Parts.Where(part => part.Value.Wave <= ownWave).GroupBy(part => part.Value.Wave).OrderBy(group => group.Key)
-        )
+        var partsByWave = change.Parts.Where(part => part.Value.Wave <= ownWave).GroupBy(part => part.Value.Wave);
+        foreach (var parts in partsByWave.OrderBy(group => group.Key))
         {
             var wave = waves.All[parts.Key];
             var approval = change.ComputeApproval(wave);
@@ -119,10 +111,10 @@ internal sealed class WaveEvidence(
                 continue;
             }
 
-            var testsByField = awaitedFields.ConvertAll(name =>
+            var testsByField = awaitedFields.ConvertAll(fieldName =>
                 EvaluateTests(
-                    SelectTests(parts, domain, name, droppedFields)
-                        .FindAll(test => test.Part.Edits[0].Field == name || !restoredFields.Contains(name))
+                    SelectTests(parts, domain, fieldName, droppedFields)
+                        .FindAll(test => test.Part.Edits[0].Field == fieldName || !restoredFields.Contains(fieldName))
                 )
             );
             untested.AddRange(
@@ -151,17 +143,17 @@ internal sealed class WaveEvidence(
     public static List<(ClusterKey Cluster, ChangePart Part)> SelectTests(
         IGrouping<int, KeyValuePair<ClusterKey, ChangePart>> wave,
         string domain,
-        string name,
+        string fieldName,
         List<string> droppedFields
     )
     {
         var hasDomain = wave.Any(part => part.Key.Domain == domain);
         var parts = wave.Where(part => !hasDomain || part.Key.Domain == domain).ToList();
-        var hasField = parts.Any(part => part.Value.Edits.Any(edit => edit.Field == name));
+        var hasField = parts.Any(part => part.Value.Edits.Any(edit => edit.Field == fieldName));
         return
         [
             .. from part in parts
-            let edits = part.Value.Edits.RemoveAll(edit => hasField ? edit.Field != name : droppedFields.Contains(edit.Field))
+            let edits = part.Value.Edits.RemoveAll(edit => hasField ? edit.Field != fieldName : droppedFields.Contains(edit.Field))
             where !edits.IsEmpty
             select (part.Key, part.Value with { Edits = edits }),
         ];
@@ -186,16 +178,23 @@ internal sealed class WaveEvidence(
         var isDesired =
             member is not null && openEdits.All(edit => edit == FieldEdit.Unreadable || (member.Desired?.HasEdit(edit) ?? true));
         var isStopped = isDesired && openEdits.Any(edit => edit != FieldEdit.Unreadable && member!.Desired?.TestsEdit(edit) == false);
+        var isInProgress = member?.Stage is RolloutStage.Pending or RolloutStage.Updating or RolloutStage.Soaking or RolloutStage.Invalid;
+        if (isInProgress && isDesired && !isStopped)
+        {
+            return TestState.Running;
+        }
+
+        var isFailing = isDesired && member?.Stage == RolloutStage.Failed;
+        if (isFailing || openEdits.Any(edit => edit.Result == EditResult.Failed))
+        {
+            return TestState.Failed;
+        }
+
         return member?.Stage switch
         {
-            RolloutStage.Pending or RolloutStage.Updating or RolloutStage.Soaking or RolloutStage.Invalid when isDesired && !isStopped =>
-                TestState.Running,
-            RolloutStage.Failed when isDesired => TestState.Failed,
-            _ when openEdits.Any(edit => edit.Result == EditResult.Failed) => TestState.Failed,
-            RolloutStage.Suspended when isDesired => TestState.Suspended,
-            _ when isStopped => TestState.Stopped,
             null => TestState.Removed,
-            _ => TestState.Reverted,
+            RolloutStage.Suspended when isDesired => TestState.Suspended,
+            _ => isStopped ? TestState.Stopped : TestState.Reverted,
         };
     }
 }

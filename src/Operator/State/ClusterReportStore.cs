@@ -14,9 +14,6 @@ internal sealed class ClusterReportStore
     private readonly Dictionary<ClusterKey, string> _owners = [];
     private readonly Dictionary<string, SortedDictionary<ClusterKey, ClusterReport>> _reports = [];
 
-    /// <summary>
-    /// The validation errors and warnings of each repository. <c>Texts</c> contains the same findings as strings, grouped by cluster.
-    /// </summary>
     private readonly Dictionary<string, (ImmutableArray<Finding> All, ILookup<ClusterKey, string> Texts)> _findings = [];
 
     /// <summary>The clusters that have received a new desired state and have not been reconciled against it yet.</summary>
@@ -145,7 +142,8 @@ internal sealed class ClusterReportStore
         lock (_lock)
         {
             _owners[cluster] = repository;
-            previousRepositories = [.. _reports.Where(entry => entry.Value.Remove(cluster)).Select(entry => entry.Key)];
+            previousRepositories = [.. _reports.Where(entry => entry.Value.ContainsKey(cluster)).Select(entry => entry.Key)];
+            previousRepositories.ForEach(name => _reports[name].Remove(cluster));
         }
 
         foreach (var previousRepository in previousRepositories)
@@ -154,7 +152,6 @@ internal sealed class ClusterReportStore
         }
     }
 
-    /// <summary>Marks a cluster's report as outdated because the cluster has received a new desired state.</summary>
     public void MarkReportPending(ClusterKey cluster)
     {
         lock (_lock)
@@ -183,8 +180,8 @@ internal sealed class ClusterReportStore
         lock (_lock)
         {
             var reports = GetOrAddReports(repository);
-            hasChanged =
-                (isCurrent && _pending.Remove(report.Cluster)) || !report.EqualsIgnoringFigures(reports.GetValueOrDefault(report.Cluster));
+            var wasPending = isCurrent && _pending.Remove(report.Cluster);
+            hasChanged = wasPending || !report.EqualsIgnoringFigures(reports.GetValueOrDefault(report.Cluster));
             reports[report.Cluster] = report;
         }
 
@@ -240,9 +237,8 @@ internal sealed class ClusterReportStore
             }
 
             var reports = GetOrAddReports(repository);
-            foreach (
-                var deletedCluster in reports.Keys.Where(cluster => !_owners.ContainsKey(cluster) && !orphans.Contains(cluster)).ToList()
-            )
+            var deletedClusters = reports.Keys.Where(cluster => !_owners.ContainsKey(cluster) && !orphans.Contains(cluster)).ToList();
+            foreach (var deletedCluster in deletedClusters)
             {
                 reports.Remove(deletedCluster);
                 changedClusters.Add(deletedCluster);
@@ -290,11 +286,8 @@ internal sealed class ClusterReportStore
         lock (_lock)
         {
             var reports = GetOrAddReports(orphan.Repository);
-            if (
-                reports.GetValueOrDefault(orphan.Cluster) is not { } before
-                || !IsOrphan(before)
-                || before.Certificates.SequenceEqual(certificates)
-            )
+            var before = reports.GetValueOrDefault(orphan.Cluster);
+            if (before is null || !IsOrphan(before) || before.Certificates.SequenceEqual(certificates))
             {
                 return;
             }

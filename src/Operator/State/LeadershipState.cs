@@ -17,7 +17,6 @@ internal sealed class LeadershipState(string? identity, TimeSpan renewDeadline, 
     private volatile bool _hasBeenLeader;
     private volatile Uri? _otherHolderUrl;
 
-    /// <summary>Returns the state for an operator that has leader election disabled. That replica is always active.</summary>
     public static LeadershipState CreateAlwaysActive(TimeProvider time) => new(null, TimeSpan.Zero, time);
 
     /// <summary>
@@ -54,7 +53,6 @@ internal sealed class LeadershipState(string? identity, TimeSpan renewDeadline, 
         _hasBeenLeader = true;
     }
 
-    /// <summary>Ends this replica's leadership.</summary>
     /// <returns>False if this replica was not the leader.</returns>
     public bool EndLeadership() => Interlocked.Exchange(ref _renewalSent, Never) != Never;
 

@@ -2,7 +2,6 @@ using GitOpsOperator.Reconcile.Reviews;
 
 namespace GitOpsOperator.Operator.State;
 
-/// <summary>An open pull request with its latest review.</summary>
 /// <param name="Repository">The repository's name in the configuration.</param>
 /// <param name="Title">The title as the author wrote it.</param>
 public sealed record OpenPull(string Repository, int Number, string Title, string Author, Review Review);

@@ -2,7 +2,6 @@ using GitOpsOperator.Sync.Git;
 
 namespace GitOpsOperator.Operator.State;
 
-/// <summary>The status of a whole repository.</summary>
 /// <param name="Error">The current sync error, or null if the repository is in sync.</param>
 /// <param name="Findings">All errors and warnings for the manifests at <paramref name="Revision"/>.</param>
 public sealed record RepositoryReport(string Repository, string? Revision, string? Error, ImmutableArray<Finding> Findings)

@@ -4,7 +4,6 @@ using GitOpsOperator.Sync.Git.Mirror;
 namespace GitOpsOperator.Operator.State;
 
 /// <summary>An immutable snapshot of one repository's state, which is replaced after each poll.</summary>
-/// <param name="Name">The repository's name in the configuration.</param>
 internal sealed record RepositorySnapshot(string Name, string Url)
 {
     /// <summary>The links to the repository's web pages, or null if they are unknown.</summary>

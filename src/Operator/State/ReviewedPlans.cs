@@ -12,7 +12,6 @@ internal sealed class ReviewedPlans
     private readonly Dictionary<(int Number, bool IsQueued), ImmutableArray<(ClusterDocument Document, ReviewedPlan Plan)>> _plans = [];
     private readonly Lock _lock = new();
 
-    /// <summary>Replaces the published plans of a pull request.</summary>
     /// <param name="isQueued">True for the plans of its merge queue entry, which include the entries ahead of it.</param>
     public void Set(int number, ImmutableArray<(ClusterDocument Document, ReviewedPlan Plan)> plans, bool isQueued = false)
     {
@@ -26,8 +25,8 @@ internal sealed class ReviewedPlans
     {
         lock (_lock)
         {
-            _plans.Remove((number, false));
-            _plans.Remove((number, true));
+            _plans.Remove((number, IsQueued: false));
+            _plans.Remove((number, IsQueued: true));
         }
     }
 

@@ -1,7 +1,6 @@
 namespace GitOpsOperator.Operator.State;
 
 /// <summary>The status of a commit that is being rolled out in waves.</summary>
-/// <param name="Revision">The revision that is being rolled out.</param>
 /// <param name="Waves">The waves that contain changed clusters, in rollout order.</param>
 public sealed record RolloutReport(string Revision, ImmutableArray<WaveReport> Waves)
 {
@@ -32,7 +31,6 @@ public sealed record RolloutReport(string Revision, ImmutableArray<WaveReport> W
     public override int GetHashCode() => HashCode.Combine(Revision, Stopped, Waves.Length);
 }
 
-/// <summary>The progress of one wave.</summary>
 /// <param name="Clusters">The number of clusters in the wave that the commit changes.</param>
 /// <param name="Begun">The number of clusters that have started the change, regardless of the outcome.</param>
 /// <param name="Done">The number of clusters that have converged and remained healthy for the soak time.</param>

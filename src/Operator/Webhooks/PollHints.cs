@@ -23,7 +23,7 @@ internal sealed class PollHints(ISchedulerFactory schedulers, TimeProvider time)
     /// <summary>Schedules the poll and returns without waiting for it.</summary>
     public async Task RequestPollAsync(string repository, CancellationToken cancellationToken)
     {
-        if (SchedulePoll(repository) is not { } pollTime)
+        if (ReservePollTime(repository) is not { } pollTime)
         {
             return;
         }
@@ -31,7 +31,10 @@ internal sealed class PollHints(ISchedulerFactory schedulers, TimeProvider time)
         var scheduler = await schedulers.GetScheduler(cancellationToken);
         foreach (var job in (JobKey[])[RepositoryJob.CreateKey(repository), PullRequestJob.CreateKey(repository)])
         {
-            if (await scheduler.GetJobDetail(job, cancellationToken) is null || await IsWaitingAsync(scheduler, job, cancellationToken))
+            if (
+                await scheduler.GetJobDetail(job, cancellationToken) is null
+                || await HasPendingTriggerAsync(scheduler, job, cancellationToken)
+            )
             {
                 continue;
             }
@@ -49,12 +52,12 @@ internal sealed class PollHints(ISchedulerFactory schedulers, TimeProvider time)
     /// Returns true if an early poll of the job is scheduled but has not started. Once the job has started, its one-shot trigger has no
     /// next fire time.
     /// </summary>
-    private async Task<bool> IsWaitingAsync(IScheduler scheduler, JobKey job, CancellationToken cancellationToken) =>
+    private async Task<bool> HasPendingTriggerAsync(IScheduler scheduler, JobKey job, CancellationToken cancellationToken) =>
         _latestTriggers.TryGetValue(job, out var key)
         && await scheduler.GetTrigger(key, cancellationToken) is { NextFireTimeUtc: not null };
 
     /// <returns>The time for the early poll, or null if an early poll is already scheduled.</returns>
-    private DateTimeOffset? SchedulePoll(string repository)
+    private DateTimeOffset? ReservePollTime(string repository)
     {
         lock (_lock)
         {

@@ -56,9 +56,8 @@ internal static class StandardWebhook
 
         var digests = await WebhookDigest.ComputeAsync($"{id}.{timestamp}.", request.Body, keys, cancellationToken);
         var signatures = signatureHeader.Split(' ');
-        return digests.Any(digest =>
-            signatures.Any(signature => WebhookDigest.EqualsInFixedTime(Version + Convert.ToBase64String(digest), signature))
-        );
+        var validSignatures = digests.Select(digest => Version + Convert.ToBase64String(digest));
+        return validSignatures.Any(expected => signatures.Any(actual => WebhookDigest.EqualsInFixedTime(expected, actual)));
     }
 
     /// <summary>Signs a request without a body, adding one signature per key.</summary>
@@ -68,9 +67,7 @@ internal static class StandardWebhook
         var payload = Encoding.UTF8.GetBytes($"{id}.{timestamp}.");
         request.Headers.Add(IdHeader, id);
         request.Headers.Add(TimestampHeader, timestamp);
-        request.Headers.Add(
-            SignatureHeader,
-            string.Join(' ', keys.Select(key => Version + Convert.ToBase64String(HMACSHA256.HashData(key, payload))))
-        );
+        var signatures = keys.Select(key => Version + Convert.ToBase64String(HMACSHA256.HashData(key, payload)));
+        request.Headers.Add(SignatureHeader, string.Join(' ', signatures));
     }
 }

@@ -17,21 +17,21 @@ internal static class WebhookDigest
         CancellationToken cancellationToken
     )
     {
-        var digests = keys.Select(key => IncrementalHash.CreateHMAC(HashAlgorithmName.SHA256, key)).ToList();
+        var hmacs = keys.Select(key => IncrementalHash.CreateHMAC(HashAlgorithmName.SHA256, key)).ToList();
         try
         {
-            digests.ForEach(digest => digest.AppendData(Encoding.UTF8.GetBytes(prefix)));
+            hmacs.ForEach(hmac => hmac.AppendData(Encoding.UTF8.GetBytes(prefix)));
             var buffer = new byte[BufferBytes];
             while (await body.ReadAsync(buffer, cancellationToken) is > 0 and var bytesRead)
             {
-                digests.ForEach(digest => digest.AppendData(buffer, 0, bytesRead));
+                hmacs.ForEach(hmac => hmac.AppendData(buffer, 0, bytesRead));
             }
 
-            return [.. digests.Select(digest => digest.GetHashAndReset())];
+            return [.. hmacs.Select(hmac => hmac.GetHashAndReset())];
         }
         finally
         {
-            digests.ForEach(digest => digest.Dispose());
+            hmacs.ForEach(hmac => hmac.Dispose());
         }
     }
 

@@ -27,7 +27,6 @@ internal sealed class WebhookForwarder(LeadershipState leadership, TimeProvider 
         return await _leader.ForwardRequestAsync(request, cancellationToken) is (HttpStatusCode.Accepted, _, _);
     }
 
-    /// <summary>Returns whether the request has a valid signature from a standby replica.</summary>
     public async Task<bool> VerifyAsync(
         HttpRequest request,
         string repository,

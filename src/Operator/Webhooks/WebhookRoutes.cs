@@ -74,7 +74,7 @@ internal sealed partial class WebhookRoutes(
         deadline.CancelAfter(Deadline);
         try
         {
-            return await HandleRequestAsync(webhook, context, deadline.Token);
+            return await VerifyAndRequestPollAsync(webhook, context, deadline.Token);
         }
         catch (BadHttpRequestException exception)
         {
@@ -89,7 +89,7 @@ internal sealed partial class WebhookRoutes(
         }
     }
 
-    private async Task<IResult> HandleRequestAsync(Webhook webhook, HttpContext context, CancellationToken cancellationToken)
+    private async Task<IResult> VerifyAndRequestPollAsync(Webhook webhook, HttpContext context, CancellationToken cancellationToken)
     {
         var (secrets, error) = await webhook.ReadSecretsAsync(cancellationToken);
         if (_errors.GetValueOrDefault(webhook.Repository) != error)
@@ -121,7 +121,8 @@ internal sealed partial class WebhookRoutes(
 
         if (!leadership.IsLeader)
         {
-            return !isFromStandby && await _forwarder.ForwardAsync(webhook.Repository, secrets, context.RequestAborted)
+            var isForwarded = !isFromStandby && await _forwarder.ForwardAsync(webhook.Repository, secrets, context.RequestAborted);
+            return isForwarded
                 ? CreateResponse(StatusCodes.Status202Accepted, "forwarded the webhook to the active replica")
                 : CreateResponse(
                     StatusCodes.Status503ServiceUnavailable,

@@ -62,9 +62,13 @@ internal sealed record WebhookSignature(string Forge, string Header, string? Pre
     )
     {
         var keys = secrets.Select(StandardWebhook.DecodeKey).OfType<byte[]>().ToImmutableArray();
-        return keys.Length > 0 && request.Headers.ContainsKey(StandardWebhook.SignatureHeader)
-            ? await StandardWebhook.VerifyAsync(request, keys, now, cancellationToken)
-            : request.Headers[Header] is [{ Length: > 0 } token]
-                && secrets.Any(secret => StandardWebhook.DecodeKey(secret) is null && WebhookDigest.EqualsInFixedTime(secret, token));
+        if (keys.Length > 0 && request.Headers.ContainsKey(StandardWebhook.SignatureHeader))
+        {
+            return await StandardWebhook.VerifyAsync(request, keys, now, cancellationToken);
+        }
+
+        var plainSecrets = secrets.Where(secret => StandardWebhook.DecodeKey(secret) is null);
+        return request.Headers[Header] is [{ Length: > 0 } token]
+            && plainSecrets.Any(secret => WebhookDigest.EqualsInFixedTime(secret, token));
     }
 }

@@ -103,13 +103,13 @@ public static partial class ConfigurationTool
     {
         if (texts.Sum(text => (long)Encoding.UTF8.GetByteCount(text)) > MaxTextBytes)
         {
-            return new(true, $"the configuration is too large to validate. Reduce its size to {MaxTextBytes >> 20} MiB or less");
+            return new(IsDone: true, $"the configuration is too large to validate. Reduce its size to {MaxTextBytes >> 20} MiB or less");
         }
 
         var accountQueue = RunsByAccount.GetOrAdd(Impersonation.Account ?? "", _ => new(MaxRuns));
         return await RunThrottledAsync(
             accountQueue,
-            () => RunThrottledAsync(Runs, () => RunAsync(program, texts, command, limits, cancellationToken), cancellationToken),
+            () => RunThrottledAsync(Runs, () => RunToolAsync(program, texts, command, limits, cancellationToken), cancellationToken),
             cancellationToken
         );
     }
@@ -127,7 +127,7 @@ public static partial class ConfigurationTool
         }
     }
 
-    private static async Task<RunResult> RunAsync(
+    private static async Task<RunResult> RunToolAsync(
         string program,
         IReadOnlyList<string> texts,
         string[] command,
@@ -136,8 +136,8 @@ public static partial class ConfigurationTool
     )
     {
         // The folder is readable only by its owner, because a configuration may contain passwords.
-        var name = Path.GetFileName(program);
-        var folder = Directory.CreateTempSubdirectory($"{name}-").FullName;
+        var toolName = Path.GetFileName(program);
+        var folder = Directory.CreateTempSubdirectory($"{toolName}-").FullName;
         try
         {
             var files = texts.Select((_, index) => Path.Combine(folder, $"{index}.yaml")).ToArray();
@@ -154,8 +154,8 @@ public static partial class ConfigurationTool
                         RedirectStandardError = true,
                         Environment = { ["GOMEMLIMIT"] = $"{limits.Memory * 3 / 4}" },
                     }
-                ) ?? throw new InvalidOperationException($"{name} did not start");
-            return await WaitForResultAsync(process, name, files, limits, cancellationToken);
+                ) ?? throw new InvalidOperationException($"{toolName} did not start");
+            return await WaitForResultAsync(process, toolName, files, limits, cancellationToken);
         }
         finally
         {
@@ -165,7 +165,7 @@ public static partial class ConfigurationTool
 
     private static async Task<RunResult> WaitForResultAsync(
         Process process,
-        string name,
+        string toolName,
         string[] files,
         ParsingLimits limits,
         CancellationToken cancellationToken
@@ -184,23 +184,25 @@ public static partial class ConfigurationTool
                 if (FindExceededLimit(process, limits) is { } limitError)
                 {
                     process.Kill();
-                    return new(true, limitError);
+                    return new(IsDone: true, limitError);
                 }
             }
 
             await exitTask;
             if (process.ExitCode >= MinSignalExitCode)
             {
-                return new(false, $"{name} was terminated by a signal, possibly because its container ran out of memory");
+                return new(IsDone: false, $"{toolName} was terminated by a signal, possibly because its container ran out of memory");
             }
 
-            return process.ExitCode == 0 ? new(true, null, await output) : new(true, FormatErrorLine(await errors + await output, files));
+            return process.ExitCode == 0
+                ? new(IsDone: true, null, await output)
+                : new(IsDone: true, FormatErrorLine(await errors + await output, files));
         }
         catch (OperationCanceledException)
         {
             process.Kill();
             cancellationToken.ThrowIfCancellationRequested();
-            return new(false, $"{name} timed out after {Deadline.TotalMinutes} minutes because the machine is overloaded");
+            return new(IsDone: false, $"{toolName} timed out after {Deadline.TotalMinutes} minutes because the machine is overloaded");
         }
     }
 

@@ -27,20 +27,20 @@ public static partial class SecretMask
         // list of known secrets.
         message = TypeMismatchValueRegex().Replace(message, Placeholder);
         var longSecrets = secrets.Where(secret => secret.Length >= MinLength).ToList();
-        var forms = longSecrets
+        var encodedSecrets = longSecrets
             .SelectMany(ListEncodedForms)
             .Where(form => form.Length >= MinLength)
             .Distinct()
             .OrderByDescending(form => form.Length)
             .ToList();
-        foreach (var form in forms)
+        foreach (var form in encodedSecrets)
         {
             message = message.Replace(form, Placeholder, StringComparison.Ordinal);
         }
 
         message = QuotedTextRegex()
             .Replace(message, match => IsSecretFragment(match.Groups["text"].Value, longSecrets) ? Placeholder : match.Value);
-        return message.EndsWith(Ellipsis) ? RedactEnd(message[..^1], longSecrets, forms) + Ellipsis : message;
+        return message.EndsWith(Ellipsis) ? RedactEnd(message[..^1], longSecrets, encodedSecrets) + Ellipsis : message;
     }
 
     /// <summary>
@@ -59,7 +59,7 @@ public static partial class SecretMask
     }
 
     /// <summary>Redacts the end of a truncated message. The message may end in the middle of a secret or of a quoted value.</summary>
-    private static string RedactEnd(string message, List<string> secrets, List<string> forms)
+    private static string RedactEnd(string message, List<string> secrets, List<string> encodedSecrets)
     {
         var quoteStart = message.LastIndexOfAny(['"', '\'', '`']) + 1;
         if (quoteStart > 0 && IsSecretFragment(message[quoteStart..], secrets))
@@ -67,7 +67,7 @@ public static partial class SecretMask
             return message[..quoteStart] + Placeholder;
         }
 
-        var start = forms.Select(form => FindTruncatedSecret(message, form)).DefaultIfEmpty(message.Length).Min();
+        var start = encodedSecrets.Select(form => FindTruncatedSecret(message, form)).DefaultIfEmpty(message.Length).Min();
         return start < message.Length ? message[..start] + Placeholder : message;
     }
 

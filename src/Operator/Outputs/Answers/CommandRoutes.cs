@@ -16,14 +16,14 @@ namespace GitOpsOperator.Operator.Outputs.Answers;
 /// Serves the results of the <c>plan</c>, <c>diff</c> and <c>explain</c> commands from the running operator's state. Also serves the
 /// operator's settings, so that a command can plan local manifests with the same settings.
 /// </summary>
-/// <param name="settings">
+/// <param name="renderSettings">
 /// Renders the settings as YAML. The first argument selects the repositories that the viewer may see. The second argument lists the
 /// namespaces of the clusters in those repositories, or is null for all namespaces.
 /// </param>
 internal sealed class CommandRoutes(
     OperatorState state,
     IEnumerable<IClusterDomain> domains,
-    Func<Predicate<string>, IReadOnlySet<string>?, string> settings
+    Func<Predicate<string>, IReadOnlySet<string>?, string> renderSettings
 )
 {
     public const string Settings = "/api/settings";
@@ -37,7 +37,6 @@ internal sealed class CommandRoutes(
         $"/api/clusters/{Uri.EscapeDataString(cluster.Domain)}/{Uri.EscapeDataString(cluster.Namespace)}/"
         + $"{Uri.EscapeDataString(cluster.Name)}/{query}";
 
-    /// <summary>Renders a cluster's drift in every output format.</summary>
     /// <param name="isConverged">Whether the operator has applied all changes from Git.</param>
     public static CommandResponse RenderDrift(ClusterKey cluster, ImmutableArray<DriftEntry> drifts, bool isConverged = true)
     {
@@ -82,7 +81,7 @@ internal sealed class CommandRoutes(
     private static IResult ToJsonResult(CommandResponse response) => Results.Json(response, OperatorStatusDto.Json);
 
     private string RenderSettings(Viewer viewer) =>
-        settings(viewer.CanView, viewer.Repositories is { } names ? ListNamespaces(names) : null);
+        renderSettings(viewer.CanView, viewer.Repositories is { } names ? ListNamespaces(names) : null);
 
     private HashSet<string> ListNamespaces(IEnumerable<string> repositories) =>
         [

@@ -134,13 +134,10 @@ internal sealed partial class CustomResourceMirror
         await RunWriteLoopAsync(cancellationToken);
     }
 
-    /// <summary>
-    /// Returns the fields of a custom resource that must be cached. If another operator owns the resource, only the metadata is cached.
-    /// </summary>
     private CustomObject PruneForCache(CustomObject item) =>
-        Pruning.KeepFullObject(
-            item.GetLabel(ObjectLabels.Owner) is { } label && label != _owner.Label ? new() { Metadata = item.Metadata } : item
-        );
+        Pruning.KeepFullObject(HasOtherOwner(item) ? new() { Metadata = item.Metadata } : item);
+
+    private bool HasOtherOwner(CustomObject item) => item.GetLabel(ObjectLabels.Owner) is { } label && label != _owner.Label;
 
     private async Task RunWriteLoopAsync(CancellationToken cancellationToken)
     {
@@ -196,7 +193,6 @@ internal sealed partial class CustomResourceMirror
         _error = error;
     }
 
-    /// <summary>Returns every cluster of this kind that has a report or a custom resource.</summary>
     private IEnumerable<ClusterKey> ListClusters() =>
         _state
             .Clusters.All.Select(report => report.Cluster)
@@ -246,10 +242,6 @@ internal sealed partial class CustomResourceMirror
         _rejectedVersions[cluster] = version;
     }
 
-    /// <summary>
-    /// Returns true if the operator has the complete list of clusters for each of the given repositories. Returns false if no repositories
-    /// are given.
-    /// </summary>
     private bool AreClusterListsComplete(IReadOnlyCollection<RepositorySnapshot> repositories) =>
         repositories.Count > 0 && repositories.All(repository => _state.Clusters.IsFullyListed(repository.Name));
 
@@ -267,7 +259,7 @@ internal sealed partial class CustomResourceMirror
     private async Task PublishReportAsync(ClusterReport report, string repository, CancellationToken cancellationToken)
     {
         var live = _cache.Find(report.Cluster.Namespace, report.Cluster.Name);
-        if (live is not null && live.GetLabel(ObjectLabels.Owner) is { } label && label != _owner.Label)
+        if (live is not null && HasOtherOwner(live))
         {
             if (_foreignClusters.Add(report.Cluster))
             {

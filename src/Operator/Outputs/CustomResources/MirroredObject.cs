@@ -40,12 +40,9 @@ internal sealed class MirroredObject(
     /// <param name="live">The cached resource, or null if the resource does not exist.</param>
     public async Task PublishReportAsync(ClusterReport report, string repository, CustomObject? live, CancellationToken cancellationToken)
     {
-        if (
-            _lastWrite is var (lastReport, before)
-            && ReferenceEquals(live, before)
-            && report.EqualsIgnoringFigures(lastReport)
-            && ManualEdits.IsEmpty
-        )
+        var isUnchanged =
+            _lastWrite is var (lastReport, before) && ReferenceEquals(live, before) && report.EqualsIgnoringFigures(lastReport);
+        if (isUnchanged && ManualEdits.IsEmpty)
         {
             // Skip unchanged clusters, so that a change to one cluster does not trigger a thousand comparisons.
             return;
@@ -111,23 +108,19 @@ internal sealed class MirroredObject(
         // from Git are not reported as manual edits.
         var isUserCreated = live is not null && UserCreatedObjects.IsUserCreated(live, owner);
         var ownedLive = isUserCreated ? null : live;
-        var facts = ownedLive is null
+        var manualEdits = ownedLive is null
             ? []
             : _ledger.RecordObservation(CustomResourceRenderer.FindManualEdits(desired, ownedLive, _spec?.Stored));
-        if (
-            ownedLive is not null
-            && _spec is null
-            && HasSameMetadata(desired, ownedLive)
-            && JsonNode.DeepEquals(desired.Spec, ownedLive.Spec)
-        )
+        var hasMetadata = ownedLive is not null && HasSameMetadata(desired, ownedLive);
+        if (_spec is null && hasMetadata && JsonNode.DeepEquals(desired.Spec, ownedLive!.Spec))
         {
             _spec = new(json, ownedLive.Spec);
         }
 
-        var isApplied = _spec is not null && _spec.Desired == json && ownedLive is not null && HasSameMetadata(desired, ownedLive);
+        var isApplied = hasMetadata && _spec?.Desired == json;
 
         // The operator has already applied this spec. Either the resource still matches the spec, or another writer keeps overriding it.
-        if (isApplied && !facts.Any(fact => fact.Reverts))
+        if (isApplied && !manualEdits.Any(fact => fact.Reverts))
         {
             return live;
         }
@@ -139,7 +132,7 @@ internal sealed class MirroredObject(
 
         var response = await calls.ApplyAsync(desired, cancellationToken);
         _spec = new(json, response.Spec);
-        if (facts.FirstOrDefault(fact => fact.Reverts) is { } edit)
+        if (manualEdits.FirstOrDefault(fact => fact.Reverts) is { } edit)
         {
             _ledger.RecordRevert(edit.Target);
             notify(
@@ -163,16 +156,15 @@ internal sealed class MirroredObject(
         live = new() { Metadata = live.Metadata, Status = live.Status?.DeepClone().AsObject() };
         var status = JsonNode.Parse(CustomResourceRenderer.RenderStatus(report, live, time.GetUtcNow()).ToJsonString())!.AsObject();
         var json = status.ToJsonString();
-        if (
-            JsonNode.DeepEquals(status, live.Status)
-            || (_status is { } lastStatus && lastStatus.Desired == json && JsonNode.DeepEquals(lastStatus.Stored, live.Status))
-        )
+        if (JsonNode.DeepEquals(status, live.Status) || IsAlreadyApplied())
         {
             return;
         }
 
         var response = await calls.ApplyStatusAsync(report.Cluster, status, cancellationToken);
         _status = JsonNode.DeepEquals(status, response.Status) ? null : new(json, response.Status);
+
+        bool IsAlreadyApplied() => _status is { } applied && applied.Desired == json && JsonNode.DeepEquals(applied.Stored, live.Status);
     }
 
     private static bool HasAppliedSpec(CustomObject live) =>

@@ -6,8 +6,6 @@ using k8s.Models;
 namespace GitOpsOperator.Operator.Outputs.CustomResources;
 
 /// <summary>Detects custom resources that a user created, and builds a message that explains why the operator ignores them.</summary>
-/// <param name="kind">The manifest kind that corresponds to the custom resources.</param>
-/// <param name="repositories">The manifest location and the restrictions of each configured repository.</param>
 internal sealed class UserCreatedObjects(DocumentKind kind, ImmutableArray<(string Location, DocumentPolicy Policy)> repositories)
 {
     private static readonly FieldPath Spec = FieldPath.Root.WithField("spec");
@@ -20,7 +18,6 @@ internal sealed class UserCreatedObjects(DocumentKind kind, ImmutableArray<(stri
         (live.GetLabel(ObjectLabels.Owner) ?? owner.Label) == owner.Label
         && (DeliveryTools.IsManaged(live) || !new FieldOwners(live.Metadata).IsOwned(Spec));
 
-    /// <summary>Returns a message that explains why a resource in this namespace is ignored and how to fix the problem.</summary>
     public string DescribeRejection(string @namespace)
     {
         var locations = repositories

@@ -17,11 +17,8 @@ internal static class ForwardedNames
         web.Use(
             async (context, next) =>
             {
-                if (
-                    !HttpMethods.IsGet(context.Request.Method)
-                    || !IsForwarded(context.Connection)
-                    || IsKnownHost(context.Request.Host.Host, publicHost)
-                )
+                var isForwardedGet = HttpMethods.IsGet(context.Request.Method) && IsForwarded(context.Connection);
+                if (!isForwardedGet || IsKnownHost(context.Request.Host.Host, publicHost))
                 {
                     await next(context);
                     return;

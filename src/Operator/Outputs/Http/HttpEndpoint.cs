@@ -38,13 +38,13 @@ internal sealed class HttpEndpoint(
         ? new(options.OperatorId, options.ConfigMap, state, domains, new(options.Viewers, logger), time, options.Settings)
         : null;
     private HttpServer? _server;
-    private HttpServer? _health;
+    private HttpServer? _healthServer;
 
     /// <summary>The bound address of the web UI and metrics, or null until the listener has started.</summary>
     public Uri? Address => _server?.Address;
 
     /// <summary>The bound address of the probes, or null until the listener has started.</summary>
-    public Uri? HealthAddress => _health?.Address;
+    public Uri? HealthAddress => _healthServer?.Address;
 
     /// <summary>
     /// The address at which other replicas reach the web UI and webhooks. Null if this replica is not reachable or its listener has not
@@ -52,14 +52,16 @@ internal sealed class HttpEndpoint(
     /// </summary>
     public Uri? PageAddress => Address is { } address ? options.GetPageUrl(address) : null;
 
+    private IEnumerable<HttpServer> StartedServers => new[] { _server, _healthServer }.OfType<HttpServer>();
+
     public async Task StartAsync(CancellationToken cancellationToken)
     {
-        if (options.Listen is not { } endpoint || options.ListenHealth is not { } health)
+        if (options.Listen is not { } endpoint || options.ListenHealth is not { } healthEndpoint)
         {
             return;
         }
 
-        _health = await HttpServer.StartAsync(health, maxConnections: null, AddHealth, HealthRoutes.Map, cancellationToken);
+        _healthServer = await HttpServer.StartAsync(healthEndpoint, maxConnections: null, AddHealth, HealthRoutes.Map, cancellationToken);
         _server = await HttpServer.StartAsync(
             endpoint,
             MaxConnections,
@@ -74,20 +76,20 @@ internal sealed class HttpEndpoint(
     }
 
     public Task StopAsync(CancellationToken cancellationToken) =>
-        Task.WhenAll(((HttpServer?[])[_server, _health]).OfType<HttpServer>().Select(server => server.StopAsync(cancellationToken)));
+        Task.WhenAll(StartedServers.Select(server => server.StopAsync(cancellationToken)));
 
     public async ValueTask DisposeAsync()
     {
         _metrics.Dispose();
         _page?.Dispose();
-        foreach (var server in ((HttpServer?[])[_server, _health]).OfType<HttpServer>())
+        foreach (var server in StartedServers)
         {
             await server.DisposeAsync();
         }
 
         _metricsRoutes.Dispose();
         _server = null;
-        _health = null;
+        _healthServer = null;
     }
 
     private void AddHealth(IServiceCollection services) => HealthRoutes.AddChecks(services, state);

@@ -3,11 +3,9 @@ using GitOpsOperator.Operator.Outputs.Viewers;
 
 namespace GitOpsOperator.Operator.Outputs.Http;
 
-/// <summary>The operator's listen addresses and the content that it serves.</summary>
 /// <param name="ConfigMap">The namespace and name of the ConfigMap whose annotations control the operator.</param>
 /// <param name="Listen">The listen address for the web UI and metrics, or null to disable HTTP.</param>
 /// <param name="ListenHealth">The listen address for the probes, or null to disable HTTP.</param>
-/// <param name="HasPage">Whether the web UI is served in addition to the metrics.</param>
 /// <param name="GetPageUrl">
 /// Maps the bound address to the address at which other replicas reach the web UI and webhooks. Returns null if other replicas cannot reach
 /// this replica.

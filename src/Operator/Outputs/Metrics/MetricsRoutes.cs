@@ -52,9 +52,9 @@ internal sealed class MetricsRoutes(IEnumerable<string> extraMeters) : IDisposab
             var series = SeriesCapacity.CollectSeries(_meters);
             if (!_current!.Capacity.TryReserve(series))
             {
-                var before = _current;
+                var fullExporter = _current;
                 _current = CreateExporter(web, new(series));
-                DisposeUnused(before);
+                DisposeUnused(fullExporter);
             }
 
             _current.Scrapes++;
@@ -84,7 +84,11 @@ internal sealed class MetricsRoutes(IEnumerable<string> extraMeters) : IDisposab
         var provider = Sdk.CreateMeterProviderBuilder()
             .AddMeter(_meters)
             .AddView(instrument => ConfigureStream(instrument, capacity))
-            .AddPrometheusExporter(exporter => (exporter.ScopeInfoEnabled, exporter.TargetInfoEnabled) = (false, false))
+            .AddPrometheusExporter(exporter =>
+            {
+                exporter.ScopeInfoEnabled = false;
+                exporter.TargetInfoEnabled = false;
+            })
             .Build();
         var handler = web.New().UseOpenTelemetryPrometheusScrapingEndpoint(provider, _ => true, null, null, null).Build();
         return new(capacity, provider, handler);

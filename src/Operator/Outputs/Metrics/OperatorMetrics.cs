@@ -37,9 +37,10 @@ internal sealed class OperatorMetrics : IDisposable
     {
         _state = state;
         _time = time;
-        (string, string)[] id = operatorId == "default" ? [] : [("operator_id", operatorId)];
-        (string, string)[] shardTags = shard.Count == 1 ? id : [.. id, ("shard", shard.Index.ToString(CultureInfo.InvariantCulture))];
-        _meter.CreateObservableGauge("gitops_operator.shards", () => Measure(shard.Count, id), null, "Number of operator shards");
+        (string, string)[] idTags = operatorId == "default" ? [] : [("operator_id", operatorId)];
+        (string, string)[] shardTags =
+            shard.Count == 1 ? idTags : [.. idTags, ("shard", shard.Index.ToString(CultureInfo.InvariantCulture))];
+        _meter.CreateObservableGauge("gitops_operator.shards", () => Measure(shard.Count, idTags), null, "Number of operator shards");
         _meter.CreateObservableGauge(
             "gitops_operator.leader",
             () => Measure(state.Leadership.IsLeader ? 1 : 0, shardTags),
@@ -229,8 +230,8 @@ internal sealed class OperatorMetrics : IDisposable
     {
         var since = _time.GetUtcNow() - EventRetention;
         return from cluster in Clusters
-            from entry in cluster.History.Where(entry => entry.Time > since).GroupBy(entry => entry.Reason)
-            select Measure(entry.Max(item => item.Time).ToUnixTimeMilliseconds() / 1000.0, cluster, ("reason", entry.Key));
+            from events in cluster.History.Where(entry => entry.Time > since).GroupBy(entry => entry.Reason)
+            select Measure(events.Max(entry => entry.Time).ToUnixTimeMilliseconds() / 1000.0, cluster, ("reason", events.Key));
     }
 
     private IEnumerable<Measurement<int>> CountMembers() =>

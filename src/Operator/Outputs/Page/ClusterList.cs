@@ -77,15 +77,14 @@ public sealed record OverviewFilter(string Text, ClusterPhase? Phase)
             Enum.TryParse<ClusterPhase>(phase, ignoreCase: true, out var parsed) && Enum.IsDefined(parsed) ? parsed : null
         );
 
-    public bool Matches(ReportedCluster cluster) =>
-        (Phase is null || cluster.Report.Phase == Phase)
-        && Array.TrueForAll(
-            Text.Split(' ', StringSplitOptions.RemoveEmptyEntries),
-            word =>
-                GetSearchTexts(cluster.Report)
-                    .Append(cluster.Repository)
-                    .Any(text => text.Contains(word, StringComparison.OrdinalIgnoreCase))
-        );
+    public bool Matches(ReportedCluster cluster)
+    {
+        var matchesPhase = Phase is null || cluster.Report.Phase == Phase;
+        return matchesPhase && Array.TrueForAll(Text.Split(' ', StringSplitOptions.RemoveEmptyEntries), ContainsWord);
+
+        bool ContainsWord(string word) =>
+            GetSearchTexts(cluster.Report).Append(cluster.Repository).Any(text => text.Contains(word, StringComparison.OrdinalIgnoreCase));
+    }
 
     private static IEnumerable<string> GetSearchTexts(ClusterReport report) =>
         [$"{report.Cluster}", $"{report.Phase}", report.PhaseText, report.Summary, report.Desired, report.Activity, report.Path ?? ""];

@@ -183,11 +183,9 @@ internal sealed class PageRoutes(
             state.StopReason,
             time.GetUtcNow()
         );
-        return Results.Text(
-            await renderer.Dispatcher.InvokeAsync(async () =>
-                (await renderer.RenderComponentAsync<TPage>(ParameterView.FromDictionary(parameters))).ToHtmlString()
-            ),
-            Html
+        var html = await renderer.Dispatcher.InvokeAsync(async () =>
+            (await renderer.RenderComponentAsync<TPage>(ParameterView.FromDictionary(parameters))).ToHtmlString()
         );
+        return Results.Text(html, Html);
     }
 }

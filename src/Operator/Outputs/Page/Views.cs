@@ -3,13 +3,11 @@ using GitOpsOperator.Sync.Forges;
 namespace GitOpsOperator.Operator.Outputs.Page;
 
 /// <summary>The operator details that appear on every page.</summary>
-/// <param name="IsActive">Whether this replica is the active replica.</param>
 /// <param name="Leader">The name of the active replica, or null if no leader is elected or known.</param>
 /// <param name="Stopped">The reason why a user stopped the operator, or null if it is not stopped.</param>
 /// <param name="Now">The operator's current time, which is used to calculate ages.</param>
 public sealed record OperatorView(string Id, string Version, bool IsActive, string? Leader, string? Stopped, DateTimeOffset Now);
 
-/// <summary>A repository as shown in the web UI.</summary>
 /// <param name="Error">The current sync error, or null if the repository is in sync.</param>
 /// <param name="StatusError">The error that prevents writing the status branch, or null if writes succeed.</param>
 /// <param name="Age">The time since the last successful poll, or null if no poll has succeeded yet.</param>

@@ -211,86 +211,77 @@ internal sealed class ClusterReportDto
     }
 
     /// <summary>Converts the serialized fields back to a report. Returns null if the cluster name or phase is missing or invalid.</summary>
-    public ClusterReport? ToReport() =>
-        ClusterKey.TryParse(Cluster, out var cluster) && Enum.TryParse<ClusterPhase>(Phase, out var phase)
-            ? new()
-            {
-                Cluster = cluster,
-                Uid = Uid,
-                NextMember = NextMember,
-                Phase = phase,
-                Since = DriftTime.Parse(Since),
-                Summary = Summary ?? "",
-                Revision = Revision,
-                Path = Path,
-                Desired = Desired ?? "",
-                Conditions =
-                [
-                    .. (Conditions ?? []).Select(condition => new Condition(
-                        condition.Type ?? "",
-                        bool.TryParse(condition.Status, out var status) ? status : null,
-                        condition.Reason ?? "",
-                        condition.Message ?? ""
-                    )
-                    {
-                        Since = DriftTime.Parse(condition.Since),
-                    }),
-                ],
-                Members =
-                [
-                    .. (Members ?? []).Select(member => new MemberReport(
-                        member.Name ?? "",
-                        member.Role ?? "",
-                        member.Version ?? "",
-                        member.Healthy,
-                        member.Detail ?? ""
-                    )
-                    {
-                        Since = DriftTime.Parse(member.Since),
-                        FirstSeen = DriftTime.Parse(member.FirstSeen),
-                        Figures =
-                        [
-                            .. (member.Figures ?? []).Select(figure => new Figure(
-                                figure.Name ?? "",
-                                figure.Value,
-                                figure.Limit,
-                                figure.Text ?? ""
-                            )),
-                        ],
-                    }),
-                ],
-                Backup = Backup is { } backup ? new(DriftTime.Parse(backup.Kept), DriftTime.Parse(backup.Due)) : null,
-                Drifts = [.. (Drifts ?? []).Where(drift => drift.IsOpen || drift.IsNotChecked).Select(ReadDrift)],
-                CurrentStep = CurrentStep,
-                StepSince = DriftTime.Parse(CurrentStepSince),
-                Remaining = [.. Remaining ?? []],
-                Progress = Progress is { } progress ? new(progress.Done, progress.Total) : null,
-                Blocker = Blocked is { } blocker
-                    ? new(new BlockerRule(blocker.Rule ?? ""), blocker.Reason ?? "", blocker.Remediation ?? "")
-                    {
-                        Approval = blocker.Approval,
-                    }
+    public ClusterReport? ToReport()
+    {
+        if (!ClusterKey.TryParse(Cluster, out var cluster) || !Enum.TryParse<ClusterPhase>(Phase, out var phase))
+        {
+            return null;
+        }
+
+        return new()
+        {
+            Cluster = cluster,
+            Uid = Uid,
+            NextMember = NextMember,
+            Phase = phase,
+            Since = DriftTime.Parse(Since),
+            Summary = Summary ?? "",
+            Revision = Revision,
+            Path = Path,
+            Desired = Desired ?? "",
+            Conditions = [.. (Conditions ?? []).Select(ReadCondition)],
+            Members = [.. (Members ?? []).Select(ReadMember)],
+            Backup = Backup is { } backup ? new(DriftTime.Parse(backup.Kept), DriftTime.Parse(backup.Due)) : null,
+            Drifts = [.. (Drifts ?? []).Where(drift => drift.IsOpen || drift.IsNotChecked).Select(ReadDrift)],
+            CurrentStep = CurrentStep,
+            StepSince = DriftTime.Parse(CurrentStepSince),
+            Remaining = [.. Remaining ?? []],
+            Progress = Progress is { } progress ? new(progress.Done, progress.Total) : null,
+            Blocker = Blocked is { } blocker
+                ? new(new BlockerRule(blocker.Rule ?? ""), blocker.Reason ?? "", blocker.Remediation ?? "") { Approval = blocker.Approval }
+                : null,
+            BlockedSince = DriftTime.Parse(Blocked?.Since),
+            Findings = [.. Findings ?? []],
+            Skipped = [.. (LeftOut ?? []).Select(message => new SkippedResource(message))],
+            LastIncident =
+                LastIncident is { Member: { } member, Because: { } reason } incident && DriftTime.Parse(incident.Lost) is { } lostAt
+                    ? new(member, lostAt, reason, DriftTime.Parse(incident.Ended), incident.Outcome)
                     : null,
-                BlockedSince = DriftTime.Parse(Blocked?.Since),
-                Findings = [.. Findings ?? []],
-                Skipped = [.. (LeftOut ?? []).Select(message => new SkippedResource(message))],
-                LastIncident =
-                    LastIncident is { Member: { } member, Because: { } reason } incident && DriftTime.Parse(incident.Lost) is { } lostAt
-                        ? new(member, lostAt, reason, DriftTime.Parse(incident.Ended), incident.Outcome)
-                        : null,
-                History =
-                [
-                    .. (History ?? [])
-                        .Where(entry => DriftTime.Parse(entry.Time) is not null)
-                        .Select(entry => new HistoryEntry(
-                            DriftTime.Parse(entry.Time)!.Value,
-                            entry.Type == "Warning",
-                            entry.Reason ?? "",
-                            entry.Message ?? ""
-                        )),
-                ],
-            }
-            : null;
+            History =
+            [
+                .. (History ?? [])
+                    .Where(entry => DriftTime.Parse(entry.Time) is not null)
+                    .Select(entry => new HistoryEntry(
+                        DriftTime.Parse(entry.Time)!.Value,
+                        entry.Type == "Warning",
+                        entry.Reason ?? "",
+                        entry.Message ?? ""
+                    )),
+            ],
+        };
+    }
+
+    private static Condition ReadCondition(ConditionDto condition) =>
+        new(
+            condition.Type ?? "",
+            bool.TryParse(condition.Status, out var status) ? status : null,
+            condition.Reason ?? "",
+            condition.Message ?? ""
+        )
+        {
+            Since = DriftTime.Parse(condition.Since),
+        };
+
+    private static MemberReport ReadMember(MemberReportDto member) =>
+        new(member.Name ?? "", member.Role ?? "", member.Version ?? "", member.Healthy, member.Detail ?? "")
+        {
+            Since = DriftTime.Parse(member.Since),
+            FirstSeen = DriftTime.Parse(member.FirstSeen),
+            Figures =
+            [
+                .. (member.Figures ?? []).Select(figure => new Figure(figure.Name ?? "", figure.Value, figure.Limit, figure.Text ?? "")),
+            ],
+        };
 
     /// <summary>Restores the values of a drift entry. The serialized form omits the drift's class and has its actor only as text.</summary>
     private static DriftEntry ReadDrift(DriftEntryDto drift)

@@ -137,7 +137,6 @@ internal sealed class RepositoryStatusDto
     }
 }
 
-/// <summary>The status of a commit that is being rolled out in waves.</summary>
 internal sealed class RolloutReportDto
 {
     public string? Revision { get; set; }

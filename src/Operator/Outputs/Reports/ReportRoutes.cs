@@ -59,29 +59,32 @@ internal sealed class ReportRoutes(string operatorId, string version, string con
             [
                 .. state
                     .Repositories.All.Where(repository => viewer.CanView(repository.Name))
-                    .Select(repository => new RepositoryStatusDto
-                    {
-                        Name = repository.Name,
-                        Url = repository.Url,
-                        Revision = repository.Report.Revision,
-                        HasRevision = revision is null
-                            ? null
-                            : repository.Commits.Any(commit => commit.StartsWith(revision, StringComparison.OrdinalIgnoreCase)),
-                        Polled = repository.LastPolled is { } polledAt ? DriftTime.ToText(now - time.GetElapsedTime(polledAt)) : null,
-                        Error = repository.Report.Error,
-                        ErrorKind = repository.Report.ErrorKind?.ToString(),
-                        ReadPlain = repository.Report.IsReadPlain ? true : null,
-                        ReadAsKustomizeV1 = repository.Report.IsReadAsKustomizeV1,
-                        StatusError = state.StatusWriteErrors.GetValueOrDefault(repository.Name),
-                        Rollout = RolloutReportDto.FromReport(repository.Report.Rollout),
-                        Findings = [.. repository.Report.ListedFindings.Select(finding => finding.ToString())],
-                        FindingDetails = [.. repository.Report.ListedFindings.Select(RepositoryFindingDto.FromFinding)],
-                    }),
+                    .Select(repository => ToRepositoryDto(repository, revision, now)),
             ],
             // Read the clusters after the repositories. A revision is published only after its clusters have been marked as pending.
             Clusters = [.. ReportedCluster.ListAll(state).Where(cluster => viewer.CanView(cluster.Repository)).Select(ToDto)],
         };
     }
+
+    private RepositoryStatusDto ToRepositoryDto(RepositorySnapshot repository, string? revision, DateTimeOffset now) =>
+        new()
+        {
+            Name = repository.Name,
+            Url = repository.Url,
+            Revision = repository.Report.Revision,
+            HasRevision = revision is null
+                ? null
+                : repository.Commits.Any(commit => commit.StartsWith(revision, StringComparison.OrdinalIgnoreCase)),
+            Polled = repository.LastPolled is { } polledAt ? DriftTime.ToText(now - time.GetElapsedTime(polledAt)) : null,
+            Error = repository.Report.Error,
+            ErrorKind = repository.Report.ErrorKind?.ToString(),
+            ReadPlain = repository.Report.IsReadPlain ? true : null,
+            ReadAsKustomizeV1 = repository.Report.IsReadAsKustomizeV1,
+            StatusError = state.StatusWriteErrors.GetValueOrDefault(repository.Name),
+            Rollout = RolloutReportDto.FromReport(repository.Report.Rollout),
+            Findings = [.. repository.Report.ListedFindings.Select(finding => finding.ToString())],
+            FindingDetails = [.. repository.Report.ListedFindings.Select(RepositoryFindingDto.FromFinding)],
+        };
 
     private static ClusterReportDto ToDto(ReportedCluster cluster)
     {

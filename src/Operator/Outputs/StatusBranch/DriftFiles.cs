@@ -19,28 +19,26 @@ internal static class DriftFiles
         Encoder = System.Text.Encodings.Web.JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
     };
 
-    /// <summary>Returns a cluster's drift files by path. The result is empty if the cluster has no drift entries.</summary>
-    /// <param name="file">The base path that <see cref="StatusFiles.GetBasePath"/> returns.</param>
-    public static ImmutableSortedDictionary<string, string> Render(ClusterReport report, string file)
+    public static ImmutableSortedDictionary<string, string> Render(ClusterReport report, string basePath)
     {
         var noFiles = ImmutableSortedDictionary<string, string>.Empty.WithComparers(StringComparer.Ordinal);
         return report.Drifts.IsEmpty
             ? noFiles
             : noFiles
-                .Add(GetPath(file, "yaml"), StatusFiles.Yaml.Serialize(ToSerializable(report.Cluster, report.Drifts)))
-                .Add(GetPath(file, "md"), RenderMarkdown(report.Cluster, report.Drifts));
+                .Add(GetPath(basePath, "yaml"), StatusFiles.Yaml.Serialize(ToSerializable(report.Cluster, report.Drifts)))
+                .Add(GetPath(basePath, "md"), RenderMarkdown(report.Cluster, report.Drifts));
     }
 
     /// <summary>Returns a cluster's row in the drift summary, or null if the cluster has no drift entries.</summary>
-    public static string? RenderRow(ClusterReport report, string file) =>
+    public static string? RenderRow(ClusterReport report, string basePath) =>
         report.Drifts.IsEmpty
             ? null
-            : $"| [{MarkdownText.Escape(report.Cluster.ToString())}]({file}.md) "
+            : $"| [{MarkdownText.Escape(report.Cluster.ToString())}]({basePath}.md) "
                 + $"| {report.Drifts.Count(entry => entry.IsOpen)} | {report.Drifts.Count(entry => entry.ResolvedAt is not null)} "
                 + $"| {report.Drifts.Count(entry => entry.Fact is { IsDrift: false, IsNotChecked: false })} "
                 + $"| {report.Drifts.Count(entry => entry.Fact.IsNotChecked)} |\n";
 
-    public static string GetPath(string file, string extension) => $"drift/{file}.{extension}";
+    public static string GetPath(string basePath, string extension) => $"drift/{basePath}.{extension}";
 
     /// <summary>
     /// Returns a suffix for the subject of a status commit. The suffix describes the cluster's drift. Differences that result from a change
@@ -139,7 +137,6 @@ internal static class DriftFiles
                 .ToList(),
         };
 
-    /// <param name="rows">The table rows of the clusters that have drift entries.</param>
     public static string RenderSummary(IReadOnlyCollection<string> rows)
     {
         var text = new StringBuilder(

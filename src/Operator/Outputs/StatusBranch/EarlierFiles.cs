@@ -19,7 +19,6 @@ internal sealed class EarlierFiles(IReadOnlyDictionary<string, string> files)
     public string? Summary => files.GetValueOrDefault(StatusFiles.SummaryPath);
 
     /// <summary>Returns a sorted list of the clusters whose files from before the restart must be kept.</summary>
-    /// <param name="isUnobserved">Returns true for a cluster that this process has not observed yet.</param>
     public ImmutableArray<ClusterKey> ListUnobserved(Func<ClusterKey, bool> isUnobserved) => [.. _basePaths.Keys.Where(isUnobserved)];
 
     public RenderedCluster GetCluster(ClusterKey cluster)

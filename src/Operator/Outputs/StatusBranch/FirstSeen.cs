@@ -33,10 +33,6 @@ internal sealed class FirstSeen
         return firstSeen;
     }
 
-    /// <summary>
-    /// Returns a copy of the report in which each drift entry has its earliest known <c>FirstSeen</c> time. Discards the stored times of
-    /// entries that no longer exist.
-    /// </summary>
     public ClusterReport RestoreTimes(ClusterReport report)
     {
         RemoveStaleTimes(report);
@@ -63,12 +59,14 @@ internal sealed class FirstSeen
             {
                 _repairedDrifts.Add(key);
             }
-            else if (!openKeys.Contains(key) || _repairedDrifts.Remove(key))
+            else if (!openKeys.Contains(key) || TryReopenDrift(key))
             {
                 _times.Remove(key);
             }
         }
     }
+
+    private bool TryReopenDrift(Difference key) => _repairedDrifts.Remove(key);
 
     private DriftEntry WithEarliestTime(ClusterReport report, DriftEntry entry) =>
         _times.TryGetValue(Difference.FromDrift(report, entry), out var before) && before < entry.FirstSeen

@@ -28,12 +28,11 @@ internal static class RecordedStatusReader
             .Where(entry => entry.Cluster is not null)
             .DistinctBy(entry => entry.Cluster)
             .ToDictionary(entry => entry.Cluster!, entry => entry.Content, StringComparer.Ordinal);
-        return new(
-            contents
-                .Select(entry => (entry.Key, Status: ParseStatus(entry.Value)))
-                .Where(entry => entry.Status is not null)
-                .ToImmutableDictionary(entry => entry.Key, entry => entry.Status!, StringComparer.Ordinal)
-        )
+        var statuses = contents
+            .Select(entry => (entry.Key, Status: ParseStatus(entry.Value)))
+            .Where(entry => entry.Status is not null)
+            .ToImmutableDictionary(entry => entry.Key, entry => entry.Status!, StringComparer.Ordinal);
+        return new(statuses)
         {
             FindReport = cluster => contents.TryGetValue(cluster.ToString(), out var content) ? StatusFiles.ParseReport(content) : null,
         };
@@ -61,7 +60,8 @@ internal static class RecordedStatusReader
         {
             if (line.StartsWith(key, StringComparison.Ordinal))
             {
-                return line[key.Length..].Trim().Trim('"').Trim('\'') is { Length: > 0 and <= 300 } value ? value.ToString() : null;
+                var value = line[key.Length..].Trim().Trim('"').Trim('\'');
+                return value.Length is > 0 and <= 300 ? value.ToString() : null;
             }
         }
 

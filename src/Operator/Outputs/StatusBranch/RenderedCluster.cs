@@ -15,12 +15,15 @@ internal sealed record RenderedCluster(
     string? DriftRow
 )
 {
-    public static RenderedCluster Render(ClusterReport report, string file) =>
+    public static RenderedCluster Render(ClusterReport report, string basePath) =>
         new(
             report,
-            file,
-            StatusFiles.Render(report, file).AddRange(SelectedResourceFiles.Render(report, file)).AddRange(DriftFiles.Render(report, file)),
-            StatusFiles.RenderRow(report, file),
-            DriftFiles.RenderRow(report, file)
+            basePath,
+            StatusFiles
+                .Render(report, basePath)
+                .AddRange(SelectedResourceFiles.Render(report, basePath))
+                .AddRange(DriftFiles.Render(report, basePath)),
+            StatusFiles.RenderRow(report, basePath),
+            DriftFiles.RenderRow(report, basePath)
         );
 }

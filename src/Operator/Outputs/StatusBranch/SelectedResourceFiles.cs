@@ -4,10 +4,6 @@ using static GitOpsOperator.Reconcile.Plans.MarkdownText;
 
 namespace GitOpsOperator.Operator.Outputs.StatusBranch;
 
-/// <summary>
-/// Renders the status file that lists a cluster's selected resources, such as ServiceMonitors. The file shows whether the cluster has
-/// loaded each resource.
-/// </summary>
 internal static class SelectedResourceFiles
 {
     /// <summary>
@@ -16,14 +12,12 @@ internal static class SelectedResourceFiles
     /// </summary>
     private const int MaxRows = 1000;
 
-    public static string GetPath(string file) => $"status/{file}-parts.md";
+    public static string GetPath(string basePath) => $"status/{basePath}-parts.md";
 
-    /// <summary>Returns the file for a cluster's selected resources. The result is empty if the cluster selects no resources.</summary>
-    /// <param name="file">The base path that <see cref="StatusFiles.GetBasePath"/> returns.</param>
-    public static ImmutableSortedDictionary<string, string> Render(ClusterReport report, string file)
+    public static ImmutableSortedDictionary<string, string> Render(ClusterReport report, string basePath)
     {
         var noFiles = ImmutableSortedDictionary<string, string>.Empty.WithComparers(StringComparer.Ordinal);
-        return report.SelectedResources.IsEmpty ? noFiles : noFiles.Add(GetPath(file), RenderMarkdown(report));
+        return report.SelectedResources.IsEmpty ? noFiles : noFiles.Add(GetPath(basePath), RenderMarkdown(report));
     }
 
     /// <summary>
@@ -35,12 +29,10 @@ internal static class SelectedResourceFiles
         var text = new StringBuilder($"# Resources selected by {Escape(report.Cluster.ToString())}\n\n")
             .Append($"Active and up to date with Git: {activeCount} of {report.SelectedResources.Length}.\n\n")
             .Append("| resource | state | manifest |\n|---|---|---|\n");
-        foreach (
-            var resource in report
-                .SelectedResources.OrderBy(resource => resource.IsActive)
-                .ThenBy(resource => resource.Name, StringComparer.Ordinal)
-                .Take(MaxRows)
-        )
+        var inactiveFirst = report
+            .SelectedResources.OrderBy(resource => resource.IsActive)
+            .ThenBy(resource => resource.Name, StringComparer.Ordinal);
+        foreach (var resource in inactiveFirst.Take(MaxRows))
         {
             text.Append($"| {Escape(resource.Name)} | {Escape(resource.State)} | {Escape(resource.Location)} |\n");
         }

@@ -110,7 +110,7 @@ internal sealed partial class StatusBranchWriter
     {
         var repository = _state.Repositories[_repository];
         var hasNoStatus = repository is { Applied: null, Report.Error: null };
-        if (!_state.Leadership.IsLeader || hasNoStatus || await LoadFirstSeenAsync(cancellationToken) is not { } firstSeen)
+        if (!_state.Leadership.IsLeader || hasNoStatus || await LoadEarlierFilesAsync(cancellationToken) is not { } firstSeen)
         {
             return;
         }
@@ -132,16 +132,7 @@ internal sealed partial class StatusBranchWriter
 
         _tree.Update(_debouncer.TakeBatch().Clusters, firstSeen);
         var files = _tree.GetFiles(repository.Report);
-        List<ClusterReport> changedReports = ReferenceEquals(files, _writtenFiles)
-            ? []
-            :
-            [
-                .. _tree
-                    .Clusters.Where(cluster =>
-                        cluster.Files.Keys.Append(DriftFiles.GetPath(cluster.File, "yaml")).Any(path => HasChanged(files, path))
-                    )
-                    .Select(cluster => cluster.Report),
-            ];
+        var changedReports = ReferenceEquals(files, _writtenFiles) ? [] : ListChangedReports(files);
         var commit = new StatusCommit
         {
             Files = files,
@@ -186,9 +177,6 @@ internal sealed partial class StatusBranchWriter
         await TryPushAsync(commit, cancellationToken);
     }
 
-    /// <summary>
-    /// Pushes a commit that is marked with this Kubernetes cluster's identity. On failure, reports the error and returns false.
-    /// </summary>
     private async Task<bool> TryPushAsync(StatusCommit commit, CancellationToken cancellationToken)
     {
         string? writerId;
@@ -223,7 +211,7 @@ internal sealed partial class StatusBranchWriter
     /// The time when each drift entry was first seen. Null if the branch cannot be read, in which case the caller must not write the
     /// branch.
     /// </returns>
-    private async Task<FirstSeen?> LoadFirstSeenAsync(CancellationToken cancellationToken)
+    private async Task<FirstSeen?> LoadEarlierFilesAsync(CancellationToken cancellationToken)
     {
         if (_firstSeen is not null)
         {
@@ -234,17 +222,18 @@ internal sealed partial class StatusBranchWriter
         {
             await WithinBudget(async chargeBytes =>
             {
-                var drift = await _branch.ReadAsync("drift", chargeBytes, cancellationToken);
-                var status = await _branch.ReadAsync("status", chargeBytes, cancellationToken);
-                _tree.SetEarlierFiles(new(drift.Concat(status).ToDictionary(StringComparer.Ordinal)));
-                _firstSeen = FirstSeen.FromFiles(drift);
+                var driftFiles = await _branch.ReadAsync("drift", chargeBytes, cancellationToken);
+                var statusFiles = await _branch.ReadAsync("status", chargeBytes, cancellationToken);
+                _tree.SetEarlierFiles(new(driftFiles.Concat(statusFiles).ToDictionary(StringComparer.Ordinal)));
+                _firstSeen = FirstSeen.FromFiles(driftFiles);
             });
             return _firstSeen;
         }
         catch (UnreadableTipException)
         {
             // The newest commit of the status branch is unreadable. The next write replaces that commit and logs a warning.
-            return _firstSeen = FirstSeen.FromFiles([]);
+            _firstSeen = FirstSeen.FromFiles([]);
+            return _firstSeen;
         }
         catch (IOException error)
         {
@@ -257,7 +246,8 @@ internal sealed partial class StatusBranchWriter
     {
         if (error != _error)
         {
-            _state.StatusWriteErrors[_repository] = _error = error;
+            _error = error;
+            _state.StatusWriteErrors[_repository] = error;
             LogNotWritten(_repository, error);
         }
     }
@@ -267,6 +257,14 @@ internal sealed partial class StatusBranchWriter
         _error = null;
         _state.StatusWriteErrors.TryRemove(_repository, out _);
     }
+
+    private List<ClusterReport> ListChangedReports(ImmutableSortedDictionary<string, string> files) =>
+        [
+            .. from cluster in _tree.Clusters
+            let paths = cluster.Files.Keys.Append(DriftFiles.GetPath(cluster.File, "yaml"))
+            where paths.Any(path => HasChanged(files, path))
+            select cluster.Report,
+        ];
 
     private bool HasChanged(ImmutableSortedDictionary<string, string> files, string path) =>
         _writtenFiles.GetValueOrDefault(path) != files.GetValueOrDefault(path);

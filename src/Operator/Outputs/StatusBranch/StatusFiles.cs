@@ -43,12 +43,10 @@ public static class StatusFiles
         .IgnoreUnmatchedProperties()
         .Build();
 
-    /// <summary>Renders a cluster's status file.</summary>
-    /// <param name="file">The base path that <see cref="GetBasePath"/> returns.</param>
-    public static ImmutableSortedDictionary<string, string> Render(ClusterReport report, string file) =>
+    public static ImmutableSortedDictionary<string, string> Render(ClusterReport report, string basePath) =>
         ImmutableSortedDictionary<string, string>
             .Empty.WithComparers(StringComparer.Ordinal)
-            .Add($"status/{file}.yaml", Yaml.Serialize(ClusterReportDto.FromReport(report)));
+            .Add($"status/{basePath}.yaml", Yaml.Serialize(ClusterReportDto.FromReport(report)));
 
     /// <summary>
     /// Parses a file that <see cref="Render"/> wrote. Returns null if the file is unreadable, for example because a user edited it or
@@ -66,8 +64,8 @@ public static class StatusFiles
         }
     }
 
-    public static string RenderRow(ClusterReport report, string file) =>
-        $"| [{report.Cluster}]({file}.yaml) | {report.PhaseText} | {DriftTime.ToText(report.PhaseTextSince)} "
+    public static string RenderRow(ClusterReport report, string basePath) =>
+        $"| [{report.Cluster}]({basePath}.yaml) | {report.PhaseText} | {DriftTime.ToText(report.PhaseTextSince)} "
         + $"| {Escape(report.Summary)} | {Escape(report.Desired)} | {Escape(report.ActivityInTable)} |\n";
 
     /// <summary>
@@ -99,23 +97,21 @@ public static class StatusFiles
         return cluster.Name.Split('-', 2) is [var domain, var name] ? new(domain, cluster.Namespace, name) : null;
     }
 
-    /// <summary>
-    /// Returns the subject for a commit on the status branch. If one cluster changed, the subject contains the cluster's name and summary
-    /// and describes the change. Otherwise, the subject contains the number of changed clusters.
-    /// </summary>
     /// <param name="findPrevious">Returns the last written report of a cluster, or null if no report was written.</param>
     public static string FormatSubject(IReadOnlyCollection<ClusterReport> reports, Func<ClusterKey, ClusterReport?> findPrevious) =>
         reports.Count switch
         {
             0 => "status: repository",
-            1 when reports.First() is var first => $"status({first.Cluster}): {first.Summary}{DriftFiles.FormatSubjectSuffix(first)}"
-                + (ReportChange.Describe(findPrevious(first.Cluster), first) is { } change ? $"; {change}" : ""),
+            1 => FormatClusterSubject(reports.First(), findPrevious),
             _ => $"status: {reports.Count} clusters, {reports.Count(report => report.Phase == ClusterPhase.Converged)} converged",
         };
 
-    /// <summary>
-    /// Renders <c>status/README.md</c>, which contains a row for each cluster and the repository's sync error and validation messages.
-    /// </summary>
+    private static string FormatClusterSubject(ClusterReport report, Func<ClusterKey, ClusterReport?> findPrevious)
+    {
+        var subject = $"status({report.Cluster}): {report.Summary}{DriftFiles.FormatSubjectSuffix(report)}";
+        return ReportChange.Describe(findPrevious(report.Cluster), report) is { } change ? $"{subject}; {change}" : subject;
+    }
+
     /// <param name="skipErrors">The skipped resources, such as invalid monitors, each with its cluster and validation error.</param>
     public static string RenderSummary(
         IReadOnlyCollection<string> rows,

@@ -53,15 +53,14 @@ internal sealed class StatusTree(string repository, ClusterReportStore reports, 
     public ImmutableSortedDictionary<string, string> GetFiles(RepositoryReport report)
     {
         var unobservedKeys = _earlierFiles.ListUnobserved(IsUnobserved);
-        if (_files is not var (cachedReport, cachedKeys, files) || cachedReport != report || !cachedKeys.SequenceEqual(unobservedKeys))
+        if (_files is var (cachedReport, cachedKeys, cachedFiles) && cachedReport == report && cachedKeys.SequenceEqual(unobservedKeys))
         {
-            files = RenderFiles(
-                [.. _clusters.Values.Concat(unobservedKeys.Select(_earlierFiles.GetCluster)).OrderBy(cluster => cluster.Report.Cluster)],
-                report
-            );
-            _files = (report, unobservedKeys, files);
+            return cachedFiles;
         }
 
+        var clusters = _clusters.Values.Concat(unobservedKeys.Select(_earlierFiles.GetCluster));
+        var files = RenderFiles([.. clusters.OrderBy(cluster => cluster.Report.Cluster)], report);
+        _files = (report, unobservedKeys, files);
         return files;
     }
 

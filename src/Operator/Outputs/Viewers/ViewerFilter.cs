@@ -48,12 +48,13 @@ internal sealed partial class ViewerFilter(ImmutableArray<Viewer> viewers, ILogg
         }
 
         var bytes = new byte[parameter.Length];
-        return
-            header.Scheme.Equals("Basic", StringComparison.OrdinalIgnoreCase)
-            && Convert.TryFromBase64String(parameter, bytes, out var length)
-            && Encoding.UTF8.GetString(bytes, 0, length).Split(':', 2) is [_, var password]
-            ? password
-            : null;
+        var isBasic = header.Scheme.Equals("Basic", StringComparison.OrdinalIgnoreCase);
+        if (!isBasic || !Convert.TryFromBase64String(parameter, bytes, out var length))
+        {
+            return null;
+        }
+
+        return Encoding.UTF8.GetString(bytes, 0, length).Split(':', 2) is [_, var password] ? password : null;
     }
 
     /// <summary>

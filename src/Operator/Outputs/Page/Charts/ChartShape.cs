@@ -31,7 +31,8 @@ internal static class ChartShape
             // A single sample is drawn as a zero-length line, which appears as a dot because of its round caps.
             var x = ComputeX(i, series.Values.Length);
             var y = ComputeY(value, min, max);
-            path.Append(CultureInfo.InvariantCulture, $"{(isDrawing ? "L" : $"M{x} {y}L")}{x} {y}");
+            var command = isDrawing ? "L" : $"M{x} {y}L";
+            path.Append(CultureInfo.InvariantCulture, $"{command}{x} {y}");
             isDrawing = true;
         }
 

@@ -19,10 +19,9 @@ internal sealed class FigureHistory
     public static readonly TimeSpan Interval = TimeSpan.FromMinutes(1);
 
     private readonly Lock _lock = new();
-    private readonly Dictionary<ClusterKey, OrderedDictionary<string, Ring>> _clusters = [];
+    private readonly Dictionary<ClusterKey, OrderedDictionary<string, SampleBuffer>> _clusters = [];
 
-    /// <summary>The number of sampling rounds so far.</summary>
-    private int _count;
+    private int _roundCount;
 
     /// <summary>Records the next sample of every cluster, and discards the history of clusters that no longer exist.</summary>
     public void RecordSamples(IReadOnlyCollection<ClusterReport> clusters)
@@ -36,35 +35,37 @@ internal sealed class FigureHistory
 
             foreach (var report in clusters)
             {
-                if (!_clusters.TryGetValue(report.Cluster, out var rings))
+                if (FindOrAdd(_clusters, report.Cluster, MaxClusters) is not { } buffersByFigure)
                 {
-                    if (_clusters.Count == MaxClusters)
-                    {
-                        continue;
-                    }
-
-                    _clusters[report.Cluster] = rings = [];
+                    continue;
                 }
 
                 foreach (var (name, value, limit, _) in ListMeasurements(report))
                 {
-                    if (!rings.TryGetValue(name, out var ring))
+                    if (FindOrAdd(buffersByFigure, name, MaxFigures) is { } buffer)
                     {
-                        if (rings.Count == MaxFigures)
-                        {
-                            continue;
-                        }
-
-                        rings[name] = ring = new();
+                        buffer.Set(_roundCount, (float)value);
+                        buffer.Limit = limit;
                     }
-
-                    ring.Set(_count, (float)value);
-                    ring.Limit = limit;
                 }
             }
 
-            _count++;
+            _roundCount++;
         }
+    }
+
+    /// <returns>Null if the key is new and the dictionary is full.</returns>
+    private static TValue? FindOrAdd<TKey, TValue>(IDictionary<TKey, TValue> entries, TKey key, int maxCount)
+        where TKey : notnull
+        where TValue : class, new()
+    {
+        if (!entries.TryGetValue(key, out var value) && entries.Count < maxCount)
+        {
+            value = new();
+            entries[key] = value;
+        }
+
+        return value;
     }
 
     /// <summary>Returns a cluster's series, or an empty array if the cluster has not been sampled yet.</summary>
@@ -74,14 +75,14 @@ internal sealed class FigureHistory
         var captions = ListMeasurements(report).ToLookup(figure => figure.Name, figure => figure.Text);
         lock (_lock)
         {
-            return _clusters.TryGetValue(report.Cluster, out var rings)
+            return _clusters.TryGetValue(report.Cluster, out var buffersByFigure)
                 ?
                 [
-                    .. rings.Select(ring => new FigureSeries(
-                        ring.Key,
-                        ring.Value.Read(_count),
-                        ring.Value.Limit,
-                        captions[ring.Key].FirstOrDefault("unknown")
+                    .. buffersByFigure.Select(buffer => new FigureSeries(
+                        buffer.Key,
+                        buffer.Value.Read(_roundCount),
+                        buffer.Value.Limit,
+                        captions[buffer.Key].FirstOrDefault("unknown")
                     )),
                 ]
                 : [];
@@ -106,12 +107,12 @@ internal sealed class FigureHistory
                 )
             );
 
-    private sealed class Ring
+    private sealed class SampleBuffer
     {
         private readonly float[] _values = new float[MaxPoints];
         private readonly int[] _points = new int[MaxPoints];
 
-        public Ring() => Array.Fill(_points, -1);
+        public SampleBuffer() => Array.Fill(_points, -1);
 
         public double? Limit { get; set; }
 
