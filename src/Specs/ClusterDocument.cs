@@ -97,12 +97,13 @@ public abstract record ClusterDocument(
     /// Returns true if a field is part of the desired state. Most of <c>metadata</c> is excluded. The exceptions are this operator's
     /// annotations that configure the cluster, such as the annotation that sets the rule source of a Prometheus.
     /// </summary>
-    public static bool IsDesiredField(string path) =>
-        !path.StartsWith("metadata", StringComparison.Ordinal)
-        || (
-            path.StartsWith(OwnAnnotationPrefix, StringComparison.Ordinal)
-            && !AuthorizingAnnotations.Any(annotation => path.EndsWith(annotation, StringComparison.Ordinal))
-        );
+    public static bool IsDesiredField(string path)
+    {
+        var isOwnAnnotation = path.StartsWith(OwnAnnotationPrefix, StringComparison.Ordinal);
+        return isOwnAnnotation
+            ? !AuthorizingAnnotations.Any(annotation => path.EndsWith(annotation, StringComparison.Ordinal))
+            : !path.StartsWith("metadata", StringComparison.Ordinal);
+    }
 
     private static readonly string[] SuspendFields = ["spec.suspend", "spec.paused"];
 

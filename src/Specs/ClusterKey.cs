@@ -14,23 +14,21 @@ public readonly record struct ClusterKey(string Domain, string Namespace, string
         {
             [{ Length: > 0 } domain, { Length: > 0 } name] => new(domain, @namespace ?? "default", name),
             [{ Length: > 0 } domain, { Length: > 0 } namespaceName, { Length: > 0 } name]
-                when (@namespace ?? namespaceName) == namespaceName => new(domain, namespaceName, name),
+                when @namespace is null || @namespace == namespaceName => new(domain, namespaceName, name),
             _ => default,
         };
         return key != default;
     }
 
-    public int CompareTo(ClusterKey other) =>
-        (
-            string.CompareOrdinal(Domain, other.Domain),
-            string.CompareOrdinal(Namespace, other.Namespace),
-            string.CompareOrdinal(Name, other.Name)
-        ) switch
+    public int CompareTo(ClusterKey other)
+    {
+        if (Domain != other.Domain)
         {
-            (0, 0, var byName) => byName,
-            (0, var byNamespace, _) => byNamespace,
-            (var byDomain, _, _) => byDomain,
-        };
+            return string.CompareOrdinal(Domain, other.Domain);
+        }
+
+        return Namespace != other.Namespace ? string.CompareOrdinal(Namespace, other.Namespace) : string.CompareOrdinal(Name, other.Name);
+    }
 
     public static bool operator <(ClusterKey left, ClusterKey right) => left.CompareTo(right) < 0;
 

@@ -69,13 +69,25 @@ public sealed record DocumentPolicy
     /// True if the manifest is on the repository's configured branch. Unmerged manifests are less trusted, because any user who can push a
     /// branch can open a pull request.
     /// </param>
-    public bool AllowsImport(string url, bool isMerged) =>
-        ImportFrom is not { } patterns
-            ? isMerged
-            : Uri.TryCreate(url, UriKind.Absolute, out var server)
-                && (Matches(patterns, server.IdnHost) || Matches(patterns, $"{server.IdnHost}:{server.Port}"));
+    public bool AllowsImport(string url, bool isMerged)
+    {
+        if (ImportFrom is not { } patterns)
+        {
+            return isMerged;
+        }
+
+        bool IsListed(Uri uri) => Matches(patterns, uri.IdnHost) || Matches(patterns, $"{uri.IdnHost}:{uri.Port}");
+        return Uri.TryCreate(url, UriKind.Absolute, out var server) && IsListed(server);
+    }
 
     internal IEnumerable<Finding> FindViolations(ClusterDocument document, string kind)
+    {
+        // If the manifest awaits its spec, the remaining checks run when the spec is read from Kubernetes.
+        var violations = FindScopeViolations(document, kind);
+        return document.AwaitsSpec ? violations : violations.Concat(FindSpecViolations(document));
+    }
+
+    private IEnumerable<Finding> FindScopeViolations(ClusterDocument document, string kind)
     {
         if (!Matches(Kinds, kind))
         {
@@ -109,13 +121,10 @@ public sealed record DocumentPolicy
                 option: "namespaces"
             );
         }
+    }
 
-        // The remaining checks run when the spec is read from Kubernetes.
-        if (document.AwaitsSpec)
-        {
-            yield break;
-        }
-
+    private IEnumerable<Finding> FindSpecViolations(ClusterDocument document)
+    {
         if (document.DeletesVolumes && !VolumeDeletion)
         {
             yield return CreateFinding(
@@ -129,26 +138,7 @@ public sealed record DocumentPolicy
 
         foreach (var privilege in document.Privileges.Where(request => !Matches(Privileges ?? [], request.Name)))
         {
-            yield return Privileges is null
-                ? new(
-                    FindingSeverity.Warning,
-                    document.Location,
-                    privilege.Field,
-                    $"{DisplayText.Quote(privilege.Value)} requests {PodPrivileges.Names[privilege.Name]}. "
-                        + $"The manifest is applied only if the operator's configuration allows this privilege ({Option}.privileges: "
-                        + $"{privilege.Name})",
-                    DocumentRules.PrivilegeNotAllowed.Id,
-                    document.Key
-                )
-                : CreateFinding(
-                    document,
-                    privilege.Field,
-                    $"{DisplayText.Quote(privilege.Value)} requests {PodPrivileges.Names[privilege.Name]}. "
-                        + "This repository is not allowed to use this privilege",
-                    DocumentRules.PrivilegeNotAllowed,
-                    "Remove the field",
-                    $"{Option}.privileges: {privilege.Name}"
-                );
+            yield return CreatePrivilegeFinding(document, privilege);
         }
 
         if (document.ServiceAccount is var (accountField, account) && !Matches(ServiceAccounts, account))
@@ -201,6 +191,21 @@ public sealed record DocumentPolicy
         {
             yield return warning;
         }
+    }
+
+    private Finding CreatePrivilegeFinding(ClusterDocument document, PodPrivilege privilege)
+    {
+        var request = $"{DisplayText.Quote(privilege.Value)} requests {PodPrivileges.Names[privilege.Name]}";
+        var option = $"{Option}.privileges: {privilege.Name}";
+        var rule = DocumentRules.PrivilegeNotAllowed;
+        if (Privileges is null)
+        {
+            var warning = $"{request}. The manifest is applied only if the operator's configuration allows this privilege ({option})";
+            return new(FindingSeverity.Warning, document.Location, privilege.Field, warning, rule.Id, document.Key);
+        }
+
+        var error = $"{request}. This repository is not allowed to use this privilege";
+        return CreateFinding(document, privilege.Field, error, rule, "Remove the field", option);
     }
 
     /// <summary>Returns one warning for each field that refers to a namespace that the policy does not allow.</summary>
@@ -283,7 +288,8 @@ public sealed record DocumentPolicy
     {
         var slash = image.IndexOf('/', StringComparison.Ordinal);
         var host = slash < 0 ? "" : image[..slash];
-        if (host.Any(letter => letter is '.' or ':' || char.IsAsciiLetterUpper(letter)) || host == "localhost")
+        var hasRegistry = host.Any(letter => letter is '.' or ':' || char.IsAsciiLetterUpper(letter)) || host == "localhost";
+        if (hasRegistry)
         {
             return image;
         }

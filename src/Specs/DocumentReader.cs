@@ -88,12 +88,9 @@ public sealed class DocumentReader
 
         var cache = _lastRead;
         Action<long>? trackMemory = meter is null ? null : meter.TrackMemory;
-        var contents = yamlFiles
-            .Select(file => (Key: (file.Path, file.BlobId), File: file))
-            .Select(file =>
-                KeyValuePair.Create(file.Key, cache.GetValueOrDefault(file.Key) ?? AddPolicyFindings(_files.Read(file.File, trackMemory)))
-            )
-            .ToArray();
+        FileContent ReadFile(SourceFile file) =>
+            cache.GetValueOrDefault((file.Path, file.BlobId)) ?? AddPolicyFindings(_files.Read(file, trackMemory));
+        var contents = yamlFiles.Select(file => KeyValuePair.Create((file.Path, file.BlobId), ReadFile(file))).ToArray();
 
         // If the last manifest in a file is invalid, the file may be truncated. Keep the resources that the file previously defined.
         string[] truncatedPaths = [.. contents.Where(content => EndsInInvalidManifest(content.Value)).Select(content => content.Key.Path)];
@@ -102,12 +99,9 @@ public sealed class DocumentReader
             findings => FindUnreadFiles(findings, refusedPaths, skippedPaths, truncatedPaths, yamlFiles),
             meter
         );
-        state = state with
-        {
-            Bytes = updatesCache
-                ? state.Bytes + contents.Sum(content => content.Value.Bytes)
-                : contents.Where(content => !cache.ContainsKey(content.Key)).Sum(content => content.Value.Bytes),
-        };
+        var countedFiles = contents.Where(content => updatesCache || !cache.ContainsKey(content.Key));
+        var fileBytes = countedFiles.Sum(content => content.Value.Bytes);
+        state = state with { Bytes = updatesCache ? state.Bytes + fileBytes : fileBytes };
         meter?.Finish(state);
         if (updatesCache)
         {
@@ -138,20 +132,14 @@ public sealed class DocumentReader
     }
 
     /// <summary>Adds policy violations to a file's findings. The result is cached until the file changes.</summary>
-    private FileContent AddPolicyFindings(FileContent content) =>
-        content with
-        {
-            Findings =
-            [
-                .. content.Findings,
-                .. content
-                    .Documents.Select(document => document.Manifest)
-                    .OfType<ClusterDocument>()
-                    .SelectMany(document =>
-                        _policy.FindViolations(document, GetKind(document).Name).Concat(DeliverySemantics.WarnOfSkipAnnotations(document))
-                    ),
-            ],
-        };
+    private FileContent AddPolicyFindings(FileContent content)
+    {
+        var manifests = content.Documents.Select(document => document.Manifest).OfType<ClusterDocument>();
+        var policyFindings = manifests.SelectMany(manifest =>
+            _policy.FindViolations(manifest, GetKind(manifest).Name).Concat(DeliverySemantics.WarnOfSkipAnnotations(manifest))
+        );
+        return content with { Findings = [.. content.Findings, .. policyFindings] };
+    }
 
     private DesiredState CombineFiles(FileContent[] contents, Func<IEnumerable<Finding>, UnreadFiles> findUnread, IReadingMeter? meter)
     {
@@ -194,9 +182,10 @@ public sealed class DocumentReader
                 Policy = _policy,
                 Origin = document.Origin,
             };
-            if (meter is not null && assembled.ResourceFiles.Count() is > 0 and var candidates)
+            var fileCount = meter is null ? 0 : assembled.ResourceFiles.Count();
+            if (fileCount > 0)
             {
-                TrackMemory((candidates * (long)IntPtr.Size) + MemoryEstimate.MeasurePaths(assembled.Fields.Keys));
+                TrackMemory((fileCount * (long)IntPtr.Size) + MemoryEstimate.MeasurePaths(assembled.Fields.Keys));
             }
 
             return assembled;

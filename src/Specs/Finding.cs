@@ -32,9 +32,10 @@ public sealed record Finding(
     /// <summary>The warnings that this warning summarizes. Empty for a single finding.</summary>
     public IReadOnlyList<Finding> Members { get; init; } = [];
 
-    public override string ToString() =>
-        LogLine.Sanitize(
-            $"{Location}: {(Severity == FindingSeverity.Error ? "error" : "warning")}: "
-                + $"{(Field.Length == 0 ? "" : Field + ": ")}{Message} [{Rule}]"
-        );
+    public override string ToString()
+    {
+        var severity = Severity == FindingSeverity.Error ? "error" : "warning";
+        var fieldPrefix = Field.Length == 0 ? "" : $"{Field}: ";
+        return LogLine.Sanitize($"{Location}: {severity}: {fieldPrefix}{Message} [{Rule}]");
+    }
 }

@@ -22,7 +22,8 @@ public abstract partial record ToolResult
             return new NotChecked(error);
         }
 
-        var isUnknownToTool = UnknownDiscoveryRegex().IsMatch(error) || (versionOrder < 0 && UnknownNameRegex().IsMatch(error));
+        var isNewerThanTool = versionOrder < 0 && UnknownNameRegex().IsMatch(error);
+        var isUnknownToTool = isNewerThanTool || UnknownDiscoveryRegex().IsMatch(error);
         return isUnknownToTool
             ? new NotChecked($"{tool} does not recognize a setting that the server may support: {error}")
             : new Invalid(error);

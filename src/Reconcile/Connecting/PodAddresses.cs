@@ -16,19 +16,20 @@ internal sealed class PodAddresses(IKubernetes client)
     public void Add(string host, ObjectKey pod) => _byHost[host] = pod;
 
     /// <returns>The pod and its port. Null if the address belongs to no known pod or Service.</returns>
-    public async Task<PodPort?> FindAsync(DnsEndPoint address, CancellationToken cancellationToken) =>
-        _byHost.TryGetValue(address.Host, out var mappedPod)
-            ? new(mappedPod, address.Port)
-            : address.Host.Split('.') switch
-            {
-                [var pod, _, var @namespace, "svc", ..] => new(new(@namespace, pod), address.Port),
-                [var service, var @namespace, "svc", ..] => await FindServicePodAsync(
-                    new(@namespace, service),
-                    address.Port,
-                    cancellationToken
-                ),
-                _ => null,
-            };
+    public async Task<PodPort?> FindAsync(DnsEndPoint address, CancellationToken cancellationToken)
+    {
+        if (_byHost.TryGetValue(address.Host, out var mappedPod))
+        {
+            return new PodPort(mappedPod, address.Port);
+        }
+
+        return address.Host.Split('.') switch
+        {
+            [var pod, _, var @namespace, "svc", ..] => new PodPort(new(@namespace, pod), address.Port),
+            [var service, var @namespace, "svc", ..] => await FindReadyPodAsync(new(@namespace, service), address.Port, cancellationToken),
+            _ => null,
+        };
+    }
 
     /// <summary>
     /// Returns true if the pod's DNS name resolves on this machine to the pod's IP address. The name resolves this way only inside the
@@ -63,12 +64,12 @@ internal sealed class PodAddresses(IKubernetes client)
         }
         catch (Exception exception) when (exception is System.Net.Sockets.SocketException or TimeoutException)
         {
-            return IsReady(pod) && pod.Metadata?.DeletionTimestamp is null ? false : null;
+            var hasDnsRecord = IsReady(pod) && pod.Metadata?.DeletionTimestamp is null;
+            return hasDnsRecord ? false : null;
         }
     }
 
-    /// <summary>Finds a ready pod of a Service.</summary>
-    private async Task<PodPort?> FindServicePodAsync(ObjectKey key, int port, CancellationToken cancellationToken)
+    private async Task<PodPort?> FindReadyPodAsync(ObjectKey key, int port, CancellationToken cancellationToken)
     {
         try
         {
@@ -83,9 +84,9 @@ internal sealed class PodAddresses(IKubernetes client)
                 labelSelector: string.Join(',', selector.Select(label => $"{label.Key}={label.Value}")),
                 cancellationToken: cancellationToken
             );
-            return pods.Items.FirstOrDefault(IsReady) is { } pod
-                ? new(ObjectKey.From(pod), FindTargetPort(pod, service.Spec.Ports?.FirstOrDefault(entry => entry.Port == port)) ?? port)
-                : null;
+            var readyPod = pods.Items.FirstOrDefault(IsReady);
+            var servicePort = service.Spec.Ports?.FirstOrDefault(entry => entry.Port == port);
+            return readyPod is null ? null : new PodPort(ObjectKey.From(readyPod), FindTargetPort(readyPod, servicePort) ?? port);
         }
         catch (Exception exception) when (exception is HttpOperationException or HttpRequestException)
         {

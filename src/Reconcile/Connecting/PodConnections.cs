@@ -55,7 +55,10 @@ public sealed class PodConnections
     /// </param>
     public PodConnections(Kubernetes client, string? serverName, bool isInPod, TimeProvider time, bool isLongRunning = false)
     {
-        (_addresses, _forwarding, _time, _isLongRunning) = (new(client), new(client, serverName), time, isLongRunning);
+        _addresses = new(client);
+        _forwarding = new(client, serverName);
+        _time = time;
+        _isLongRunning = isLongRunning;
         _route = isInPod ? Route.Direct : Route.Unknown;
     }
 
@@ -82,7 +85,8 @@ public sealed class PodConnections
         }
 
         var route = await ChooseRouteAsync(target.Pod, cancellationToken);
-        if (route == Route.Forwarded || (route == Route.Unknown && !_isLongRunning))
+        var mustGuessRoute = route == Route.Unknown && !_isLongRunning;
+        if (route == Route.Forwarded || mustGuessRoute)
         {
             return await ForwardAsync(address, target, cancellationToken);
         }
@@ -137,8 +141,9 @@ public sealed class PodConnections
     public void EnsureReached()
     {
         var isAnyReached = _forwardErrors.Values.Any(failure => failure is null);
+        bool IsRouteFailure(PortForwardException failure) => !isAnyReached || !failure.IsPodSpecific;
         var failures = _forwardErrors
-            .Where(entry => entry.Value is { } failure && !(failure.IsPodSpecific && isAnyReached))
+            .Where(entry => entry.Value is { } failure && IsRouteFailure(failure))
             .OrderBy(entry => entry.Key, StringComparer.Ordinal)
             .ToList();
         if (IsForwarding && failures is [{ Key: var address, Value: { } firstError }, ..])
@@ -168,12 +173,13 @@ public sealed class PodConnections
     /// </summary>
     private async Task<Route> ChooseRouteAsync(ObjectKey pod, CancellationToken cancellationToken)
     {
-        if (
-            _route == Route.Unknown
-            && await _addresses.CanResolveLocallyAsync(pod, DirectDeadline, _time, cancellationToken) is { } isInside
-        )
+        var isInside =
+            _route == Route.Unknown ? await _addresses.CanResolveLocallyAsync(pod, DirectDeadline, _time, cancellationToken) : null;
+        if (isInside.HasValue)
         {
-            return _route = isInside ? Route.Direct : Route.Forwarded;
+            var route = isInside.Value ? Route.Direct : Route.Forwarded;
+            _route = route;
+            return route;
         }
 
         return _route;

@@ -296,7 +296,8 @@ public abstract class ClusterDomain<TDesired, TLive, TStep>(DomainServices servi
         Services.Connections?.EnsureReached();
         try
         {
-            return [.. (await PlanAfterLossAsync(loss, desired, live, cancellationToken)).Select(plan => PlanView.Create(plan, source))];
+            var plans = await PlanAfterLossAsync(loss, desired, live, cancellationToken);
+            return [.. plans.Select(plan => PlanView.Create(plan, source))];
         }
         catch (Exception error) when (error is not OperationCanceledException && !ExpectedErrors.Includes(error))
         {
@@ -399,7 +400,7 @@ public abstract class ClusterDomain<TDesired, TLive, TStep>(DomainServices servi
     {
         lock (_gate)
         {
-            if (!_controls.TryGetValue(cluster, out var current) || current != control)
+            if (_controls.GetValueOrDefault(cluster) != control)
             {
                 return;
             }

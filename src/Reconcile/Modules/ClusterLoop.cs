@@ -110,7 +110,8 @@ internal sealed class ClusterLoop<TDesired, TLive, TStep> : IClusterControl
         // The last valid manifest is in memory unless the operator has restarted. After a restart, read the copy that is stored in
         // Kubernetes.
         var desired = _target?.Desired;
-        if (_applied is null && _acceptedSource?.LeadsToSameDecisions(source) != true)
+        var isInMemory = _applied is not null || _acceptedSource?.LeadsToSameDecisions(source) == true;
+        if (!isInMemory)
         {
             desired = _domain.LoadAccepted(_cluster, source) ?? desired;
             _acceptedSource = source.DecisionInputs;
@@ -126,7 +127,8 @@ internal sealed class ClusterLoop<TDesired, TLive, TStep> : IClusterControl
             return false;
         }
 
-        if (desired != _target?.Desired || _target.HoldReason != source.HoldReason)
+        var isSameTarget = _target is { } target && target.Desired == desired && target.HoldReason == source.HoldReason;
+        if (!isSameTarget)
         {
             SetTarget(new(desired, source.HoldReason) { Policy = _applied is null ? source.Policy : null });
         }
@@ -137,8 +139,8 @@ internal sealed class ClusterLoop<TDesired, TLive, TStep> : IClusterControl
     public Task ReconcileNowAsync()
     {
         _domain.ExpireReferences();
-        var requestedPass = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
-        requestedPass = Interlocked.CompareExchange(ref _requestedPass, requestedPass, null) ?? requestedPass;
+        var newRequest = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        var requestedPass = Interlocked.CompareExchange(ref _requestedPass, newRequest, null) ?? newRequest;
         _requests.Notify();
         return requestedPass.Task;
     }
@@ -260,7 +262,8 @@ internal sealed class ClusterLoop<TDesired, TLive, TStep> : IClusterControl
 
         // The facts can include a plan. If that plan cannot be computed, the recording omits the pass.
         var desired = pass.Target.Desired;
-        if (_domain.Guard.Run<object?>(desired, () => _domain.GetDecisionFacts(desired, pass.Live, pass.Decision), _ => null) is { } facts)
+        var facts = _domain.Guard.Run<object?>(desired, () => _domain.GetDecisionFacts(desired, pass.Live, pass.Decision), _ => null);
+        if (facts is not null)
         {
             recorder.Record(_cluster, DecisionText.Format(pass.Decision, rule, step => step.Describe(pass.Live).Sentence), facts);
         }

@@ -46,10 +46,12 @@ internal sealed partial class ClusterOrigins(DomainServices services, Kubernetes
     /// </summary>
     public async Task WriteAsync(ClusterKey cluster, ClusterOrigin origin, CancellationToken cancellationToken)
     {
-        for (var failures = 0; ; )
+        var failures = 0;
+        while (true)
         {
             var changeCount = services.Admission.Changes.Count;
-            if (services.Admission.Admit(new(cluster, Disruptive: false, Urgent: false)) is not null)
+            var areChangesStopped = services.Admission.Admit(new(cluster, Disruptive: false, Urgent: false)) is not null;
+            if (areChangesStopped)
             {
                 await services.Admission.Changes.WaitAsync(changeCount, cancellationToken);
                 continue;
@@ -60,7 +62,7 @@ internal sealed partial class ClusterOrigins(DomainServices services, Kubernetes
                 var outdatedObjects = view.Sets.Concat(view.ServicesAndConfigMaps).Where(item => HasOtherOrigin(item, cluster, origin));
                 foreach (var item in outdatedObjects.ToList())
                 {
-                    await WriteAsync(item, origin, cancellationToken);
+                    await AnnotateOriginAsync(item, origin, cancellationToken);
                 }
 
                 return;
@@ -82,7 +84,7 @@ internal sealed partial class ClusterOrigins(DomainServices services, Kubernetes
         && item.GetAnnotation(ObjectLabels.RepositoryAnnotation) is { } repository
         && (repository != origin.Repository || item.GetAnnotation(ObjectLabels.PathAnnotation) != origin.Path);
 
-    private Task WriteAsync(IKubernetesObject<V1ObjectMeta> item, ClusterOrigin origin, CancellationToken cancellationToken)
+    private Task AnnotateOriginAsync(IKubernetesObject<V1ObjectMeta> item, ClusterOrigin origin, CancellationToken cancellationToken)
     {
         var annotations = new Dictionary<string, string>
         {

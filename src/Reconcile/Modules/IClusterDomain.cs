@@ -226,7 +226,8 @@ public sealed record PlanView(PlanForecast Forecast, string Text, string Markdow
     /// </summary>
     public PlanView WithBlocker(Blocker blocker, PlanVerdict verdict)
     {
-        if (blocker.Kind == ReconcileBlockers.ReportOnly && Verdict is not (PlanVerdict.Waits or PlanVerdict.Refused))
+        var isStopped = Verdict is PlanVerdict.Waits or PlanVerdict.Refused;
+        if (blocker.Kind == ReconcileBlockers.ReportOnly && !isStopped)
         {
             verdict = PlanVerdict.ReportOnly;
         }

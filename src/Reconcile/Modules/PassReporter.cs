@@ -30,9 +30,11 @@ internal sealed class PassReporter<TDesired, TLive, TStep>(
     {
         _decisions.Report(pass.Decision, step => step.Describe(pass.Live), pass.IncompleteReason, pass.Target.Desired.Commit);
         var report = domain.Report(pass.Target.Desired, pass.Live, pass.Decision, pass.IncompleteReason) with { Drifts = ListDrifts(pass) };
-        if (pass is { IsPostponed: true, WaitsForNewer: false } || pass.Decision is Decision<TStep>.Act or Decision<TStep>.Progress)
+        var isChanging = pass.Decision is Decision<TStep>.Act or Decision<TStep>.Progress;
+        var willResume = pass.IsPostponed && !pass.WaitsForNewer;
+        if (isChanging || willResume)
         {
-            report = WithRemainingSteps(report, pass);
+            report = TrackRemainingSteps(report, pass);
         }
         else
         {
@@ -42,12 +44,7 @@ internal sealed class PassReporter<TDesired, TLive, TStep>(
         RecordStep(pass, report);
         var hold = ExplainHold(pass);
         status.RecordRefusal(hold);
-        if (hold is not null)
-        {
-            report = report.WithPendingCommit(hold);
-        }
-
-        return report;
+        return hold is null ? report : report.WithPendingCommit(hold);
     }
 
     /// <summary>Logs a decision and the planner rule that made it, even if the previous pass made the same decision.</summary>
@@ -89,7 +86,7 @@ internal sealed class PassReporter<TDesired, TLive, TStep>(
             : pass.Target.HoldReason;
 
     /// <summary>Adds the planned steps to the report. If the plan cannot be computed, adds a condition with the reason instead.</summary>
-    private ClusterReport WithRemainingSteps(ClusterReport report, Pass<TDesired, TLive, TStep> pass)
+    private ClusterReport TrackRemainingSteps(ClusterReport report, Pass<TDesired, TLive, TStep> pass)
     {
         if (_remaining.AdvancePlan(pass) is { } steps)
         {
@@ -97,7 +94,8 @@ internal sealed class PassReporter<TDesired, TLive, TStep>(
         }
 
         var plan = domain.PlanSafely(pass.Target.Desired, pass.Live);
-        if (plan is not { Verdict: PlanVerdict.Unknown, Stop: { } failure })
+        var failure = plan.Verdict == PlanVerdict.Unknown ? plan.Stop : null;
+        if (failure is null)
         {
             return report with { Remaining = _remaining.TrackPlan(pass, plan.Steps) };
         }

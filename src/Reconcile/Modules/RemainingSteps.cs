@@ -49,11 +49,8 @@ internal sealed class RemainingSteps<TDesired, TLive, TStep>
 
     private static bool StartsWithPassStep(ImmutableArray<PlannedStep> steps, Pass<TDesired, TLive, TStep> pass)
     {
-        if (
-            pass.Decision is not Decision<TStep>.Act(var step)
-            || steps is not [var firstStep, ..]
-            || firstStep.Kind != StepKind.GetName(step)
-        )
+        var firstStep = steps.FirstOrDefault();
+        if (firstStep is null || pass.Decision is not Decision<TStep>.Act(var step) || firstStep.Kind != StepKind.GetName(step))
         {
             return false;
         }

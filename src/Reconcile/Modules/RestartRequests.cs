@@ -21,10 +21,10 @@ public sealed class RestartRequests(Func<string?> readRequests, TimeProvider tim
         }
 
         var now = time.GetUtcNow();
-        return IsDue(restartBefore)
-            || IsDue(ParseRequests(readRequests()).TryGetValue(cluster, out var directRequest) ? directRequest : null);
+        return AppliesToPod(restartBefore) || AppliesToPod(FindDirectRequest());
 
-        bool IsDue(DateTimeOffset? requestedAt) => requestedAt <= now && creationTime < requestedAt;
+        DateTimeOffset? FindDirectRequest() => ParseRequests(readRequests()).TryGetValue(cluster, out var request) ? request : null;
+        bool AppliesToPod(DateTimeOffset? requestedAt) => requestedAt <= now && creationTime < requestedAt;
     }
 
     /// <summary>Adds a request to an operator's existing requests and drops the expired requests.</summary>

@@ -49,10 +49,8 @@ internal sealed class StepAdmission<TDesired, TLive, TStep>(
 
         var step = ((Decision<TStep>.Act)pass.Decision).Step;
         RevertNotes.RecordAttempt(drifts, step, violation.Message);
-        if (
-            domain.DecideWhilePostponed(pass.Target.Desired, pass.Live, IsAllowed) is (Decision<TStep>.Act alternative, var rule)
-            && IsAllowed(alternative.Step)
-        )
+        var fallback = domain.DecideWhilePostponed(pass.Target.Desired, pass.Live, IsAllowed);
+        if (fallback is (Decision<TStep>.Act alternative, var rule) && IsAllowed(alternative.Step))
         {
             var alternativePass = pass with { Decision = alternative };
             record(alternativePass, rule);
@@ -84,18 +82,15 @@ internal sealed class StepAdmission<TDesired, TLive, TStep>(
     /// <summary>Returns the pass with an alternative step that may run now, or with the reason why the original step must wait.</summary>
     private Pass<TDesired, TLive, TStep> PostponeStep(Pass<TDesired, TLive, TStep> pass, TStep step, Denied denial)
     {
-        var alternative = step.Describe(pass.Live).IsDisruptive
-            ? domain.DecideWhilePostponed(
-                pass.Target.Desired,
-                pass.Live,
-                candidate => _services.Admission.Admit(CreateRequest(pass, candidate)) is null
-            )
-            : null;
-        if (alternative is not ({ } decision, var rule) || FindViolation(pass, decision) is not null)
+        bool MayRun(TStep candidate) => _services.Admission.Admit(CreateRequest(pass, candidate)) is null;
+        var isDisruptive = step.Describe(pass.Live).IsDisruptive;
+        var alternative = isDisruptive ? domain.DecideWhilePostponed(pass.Target.Desired, pass.Live, MayRun) : null;
+        if (alternative is null || FindViolation(pass, alternative.Value.Decision) is not null)
         {
             return pass with { Decision = CreateWaitDecision(denial, secondBlocker: null), PostponedStep = step };
         }
 
+        var (decision, rule) = alternative.Value;
         if (decision is not Decision<TStep>.Act)
         {
             return pass with { Decision = CreateWaitDecision(denial, decision.Blocker), PostponedStep = step };
@@ -125,19 +120,14 @@ internal sealed class StepAdmission<TDesired, TLive, TStep>(
             return new Decision<TStep>.Progress(denial.Reason);
         }
 
-        return secondBlocker is null
-            ? new Decision<TStep>.Blocked(denial.Rule, denial.Reason, remediation)
-            : new Decision<TStep>.Blocked(
-                new Blocker(
-                    denial.Rule,
-                    $"{denial.Reason}. In addition, {secondBlocker.Reason}",
-                    $"{remediation}. {secondBlocker.Remediation}"
-                )
-                {
-                    Fixes = secondBlocker.Fixes,
-                    Approval = secondBlocker.Approval,
-                }
-            );
+        if (secondBlocker is null)
+        {
+            return new Decision<TStep>.Blocked(denial.Rule, denial.Reason, remediation);
+        }
+
+        var reasons = $"{denial.Reason}. In addition, {secondBlocker.Reason}";
+        var combined = new Blocker(denial.Rule, reasons, $"{remediation}. {secondBlocker.Remediation}");
+        return new Decision<TStep>.Blocked(combined with { Fixes = secondBlocker.Fixes, Approval = secondBlocker.Approval });
     }
 
     private static string GetMetricLabel(Decision<TStep> decision) =>

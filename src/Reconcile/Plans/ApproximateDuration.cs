@@ -19,7 +19,8 @@ public static class ApproximateDuration
             total += duration;
         }
 
-        var seconds = Seconds.MinBy(candidate => Math.Abs(Math.Log(candidate / Math.Max(1, total.TotalSeconds))));
+        double MeasureLogDistance(int candidate) => Math.Abs(Math.Log(candidate / Math.Max(1, total.TotalSeconds)));
+        var seconds = Seconds.MinBy(MeasureLogDistance);
         var (count, unit) = seconds switch
         {
             < 60 => (seconds, "s"),

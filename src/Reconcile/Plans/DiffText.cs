@@ -39,12 +39,12 @@ public static class DiffText
     private static IEnumerable<string> RenderLines(ImmutableArray<TextDiff> diffs)
     {
         var remainingLines = MaxLines;
-        foreach (var (diff, index) in diffs.Select((diff, index) => (diff, index)))
+        foreach (var (index, diff) in diffs.Index())
         {
             if (remainingLines <= 0)
             {
-                yield return $"# and {diffs.Length - index} more: "
-                    + $"{string.Join(", ", diffs.Skip(index).Take(20).Select(omittedDiff => MarkdownText.ToPrintable(omittedDiff.Title)))}";
+                var titles = diffs.Skip(index).Take(20).Select(omittedDiff => MarkdownText.ToPrintable(omittedDiff.Title));
+                yield return $"# and {diffs.Length - index} more: {string.Join(", ", titles)}";
                 yield break;
             }
 

@@ -68,7 +68,7 @@ public static class Forecast
                     actions.Add(step);
                     live = after;
                     break;
-                case Decision<TStep>.Progress progress when advance(live) is var nextState && ReferenceEquals(nextState, live):
+                case Decision<TStep>.Progress progress when ReferenceEquals(advance(live), live):
                     return CreateForecast(PlanVerdict.Waits, CreateWaitBlocker(progress.Expected));
                 case Decision<TStep>.Progress progress:
                     firstWait ??= progress.Expected;

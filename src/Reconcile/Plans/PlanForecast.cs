@@ -59,14 +59,12 @@ public sealed record PlanForecast(
     /// older commit, those steps are kept. Otherwise, the plan reports that the cluster is waiting, instead of reporting that no changes
     /// are needed.
     /// </summary>
-    internal PlanForecast WithPendingCommit(Blocker hold) =>
-        Verdict is PlanVerdict.NothingToDo or PlanVerdict.ReportOnly && Steps.IsEmpty
-            ? this with
-            {
-                Verdict = PlanVerdict.Waits,
-                Stop = hold,
-            }
-            : WithWarning($"a newer commit has not been applied yet: {hold.Reason}. {hold.Remediation}");
+    internal PlanForecast WithPendingCommit(Blocker hold)
+    {
+        var isIdle = Steps.IsEmpty && Verdict is PlanVerdict.NothingToDo or PlanVerdict.ReportOnly;
+        var warning = $"a newer commit has not been applied yet: {hold.Reason}. {hold.Remediation}";
+        return isIdle ? this with { Verdict = PlanVerdict.Waits, Stop = hold } : WithWarning(warning);
+    }
 
     /// <summary>Returns the plan of a cluster that will not apply its current manifest.</summary>
     internal PlanForecast WithoutChanges() =>

@@ -12,29 +12,13 @@ public static class PlanMarkdown
     {
         var text = new StringBuilder();
         text.Append($"### {Escape(plan.Cluster.ToString())}\n\n{Escape(PlanText.FormatOrigin(plan))}\n\n");
-        foreach (var change in plan.Change)
-        {
-            text.Append($"- {Escape(change)}\n");
-        }
-
-        if (plan.Warnings.Length > 0)
-        {
-            text.Append("\nWarnings:\n");
-            foreach (var warning in plan.Warnings)
-            {
-                text.Append($"- {Escape(warning)}\n");
-            }
-        }
-
+        WriteList(text, heading: "", plan.Change);
+        WriteList(text, "\nWarnings:\n", plan.Warnings);
         StepTable.Write(text, [.. plan.MajorSteps]);
         DiffText.WriteMarkdown(text, plan.Diffs);
         if (plan.Steps.Length > 0)
         {
-            text.Append(plan.Assumptions.IsEmpty ? "" : "\nAssumptions:\n");
-            foreach (var assumption in plan.Assumptions)
-            {
-                text.Append($"- {Escape(assumption)}\n");
-            }
+            WriteList(text, "\nAssumptions:\n", plan.Assumptions);
         }
 
         if (plan.Faults is { } faults)
@@ -49,5 +33,13 @@ public static class PlanMarkdown
         }
 
         return text.Append($"\n**{Escape(PlanText.FormatSummary(plan))}**\n").ToString();
+    }
+
+    private static void WriteList(StringBuilder text, string heading, ImmutableArray<string> items)
+    {
+        if (!items.IsEmpty)
+        {
+            text.Append(heading).AppendJoin("", items.Select(item => $"- {Escape(item)}\n"));
+        }
     }
 }

@@ -11,25 +11,14 @@ public static class PlanText
     {
         var text = new StringBuilder();
         text.Append($"{plan.Cluster}  ({ToPrintable(FormatOrigin(plan))})\n");
-        foreach (var change in plan.Change)
-        {
-            text.Append($"  {ToPrintable(change)}\n");
-        }
-
-        foreach (var warning in plan.Warnings)
-        {
-            text.Append($"  ! {ToPrintable(warning)}\n");
-        }
-
+        WriteList(text, "  ", plan.Change);
+        WriteList(text, "  ! ", plan.Warnings);
         WriteSteps(text, plan);
         DiffText.WriteText(text, plan.Diffs);
         if (plan.Steps.Length > 0 && plan.Assumptions.Length > 0)
         {
             text.Append("\nAssumptions\n");
-            foreach (var assumption in plan.Assumptions)
-            {
-                text.Append($"  * {ToPrintable(assumption)}\n");
-            }
+            WriteList(text, "  * ", plan.Assumptions);
         }
 
         if (plan.Faults is { } faults)
@@ -37,10 +26,7 @@ public static class PlanText
             text.Append($"\nFault analysis\n  {faults.Verdict}.\n");
             if (verbose)
             {
-                foreach (var detail in faults.Details)
-                {
-                    text.Append($"  * {ToPrintable(detail)}\n");
-                }
+                WriteList(text, "  * ", faults.Details);
             }
         }
 
@@ -93,6 +79,9 @@ public static class PlanText
             PlanVerdict.ReportOnly => ". The remaining drift will not be corrected",
             _ => "",
         };
+
+    private static void WriteList(StringBuilder text, string prefix, ImmutableArray<string> items) =>
+        text.AppendJoin("", items.Select(item => $"{prefix}{ToPrintable(item)}\n"));
 
     private static void WriteSteps(StringBuilder text, PlanForecast plan)
     {

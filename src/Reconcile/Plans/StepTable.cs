@@ -21,10 +21,9 @@ public static class StepTable
             var cells = step.Figures.Select(figure =>
                 figure.Before == figure.After ? $"{figure.Before}" : $"{figure.Before} → {figure.After}"
             );
-            text.Append(
-                    $"| {++number} | `{step.Symbol}` | {Escape(step.Sentence)} | {string.Join(" | ", cells)} | {Escape(step.ClientImpact)} "
-                )
-                .Append($"| {(step.Rollback is { } rollback ? Escape(rollback) : "**no**")} |\n");
+            var undo = step.Rollback is { } rollback ? Escape(rollback) : "**no**";
+            text.Append($"| {++number} | `{step.Symbol}` | {Escape(step.Sentence)} | {string.Join(" | ", cells)} ");
+            text.Append($"| {Escape(step.ClientImpact)} | {undo} |\n");
         }
     }
 }

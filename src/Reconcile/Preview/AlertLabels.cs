@@ -40,11 +40,11 @@ public sealed class AlertLabels
     public AlertLabels MergeAlternative(AlertLabels other)
     {
         var isOpen = _isOpen || other._isOpen;
-        return new(
-            Known.Where(label => other.Known.GetValueOrDefault(label.Key) == label.Value).ToImmutableDictionary(),
-            [.. _names.Union(other._names).Where(name => (MayHave(name) || other.MayHave(name)) != isOpen)],
-            isOpen
-        );
+        var sharedValues = Known.Where(label => other.Known.GetValueOrDefault(label.Key) == label.Value).ToImmutableDictionary();
+        var names = _names.Union(other._names);
+        var possibleNames = names.Where(name => MayHave(name) || other.MayHave(name)).ToImmutableHashSet();
+        var absentNames = names.Except(possibleNames);
+        return new(sharedValues, isOpen ? absentNames : possibleNames, isOpen);
     }
 
     private bool MayHave(string name) => _names.Contains(name) != _isOpen;

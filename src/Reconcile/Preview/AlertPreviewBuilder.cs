@@ -29,11 +29,11 @@ public sealed class AlertPreviewBuilder(
         {
             foreach (var pair in comparison.Pairs.Where(pair => pair.IsChanged))
             {
-                changedRules.Add((comparison, pair, await RouteChangedAsync(comparison.After, pair.Rule, deadline, cancellationToken)));
+                changedRules.Add((comparison, pair, await RouteOrUnknownAsync(comparison.After, pair.Rule, deadline, cancellationToken)));
             }
         }
 
-        var rerouted = await ListReroutedAsync(comparisons, changedRouters, deadline, cancellationToken);
+        var rerouted = await CompareRoutesAndAddNotesAsync(comparisons, changedRouters, deadline, cancellationToken);
         var budget = new QueryBudget(limits, time);
         var rules = ImmutableArray.CreateBuilder<RulePreview>();
         foreach (var (comparison, (title, rule, formerRule), route) in changedRules)
@@ -62,7 +62,8 @@ public sealed class AlertPreviewBuilder(
         };
         var comparison = new Comparison(cluster.Key, before, after, state.Counter);
         var pairedRules = comparison.Pairs.Select(pair => pair.Former).ToHashSet<AlertRule?>(ReferenceEqualityComparer.Instance);
-        if (before.Rules.Where(rule => !pairedRules.Contains(rule)).Select(rule => rule.Name).Distinct().ToList() is [_, ..] removedRules)
+        var removedRules = before.Rules.Where(rule => !pairedRules.Contains(rule)).Select(rule => rule.Name).Distinct().ToList();
+        if (removedRules.Count > 0)
         {
             _notes.Add($"the change removes these alerting rules from {cluster.Key}: {string.Join(", ", removedRules)}");
         }
@@ -70,7 +71,7 @@ public sealed class AlertPreviewBuilder(
         return comparison;
     }
 
-    private async Task<AlertRoute> RouteChangedAsync(
+    private async Task<AlertRoute> RouteOrUnknownAsync(
         AlertRuleSet rules,
         AlertRule rule,
         CancellationTokenSource deadline,
@@ -87,7 +88,7 @@ public sealed class AlertPreviewBuilder(
         }
     }
 
-    private async Task<ImmutableArray<ReroutedAlert>> ListReroutedAsync(
+    private async Task<ImmutableArray<ReroutedAlert>> CompareRoutesAndAddNotesAsync(
         List<Comparison> comparisons,
         IReadOnlyList<ClusterKey> changedRouters,
         CancellationTokenSource deadline,
@@ -102,8 +103,13 @@ public sealed class AlertPreviewBuilder(
             foreach (var comparison in comparisons)
             {
                 var usedRouters = await _routing.ListRoutersAsync(comparison.After, cancellationToken);
-                unusedRouters.ExceptWith(comparison.After.Rules.IsEmpty ? [] : usedRouters);
-                if (!usedRouters.Intersect(changedRouters).Any() && comparison.Before.DeliverySettings == comparison.After.DeliverySettings)
+                if (!comparison.After.Rules.IsEmpty)
+                {
+                    unusedRouters.ExceptWith(usedRouters);
+                }
+
+                var usesChangedRouter = usedRouters.Intersect(changedRouters).Any();
+                if (!usesChangedRouter && comparison.Before.DeliverySettings == comparison.After.DeliverySettings)
                 {
                     continue;
                 }
@@ -127,11 +133,11 @@ public sealed class AlertPreviewBuilder(
             return rerouted.ToImmutable();
         }
 
-        _notes.AddRange(
-            unusedRouters
-                .Order()
-                .Select(router => $"the routes of {router} change, but no alerting rule in these manifests sends alerts to it")
-        );
+        foreach (var router in unusedRouters.Order())
+        {
+            _notes.Add($"the routes of {router} change, but no alerting rule in these manifests sends alerts to it");
+        }
+
         if (comparedCount > 0 && rerouted.Count == 0 && _notes.Count == 0)
         {
             _notes.Add("the existing alerting rules keep their receivers");

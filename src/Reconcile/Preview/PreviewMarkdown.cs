@@ -30,27 +30,18 @@ public static partial class PreviewMarkdown
             .Concat(preview.Rerouted.Select(alert => alert.Cluster))
             .Distinct()
             .ToList();
-        var text = new StringBuilder("\n**Alert preview**").Append(
-            clusters is [var onlyCluster] ? $" for {Escape($"{onlyCluster}")}\n" : "\n"
-        );
+        var scope = clusters is [var onlyCluster] ? $" for {Escape($"{onlyCluster}")}" : "";
+        var text = new StringBuilder($"\n**Alert preview**{scope}\n");
         var omitted = 0;
-        AppendSection(
-            "| alert | rule | series now | receivers |\n|---|---|---|---|\n",
-            preview.Rules.OrderByDescending(rule => PreviewMessages.ListWarnings(rule, MaxNames).Any()).Select(RenderRuleRow)
-        );
-        AppendSection(
-            "| existing alerts | receivers before | receivers after |\n|---|---|---|\n",
-            PreviewMessages
-                .GroupRerouted(preview, MaxNames)
-                .Select(row => $"| {EscapeCell(row.Alerts)} | {EscapeCell(row.Before)} | {EscapeCell(row.After)} |")
-        );
-        AppendSection(
-            "",
-            PreviewMessages
-                .ListWarnings(preview, MaxNames)
-                .Select(warning => $"- **Warning:** {EscapeCell(warning)}")
-                .Concat(PreviewMessages.ListNotes(preview).Select(note => $"- {EscapeCell(note)}"))
-        );
+        var rulesWithWarningsFirst = preview.Rules.OrderByDescending(rule => PreviewMessages.ListWarnings(rule, MaxNames).Any());
+        var reroutedRows = PreviewMessages
+            .GroupRerouted(preview, MaxNames)
+            .Select(row => $"| {EscapeCell(row.Alerts)} | {EscapeCell(row.Before)} | {EscapeCell(row.After)} |");
+        var warnings = PreviewMessages.ListWarnings(preview, MaxNames).Select(warning => $"- **Warning:** {EscapeCell(warning)}");
+        var notes = PreviewMessages.ListNotes(preview).Select(note => $"- {EscapeCell(note)}");
+        AppendSection("| alert | rule | series now | receivers |\n|---|---|---|---|\n", rulesWithWarningsFirst.Select(RenderRuleRow));
+        AppendSection("| existing alerts | receivers before | receivers after |\n|---|---|---|\n", reroutedRows);
+        AppendSection("", warnings.Concat(notes));
         if (omitted > 0)
         {
             text.Append($"\nOmitted lines: {omitted}. The text output of `gitops-operator plan` has the full preview.\n");

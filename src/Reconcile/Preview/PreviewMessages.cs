@@ -51,7 +51,8 @@ internal static class PreviewMessages
     public static string DescribeSeries(RulePreview rule, Func<long, string> format)
     {
         var (count, formerCount) = (rule.Series.Count, rule.Series.FormerCount);
-        return rule.IsNew || (count ?? formerCount) is null ? Describe(count) : $"{Describe(count)} (old rule: {Describe(formerCount)})";
+        var areBothUnknown = count is null && formerCount is null;
+        return rule.IsNew || areBothUnknown ? Describe(count) : $"{Describe(count)} (old rule: {Describe(formerCount)})";
 
         string Describe(long? value) => value is { } number ? format(number) : Unknown;
     }

@@ -43,9 +43,8 @@ public sealed partial class PassRecorder : IDisposable
     /// <param name="decision">The decision as text, starting with the rule ID.</param>
     public void Record<TFacts>(ClusterKey cluster, string decision, TFacts facts)
     {
-        var line = Encoding.UTF8.GetBytes(
-            JsonSerializer.Serialize(new RecordedPass<TFacts>(_time.GetUtcNow(), cluster.ToString(), decision, facts), Options) + "\n"
-        );
+        var pass = new RecordedPass<TFacts>(_time.GetUtcNow(), cluster.ToString(), decision, facts);
+        var line = Encoding.UTF8.GetBytes(JsonSerializer.Serialize(pass, Options) + "\n");
         lock (_gate)
         {
             if (_isStopped)

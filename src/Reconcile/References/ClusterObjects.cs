@@ -44,41 +44,30 @@ public sealed class ClusterObjects : ISelectableObjects
         _domains = kinds.ToDictionary(kind => kind.Kind.Name, kind => kind.Kind.Domain);
         _namespaces = cache.IsNamespaced
             ? null
-            : cache.RequestOnDemand<V1Namespace>(
-                ApiResources.Namespaces,
-                item =>
-                    new()
-                    {
-                        Metadata = new()
-                        {
-                            Name = item.Metadata.Name,
-                            Labels = item.Metadata.Labels,
-                            ResourceVersion = item.Metadata.ResourceVersion,
-                        },
-                    },
-                _ => NotifyChanged(),
-                metadataOnly: true
-            );
+            : cache.RequestOnDemand<V1Namespace>(ApiResources.Namespaces, TrimNamespace, _ => NotifyChanged(), metadataOnly: true);
         _kinds =
         [
             .. kinds.Select(kind =>
                 cache.RequestOnDemand<CustomObject>(
                     ApiResources.CreateCustom(kind.Kind.Name, kind.Kind.ApiGroup, kind.Kind.Version, kind.Plural),
                     item => CacheObject(kind.Kind, item),
-                    item =>
-                    {
-                        // A deletion always counts as a change, even if the object's last update changed only its status.
-                        if (!Unchanged.TryGetValue(item, out _) || Find(kind.Kind.Name, item) != item)
-                        {
-                            NotifyChanged();
-                        }
-                    }
+                    item => NotifyUnlessStatusOnly(kind.Kind.Name, item)
                 )
             ),
         ];
         ICachedKind[] namespaces = _namespaces is null ? [] : [_namespaces];
         _allKinds = cache.GroupKinds([.. namespaces, .. _kinds]);
         _onlyNamespaces = cache.GroupKinds(namespaces);
+
+        void NotifyUnlessStatusOnly(string kindName, CustomObject item)
+        {
+            // A deletion always counts as a change, even if the object's last update changed only its status.
+            var isStatusOnly = Unchanged.TryGetValue(item, out _) && Find(kindName, item) == item;
+            if (!isStatusOnly)
+            {
+                NotifyChanged();
+            }
+        }
 
         void NotifyChanged()
         {
@@ -98,11 +87,12 @@ public sealed class ClusterObjects : ISelectableObjects
     /// <param name="selectsFromCluster">
     /// True if the manifest selects objects from Kubernetes. Null if the manifest does not configure this behavior.
     /// </param>
-    public IDisposable Watch(bool? selectsFromCluster) =>
-        new WatchHandles([
-            .. _namespaces is null ? (IDisposable[])[] : [_namespaces.Watch()],
-            .. SelectsObjects(selectsFromCluster) ? _kinds.Select(kind => kind.Watch()) : [],
-        ]);
+    public IDisposable Watch(bool? selectsFromCluster)
+    {
+        IDisposable[] namespaceWatches = _namespaces is null ? [] : [_namespaces.Watch()];
+        var objectWatches = SelectsObjects(selectsFromCluster) ? _kinds.Select(kind => kind.Watch()) : [];
+        return new WatchHandles([.. namespaceWatches, .. objectWatches]);
+    }
 
     /// <summary>Waits until the objects that a manifest can select are cached.</summary>
     /// <exception cref="StaleViewException">The objects have not been listed or are too stale for making decisions.</exception>
@@ -146,18 +136,14 @@ public sealed class ClusterObjects : ISelectableObjects
             .Findings.Select(finding => (Finding: finding, Object: objects.GetValueOrDefault(finding.Location.Path)))
             .Where(entry => entry.Object.Item is not null)
             .ToList();
-        return new(
-            state.Resources,
-            [.. findings.Select(entry => entry.Finding with { Subject = GetKey(entry.Object) })],
-            (_namespaces?.Objects.Values ?? []).ToImmutableDictionary(
-                item => item.Metadata.Name,
-                IReadOnlyDictionary<string, string> (item) => CopyLabels(item.Metadata)
-            )
-        )
+        var namespaceLabels = (_namespaces?.Objects.Values ?? []).ToImmutableDictionary(
+            item => item.Metadata.Name,
+            IReadOnlyDictionary<string, string> (item) => CopyLabels(item.Metadata)
+        );
+        var invalidObjects = findings.Where(entry => entry.Finding.Severity == FindingSeverity.Error).Select(entry => entry.Object);
+        return new(state.Resources, [.. findings.Select(entry => entry.Finding with { Subject = GetKey(entry.Object) })], namespaceLabels)
         {
-            LabelsOfInvalid = findings
-                .Where(entry => entry.Finding.Severity == FindingSeverity.Error)
-                .Select(entry => entry.Object)
+            LabelsOfInvalid = invalidObjects
                 .Distinct()
                 .ToImmutableDictionary(GetKey, IReadOnlyDictionary<string, string> (entry) => CopyLabels(entry.Item.Metadata)),
         };
@@ -165,6 +151,17 @@ public sealed class ClusterObjects : ISelectableObjects
 
     private ClusterKey GetKey((string Kind, CustomObject Item) entry) =>
         new(_domains[entry.Kind], entry.Item.Metadata.NamespaceProperty, entry.Item.Metadata.Name);
+
+    private static V1Namespace TrimNamespace(V1Namespace item) =>
+        new()
+        {
+            Metadata = new()
+            {
+                Name = item.Metadata.Name,
+                Labels = item.Metadata.Labels,
+                ResourceVersion = item.Metadata.ResourceVersion,
+            },
+        };
 
     private static SourceFile GetFile(CustomObject item) =>
         Files.TryGetValue(item, out var file) ? file : throw new InvalidOperationException("A cached object is missing its YAML text");
@@ -204,10 +201,8 @@ public sealed class ClusterObjects : ISelectableObjects
             return trimmedItem;
         }
 
-        Files.Add(
-            trimmedItem,
-            new($"{kind.Name} {metadata.NamespaceProperty}/{metadata.Name}.yaml", $"{metadata.Uid} {metadata.ResourceVersion}", text)
-        );
+        var path = $"{kind.Name} {metadata.NamespaceProperty}/{metadata.Name}.yaml";
+        Files.Add(trimmedItem, new(path, $"{metadata.Uid} {metadata.ResourceVersion}", text));
         return trimmedItem;
     }
 

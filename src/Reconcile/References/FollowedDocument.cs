@@ -44,17 +44,13 @@ public sealed record FollowedDocument(
     /// </summary>
     public static FollowedDocument? Read(V1Secret? secret, ClusterKey cluster, OwnerId owner)
     {
-        if (
-            secret?.Data is null
-            || !Ownership.IsOwned(secret.Metadata, owner)
-            || secret.GetLabel(ObjectLabels.Cluster) != cluster.Name
-            || !secret.Data.TryGetValue(Entry, out var content)
-        )
+        if (secret?.Data is null || !secret.Data.TryGetValue(Entry, out var content))
         {
             return null;
         }
 
-        return StoredJson.TryDeserialize<FollowedDocument>(content);
+        var belongsToCluster = Ownership.IsOwned(secret.Metadata, owner) && secret.GetLabel(ObjectLabels.Cluster) == cluster.Name;
+        return belongsToCluster ? StoredJson.TryDeserialize<FollowedDocument>(content) : null;
     }
 
     public byte[] Write() => JsonSerializer.SerializeToUtf8Bytes(this);

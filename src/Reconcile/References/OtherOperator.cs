@@ -19,12 +19,14 @@ namespace GitOpsOperator.Reconcile.References;
 public sealed record OtherOperator(string Name, string Group, string Version, string Kind, string Plural, string MarkerAnnotation)
 {
     /// <summary>Returns whether the other operator created or adopted an object.</summary>
-    public bool IsCreator(V1ObjectMeta metadata) =>
-        metadata.OwnerReferences?.Any(reference =>
-            reference.Kind == Kind && reference.ApiVersion.StartsWith($"{Group}/", StringComparison.Ordinal)
-        ) == true
-        || metadata.Annotations?.ContainsKey(MarkerAnnotation) == true
-        || (metadata.Labels is { } labels && labels.TryGetValue(ObjectLabels.ManagedBy, out var manager) && manager == Name);
+    public bool IsCreator(V1ObjectMeta metadata)
+    {
+        var owners = metadata.OwnerReferences ?? [];
+        var isOwner = owners.Any(owner => owner.Kind == Kind && owner.ApiVersion.StartsWith($"{Group}/", StringComparison.Ordinal));
+        var hasMarker = metadata.Annotations?.ContainsKey(MarkerAnnotation) == true;
+        var hasLabel = metadata.Labels is { } labels && labels.TryGetValue(ObjectLabels.ManagedBy, out var managedBy) && managedBy == Name;
+        return isOwner || hasMarker || hasLabel;
+    }
 
     /// <summary>
     /// Reads a StatefulSet of the other operator, including its pods. Returns null if the other operator has no such StatefulSet.
@@ -46,11 +48,8 @@ public sealed record OtherOperator(string Name, string Group, string Version, st
 
         var selector = string.Join(',', set.Spec.Selector.MatchLabels.Select(label => $"{label.Key}={label.Value}"));
         var pods = await client.CoreV1.ListNamespacedPodAsync(@namespace, labelSelector: selector, cancellationToken: cancellationToken);
-        return new(
-            set,
-            [.. pods.Items.Where(pod => pod.Metadata.OwnerReferences?.Any(owner => owner.Uid == set.Metadata.Uid) == true)],
-            await ReadStateAsync(client, @namespace, name, cancellationToken)
-        );
+        var ownedPods = pods.Items.Where(pod => pod.Metadata.OwnerReferences?.Any(owner => owner.Uid == set.Metadata.Uid) == true);
+        return new(set, [.. ownedPods], await ReadStateAsync(client, @namespace, name, cancellationToken));
     }
 
     /// <summary>Reads a custom resource. Returns null if the resource or its CRD does not exist.</summary>
@@ -107,9 +106,8 @@ public sealed record OtherOperator(string Name, string Group, string Version, st
         try
         {
             var resource = await ReadResourceAsync(client, @namespace, name, cancellationToken);
-            return resource is null || resource.Spec?["paused"]?.GetValueKind() == JsonValueKind.True
-                ? OtherOperatorState.Released
-                : OtherOperatorState.Managed;
+            var isPaused = resource?.Spec?["paused"]?.GetValueKind() == JsonValueKind.True;
+            return resource is null || isPaused ? OtherOperatorState.Released : OtherOperatorState.Managed;
         }
         catch (HttpOperationException exception) when (exception.Response.StatusCode == HttpStatusCode.Forbidden)
         {

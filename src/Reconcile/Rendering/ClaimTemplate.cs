@@ -23,9 +23,8 @@ public sealed record ClaimTemplate(string Name, Quantity Size, string Kind)
         }
 
         var selector = spec.Selector is { } labelSelector ? $", selector {KubernetesJson.Serialize(labelSelector)}" : "";
-        var kind =
-            $"{string.Join(",", spec.AccessModes ?? [])} {spec.VolumeMode ?? "Filesystem"} of "
-            + $"{(spec.StorageClassName is { } name ? $"class {name}" : "the default class")}{selector}";
+        var storageClass = spec.StorageClassName is { } name ? $"class {name}" : "the default class";
+        var kind = $"{string.Join(",", spec.AccessModes ?? [])} {spec.VolumeMode ?? "Filesystem"} of {storageClass}{selector}";
         return new(template.Metadata.Name, GetSize(template), kind)
         {
             Metadata = FormatEntries("label", template.Metadata.Labels) + FormatEntries("annotation", template.Metadata.Annotations),

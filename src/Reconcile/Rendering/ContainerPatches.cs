@@ -17,11 +17,11 @@ public static class ContainerPatches
         var patches = patchList
             .Items.Select(patch => (Name: patch["name"].Text ?? "", Patch: JsonNode.Parse(patch.ToString())!.AsObject()))
             .ToList();
-        var patchedContainers = rendered.Select(container =>
-            patches.Where(patch => patch.Name == container.Name).Select(patch => patch.Patch).Aggregate(container, MergePatch)
-        );
+        var patchesByName = patches.ToLookup(patch => patch.Name, patch => patch.Patch);
+        var renderedNames = rendered.Select(container => container.Name).ToHashSet();
+        var patchedContainers = rendered.Select(container => patchesByName[container.Name].Aggregate(container, MergePatch));
         var addedContainers = patches
-            .Where(patch => rendered.All(container => container.Name != patch.Name) && patch.Patch["image"]?.ToString() is { Length: > 0 })
+            .Where(patch => !renderedNames.Contains(patch.Name) && patch.Patch["image"]?.ToString() is { Length: > 0 })
             .Select(patch => ParseContainer(StrategicMerge.Apply([], patch.Patch)));
         return [.. patchedContainers, .. addedContainers];
     }

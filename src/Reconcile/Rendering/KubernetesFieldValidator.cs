@@ -39,7 +39,8 @@ internal static class KubernetesFieldValidator
         foreach (var (path, convert) in TypedFields)
         {
             var fields = path.Split('.');
-            if (KubernetesFieldError.Find(() => convert(fields.Aggregate(parsedSpec, (node, field) => node[field]))) is { } error)
+            var value = fields.Aggregate(parsedSpec, (node, field) => node[field]);
+            if (KubernetesFieldError.Find(() => convert(value)) is { } error)
             {
                 spec.Findings.AddError(spec.GetLocation(fields[0]), $"spec.{path}{error.Path}", error.Message, DocumentRules.FieldValue);
             }

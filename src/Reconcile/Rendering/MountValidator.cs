@@ -26,7 +26,8 @@ public sealed class MountValidator(FindingList findings, SpecNode spec, string[]
 
         foreach (var listName in (string[])["containers", "initContainers"])
         {
-            foreach (var (index, container) in ((specYaml[listName] as YamlSequence)?.Items ?? []).Index())
+            var items = (specYaml[listName] as YamlSequence)?.Items ?? [];
+            foreach (var (index, container) in items.Index())
             {
                 if (container is YamlMapping mapping && !PodValidator.IsSkipped(mapping, containers))
                 {
@@ -39,7 +40,9 @@ public sealed class MountValidator(FindingList findings, SpecNode spec, string[]
     private void CheckMounts(YamlMapping container, string path)
     {
         var paths = new HashSet<string>(StringComparer.Ordinal);
-        foreach (var (index, item) in ((container["volumeMounts"] as YamlSequence)?.Items ?? []).Index())
+        bool TryClaimPath(string mountPath) => mountPath.Length > 0 && paths.Add(mountPath);
+        var mounts = (container["volumeMounts"] as YamlSequence)?.Items ?? [];
+        foreach (var (index, item) in mounts.Index())
         {
             var field = $"{path}.volumeMounts[{index}]";
             if (item is not YamlMapping mount)
@@ -49,24 +52,15 @@ public sealed class MountValidator(FindingList findings, SpecNode spec, string[]
 
             if (mount["name"] is YamlScalar { Text: var name } nameNode && !_volumes.Contains(name) && !isOwnVolume(name))
             {
-                findings.AddValueError(
-                    nameNode,
-                    nameNode.Location,
-                    $"{field}.name",
-                    $"the pod has no volume named {DisplayText.Quote(name)}. Add the volume to spec.volumes, or use an existing volume",
-                    DocumentRules.FieldValue
-                );
+                var error =
+                    $"the pod has no volume named {DisplayText.Quote(name)}. Add the volume to spec.volumes, or use an existing volume";
+                findings.AddValueError(nameNode, nameNode.Location, $"{field}.name", error, DocumentRules.FieldValue);
             }
 
-            if (mount["mountPath"] is YamlScalar { Text: var folder } pathNode && (folder.Length == 0 || !paths.Add(folder)))
+            if (mount["mountPath"] is YamlScalar { Text: var folder } pathNode && !TryClaimPath(folder))
             {
-                findings.AddValueError(
-                    pathNode,
-                    pathNode.Location,
-                    $"{field}.mountPath",
-                    $"empty or duplicate mount path {DisplayText.Quote(folder)}. Use a different path for each volume",
-                    DocumentRules.FieldValue
-                );
+                var error = $"empty or duplicate mount path {DisplayText.Quote(folder)}. Use a different path for each volume";
+                findings.AddValueError(pathNode, pathNode.Location, $"{field}.mountPath", error, DocumentRules.FieldValue);
             }
         }
     }

@@ -37,11 +37,8 @@ public sealed partial class PodValidator(string[] containers, string[] ports, Ru
 
     private void CheckNames(Fields spec, SpecNode parsedSpec)
     {
-        if (
-            HasWebPort(parsedSpec)
-            && parsedSpec["portName"].NonEmptyText is { } port
-            && (port.Length > 15 || !PortNameRegex().IsMatch(port) || ports.Contains(port))
-        )
+        bool IsValidPortName(string name) => name.Length <= 15 && PortNameRegex().IsMatch(name) && !ports.Contains(name);
+        if (HasWebPort(parsedSpec) && parsedSpec["portName"].NonEmptyText is { } port && !IsValidPortName(port))
         {
             var reservedNote = ports.Length == 0 ? "" : $". Reserved names: {string.Join(", ", ports)}";
             spec.AddError(
@@ -90,7 +87,8 @@ public sealed partial class PodValidator(string[] containers, string[] ports, Ru
     private void WarnOfTemplateWithoutSpec(Fields spec, SpecNode storage)
     {
         var template = storage["volumeClaimTemplate"];
-        if (template.Exists && !template["spec"].Exists && !storage["emptyDir"].Exists && !storage["ephemeral"].Exists)
+        var hasOtherStorage = storage["emptyDir"].Exists || storage["ephemeral"].Exists;
+        if (template.Exists && !template["spec"].Exists && !hasOtherStorage)
         {
             spec.Warn(
                 "storage",
@@ -122,46 +120,33 @@ public sealed partial class PodValidator(string[] containers, string[] ports, Ru
     private void CheckContainers(Fields spec, string listName)
     {
         var usedNames = new HashSet<string>(containers, StringComparer.Ordinal);
-        foreach (var (index, item) in ((spec.Mapping[listName] as YamlSequence)?.Items ?? []).Index())
+        var items = (spec.Mapping[listName] as YamlSequence)?.Items ?? [];
+        foreach (var (index, item) in items.Index())
         {
-            if (
-                item is not YamlMapping container
-                || container["name"] is not YamlScalar { Text: var name } nameNode
-                || containers.Contains(name)
-            )
+            if (item is YamlMapping container && container["name"] is YamlScalar name && !containers.Contains(name.Text))
             {
-                continue;
+                var isUnique = usedNames.Add(name.Text);
+                CheckAddedContainer(spec, container, name, $"spec.{listName}[{index}]", isUnique);
             }
+        }
+    }
 
-            var path = $"spec.{listName}[{index}]";
-            if (!VolumeName.IsDnsLabel(name) || !usedNames.Add(name))
-            {
-                spec.Findings.AddValueError(
-                    nameNode,
-                    nameNode.Location,
-                    $"{path}.name",
-                    $"invalid or duplicate container name {DisplayText.Quote(name)}. {DnsLabelHint}",
-                    DocumentRules.FieldValue
-                );
-            }
-            else if (HasImage(container))
-            {
-                continue;
-            }
-            else if (UpstreamContainerNames.Contains(name))
-            {
-                spec.Findings.RemoveRejectionsBelow(path);
-                WarnOfMissingContainer(spec, container, nameNode, path);
-            }
-            else
-            {
-                spec.Findings.AddError(
-                    nameNode.Location,
-                    $"{path}.image",
-                    "missing required field. Specify the container image",
-                    DocumentRules.MissingField
-                );
-            }
+    private void CheckAddedContainer(Fields spec, YamlMapping container, YamlScalar name, string path, bool isUnique)
+    {
+        if (!VolumeName.IsDnsLabel(name.Text) || !isUnique)
+        {
+            var error = $"invalid or duplicate container name {DisplayText.Quote(name.Text)}. {DnsLabelHint}";
+            spec.Findings.AddValueError(name, name.Location, $"{path}.name", error, DocumentRules.FieldValue);
+        }
+        else if (IsSkipped(container, containers))
+        {
+            spec.Findings.RemoveRejectionsBelow(path);
+            WarnOfMissingContainer(spec, container, name, path);
+        }
+        else if (!HasImage(container))
+        {
+            const string Error = "missing required field. Specify the container image";
+            spec.Findings.AddError(name.Location, $"{path}.image", Error, DocumentRules.MissingField);
         }
     }
 
@@ -169,7 +154,8 @@ public sealed partial class PodValidator(string[] containers, string[] ports, Ru
     private void WarnOfMissingContainer(Fields spec, YamlMapping container, YamlScalar name, string path)
     {
         var cause = $"because the pod has no {name.Text} container";
-        if (name.Text == "thanos-sidecar" || (container["env"] ?? container["envFrom"]) is not YamlSequence { Items.Count: > 0 })
+        var hasVariables = (container["env"] ?? container["envFrom"]) is YamlSequence { Items.Count: > 0 };
+        if (name.Text == "thanos-sidecar" || !hasVariables)
         {
             spec.Findings.Warn(name.Location, path, $"this entry has no effect, {cause}. Remove the entry", noEffectRule);
             return;
@@ -193,31 +179,30 @@ public sealed partial class PodValidator(string[] containers, string[] ports, Ru
     private static void CheckVolumes(Fields spec)
     {
         var usedNames = new HashSet<string>(StringComparer.Ordinal);
-        foreach (var (index, item) in ((spec.Mapping["volumes"] as YamlSequence)?.Items ?? []).Index())
+        var volumes = (spec.Mapping["volumes"] as YamlSequence)?.Items ?? [];
+        foreach (var (index, item) in volumes.Index())
         {
             if ((item as YamlMapping)?["name"] is not YamlScalar { Text: var name } nameNode)
             {
                 continue;
             }
 
-            if (FindVolumeNameError(name, usedNames) is { } error)
+            var isUnique = usedNames.Add(name);
+            if (FindVolumeNameError(name, isUnique) is { } error)
             {
                 spec.Findings.AddValueError(nameNode, nameNode.Location, $"spec.volumes[{index}].name", error, DocumentRules.FieldValue);
             }
         }
     }
 
-    /// <param name="usedNames">
-    /// The names of the volumes that appear earlier in the list. If <c>name</c> is valid, this method adds it to the set.
-    /// </param>
-    private static string? FindVolumeNameError(string name, HashSet<string> usedNames)
+    private static string? FindVolumeNameError(string name, bool isUnique)
     {
         if (!VolumeName.IsDnsLabel(name))
         {
             return $"invalid volume name {DisplayText.Quote(name)}. {DnsLabelHint}";
         }
 
-        return usedNames.Add(name) ? null : $"duplicate volume name {DisplayText.Quote(name)}. Use a unique name for each volume";
+        return isUnique ? null : $"duplicate volume name {DisplayText.Quote(name)}. Use a unique name for each volume";
     }
 
     [GeneratedRegex(@"\A(?=.*[a-z])[a-z0-9]+(?:-[a-z0-9]+)*\z", RegexOptions.CultureInvariant)]

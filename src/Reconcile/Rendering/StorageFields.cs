@@ -13,7 +13,9 @@ public static class StorageFields
     public static bool HasClaim(SpecNode storage)
     {
         var spec = storage["volumeClaimTemplate"]["spec"];
-        return spec.Exists && !(spec.IsBlank && (storage["emptyDir"].Exists || storage["ephemeral"].Exists));
+        var hasOtherStorage = storage["emptyDir"].Exists || storage["ephemeral"].Exists;
+        var isIgnored = spec.IsBlank && hasOtherStorage;
+        return spec.Exists && !isIgnored;
     }
 
     /// <summary>Renders the volume claim template. Returns null if the pod uses ephemeral storage, such as an emptyDir.</summary>

@@ -10,9 +10,10 @@ public static class ByteSize
     {
         var size = (double)bytes;
         var unit = 0;
-        for (; size >= 1024 && unit < Units.Length - 1; unit++)
+        while (size >= 1024 && unit < Units.Length - 1)
         {
             size /= 1024;
+            unit++;
         }
 
         return size.ToString(size < 10 && unit > 0 ? "0.#" : "0", CultureInfo.InvariantCulture) + Units[unit];

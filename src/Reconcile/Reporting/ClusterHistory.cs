@@ -42,16 +42,16 @@ public sealed class ClusterHistory(Action<ClusterEvent> notify, TimeProvider tim
             // Skip a blocker that is the same as the last history entry. A blocker repeats when a problem clears briefly and returns, as in
             // a crash loop. It also repeats when a previous operator process already reported the problem.
             ClusterEventKind.Blocked or ClusterEventKind.Refused or ClusterEventKind.Failed => Entries is [.., var lastEntry]
-                && lastEntry.Reason == clusterEvent.Reason
-                && VolatileText.EqualIgnoringVolatileParts(lastEntry.Text, clusterEvent.Text),
+                && IsSameEvent(lastEntry, clusterEvent),
 
             // Check the whole history for a duplicate, not just the last entry. The cluster keeps producing other events while its newest
             // manifest is rejected.
-            ClusterEventKind.DocumentRefused => Entries.Any(entry =>
-                entry.Reason == clusterEvent.Reason && VolatileText.EqualIgnoringVolatileParts(entry.Text, clusterEvent.Text)
-            ),
+            ClusterEventKind.DocumentRefused => Entries.Any(entry => IsSameEvent(entry, clusterEvent)),
             _ => false,
         };
+
+    private static bool IsSameEvent(HistoryEntry entry, ClusterEvent clusterEvent) =>
+        entry.Reason == clusterEvent.Reason && VolatileText.EqualIgnoringVolatileParts(entry.Text, clusterEvent.Text);
 }
 
 /// <param name="Reason">The machine-readable name of the step or rule, in CamelCase.</param>

@@ -105,20 +105,14 @@ public static class CustomResourceRenderer
     /// <param name="storedSpec">
     /// The spec that the API server stored after the last apply, or null if this process has not applied the object.
     /// </param>
-    public static ImmutableArray<DriftFact> FindManualEdits(CustomObject desired, CustomObject live, JsonObject? storedSpec) =>
-        [
-            .. ObjectDrift
-                .Compare(WithoutStatus(desired, storedSpec ?? desired.Spec), WithoutStatus(live, live.Spec))
-                .Where(fact => fact.Class != DriftClass.Foreign && (fact.Actor is not null || storedSpec is not null))
-                .Select(fact =>
-                    fact with
-                    {
-                        Class = DriftClass.Drift,
-                        Reverts = true,
-                        Action = "reverted: this object only mirrors Git, so editing it does not affect the cluster",
-                    }
-                ),
-        ];
+    public static ImmutableArray<DriftFact> FindManualEdits(CustomObject desired, CustomObject live, JsonObject? storedSpec)
+    {
+        const string Response = "reverted: this object only mirrors Git, so editing it does not affect the cluster";
+        var differences = ObjectDrift.Compare(WithoutStatus(desired, storedSpec ?? desired.Spec), WithoutStatus(live, live.Spec));
+        bool IsProvenEdit(DriftFact fact) => fact.Actor is not null || storedSpec is not null;
+        var edits = differences.Where(fact => fact.Class != DriftClass.Foreign && IsProvenEdit(fact));
+        return [.. edits.Select(fact => fact with { Class = DriftClass.Drift, Reverts = true, Action = Response })];
+    }
 
     private static IEnumerable<Condition> ListConditions(ClusterReport report)
     {
@@ -171,6 +165,7 @@ public static class CustomResourceRenderer
         var previous = (before.Status?["conditions"] as JsonArray)
             ?.OfType<JsonObject>()
             .FirstOrDefault(entry => entry["type"]?.GetValue<string>() == condition.Type && entry["status"]?.GetValue<string>() == status);
+        var liveTime = previous?["lastTransitionTime"]?.GetValue<string>();
         return new()
         {
             ["type"] = condition.Type,
@@ -178,9 +173,7 @@ public static class CustomResourceRenderer
             ["reason"] = ConditionReason.FromRule(condition.Reason),
             ["message"] = condition.Message,
             ["observedGeneration"] = before.Metadata.Generation ?? 0,
-            ["lastTransitionTime"] =
-                GetEarliest(previous?["lastTransitionTime"]?.GetValue<string>(), DriftTime.ToText(condition.Since))
-                ?? DriftTime.ToText(now),
+            ["lastTransitionTime"] = GetEarliest(liveTime, DriftTime.ToText(condition.Since)) ?? DriftTime.ToText(now),
         };
     }
 

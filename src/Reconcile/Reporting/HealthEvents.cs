@@ -16,12 +16,15 @@ internal sealed class HealthEvents
         foreach (var check in HealthCheck.All)
         {
             var condition = report.Conditions.FirstOrDefault(candidate => candidate.Type == check.Type);
-            if (condition is { Status: false } && _failing.Add(check))
+            var wasFailing = _failing.Contains(check);
+            if (!wasFailing && condition is { Status: false })
             {
+                _failing.Add(check);
                 events.Add(new(report.Cluster, ClusterEventKind.Warning, condition.Reason, condition.Message));
             }
-            else if (condition is null or { Status: true } && _failing.Remove(check))
+            else if (wasFailing && condition is null or { Status: true })
             {
+                _failing.Remove(check);
                 var text = condition?.Message ?? $"{check.Type} no longer applies to the manifest";
                 events.Add(new(report.Cluster, ClusterEventKind.HealthRecovered, check.RecoveryReason, text));
             }

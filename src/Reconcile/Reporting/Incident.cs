@@ -24,23 +24,19 @@ public sealed record Incident(string Member, DateTimeOffset Lost, string Because
     {
         if (incident is { Ended: null })
         {
-            return members.FirstOrDefault(member => member.Name == incident.Member) switch
+            var replacements = FormatReplacements(incident, members);
+            var outcome = members.FirstOrDefault(member => member.Name == incident.Member) switch
             {
-                { Healthy: true } => incident with { Ended = now, Outcome = "healthy again" },
-                null when FormatReplacements(incident, members) is { Length: > 0 } replacements => incident with
-                {
-                    Ended = now,
-                    Outcome = $"replaced by {replacements}",
-                },
-                null when isConverged => incident with { Ended = now, Outcome = "removed" },
-                _ => incident,
+                { Healthy: true } => "healthy again",
+                null when replacements.Length > 0 => $"replaced by {replacements}",
+                null when isConverged => "removed",
+                _ => null,
             };
+            return outcome is null ? incident : incident with { Ended = now, Outcome = outcome };
         }
 
-        return
-            members.FirstOrDefault(member => member is { IsLost: true, Since: { } since } && now - since >= MinDuration) is { } lostMember
-            ? new(lostMember.Name, lostMember.Since!.Value, lostMember.Detail)
-            : incident;
+        var lostMember = members.FirstOrDefault(member => member.IsLost && now - member.Since >= MinDuration);
+        return lostMember is null ? incident : new(lostMember.Name, lostMember.Since!.Value, lostMember.Detail);
     }
 
     private static string FormatReplacements(Incident incident, ImmutableArray<MemberReport> members) =>

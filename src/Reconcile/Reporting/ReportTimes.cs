@@ -18,9 +18,11 @@ public static class ReportTimes
         [
             .. report.Members.Select(member => CarryOver(member, before, stabilizer, disrupted.Contains(member.Name), timestamp)),
         ];
-        return CarryOverStep(CarryOverBlocker(report, before, stabilizer, timestamp), before, stabilizer, timestamp) with
+        var phaseSince = report.Phase == before?.Phase ? before.Since : null;
+        var withBlocker = CarryOverBlocker(report, before, stabilizer, timestamp);
+        return CarryOverStep(withBlocker, before, stabilizer, timestamp) with
         {
-            Since = (report.Phase == before?.Phase ? before.Since : null) ?? timestamp,
+            Since = phaseSince ?? timestamp,
             Conditions = [.. report.Conditions.Select(condition => CarryOver(condition, before, stabilizer, timestamp))],
             Members = members,
             Progress = StepProgress.Compute(before, report),
@@ -94,7 +96,8 @@ public static class ReportTimes
         member = member with { FirstSeen = previous.FirstSeen };
 
         // A member that was already unhealthy counts as lost from the time it stops responding.
-        var becameUnresponsive = !member.Healthy && !member.IsResponsive && (previous.Healthy || previous.IsResponsive);
+        var wasResponsive = previous.Healthy || previous.IsResponsive;
+        var becameUnresponsive = wasResponsive && !member.Healthy && !member.IsResponsive;
         if (previous.Healthy != member.Healthy || becameUnresponsive)
         {
             return member with { Since = now, IsLost = becameUnresponsive && !isDisrupted };

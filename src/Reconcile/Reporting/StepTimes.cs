@@ -71,7 +71,8 @@ public sealed class StepTimes(TimeProvider time)
 
         if (!_durations.TryGetValue(measurement.Kind, out var times))
         {
-            _durations[measurement.Kind] = times = [];
+            times = [];
+            _durations[measurement.Kind] = times;
         }
 
         times.Add(time.GetElapsedTime(measurement.Since));

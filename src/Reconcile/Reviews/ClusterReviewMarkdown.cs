@@ -28,18 +28,16 @@ internal static class ClusterReviewMarkdown
         );
         if (clusters.Others.Length > 0)
         {
-            text.Append(
-                "\nThe same plan applies to "
-                    + $"{Escape(string.Join(", ", clusters.Others.Take(MaxListed).Select(other => other.Cluster.ToString())))}"
-                    + $"{(clusters.Others.Length > MaxListed ? $" and {clusters.Others.Length - MaxListed} more" : "")}.\n"
-            );
+            var names = string.Join(", ", clusters.Others.Take(MaxListed).Select(other => other.Cluster.ToString()));
+            var omittedNote = clusters.Others.Length > MaxListed ? $" and {clusters.Others.Length - MaxListed} more" : "";
+            text.Append($"\nThe same plan applies to {Escape(names)}{omittedNote}.\n");
         }
 
         WriteFields(text, review);
         if (review.Plan is { } plan)
         {
             WriteWarnings(text, plan);
-            WriteFiles(text, plan);
+            WriteResultingChanges(text, plan);
             WriteSteps(text, plan);
             if (plan.Faults is { } faults)
             {
@@ -47,8 +45,8 @@ internal static class ClusterReviewMarkdown
             }
 
             WriteBlockers(text, plan);
-            WriteApproved(text, review);
-            WriteIrreversible(text, plan);
+            WriteApprovedPlan(text, review);
+            WriteIrreversibleSteps(text, plan);
             WriteDrift(text, review.Drift);
         }
 
@@ -138,7 +136,7 @@ internal static class ClusterReviewMarkdown
         }
     }
 
-    private static void WriteFiles(StringBuilder text, PlanForecast plan)
+    private static void WriteResultingChanges(StringBuilder text, PlanForecast plan)
     {
         if (plan.Diffs.IsEmpty)
         {
@@ -175,7 +173,8 @@ internal static class ClusterReviewMarkdown
             return;
         }
 
-        foreach (var line in plan.Outline.IsEmpty ? [.. steps.Select(step => step.Sentence)] : plan.Outline)
+        var outline = plan.Outline.IsEmpty ? [.. steps.Select(step => step.Sentence)] : plan.Outline;
+        foreach (var line in outline)
         {
             text.Append($"- {Escape(line)}\n");
         }
@@ -190,18 +189,16 @@ internal static class ClusterReviewMarkdown
             text.Append($"- estimated duration: {duration}, based on similar recent steps\n");
         }
 
-        text.Append(
-            $"\n<details><summary>{(steps.Length == 1 ? "Step details" : $"Details of all {steps.Length} steps")}, "
-                + "including how to roll back"
-                + "</summary>\n"
-        );
+        var title = steps.Length == 1 ? "Step details" : $"Details of all {steps.Length} steps";
+        text.Append($"\n<details><summary>{title}, including how to roll back</summary>\n");
         StepTable.Write(text, steps);
         text.Append(minorCount > 0 ? $"\nPlus {Plural.Format(minorCount, "bookkeeping step")}.\n\n</details>\n" : "\n</details>\n");
     }
 
     private static void WriteBlockers(StringBuilder text, PlanForecast plan)
     {
-        if (plan.Stop is null && (plan.Assumptions.IsEmpty || plan.Steps.IsEmpty))
+        var hasAssumptions = !plan.Assumptions.IsEmpty && !plan.Steps.IsEmpty;
+        if (plan.Stop is null && !hasAssumptions)
         {
             return;
         }
@@ -213,7 +210,7 @@ internal static class ClusterReviewMarkdown
             text.Append($"- **{state}** [{stop.Rule}]: {Escape(stop.Reason)}. {fix}: {Escape(stop.Remediation)}.\n");
         }
 
-        if (plan.Steps.Length > 0)
+        if (hasAssumptions)
         {
             foreach (var assumption in plan.Assumptions)
             {
@@ -222,7 +219,7 @@ internal static class ClusterReviewMarkdown
         }
     }
 
-    private static void WriteApproved(StringBuilder text, ClusterReview review)
+    private static void WriteApprovedPlan(StringBuilder text, ClusterReview review)
     {
         if (review.Approved is not { } approvedPlan)
         {
@@ -231,10 +228,10 @@ internal static class ClusterReviewMarkdown
 
         text.Append($"\n**After approval**\n\n{Escape(PlanText.FormatSummary(approvedPlan))}\n");
         WriteSteps(text, approvedPlan);
-        WriteIrreversible(text, approvedPlan);
+        WriteIrreversibleSteps(text, approvedPlan);
     }
 
-    private static void WriteIrreversible(StringBuilder text, PlanForecast plan)
+    private static void WriteIrreversibleSteps(StringBuilder text, PlanForecast plan)
     {
         var permanentSteps = plan.Steps.Where(step => step.IsPermanent).ToArray();
         if (permanentSteps.Length == 0)
@@ -259,13 +256,9 @@ internal static class ClusterReviewMarkdown
         text.Append("\n**Drift found**\n\n| field | Git | live | changed by | action |\n|---|---|---|---|---|\n");
         foreach (var fact in drift.Take(MaxFields))
         {
-            text.Append(
-                    $"| {Escape($"{fact.Target} {fact.Path}".TrimEnd(), MaxValueLength)} | {Escape(fact.Git ?? "absent", MaxValueLength)} "
-                )
-                .Append(
-                    $"| {Escape(fact.Live ?? "absent", MaxValueLength)} | {Escape(fact.ChangedBy, MaxValueLength)} | "
-                        + $"{Escape(fact.Action, MaxWarningLength)} |\n"
-                );
+            string[] values = [$"{fact.Target} {fact.Path}".TrimEnd(), fact.Git ?? "absent", fact.Live ?? "absent", fact.ChangedBy];
+            var cells = string.Join(" | ", values.Select(value => Escape(value, MaxValueLength)));
+            text.Append($"| {cells} | {Escape(fact.Action, MaxWarningLength)} |\n");
         }
 
         if (drift.Length > MaxFields)

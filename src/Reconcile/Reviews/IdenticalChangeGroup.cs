@@ -12,7 +12,8 @@ internal sealed record IdenticalChangeGroup(ClusterReview First, ImmutableArray<
 
     private static string ComputeGroupKey(ClusterReview review)
     {
-        if (review is { Drift.IsEmpty: false } or { Plan.Diffs.IsEmpty: false } or { Approved: not null })
+        var needsOwnSection = review is { Drift.IsEmpty: false } or { Plan.Diffs.IsEmpty: false } or { Approved: not null };
+        if (needsOwnSection)
         {
             return $"alone {review.Cluster}";
         }

@@ -28,9 +28,8 @@ public static class ProgressMarkdown
     /// </param>
     public static string Write(MergeProgress progress, string? reviewedPlan, int maxLength)
     {
-        var text = new StringBuilder(
-            $"{(progress.Done ? DonePrefix : "**")}{Summarize(progress)}**{MergedAs}{PlanText.ShortenCommit(progress.MergeCommit)})\n"
-        );
+        var prefix = progress.Done ? DonePrefix : "**";
+        var text = new StringBuilder($"{prefix}{Summarize(progress)}**{MergedAs}{PlanText.ShortenCommit(progress.MergeCommit)})\n");
         if (progress.Clusters.Length > 0)
         {
             text.Append("\n| cluster | progress | status | current step |\n|---|---|---|---|\n");
@@ -95,21 +94,19 @@ public static class ProgressMarkdown
 
     private static string Summarize(MergeProgress progress)
     {
+        int CountClusters(ProgressStage stage) => progress.Clusters.Count(cluster => cluster.Stage == stage);
+        string DescribeStage(ProgressStage stage, string label) => CountClusters(stage) == 0 ? "" : $", {CountClusters(stage)} {label}";
         var done = progress.Clusters.Count(cluster => cluster.IsFinished);
-        var stopped = progress.Clusters.Count(cluster => cluster.Stage == ProgressStage.Stopped);
+        var stopped = CountClusters(ProgressStage.Stopped);
         var clusters = Plural.Format(progress.Clusters.Length, "cluster");
         if (progress.Done)
         {
-            var onOtherShards = progress.Clusters.Count(cluster => cluster.Stage == ProgressStage.OfAnotherShard);
-            var superseded = progress.Clusters.Count(cluster => cluster.Stage == ProgressStage.Superseded);
-            var unmanaged = progress.Clusters.Count(cluster => cluster.Stage == ProgressStage.Unmanaged);
-            var suspended = progress.Clusters.Count(cluster => cluster.Stage == ProgressStage.Suspended);
-            var updated = progress.Clusters.Count(cluster => cluster.Stage == ProgressStage.Done);
+            var updated = CountClusters(ProgressStage.Done);
             return (updated == done ? $" {clusters} updated" : $" {updated} of {clusters} updated")
-                + (suspended == 0 ? "" : $", {suspended} suspended")
-                + (unmanaged == 0 ? "" : $", {unmanaged} no longer managed")
-                + (superseded == 0 ? "" : $", {superseded} superseded by a later commit")
-                + (onOtherShards == 0 ? "" : $", {onOtherShards} handled by other operator shards");
+                + DescribeStage(ProgressStage.Suspended, "suspended")
+                + DescribeStage(ProgressStage.Unmanaged, "no longer managed")
+                + DescribeStage(ProgressStage.Superseded, "superseded by a later commit")
+                + DescribeStage(ProgressStage.OfAnotherShard, "handled by other operator shards");
         }
 
         if (!progress.Errors.IsEmpty)

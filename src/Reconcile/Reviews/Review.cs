@@ -154,7 +154,8 @@ public readonly record struct FieldChange(string Path, string? OldValue, string?
         get
         {
             var isClusterField = Path.StartsWith("spec", StringComparison.Ordinal) || Path.StartsWith("metadata", StringComparison.Ordinal);
-            return !isClusterField && Path.IndexOf(" spec", StringComparison.Ordinal) is > 0 and var end ? Path[..end] : null;
+            var nameLength = Path.IndexOf(" spec", StringComparison.Ordinal);
+            return !isClusterField && nameLength > 0 ? Path[..nameLength] : null;
         }
     }
 

@@ -64,27 +64,20 @@ public static class ReviewMarkdown
 
     private static void WriteClusters(StringBuilder text, Review review, int maxLength, ReviewLinks links)
     {
-        var groups = IdenticalChangeGroup
-            .Group(
-                review
-                    .Clusters.OrderByDescending(cluster => (cluster.Verdict, RiskMessages.ListStepRisks(cluster.Plan).Length))
-                    .ThenBy(cluster => cluster.Cluster)
-            )
-            .ToArray();
+        var riskiestFirst = review
+            .Clusters.OrderByDescending(cluster => (cluster.Verdict, RiskMessages.ListStepRisks(cluster.Plan).Length))
+            .ThenBy(cluster => cluster.Cluster);
+        var groups = IdenticalChangeGroup.Group(riskiestFirst).ToArray();
         if (groups.Length > 0)
         {
             text.Append("\n| cluster | change | risk |\n|---|---|---|\n");
         }
 
-        var rowCount = text.AppendWhileFits(
-            maxLength - ReservedLength,
-            groups.Select(group => ClusterReviewMarkdown.RenderRow(group, links))
-        );
+        var rows = groups.Select(group => ClusterReviewMarkdown.RenderRow(group, links));
+        var rowCount = text.AppendWhileFits(maxLength - ReservedLength, rows);
         var verdict = review.Verdict;
-        var detailCount = text.AppendWhileFits(
-            maxLength - ReservedLength,
-            groups[..rowCount].Select(group => ClusterReviewMarkdown.RenderDetails(group, verdict))
-        );
+        var details = groups[..rowCount].Select(group => ClusterReviewMarkdown.RenderDetails(group, verdict));
+        var detailCount = text.AppendWhileFits(maxLength - ReservedLength, details);
         if (detailCount == groups.Length)
         {
             return;

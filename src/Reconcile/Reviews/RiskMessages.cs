@@ -11,7 +11,8 @@ internal static class RiskMessages
     public static string Describe(ClusterReview review)
     {
         // The operator runs the steps of a plan even if the plan ends early, so their risks apply under every verdict.
-        string[] risks = [.. GetLabel(review.Verdict) is { } label ? [label] : Array.Empty<string>(), .. ListStepRisks(review.Plan)];
+        var stepRisks = ListStepRisks(review.Plan);
+        var risks = GetLabel(review.Verdict) is { } label ? [label, .. stepRisks] : stepRisks;
         return risks.Length == 0 ? "none" : string.Join("; ", risks);
     }
 
@@ -37,16 +38,13 @@ internal static class RiskMessages
         }
 
         var subjects = plan.Steps.Where(step => step.Risk == RiskClass.Data).Select(step => step.Subject).Distinct().ToArray();
-        return
-        [
-            .. subjects.Length > 0 ? [$"**deletes** the data for {FormatNames(subjects)}"] : Array.Empty<string>(),
-            .. plan.Steps.Any(step => !step.Reversible && step.Risk != RiskClass.Data) ? ["**cannot be undone**"] : Array.Empty<string>(),
-            .. plan
-                .Steps.Where(step => step.Risk == RiskClass.Outage)
-                .Select(step => $"**outage**: {MarkdownText.Escape(step.ClientImpact)}")
-                .Distinct(),
-            .. DescribeTolerance(plan),
-        ];
+        var isIrreversible = plan.Steps.Any(step => !step.Reversible && step.Risk != RiskClass.Data);
+        string[] dataLoss = subjects.Length > 0 ? [$"**deletes** the data for {FormatNames(subjects)}"] : [];
+        string[] irreversibility = isIrreversible ? ["**cannot be undone**"] : [];
+        var outages = plan
+            .Steps.Where(step => step.Risk == RiskClass.Outage)
+            .Select(step => $"**outage**: {MarkdownText.Escape(step.ClientImpact)}");
+        return [.. dataLoss, .. irreversibility, .. outages.Distinct(), .. DescribeTolerance(plan)];
     }
 
     /// <summary>Describes the reduction in fault tolerance during and after the change.</summary>
@@ -69,12 +67,10 @@ internal static class RiskMessages
             var riskySteps = plan.MajorSteps.Where(step =>
                 step.Figures.Any(figure => figure.Name == PlanReview.Tolerates && figure.After < before)
             );
-            yield return $"tolerates {DescribeReduction(before, lowest)} "
-                + (
-                    ApproximateDuration.Describe(riskySteps) is { } time
-                        ? $"for {time}"
-                        : $"during {riskySteps.Count()} of {Plural.Format(figures.Length, "step")}"
-                );
+            var period = ApproximateDuration.Describe(riskySteps) is { } time
+                ? $"for {time}"
+                : $"during {riskySteps.Count()} of {Plural.Format(figures.Length, "step")}";
+            yield return $"tolerates {DescribeReduction(before, lowest)} {period}";
         }
 
         if (finalTolerance < before)

@@ -80,14 +80,12 @@ public sealed partial class OwnedObjects
     )
         where T : class, IKubernetesObject<V1ObjectMeta>
     {
-        var patched = await RetryOnConflictAsync(async () =>
-            await find() is { } existing
-                ? await SendWriteAsync(
-                    operation,
-                    () => kind.PatchAsync(key, new V1Patch(WithResourceVersion(existing, patch), type), null, cancellationToken)
-                )
-                : null
-        );
+        Task<T> SendPatchAsync(T existing) =>
+            SendWriteAsync(
+                operation,
+                () => kind.PatchAsync(key, new V1Patch(WithResourceVersion(existing, patch), type), null, cancellationToken)
+            );
+        var patched = await RetryOnConflictAsync(async () => await find() is { } current ? await SendPatchAsync(current) : null);
         if (patched is not null)
         {
             await _watches.WaitForWriteAsync(kind.Cache, key, patched, cancellationToken);

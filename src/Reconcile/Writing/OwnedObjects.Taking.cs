@@ -46,7 +46,8 @@ public sealed partial class OwnedObjects
                 $"list the pods for {kind.Kind}/{set}",
                 () => client.CoreV1.ListNamespacedPodAsync(set.Namespace, labelSelector: selector, cancellationToken: cancellationToken)
             );
-            foreach (var pod in pods.Items.Where(pod => labels.Any(label => pod.GetLabel(label.Key) != label.Value)))
+            bool LacksLabels(V1Pod candidate) => labels.Any(label => candidate.GetLabel(label.Key) != label.Value);
+            foreach (var pod in pods.Items.Where(LacksLabels))
             {
                 var key = ObjectKey.From(pod);
                 var patch = new V1Patch(new { metadata = new { uid = pod.Metadata.Uid, labels } }, V1Patch.PatchType.MergePatch);

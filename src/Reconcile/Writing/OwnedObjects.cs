@@ -32,10 +32,8 @@ public sealed partial class OwnedObjects(IKubernetes client, KubernetesView view
         var key = ObjectKey.From(desired);
         var applied = await RetryOnConflictAsync(ReadAndApplyAsync);
         var annotated = await RecordAdmissionAsync(kind, desired, applied, patchedPaths: null, cancellationToken);
-        if (
-            annotated is not null
-            && AdmissionChanges.Find(desired, annotated).Annotation != AdmissionChanges.Find(desired, applied).Annotation
-        )
+        string? FindAdmissionChanges(T stored) => AdmissionChanges.Find(desired, stored).Annotation;
+        if (annotated is not null && FindAdmissionChanges(annotated) != FindAdmissionChanges(applied))
         {
             // A webhook that is not idempotent has changed its own result, for example by adding a second registry prefix to an image.
             applied = await RetryOnConflictAsync(ReadAndApplyAsync);
@@ -159,9 +157,12 @@ public sealed partial class OwnedObjects(IKubernetes client, KubernetesView view
         where T : class, IKubernetesObject<V1ObjectMeta>
     {
         var existing = await FindAsync(kind, key, cancellationToken);
-        return existing is null || Ownership.IsOwned(existing.Metadata, ownerLabel)
-            ? existing
-            : throw new ForeignObjectException(kind.Kind, key);
+        if (existing is not null && !Ownership.IsOwned(existing.Metadata, ownerLabel))
+        {
+            throw new ForeignObjectException(kind.Kind, key);
+        }
+
+        return existing;
     }
 
     /// <summary>

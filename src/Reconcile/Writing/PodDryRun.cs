@@ -50,19 +50,17 @@ public sealed class PodDryRun(IKubernetes client, KubernetesView view, TimeProvi
 
     private async Task<PodCheck?> ValidateAsync(V1StatefulSet next, V1StatefulSet? current, CancellationToken cancellationToken)
     {
-        if (await SubmitAsync(next, cancellationToken) is not { } error)
+        if (await FindRejectionAsync(next, cancellationToken) is not { } error)
         {
             return null;
         }
 
         // A policy may reject every pod that this account creates, and still admit the pods of a controller.
-        var isCausedByChange =
-            IsIndependentOfAccount(error)
-            || (
-                RefusedWrite.FindBlocker(error, next.Namespace()) is not null
-                && current?.Spec is not null
-                && await SubmitAsync(current, cancellationToken) is null
-            );
+        async Task<bool> IsOnlyNewPodRefusedAsync() =>
+            RefusedWrite.FindBlocker(error, next.Namespace()) is not null
+            && current?.Spec is not null
+            && await FindRejectionAsync(current, cancellationToken) is null;
+        var isCausedByChange = IsIndependentOfAccount(error) || await IsOnlyNewPodRefusedAsync();
         const string Fix =
             "Correct the manifest, or provide the object or exemption that the message names. The operator retries automatically";
         return isCausedByChange
@@ -76,21 +74,18 @@ public sealed class PodDryRun(IKubernetes client, KubernetesView view, TimeProvi
     /// </summary>
     private PodCheck? FindMissingVolume(V1StatefulSet set)
     {
-        var missingObjects = set
-            .Spec.Template.Spec.Volumes?.Select(volume =>
-                volume switch
-                {
-                    { ConfigMap: { Optional: not true, Name: var name } } when IsMissing(view.ConfigMaps, name) => $"ConfigMap {name}",
-
-                    { PersistentVolumeClaim.ClaimName: var name } when IsMissing(view.Claims, name) => $"PVC {name}",
-                    _ => null,
-                }
-            )
-            .OfType<string>()
-            .ToArray();
+        var missingObjects = set.Spec.Template.Spec.Volumes?.Select(FindMissingSource).OfType<string>().ToArray();
         return missingObjects is [_, ..]
             ? new(null, $"the new pod cannot start until these objects exist: {string.Join(", ", missingObjects)}")
             : null;
+
+        string? FindMissingSource(V1Volume volume) =>
+            volume switch
+            {
+                { ConfigMap: { Optional: not true, Name: var name } } when IsMissing(view.ConfigMaps, name) => $"ConfigMap {name}",
+                { PersistentVolumeClaim.ClaimName: var name } when IsMissing(view.Claims, name) => $"PVC {name}",
+                _ => null,
+            };
 
         bool IsMissing<T>(CachedKind<T> objects, string? name)
             where T : class, IKubernetesObject<V1ObjectMeta> =>
@@ -101,7 +96,7 @@ public sealed class PodDryRun(IKubernetes client, KubernetesView view, TimeProvi
         (error.StatusCode == HttpStatusCode.UnprocessableEntity && !RefusedWrite.IsDeniedByAdmission(error))
         || error.Message.Contains("violates PodSecurity", StringComparison.Ordinal);
 
-    private async Task<KubernetesCallException?> SubmitAsync(V1StatefulSet set, CancellationToken cancellationToken)
+    private async Task<KubernetesCallException?> FindRejectionAsync(V1StatefulSet set, CancellationToken cancellationToken)
     {
         foreach (var expired in _results.Where(result => time.GetElapsedTime(result.Value.At) > ResultLifetime))
         {
@@ -112,13 +107,14 @@ public sealed class PodDryRun(IKubernetes client, KubernetesView view, TimeProvi
         var key = KubernetesJson.Serialize(pod);
         if (!_results.TryGetValue(key, out var cached))
         {
-            _results[key] = cached = (await SendAsync(pod, cancellationToken), time.GetTimestamp());
+            cached = (await SendDryRunAsync(pod, cancellationToken), time.GetTimestamp());
+            _results[key] = cached;
         }
 
         return cached.Error;
     }
 
-    private async Task<KubernetesCallException?> SendAsync(V1Pod pod, CancellationToken cancellationToken)
+    private async Task<KubernetesCallException?> SendDryRunAsync(V1Pod pod, CancellationToken cancellationToken)
     {
         try
         {

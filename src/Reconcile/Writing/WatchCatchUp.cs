@@ -37,13 +37,11 @@ public sealed class WatchCatchUp(TimeProvider time)
         CancellationToken cancellationToken,
         bool force = false
     )
-        where T : class, IKubernetesObject<V1ObjectMeta> =>
-        WaitAsync(
-            cache,
-            key,
-            item => item is null || item.Metadata.Uid != uid || (!force && item.Metadata.DeletionTimestamp is not null),
-            cancellationToken
-        );
+        where T : class, IKubernetesObject<V1ObjectMeta>
+    {
+        bool CountsAsDeleted(T item) => !force && item.Metadata.DeletionTimestamp is not null;
+        return WaitAsync(cache, key, item => item is null || item.Metadata.Uid != uid || CountsAsDeleted(item), cancellationToken);
+    }
 
     private async Task WaitAsync<T>(CachedKind<T> cache, ObjectKey key, Func<T?, bool> condition, CancellationToken cancellationToken)
         where T : class, IKubernetesObject<V1ObjectMeta>

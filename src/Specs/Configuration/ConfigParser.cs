@@ -41,7 +41,8 @@ public static class ConfigParser
         // Unquoted scalars remain unquoted in the output, so that Prometheus or Alertmanager infers the type that the author intended.
         if (node is YamlScalar { Text: var text } scalar)
         {
-            return new ConfigScalar(text, isText: !scalar.Plain || (text.Length > 0 && !IsOneToken(text)));
+            var staysUnquoted = scalar.Plain && (text.Length == 0 || IsOneToken(text));
+            return new ConfigScalar(text, isText: !staysUnquoted);
         }
 
         if (node is YamlSequence sequence)

@@ -24,17 +24,16 @@ internal static class ClaimValidator
         }
 
         // Manifests that Go programs export have a blank template next to the storage type that is in use.
-        if (IsBlank(spec) && (storage["emptyDir"] is YamlMapping || storage["ephemeral"] is YamlMapping))
+        var hasOtherStorage = storage["emptyDir"] is YamlMapping || storage["ephemeral"] is YamlMapping;
+        if (IsBlank(spec) && hasOtherStorage)
         {
             return [];
         }
 
-        return
-        [
-            .. WithParent("volumeClaimTemplate", ValidateClaimSize(template)),
-            .. spec["accessModes"] is YamlSequence ? WithParent("volumeClaimTemplate", ValidateAccessModes(template)) : [],
-            .. template["metadata"] is YamlMapping metadata ? WithParent("volumeClaimTemplate.metadata", ValidatePairs(metadata)) : [],
-        ];
+        var modeErrors = spec["accessModes"] is YamlSequence ? ValidateAccessModes(template) : [];
+        var metadataErrors = template["metadata"] is YamlMapping metadata ? ValidateLabelsAndAnnotations(metadata) : [];
+        var specErrors = ValidateClaimSize(template).Concat(modeErrors);
+        return [.. WithParent("volumeClaimTemplate", specErrors), .. WithParent("volumeClaimTemplate.metadata", metadataErrors)];
     }
 
     public static IEnumerable<StructureError> ValidateEphemeralTemplate(YamlMapping template) =>
@@ -60,7 +59,8 @@ internal static class ClaimValidator
 
     public static IEnumerable<StructureError> ValidateEphemeralMetadata(YamlMapping metadata)
     {
-        foreach (var field in ((string[])["name", "namespace"]).Where(field => metadata[field].GetText() is { Length: > 0 }))
+        string[] derivedFields = ["name", "namespace"];
+        foreach (var field in derivedFields.Where(field => metadata[field].GetText() is { Length: > 0 }))
         {
             yield return StructureError.ForValue(
                 metadata,
@@ -69,13 +69,13 @@ internal static class ClaimValidator
             );
         }
 
-        foreach (var error in ValidatePairs(metadata))
+        foreach (var error in ValidateLabelsAndAnnotations(metadata))
         {
             yield return error;
         }
     }
 
-    private static IEnumerable<StructureError> ValidatePairs(YamlMapping metadata)
+    private static IEnumerable<StructureError> ValidateLabelsAndAnnotations(YamlMapping metadata)
     {
         foreach (var (key, value) in metadata["labels"].GetSetEntries())
         {

@@ -23,7 +23,8 @@ internal static class KeyedLists
     /// <summary>Returns each entry that repeats the key of an earlier entry, together with the names of the key fields.</summary>
     public static IEnumerable<(int Index, YamlNode Entry, string Key)> FindDuplicates(YamlSequence list, string path)
     {
-        if (!Keys.TryGetValue(path[(path.LastIndexOf('.') + 1)..], out var fields))
+        var listName = path[(path.LastIndexOf('.') + 1)..];
+        if (!Keys.TryGetValue(listName, out var fields))
         {
             yield break;
         }
@@ -31,7 +32,8 @@ internal static class KeyedLists
         var seenKeys = new HashSet<string>(StringComparer.Ordinal);
         foreach (var (index, entry) in list.Items.Index())
         {
-            if (entry is YamlMapping mapping && !seenKeys.Add(string.Join('\n', fields.Select(field => mapping[field].GetText()))))
+            var key = entry is YamlMapping mapping ? string.Join('\n', fields.Select(field => mapping[field].GetText())) : null;
+            if (key is not null && !seenKeys.Add(key))
             {
                 yield return (index, entry, string.Join(" and ", fields));
             }

@@ -48,8 +48,8 @@ internal static partial class KubernetesText
         }
 
         address = IPAddress.Parse(text[..slash]);
-        return int.TryParse(text[(slash + 1)..], NumberStyles.None, CultureInfo.InvariantCulture, out bits)
-            && bits <= (address.AddressFamily == AddressFamily.InterNetwork ? 32 : 128);
+        var maxBits = address.AddressFamily == AddressFamily.InterNetwork ? 32 : 128;
+        return int.TryParse(text[(slash + 1)..], NumberStyles.None, CultureInfo.InvariantCulture, out bits) && bits <= maxBits;
     }
 
     public static bool IsDnsLabel(string text) => text.Length <= 63 && IsHost(text) && !text.Contains('.', StringComparison.Ordinal);
@@ -58,8 +58,10 @@ internal static partial class KubernetesText
 
     public static bool IsLabelKey(string text)
     {
-        var name = text[(text.IndexOf('/', StringComparison.Ordinal) + 1)..];
-        return name.Length <= 63 && LabelNameRegex().IsMatch(name) && (name.Length == text.Length || IsHost(text[..^(name.Length + 1)]));
+        var slash = text.IndexOf('/', StringComparison.Ordinal);
+        var name = text[(slash + 1)..];
+        var hasValidPrefix = slash < 0 || IsHost(text[..slash]);
+        return hasValidPrefix && name.Length <= 63 && LabelNameRegex().IsMatch(name);
     }
 
     /// <summary>Returns true if the path is relative and cannot leave its base directory.</summary>

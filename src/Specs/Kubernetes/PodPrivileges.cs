@@ -95,21 +95,10 @@ public static class PodPrivileges
         [
             .. HostNamespaces.SelectMany(field => FindIfTrue("hostNamespaces", pod[field], $"{path}.{field}")),
             .. FindInSecurityContext(pod["securityContext"], $"{path}.securityContext"),
-            .. pod["securityContext"]
-                ["sysctls"]
-                .Items.SelectMany(
-                    (setting, index) => FindUnsafe("sysctls", setting["name"], Sysctls, $"{path}.securityContext.sysctls[{index}].name")
-                ),
-            .. pod["volumes"]
-                .Items.SelectMany(
-                    (volume, index) => FindIfSet("hostPath", volume["hostPath"]["path"], $"{path}.volumes[{index}].hostPath")
-                ),
-            .. pod["priorityClassName"].Text is { } priority && priority.StartsWith("system-", StringComparison.Ordinal)
-                ? [new PodPrivilege("systemPriority", $"{path}.priorityClassName", priority)]
-                : Array.Empty<PodPrivilege>(),
-            .. ContainerLists.SelectMany(list =>
-                pod[list].Items.SelectMany((container, index) => FindInContainer(container, $"{path}.{list}[{index}]"))
-            ),
+            .. FindInItems(pod["securityContext"]["sysctls"], $"{path}.securityContext.sysctls", FindUnsafeSysctl),
+            .. FindInItems(pod["volumes"], $"{path}.volumes", FindHostPath),
+            .. FindSystemPriority(pod["priorityClassName"], $"{path}.priorityClassName"),
+            .. ContainerLists.SelectMany(list => FindInItems(pod[list], $"{path}.{list}", FindInContainer)),
         ];
 
     /// <summary>Before Kubernetes 1.30, AppArmor was configured with annotations.</summary>
@@ -130,31 +119,39 @@ public static class PodPrivileges
         [
             .. FindInSecurityContext(context, $"{path}.securityContext"),
             .. FindIfTrue("privileged", context["privileged"], $"{path}.securityContext.privileged"),
-            .. context["capabilities"]
-                ["add"]
-                .Items.SelectMany(
-                    (capability, index) =>
-                        FindUnsafe("capabilities", capability, Capabilities, $"{path}.securityContext.capabilities.add[{index}]")
-                ),
+            .. FindInItems(context["capabilities"]["add"], $"{path}.securityContext.capabilities.add", FindUnsafeCapability),
             .. FindUnsafe("procMount", context["procMount"], ["Default"], $"{path}.securityContext.procMount"),
-            .. container["ports"]
-                .Items.SelectMany(
-                    (port, index) =>
-                        port["hostPort"].WholeNumber is not (null or 0)
-                            ? FindIfSet("hostPorts", port["hostPort"], $"{path}.ports[{index}].hostPort")
-                            : []
-                ),
-            .. Hooks.SelectMany(hook =>
-                Handlers.SelectMany(handler =>
-                    FindIfSet(
-                        "hostProbes",
-                        hook.Split('.').Append(handler).Append("host").Aggregate(container, (node, field) => node[field]),
-                        $"{path}.{hook}.{handler}.host"
-                    )
-                )
-            ),
+            .. FindInItems(container["ports"], $"{path}.ports", FindHostPort),
+            .. Hooks.SelectMany(hook => FindHostProbes(container, hook, path)),
         ];
     }
+
+    private static IEnumerable<PodPrivilege> FindHostProbes(SpecNode container, string hook, string path)
+    {
+        var probe = hook.Split('.').Aggregate(container, (node, field) => node[field]);
+        return Handlers.SelectMany(handler => FindIfSet("hostProbes", probe[handler]["host"], $"{path}.{hook}.{handler}.host"));
+    }
+
+    private static IEnumerable<PodPrivilege> FindInItems(
+        SpecNode list,
+        string path,
+        Func<SpecNode, string, IEnumerable<PodPrivilege>> find
+    ) => list.Items.SelectMany((item, index) => find(item, $"{path}[{index}]"));
+
+    private static IEnumerable<PodPrivilege> FindUnsafeSysctl(SpecNode sysctl, string path) =>
+        FindUnsafe("sysctls", sysctl["name"], Sysctls, $"{path}.name");
+
+    private static IEnumerable<PodPrivilege> FindUnsafeCapability(SpecNode capability, string path) =>
+        FindUnsafe("capabilities", capability, Capabilities, path);
+
+    private static IEnumerable<PodPrivilege> FindHostPath(SpecNode volume, string path) =>
+        FindIfSet("hostPath", volume["hostPath"]["path"], $"{path}.hostPath");
+
+    private static IEnumerable<PodPrivilege> FindHostPort(SpecNode port, string path) =>
+        port["hostPort"].WholeNumber is null or 0 ? [] : FindIfSet("hostPorts", port["hostPort"], $"{path}.hostPort");
+
+    private static IEnumerable<PodPrivilege> FindSystemPriority(SpecNode className, string path) =>
+        className.Text is { } name && name.StartsWith("system-", StringComparison.Ordinal) ? [new("systemPriority", path, name)] : [];
 
     /// <summary>Checks the fields that pod and container security contexts have in common.</summary>
     private static IEnumerable<PodPrivilege> FindInSecurityContext(SpecNode context, string path) =>

@@ -33,12 +33,12 @@ public static class PossibleSelection
     public static ImmutableSortedDictionary<string, string> MergeFields(
         ImmutableSortedDictionary<string, string> ownFields,
         IEnumerable<KeyValuePair<string, ClusterDocument>> resources
-    ) =>
-        ownFields
-            .Concat(
-                resources.SelectMany(resource =>
-                    resource.Value.DesiredFields.Select(field => KeyValuePair.Create($"{resource.Key} {field.Key}", field.Value))
-                )
-            )
-            .ToImmutableSortedDictionary(StringComparer.Ordinal);
+    )
+    {
+        var resourceFields =
+            from resource in resources
+            from entry in resource.Value.DesiredFields
+            select KeyValuePair.Create($"{resource.Key} {entry.Key}", entry.Value);
+        return ownFields.Concat(resourceFields).ToImmutableSortedDictionary(StringComparer.Ordinal);
+    }
 }

@@ -34,8 +34,8 @@ public static class ResourcesReader
             return ResourceRequirements.None;
         }
 
-        var requests = ReadList(resources, "requests");
-        var limits = ReadList(resources, "limits");
+        var requests = ReadQuantities(resources, "requests");
+        var limits = ReadQuantities(resources, "limits");
         foreach (var (name, request) in requests)
         {
             if (limits.TryGetValue(name, out var limit) && QuantityValidator.ValidateRequest(name, request, limit) is var (message, rule))
@@ -47,7 +47,7 @@ public static class ResourcesReader
         return new(requests, limits);
     }
 
-    private static ImmutableSortedDictionary<string, Quantity> ReadList(SpecSection resources, string field)
+    private static ImmutableSortedDictionary<string, Quantity> ReadQuantities(SpecSection resources, string field)
     {
         var quantities = ImmutableSortedDictionary.CreateBuilder<string, Quantity>(StringComparer.Ordinal);
         if (resources.GetEntries(field) is { } list)
@@ -56,12 +56,8 @@ public static class ResourcesReader
             {
                 if (!IsResource(name))
                 {
-                    list.Findings.AddError(
-                        list.GetLocation(name),
-                        list.GetPath(name),
-                        $"unknown container resource. {DisplayText.AsSentence(NearestName.FormatHint(name, StandardResources))}",
-                        DocumentRules.ResourceName
-                    );
+                    var message = $"unknown container resource. {DisplayText.AsSentence(NearestName.FormatHint(name, StandardResources))}";
+                    list.Findings.AddError(list.GetLocation(name), list.GetPath(name), message, DocumentRules.ResourceName);
                 }
                 else if (ReadQuantity(list, name, isBytes: name is "memory" or "ephemeral-storage", zeroAllowed: true) is { } quantity)
                 {

@@ -56,11 +56,8 @@ internal static class ScalarValidator
         }
 
         var advice = field.Details.ShowsRange ? $"{field.Advice}, from {min} to {max}" : field.Advice;
-        fields.AddError(
-            field.Name,
-            FindRefusal(field, text) ?? $"{DisplayText.Shorten(text)} is out of range. {DisplayText.AsSentence(advice)}",
-            rule
-        );
+        var message = FindRefusal(field, text) ?? $"{DisplayText.Shorten(text)} is out of range. {DisplayText.AsSentence(advice)}";
+        fields.AddError(field.Name, message, rule);
         return null;
     }
 
@@ -86,7 +83,8 @@ internal static class ScalarValidator
         var allowsNumbers =
             field.Type is FieldType.Simple { Type: SimpleType.Scalar } or FieldType.Formatted { Format.AllowsNumbers: true };
         var text = allowsNumbers ? fields.ReadNumberOrText(field.Name, field.Advice) : fields.ReadText(field.Name, field.Advice);
-        if (text is not null && (FindRefusal(field, text) ?? FindError(field, text)) is { } message)
+        var message = text is null ? null : FindRefusal(field, text) ?? FindError(field, text);
+        if (message is not null)
         {
             fields.AddError(field.Name, message, rule);
         }

@@ -45,20 +45,38 @@ internal static class SchedulingValidator
         var isNodeAffinity = path.Contains("nodeAffinity", StringComparison.Ordinal);
         var values = GetItems(condition["values"]);
         var isFieldSelector = path.Contains("matchFields", StringComparison.Ordinal);
-        StructureError? operatorError = comparison switch
+        var operatorError = isFieldSelector
+            ? FindFieldSelectorError(condition, comparison, values.Count)
+            : FindOperatorError(condition, comparison, values.Count, isNodeAffinity);
+        if (operatorError is { } failure)
         {
-            "In" or "NotIn" when isFieldSelector && values.Count == 1 && condition["key"].GetText() == "metadata.name" => null,
-            _ when isFieldSelector => StructureError.ForValue(
-                condition,
-                "key",
-                "matchFields supports only the key metadata.name, with the operator In or NotIn and exactly one value"
-            ),
-            "In" or "NotIn" when values.Count == 0 => StructureError.ForValue(
+            yield return failure;
+        }
+
+        var keyErrors = IsKubernetesSelector(path) && condition["key"] is { } key ? ValidateKeys("key", [key]) : [];
+        var valueErrors = isNodeAffinity ? ValidateValues("values", values) : [];
+        foreach (var error in keyErrors.Concat(valueErrors))
+        {
+            yield return error;
+        }
+    }
+
+    private static StructureError? FindFieldSelectorError(YamlMapping condition, string comparison, int valueCount)
+    {
+        const string Message = "matchFields supports only the key metadata.name, with the operator In or NotIn and exactly one value";
+        var isSupported = comparison is "In" or "NotIn" && valueCount == 1 && condition["key"].GetText() == "metadata.name";
+        return isSupported ? null : StructureError.ForValue(condition, "key", Message);
+    }
+
+    private static StructureError? FindOperatorError(YamlMapping condition, string comparison, int valueCount, bool isNodeAffinity) =>
+        comparison switch
+        {
+            "In" or "NotIn" when valueCount == 0 => StructureError.ForValue(
                 condition,
                 "values",
                 $"operator {comparison} requires at least one value. To check only whether the label is set, use Exists or DoesNotExist"
             ),
-            "Exists" or "DoesNotExist" when values.Count > 0 => StructureError.ForValue(
+            "Exists" or "DoesNotExist" when valueCount > 0 => StructureError.ForValue(
                 condition,
                 "values",
                 $"must be empty if operator is {comparison}. To match specific values, use In or NotIn"
@@ -68,24 +86,13 @@ internal static class SchedulingValidator
                 "operator",
                 $"{comparison} is valid only for node labels. Use one of In, NotIn, Exists, DoesNotExist"
             ),
-            "Gt" or "Lt" when values.Count != 1 => StructureError.ForValue(
+            "Gt" or "Lt" when valueCount != 1 => StructureError.ForValue(
                 condition,
                 "values",
                 $"operator {comparison} requires a list with exactly one number, such as [\"4\"]"
             ),
             _ => null,
         };
-        if (operatorError is { } failure)
-        {
-            yield return failure;
-        }
-
-        var keyErrors = IsKubernetesSelector(path) && condition["key"] is { } key ? ValidateKeys("key", [key]) : [];
-        foreach (var error in keyErrors.Concat(ValidateValues("values", isNodeAffinity ? values : [])))
-        {
-            yield return error;
-        }
-    }
 
     private static IEnumerable<StructureError> ValidateSelector(YamlMapping selector)
     {
@@ -144,11 +151,12 @@ internal static class SchedulingValidator
             return [];
         }
 
+        bool IsStrictSubset(IPAddress subnet, int subnetBits) => subnetBits > bits && IsWithin(subnet, address, bits);
         return GetItems(block["except"])
             .Where(item =>
                 item.GetText() is { } text
                 && KubernetesText.TryParseCidr(text, out var except, out var exceptBits)
-                && (exceptBits <= bits || !IsWithin(except, address, bits))
+                && !IsStrictSubset(except, exceptBits)
             )
             .Select(item => new StructureError(
                 "except",
@@ -162,8 +170,8 @@ internal static class SchedulingValidator
     {
         var addressBytes = address.GetAddressBytes();
         var networkBytes = network.GetAddressBytes();
-        return addressBytes.Length == networkBytes.Length
-            && Enumerable.Range(0, bits).All(bit => ((addressBytes[bit / 8] ^ networkBytes[bit / 8]) & (0x80 >> (bit % 8))) == 0);
+        bool IsSameBit(int bit) => ((addressBytes[bit / 8] ^ networkBytes[bit / 8]) & (0x80 >> (bit % 8))) == 0;
+        return addressBytes.Length == networkBytes.Length && Enumerable.Range(0, bits).All(IsSameBit);
     }
 
     private static IEnumerable<StructureError> ValidateLabelKeys(YamlMapping term)

@@ -48,7 +48,9 @@ internal static partial class SecurityContextValidator
     public static IEnumerable<StructureError> ValidateProfile(YamlMapping profile, string path)
     {
         const string Field = "localhostProfile";
-        if ((profile["type"].GetText() == "Localhost") != profile[Field].GetText() is { Length: > 0 })
+        var isLocalhost = profile["type"].GetText() == "Localhost";
+        var hasProfile = profile[Field].GetText() is { Length: > 0 };
+        if (isLocalhost != hasProfile)
         {
             return [StructureError.ForValue(profile, Field, "must be set if type is Localhost, and must not be set for other types")];
         }
@@ -83,7 +85,8 @@ internal static partial class SecurityContextValidator
     private static IEnumerable<StructureError> ValidateSysctls(YamlMapping context)
     {
         var names = new HashSet<string>(StringComparer.Ordinal);
-        foreach (var sysctl in ((context["sysctls"] as YamlSequence)?.Items ?? []).OfType<YamlMapping>())
+        var sysctls = (context["sysctls"] as YamlSequence)?.Items ?? [];
+        foreach (var sysctl in sysctls.OfType<YamlMapping>())
         {
             if (sysctl["name"].GetText() is not { } name)
             {
@@ -92,21 +95,13 @@ internal static partial class SecurityContextValidator
 
             if (name.Length > 253 || !SysctlNameRegex().IsMatch(name))
             {
-                yield return new(
-                    "sysctls",
-                    sysctl,
-                    $"invalid sysctl name {DisplayText.Quote(name)}. Use a name such as net.core.somaxconn",
-                    DocumentRules.FieldValue
-                );
+                var message = $"invalid sysctl name {DisplayText.Quote(name)}. Use a name such as net.core.somaxconn";
+                yield return new("sysctls", sysctl, message, DocumentRules.FieldValue);
             }
             else if (!names.Add(name))
             {
-                yield return new(
-                    "sysctls",
-                    sysctl,
-                    $"duplicate sysctl {DisplayText.Quote(name)}. Remove one of the entries",
-                    DocumentRules.FieldValue
-                );
+                var message = $"duplicate sysctl {DisplayText.Quote(name)}. Remove one of the entries";
+                yield return new("sysctls", sysctl, message, DocumentRules.FieldValue);
             }
         }
     }

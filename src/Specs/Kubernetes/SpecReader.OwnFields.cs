@@ -142,7 +142,7 @@ public sealed partial class SpecReader
     {
         var path = fields.GetPath(field.Name);
         json.WriteStartArray();
-        foreach (var (index, item) in GetItems(fields, field, itemType is FieldType.Structure, rule).Index())
+        foreach (var (index, item) in ReadListItems(fields, field, itemType is FieldType.Structure, rule).Index())
         {
             if (itemType is FieldType.Structure structure && item is YamlMapping mapping)
             {
@@ -158,10 +158,11 @@ public sealed partial class SpecReader
     }
 
     /// <summary>Returns the items of a list. The result is empty if the list is absent, is too long or has the wrong type.</summary>
-    private static List<YamlNode> GetItems(Fields fields, FieldDefinition field, bool expectsMappings, Rule rule)
+    private static List<YamlNode> ReadListItems(Fields fields, FieldDefinition field, bool expectsMappings, Rule rule)
     {
         var node = fields.Mapping[field.Name];
-        if (node is null || (field.Details.AllowsNull && IsAbsent(node)))
+        var isAllowedNull = field.Details.AllowsNull && IsAbsent(node);
+        if (node is null || isAllowedNull)
         {
             return [];
         }
@@ -172,11 +173,8 @@ public sealed partial class SpecReader
             return items;
         }
 
-        fields.AddError(
-            field.Name,
-            $"must be a list of at most {maxItems} {(expectsMappings ? "mappings" : "names")}. {DisplayText.AsSentence(field.Advice)}",
-            rule
-        );
+        var noun = expectsMappings ? "mappings" : "names";
+        fields.AddError(field.Name, $"must be a list of at most {maxItems} {noun}. {DisplayText.AsSentence(field.Advice)}", rule);
         return [];
 
         bool HasExpectedType(YamlNode item) => !expectsMappings || item is YamlMapping or YamlRefused;

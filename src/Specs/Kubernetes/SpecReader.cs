@@ -79,24 +79,15 @@ public sealed partial class SpecReader(
     {
         foreach (var field in fields.Where(field => IsAbsent(mapping[field.Name])))
         {
-            if (field.Default is { } value)
+            if (field.Default is { } value && !isPatch)
             {
-                if (isPatch)
-                {
-                    continue;
-                }
-
                 json.WritePropertyName(field.Name);
                 json.WriteRawValue(value);
             }
-            else if (field.IsRequired && mapping[field.Name] is not YamlRefused)
+            else if (field is { IsRequired: true, Default: null } && mapping[field.Name] is not YamlRefused)
             {
-                findings.AddError(
-                    mapping.Location,
-                    FindingList.JoinPath(path, field.Name),
-                    "missing required field",
-                    DocumentRules.MissingField
-                );
+                var fieldPath = FindingList.JoinPath(path, field.Name);
+                findings.AddError(mapping.Location, fieldPath, "missing required field", DocumentRules.MissingField);
             }
         }
     }
@@ -123,36 +114,10 @@ public sealed partial class SpecReader(
                 WriteStructure(json, mapping, structure.Name, path);
                 break;
             case (FieldType.MapType map, YamlMapping mapping):
-                json.WriteStartObject();
-                foreach (var (key, value) in mapping.Entries)
-                {
-                    if (!IsAbsent(value))
-                    {
-                        json.WritePropertyName(key.Text);
-                        WriteValue(json, value, map.Value, FindingList.JoinPath(path, key.Text));
-                    }
-                    else if (isPatch)
-                    {
-                        json.WriteNull(key.Text);
-                    }
-                }
-
-                json.WriteEndObject();
-                ReportInvalidNodeLabels(mapping, path);
+                WriteMap(json, mapping, map, path);
                 break;
             case (FieldType.ListType list, YamlSequence sequence):
-                json.WriteStartArray();
-                foreach (var (index, item) in sequence.Items.Index())
-                {
-                    WriteValue(json, item, list.Item, $"{path}[{index}]");
-                }
-
-                json.WriteEndArray();
-                if (!isPatch)
-                {
-                    ReportDuplicates(sequence, path);
-                }
-
+                WriteList(json, sequence, list, path);
                 break;
             case (FieldType.Simple { Type: SimpleType.Any }, _):
                 UntypedValue.Write(json, node);
@@ -173,6 +138,41 @@ public sealed partial class SpecReader(
         }
     }
 
+    private void WriteMap(Utf8JsonWriter json, YamlMapping mapping, FieldType.MapType map, string path)
+    {
+        json.WriteStartObject();
+        foreach (var (key, value) in mapping.Entries)
+        {
+            if (!IsAbsent(value))
+            {
+                json.WritePropertyName(key.Text);
+                WriteValue(json, value, map.Value, FindingList.JoinPath(path, key.Text));
+            }
+            else if (isPatch)
+            {
+                json.WriteNull(key.Text);
+            }
+        }
+
+        json.WriteEndObject();
+        ReportInvalidNodeLabels(mapping, path);
+    }
+
+    private void WriteList(Utf8JsonWriter json, YamlSequence sequence, FieldType.ListType list, string path)
+    {
+        json.WriteStartArray();
+        foreach (var (index, item) in sequence.Items.Index())
+        {
+            WriteValue(json, item, list.Item, $"{path}[{index}]");
+        }
+
+        json.WriteEndArray();
+        if (!isPatch)
+        {
+            ReportDuplicates(sequence, path);
+        }
+    }
+
     private void ReportInvalidNodeLabels(YamlMapping map, string path)
     {
         if (!path.EndsWith(".nodeSelector", StringComparison.Ordinal))
@@ -190,19 +190,16 @@ public sealed partial class SpecReader(
     {
         foreach (var (index, entry, key) in KeyedLists.FindDuplicates(list, path))
         {
-            findings.AddError(
-                entry.Location,
-                $"{path}[{index}]",
-                $"an earlier entry has the same {key}. Remove one of the two entries",
-                DocumentRules.FieldValue
-            );
+            var message = $"an earlier entry has the same {key}. Remove one of the two entries";
+            findings.AddError(entry.Location, $"{path}[{index}]", message, DocumentRules.FieldValue);
         }
     }
 
     private static void WriteScalar(Utf8JsonWriter json, YamlScalar? scalar, FieldType type)
     {
         // A quantity such as 0.5 remains a string, so that it keeps its exact digits.
-        if (scalar is null || (scalar.Type == ScalarType.Number && type is not FieldType.Simple { Type: SimpleType.Number }))
+        var keepsDigits = scalar?.Type == ScalarType.Number && type is not FieldType.Simple { Type: SimpleType.Number };
+        if (scalar is null || keepsDigits)
         {
             json.WriteStringValue(scalar?.Text);
         }
@@ -227,12 +224,8 @@ public sealed partial class SpecReader(
             case FieldType.Simple { Type: SimpleType.Integer }:
                 return findings.ExpectType(IsInteger(scalar), scalar, path, "specify an integer");
             case FieldType.Simple { Type: SimpleType.Count }:
-                return findings.ExpectType(
-                    IsInteger(scalar) && CoreSchema.ParseInteger(scalar.Text) >= 0,
-                    scalar,
-                    path,
-                    "specify a non-negative integer"
-                );
+                var isCount = IsInteger(scalar) && CoreSchema.ParseInteger(scalar.Text) >= 0;
+                return findings.ExpectType(isCount, scalar, path, "specify a non-negative integer");
             case FieldType.Simple { Type: SimpleType.Number }:
                 return findings.ExpectType(scalar.Type is ScalarType.Integer or ScalarType.Number, scalar, path, "specify a number");
             case FieldType.Simple { Type: SimpleType.Quantity }
@@ -241,12 +234,8 @@ public sealed partial class SpecReader(
                 findings.AddValueError(scalar, scalar.Location, path, message, rule);
                 return false;
             default:
-                return findings.ExpectType(
-                    IsInteger(scalar) || scalar.Type is ScalarType.Text or ScalarType.Number,
-                    scalar,
-                    path,
-                    "specify a string or an integer"
-                );
+                var isTextOrNumber = IsInteger(scalar) || scalar.Type is ScalarType.Text or ScalarType.Number;
+                return findings.ExpectType(isTextOrNumber, scalar, path, "specify a string or an integer");
         }
     }
 

@@ -14,12 +14,12 @@ internal static class StructureValidator
             "SecurityContext" or "SecurityContext2" => SecurityContextValidator.ValidateContext(structure),
             "WindowsOptions" => SecurityContextValidator.ValidateWindowsOptions(structure),
             "AppArmorProfile" => SecurityContextValidator.ValidateProfile(structure, path),
-            "ConfigMapRef" when path.Contains(".envFrom[", StringComparison.Ordinal) && structure["name"].GetText() is null or "" =>
+            "ConfigMapRef" when IsUnnamedEnvSource(structure, path) =>
             [
                 StructureError.ForMissing(structure, "name", "specify the name of the ConfigMap or Secret"),
             ],
             "Container" when path.Contains("podTemplate.spec.initContainers", StringComparison.Ordinal) => ValidateInitContainer(structure),
-            _ when structure["dnsPolicy"].GetText() == "None" && !((structure["dnsConfig"] as YamlMapping)?["nameservers"]).HasItems() =>
+            _ when structure["dnsPolicy"].GetText() == "None" && !HasNameservers(structure) =>
             [
                 StructureError.ForValue(
                     structure,
@@ -79,6 +79,11 @@ internal static class StructureValidator
             .Select(field =>
                 StructureError.ForMissing(source, field.Name, "set a non-empty value, because Kubernetes treats an empty value as missing")
             );
+
+    private static bool IsUnnamedEnvSource(YamlMapping source, string path) =>
+        path.Contains(".envFrom[", StringComparison.Ordinal) && string.IsNullOrEmpty(source["name"].GetText());
+
+    private static bool HasNameservers(YamlMapping pod) => pod["dnsConfig"] is YamlMapping config && config["nameservers"].HasItems();
 
     private static IEnumerable<StructureError> ValidateResources(YamlMapping resources)
     {

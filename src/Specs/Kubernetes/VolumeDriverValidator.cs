@@ -88,23 +88,16 @@ internal static partial class VolumeDriverValidator
                 DocumentRules.FieldValue
             ));
 
-    private static IEnumerable<StructureError> ValidateFlocker(YamlMapping volume) =>
-        string.IsNullOrEmpty(volume["datasetName"].GetText()) == string.IsNullOrEmpty(volume["datasetUUID"].GetText())
-            ?
-            [
-                StructureError.ForValue(
-                    volume,
-                    "datasetName",
-                    "cannot identify the dataset. Set exactly one of datasetName and datasetUUID"
-                ),
-            ]
-            : ValidateText(
-                volume,
-                "datasetName",
-                name => !name.Contains('/', StringComparison.Ordinal),
-                "dataset name",
-                "remove the slashes"
-            );
+    private static IEnumerable<StructureError> ValidateFlocker(YamlMapping volume)
+    {
+        const string Message = "cannot identify the dataset. Set exactly one of datasetName and datasetUUID";
+        var hasName = !string.IsNullOrEmpty(volume["datasetName"].GetText());
+        var hasUuid = !string.IsNullOrEmpty(volume["datasetUUID"].GetText());
+        static bool IsValidName(string name) => !name.Contains('/', StringComparison.Ordinal);
+        return hasName == hasUuid
+            ? [StructureError.ForValue(volume, "datasetName", Message)]
+            : ValidateText(volume, "datasetName", IsValidName, "dataset name", "remove the slashes");
+    }
 
     private static List<StructureError> ValidateIscsi(YamlMapping iscsi)
     {

@@ -59,29 +59,20 @@ internal static partial class VolumeFileValidator
         {
             if (file["path"].GetText() is { Length: > 0 } path && !paths.Add(path))
             {
-                yield return new(
-                    "sources",
-                    file,
-                    $"duplicate file path {DisplayText.Quote(path)}. Use a different path for each item",
-                    DocumentRules.FieldValue
-                );
+                var message = $"duplicate file path {DisplayText.Quote(path)}. Use a different path for each item";
+                yield return new("sources", file, message, DocumentRules.FieldValue);
             }
         }
     }
 
     private static IEnumerable<YamlMapping> GetItems(YamlNode? list) => ((list as YamlSequence)?.Items ?? []).OfType<YamlMapping>();
 
-    private static IEnumerable<StructureError> ValidateDownwardFile(YamlMapping file) =>
-        (file["fieldRef"] is YamlMapping) == (file["resourceFieldRef"] is YamlMapping)
-            ?
-            [
-                StructureError.ForValue(
-                    file,
-                    "fieldRef",
-                    "cannot determine the file's content. Set exactly one of fieldRef and resourceFieldRef"
-                ),
-            ]
-            : [];
+    private static IEnumerable<StructureError> ValidateDownwardFile(YamlMapping file)
+    {
+        const string Message = "cannot determine the file's content. Set exactly one of fieldRef and resourceFieldRef";
+        var hasOneSource = (file["fieldRef"] is YamlMapping) != (file["resourceFieldRef"] is YamlMapping);
+        return hasOneSource ? [] : [StructureError.ForValue(file, "fieldRef", Message)];
+    }
 
     private static IEnumerable<StructureError> ValidatePodField(YamlMapping reference) =>
         [

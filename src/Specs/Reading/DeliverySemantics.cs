@@ -44,11 +44,8 @@ internal static class DeliverySemantics
             var unreadable = application.FirstOrDefault(file => contents[file.Index].Findings.Any(finding => finding.IsOfUnknownDocument));
             foreach (var (index, _, source) in application)
             {
-                contents[index] = RemoveOverridden(
-                    contents[index],
-                    lastDefinitions,
-                    source.Index < unreadable.Source.Index ? unreadable.Path : null
-                );
+                var laterUnreadablePath = source.Index < unreadable.Source.Index ? unreadable.Path : null;
+                contents[index] = RemoveOverridden(contents[index], lastDefinitions, laterUnreadablePath);
             }
         }
 

@@ -52,18 +52,15 @@ public sealed class DocumentInterpreter(
         var items = (list["items"] as YamlSequence)?.Items ?? [];
         if (items.Count > documentLimit)
         {
-            findings.AddError(
-                list.Location,
-                "items",
-                $"the list contains {items.Count} manifests, but the limit is {documentLimit}. Split the list",
-                DocumentRules.TooManyDocuments
-            );
+            var message = $"the list contains {items.Count} manifests, but the limit is {documentLimit}. Split the list";
+            findings.AddError(list.Location, "items", message, DocumentRules.TooManyDocuments);
             return manifests;
         }
 
         foreach (var (index, item) in items.Index())
         {
-            var itemFindings = findings.Extract(item.Location, index + 1 < items.Count ? items[index + 1].Location : null);
+            var nextItem = items.ElementAtOrDefault(index + 1);
+            var itemFindings = findings.Extract(item.Location, nextItem?.Location);
             if (item is YamlMapping document && !recognizer.IsForeign(document, needsKind: false))
             {
                 manifests.Add((Read(document, itemFindings, blobId), itemFindings));
@@ -183,13 +180,18 @@ public sealed class DocumentInterpreter(
             return null;
         }
 
-        var versionAdvice = $"Use {(kinds.FirstOrDefault(kind => kind.Name == rawKindName) ?? kinds[0]).ApiVersion}";
+        var likelyKind = kinds.FirstOrDefault(kind => kind.Name == rawKindName) ?? kinds[0];
+        return ReadKind(document, allKindNames, versionAdvice: $"Use {likelyKind.ApiVersion}");
+    }
+
+    private DocumentKind? ReadKind(Fields document, string[] allKindNames, string versionAdvice)
+    {
         var apiVersion = document.ReadText("apiVersion", versionAdvice);
         var group = apiVersion is null ? null : DocumentRecognizer.GetGroup(apiVersion);
         var groupKindNames = kinds.Where(kind => kind.ApiGroup == group).Select(kind => kind.Name).ToArray();
         var kindNames = groupKindNames.Length == 0 ? allKindNames : groupKindNames;
         var kindName = document.ReadText("kind", $"Use one of {string.Join(", ", kindNames)}");
-        if (!isComplete)
+        if (!document.Mapping.IsComplete)
         {
             return kinds.FirstOrDefault(kind => kind.ApiVersion == apiVersion && kind.Name == kindName);
         }
@@ -202,11 +204,8 @@ public sealed class DocumentInterpreter(
 
         if (apiVersion is not null && IsWrongGroup(apiVersion, kindName))
         {
-            document.AddError(
-                "apiVersion",
-                $"{DisplayText.Quote(apiVersion)} is not in the API group {DocumentKind.Group}. {versionAdvice}",
-                DocumentRules.ApiGroup
-            );
+            var message = $"{DisplayText.Quote(apiVersion)} is not in the API group {DocumentKind.Group}. {versionAdvice}";
+            document.AddError("apiVersion", message, DocumentRules.ApiGroup);
             return null;
         }
 

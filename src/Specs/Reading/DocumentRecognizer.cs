@@ -51,26 +51,27 @@ public sealed partial class DocumentRecognizer(ImmutableArray<DocumentKind> kind
             return false;
         }
 
+        var groupKinds = kinds.Where(kind => kind.ApiGroup == GetGroup(version.Text));
         if ((root["kind"] as YamlScalar)?.Text is not { } name)
         {
-            return !needsKind && kinds.All(kind => kind.ApiGroup != GetGroup(version.Text));
+            return !needsKind && !groupKinds.Any();
         }
 
-        return !IsList(version.Text, name)
-            && !IsMisplaced(version.Text, name)
-            && kinds.All(kind => kind.ApiGroup != GetGroup(version.Text) || !MatchesKind(kind, name));
+        var concernsOperator =
+            IsList(version.Text, name) || IsMisplaced(version.Text, name) || groupKinds.Any(kind => MatchesKind(kind, name));
+        return !concernsOperator;
     }
 
     /// <summary>
     /// Returns true if <c>name</c> is the name of <c>kind</c>, spelled correctly or with a likely typo. If misspelled kinds were ignored,
     /// the operator would silently treat the resource as removed from Git.
     /// </summary>
-    private bool MatchesKind(DocumentKind kind, string name) =>
-        kind.Name == name
-        || (
-            !_related.Any(related => related.Group == kind.ApiGroup && related.Kinds.Contains(name))
-            && NearestName.Find(name, [kind.Name]) is not null
-        );
+    private bool MatchesKind(DocumentKind kind, string name)
+    {
+        var isRelatedKind = _related.Any(related => related.Group == kind.ApiGroup && related.Kinds.Contains(name));
+        bool IsTypo() => !isRelatedKind && NearestName.Find(name, [kind.Name]) is not null;
+        return kind.Name == name || IsTypo();
+    }
 
     /// <summary>
     /// Returns a warning for a manifest that this operator ignores although users might expect it to be applied. Returns null for other
@@ -116,25 +117,29 @@ public sealed partial class DocumentRecognizer(ImmutableArray<DocumentKind> kind
     public bool IsList(YamlMapping root) => IsList(GetText(root, "apiVersion"), GetText(root, "kind"));
 
     /// <summary>If such manifests were ignored, the operator would silently treat the cluster as removed from Git.</summary>
-    public static bool IsMisspelledGroup(string apiVersion) =>
-        GetGroup(apiVersion) is { Length: < 60 } group
-        && group != DocumentKind.Group
-        && (
-            NearestName.ComputeDistance(group.ToLowerInvariant(), DocumentKind.Group) <= 2
-            || ExtractLetters(group)
-                .StartsWith(ExtractLetters(DocumentKind.Group[..DocumentKind.Group.IndexOf('.')]), StringComparison.Ordinal)
-        );
+    public static bool IsMisspelledGroup(string apiVersion)
+    {
+        var group = GetGroup(apiVersion);
+        if (group.Length >= 60 || group == DocumentKind.Group)
+        {
+            return false;
+        }
+
+        var productName = ExtractLetters(DocumentKind.Group.Split('.')[0]);
+        var isTypo = NearestName.ComputeDistance(group.ToLowerInvariant(), DocumentKind.Group) <= 2;
+        return isTypo || ExtractLetters(group).StartsWith(productName, StringComparison.Ordinal);
+    }
 
     public static bool IsOwnGroup(string apiVersion) => GetGroup(apiVersion) == DocumentKind.Group;
 
     public static string GetGroup(string apiVersion) => apiVersion.IndexOf('/') is >= 0 and var slash ? apiVersion[..slash] : apiVersion;
 
-    public bool IsMisplaced(string apiVersion, string kind) =>
-        _ownNames.Contains(kind)
-        && (
-            !GetGroup(apiVersion).Contains('.', StringComparison.Ordinal)
-            || GetGroup(apiVersion).EndsWith(".k8s.io", StringComparison.Ordinal)
-        );
+    public bool IsMisplaced(string apiVersion, string kind)
+    {
+        var group = GetGroup(apiVersion);
+        var isBuiltInGroup = !group.Contains('.', StringComparison.Ordinal) || group.EndsWith(".k8s.io", StringComparison.Ordinal);
+        return isBuiltInGroup && _ownNames.Contains(kind);
+    }
 
     private bool IsList(string apiVersion, string kind) =>
         (apiVersion == CoreApiVersion && kind == "List")

@@ -38,12 +38,17 @@ public class Fields(YamlMapping mapping, string path, FindingList findings)
             DocumentRules.MissingField
         );
 
-    public BigInteger? ReadInteger(string name, string advice) =>
-        ReadScalar(name, advice) is { } scalar
-        && !findings.ReportIfAmbiguous(scalar, GetPath(name), advice)
-        && findings.ExpectType(scalar.Type == ScalarType.Integer, scalar, GetPath(name), advice)
-            ? CoreSchema.ParseInteger(scalar.Text)
-            : null;
+    public BigInteger? ReadInteger(string name, string advice)
+    {
+        var scalar = ReadScalar(name, advice);
+        if (scalar is null || findings.ReportIfAmbiguous(scalar, GetPath(name), advice))
+        {
+            return null;
+        }
+
+        var isInteger = findings.ExpectType(scalar.Type == ScalarType.Integer, scalar, GetPath(name), advice);
+        return isInteger ? CoreSchema.ParseInteger(scalar.Text) : null;
+    }
 
     public bool? ReadBoolean(string name) =>
         ReadScalar(name, TypeChecker.BooleanAdvice) is { } scalar ? findings.ReadBoolean(scalar, GetPath(name)) : null;

@@ -100,18 +100,16 @@ public sealed class FileReader(ImmutableArray<DocumentKind> kinds, ReadingLimits
         }
 
         var count = DocumentSplitter.Count(text);
-        if (_filter.IsForeignHelmTemplate(file.Path, text) || (count > limits.DocumentsPerFile && !_filter.ContainsOwnManifest(text)))
+        bool IsLargeForeignFile() => count > limits.DocumentsPerFile && !_filter.ContainsOwnManifest(text);
+        if (_filter.IsForeignHelmTemplate(file.Path, text) || IsLargeForeignFile())
         {
             return new([], []);
         }
 
         if (count > limits.DocumentsPerFile)
         {
-            return RejectFile(
-                start,
-                $"the file contains {count} manifests, but the limit is {limits.DocumentsPerFile}. Split the file",
-                DocumentRules.TooManyDocuments
-            );
+            var message = $"the file contains {count} manifests, but the limit is {limits.DocumentsPerFile}. Split the file";
+            return RejectFile(start, message, DocumentRules.TooManyDocuments);
         }
 
         return ReadDocuments(file, text, trackMemory);
@@ -131,21 +129,21 @@ public sealed class FileReader(ImmutableArray<DocumentKind> kinds, ReadingLimits
             var yaml = YamlDocument.Read(file.Path, part, limits, root => _recognizer.IsForeign(root, needsKind));
             file.Rendering?.ApplyTo(yaml);
             var size = MemoryEstimate.MeasureDocument(yaml.Root);
+            var isEmpty = yaml.Root is null or YamlScalar { Type: ScalarType.Null };
             if (yaml.IsForeign)
             {
                 findings.AddRange(ListWarnings(yaml));
             }
             else if (!yaml.IsComplete && _recognizer.IsForeign(part.Text))
             {
-                findings.AddRange(
-                    yaml.Findings.ListFindings(null, 1).Where(finding => !LimitRuleIds.Contains(finding.Rule)).Select(ToWarning)
-                );
+                var syntaxErrors = yaml.Findings.ListFindings(null, 1).Where(finding => !LimitRuleIds.Contains(finding.Rule));
+                findings.AddRange(syntaxErrors.Select(ToWarning));
             }
             else if (size > limits.MemoryPerDocument)
             {
                 findings.Add(CreateSizeError(yaml.Root!.Location, size));
             }
-            else if (yaml.Root is not (null or YamlScalar { Type: ScalarType.Null }) || yaml.Findings.HasErrors)
+            else if (!isEmpty || yaml.Findings.HasErrors)
             {
                 foreach (var (document, documentFindings) in interpreter.Read(yaml, new(file.Path, part.FirstLine, 1), file.BlobId))
                 {
