@@ -22,10 +22,10 @@ internal static class SharedNames
         var owners = documents.ToLookup(document => (document.Key.Namespace, document.ObjectName));
         return from document in documents
             from name in document.SetNames
-            from end in FindHyphens(name)
-            from owner in owners[(document.Key.Namespace, name[..end])]
+            from hyphen in FindHyphens(name)
+            from owner in owners[(document.Key.Namespace, name[..hyphen])]
             where owner.Key != document.Key
-            let sharedObject = owner.FindObject(name[(end + 1)..])
+            let sharedObject = owner.FindObject(name[(hyphen + 1)..])
             where sharedObject is not null
             from finding in ReportConflict(document, owner, name, sharedObject)
             select finding;

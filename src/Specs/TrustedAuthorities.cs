@@ -11,7 +11,8 @@ public sealed class TrustedAuthorities(X509Certificate2Collection authorities)
     public bool Accepts(object sender, X509Certificate? certificate, X509Chain? presented, SslPolicyErrors errors)
     {
         // Reject a host name mismatch regardless of the issuer.
-        if (certificate is not X509Certificate2 server || (errors & ~SslPolicyErrors.RemoteCertificateChainErrors) != 0)
+        var hasNonChainErrors = (errors & ~SslPolicyErrors.RemoteCertificateChainErrors) != 0;
+        if (certificate is not X509Certificate2 server || hasNonChainErrors)
         {
             return false;
         }

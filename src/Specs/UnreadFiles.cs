@@ -34,8 +34,9 @@ public sealed class UnreadFiles(ImmutableSortedSet<string> unread, ImmutableHash
         }
 
         // If a commit both renames a file and makes it unreadable, the missing manifest is in an unread file with a new path.
-        var isAnyNew = unread.Any(file => !before.Contains(file) && !skipped.Contains(file));
-        return path is null || IsUnread(path) || (!present.Contains(path) && isAnyNew);
+        var hasNewUnreadFile = unread.Any(file => !before.Contains(file) && !skipped.Contains(file));
+        var mayBeRenamed = path is not null && !present.Contains(path) && hasNewUnreadFile;
+        return path is null || IsUnread(path) || mayBeRenamed;
     }
 
     /// <summary>Returns the current manifests, plus the previous version of each manifest that is now invalid or unreadable.</summary>
@@ -53,9 +54,8 @@ public sealed class UnreadFiles(ImmutableSortedSet<string> unread, ImmutableHash
 
         var currentKeys = current.Select(manifest => manifest.Key).ToHashSet();
         var files = before.Select(manifest => manifest.Location.Path).ToHashSet();
-        var retained = before.Where(manifest =>
-            !currentKeys.Contains(manifest.Key) && (invalidKeys.Contains(manifest.Key) || MayContain(manifest.Location.Path, files))
-        );
+        var missing = before.Where(manifest => !currentKeys.Contains(manifest.Key));
+        var retained = missing.Where(manifest => invalidKeys.Contains(manifest.Key) || MayContain(manifest.Location.Path, files));
         return [.. current.Concat(retained).OrderBy(manifest => manifest.Key)];
     }
 

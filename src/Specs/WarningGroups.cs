@@ -6,19 +6,13 @@ public static class WarningGroups
     private const int MaxLocations = 3;
 
     public static IEnumerable<Finding> Combine(IEnumerable<Finding> findings) =>
-        findings
-            .Index()
-            .GroupBy(
-                entry =>
-                    entry.Item is { Severity: FindingSeverity.Warning, Cause: { } cause }
-                        ? (-1, entry.Item.Rule, cause)
-                        : (entry.Index, "", ""),
-                entry => entry.Item
-            )
-            .Select(group => Summarize([.. group]));
+        findings.Index().GroupBy(entry => GetGroupKey(entry.Item, entry.Index), entry => entry.Item).Select(group => Summarize([.. group]));
 
     public static IEnumerable<Finding> Split(IEnumerable<Finding> findings) =>
         findings.SelectMany(finding => finding.Members.DefaultIfEmpty(finding));
+
+    private static (int Index, string Rule, string Cause) GetGroupKey(Finding finding, int index) =>
+        finding is { Severity: FindingSeverity.Warning, Cause: { } cause } ? (-1, finding.Rule, cause) : (index, "", "");
 
     private static Finding Summarize(List<Finding> members)
     {

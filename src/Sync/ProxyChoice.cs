@@ -89,9 +89,9 @@ public static class ProxyChoice
     /// and addresses can have a port. The entry <c>*</c> matches every host.
     /// </param>
     private static bool IsExempt(Uri url, string noProxy) =>
-        noProxy.Split([',', ' '], StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries).Any(entry => IsMatch(url, entry));
+        noProxy.Split([',', ' '], StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries).Any(entry => Exempts(url, entry));
 
-    private static bool IsMatch(Uri url, string entry)
+    private static bool Exempts(Uri url, string entry)
     {
         var host = url.Host.Trim('[', ']');
         if (entry == "*")
@@ -113,9 +113,10 @@ public static class ProxyChoice
 
         var (name, port) = entry.Split(':', 2) is [var before, var after] ? (before, after) : (entry, "");
         name = name.TrimStart('*').TrimStart('.');
-        return name.Length > 0
-            && (port.Length == 0 || port == $"{url.Port}")
-            && (host.Equals(name, StringComparison.OrdinalIgnoreCase) || host.EndsWith("." + name, StringComparison.OrdinalIgnoreCase));
+        var matchesPort = port.Length == 0 || port == $"{url.Port}";
+        var matchesDomain =
+            host.Equals(name, StringComparison.OrdinalIgnoreCase) || host.EndsWith("." + name, StringComparison.OrdinalIgnoreCase);
+        return name.Length > 0 && matchesPort && matchesDomain;
     }
 
     /// <summary>Parses a proxy URL. The scheme is optional, as it is in most other programs.</summary>

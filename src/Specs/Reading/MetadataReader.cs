@@ -36,13 +36,12 @@ public static partial class MetadataReader
             YamlScalar scalar when IsUnambiguousText(scalar) && IsNamespace(scalar.Text) => scalar.Text,
             _ => null,
         };
-        return
-            namespaceName is not null
-            && IsUnambiguousText(metadata["name"])
-            && metadata["name"] is YamlScalar name
-            && kind.MetadataStyle.IsValidName(name.Text)
-            ? new(kind.Domain, namespaceName, name.Text)
-            : null;
+        if (namespaceName is null || metadata["name"] is not YamlScalar name)
+        {
+            return null;
+        }
+
+        return IsUnambiguousText(name) && kind.MetadataStyle.IsValidName(name.Text) ? new(kind.Domain, namespaceName, name.Text) : null;
     }
 
     public static Metadata? Read(Fields document, DocumentKind kind, string blobId)
@@ -58,6 +57,19 @@ public static partial class MetadataReader
             return null;
         }
 
+        var name = ReadName(metadata, style);
+        var namespaceName = ReadNamespace(metadata);
+        var labels = ReadPairs(metadata, "labels", CheckLabel);
+        var annotations = ReadAnnotations(metadata, style);
+        metadata.Ignore(style.IgnoredFields);
+        metadata.ReportUnknownFields();
+        return name is null || !style.IsValidName(name)
+            ? null
+            : new(new(kind.Domain, namespaceName, name), document.Location, blobId, labels, annotations);
+    }
+
+    private static string? ReadName(Fields metadata, MetadataStyle style)
+    {
         var name = metadata.ReadText("name", style.NameAdvice);
         if (name is not null && !style.IsValidName(name))
         {
@@ -72,6 +84,11 @@ public static partial class MetadataReader
             metadata.ReportMissing("name", style.NameAdvice);
         }
 
+        return name;
+    }
+
+    private static string ReadNamespace(Fields metadata)
+    {
         var namespaceName = metadata.ReadText("namespace", NamespaceAdvice);
         if (namespaceName is not null && !IsNamespace(namespaceName))
         {
@@ -82,7 +99,11 @@ public static partial class MetadataReader
             );
         }
 
-        var labels = ReadPairs(metadata, "labels", CheckLabel);
+        return namespaceName ?? DefaultNamespace;
+    }
+
+    private static ImmutableSortedDictionary<string, string> ReadAnnotations(Fields metadata, MetadataStyle style)
+    {
         var annotations = ReadPairs(
             metadata,
             "annotations",
@@ -98,11 +119,7 @@ public static partial class MetadataReader
             );
         }
 
-        metadata.Ignore(style.IgnoredFields);
-        metadata.ReportUnknownFields();
-        return name is null || !style.IsValidName(name)
-            ? null
-            : new(new(kind.Domain, namespaceName ?? DefaultNamespace, name), document.Location, blobId, labels, annotations);
+        return annotations;
     }
 
     private static ImmutableSortedDictionary<string, string> ReadPairs(

@@ -18,15 +18,14 @@ public static class NearestName
             .OrderBy(pair => pair.Distance)
             .ThenBy(pair => pair.candidate, StringComparer.Ordinal)
             .FirstOrDefault(("", int.MaxValue));
-        if (
-            name.Length >= 4
-            && validNames.Where(candidate => candidate.StartsWith(name, StringComparison.OrdinalIgnoreCase)).ToArray() is [var completion]
-        )
+        var completions = validNames.Where(candidate => candidate.StartsWith(name, StringComparison.OrdinalIgnoreCase));
+        if (name.Length >= 4 && completions.ToArray() is [var completion])
         {
             return completion;
         }
 
-        return distance <= Math.Max(1, Math.Min(name.Length, nearest.Length) / 3) ? nearest : null;
+        var maxDistance = Math.Max(1, Math.Min(name.Length, nearest.Length) / 3);
+        return distance <= maxDistance ? nearest : null;
     }
 
     /// <summary>Returns a hint for the end of a message: either a suggestion for the intended name or the list of valid names.</summary>
@@ -39,24 +38,28 @@ public static class NearestName
     [SuppressMessage("Performance", "CA1814:Prefer jagged arrays over multidimensional", Justification = "The table is rectangular.")]
     public static int ComputeDistance(string left, string right)
     {
-        var rows = new int[left.Length + 1, right.Length + 1];
+        var distances = new int[left.Length + 1, right.Length + 1];
         for (var i = 0; i <= left.Length; i++)
         {
             for (var j = 0; j <= right.Length; j++)
             {
-                rows[i, j] = (i, j) switch
+                if (i == 0 || j == 0)
                 {
-                    (0, _) => j,
-                    (_, 0) => i,
-                    _ => Math.Min(Math.Min(rows[i - 1, j], rows[i, j - 1]) + 1, rows[i - 1, j - 1] + (left[i - 1] == right[j - 1] ? 0 : 1)),
-                };
-                if (i > 1 && j > 1 && left[i - 1] == right[j - 2] && left[i - 2] == right[j - 1])
+                    distances[i, j] = i + j;
+                    continue;
+                }
+
+                var insertionOrDeletion = Math.Min(distances[i - 1, j], distances[i, j - 1]) + 1;
+                var substitution = distances[i - 1, j - 1] + (left[i - 1] == right[j - 1] ? 0 : 1);
+                distances[i, j] = Math.Min(insertionOrDeletion, substitution);
+                var isSwap = i > 1 && j > 1 && left[i - 1] == right[j - 2] && left[i - 2] == right[j - 1];
+                if (isSwap)
                 {
-                    rows[i, j] = Math.Min(rows[i, j], rows[i - 2, j - 2] + 1);
+                    distances[i, j] = Math.Min(distances[i, j], distances[i - 2, j - 2] + 1);
                 }
             }
         }
 
-        return rows[left.Length, right.Length];
+        return distances[left.Length, right.Length];
     }
 }

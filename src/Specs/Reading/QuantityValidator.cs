@@ -20,12 +20,11 @@ internal static class QuantityValidator
             return ($"invalid quantity {DisplayText.Quote(text)}. {DisplayText.AsSentence(Advice)}", DocumentRules.QuantityFormat);
         }
 
-        if (quantity < default(Quantity) || (!zeroAllowed && !quantity.IsPositive))
+        var isForbiddenZero = !zeroAllowed && !quantity.IsPositive;
+        if (quantity < default(Quantity) || isForbiddenZero)
         {
-            return (
-                $"{text} is too small. The value must be " + $"{(zeroAllowed ? "zero or greater" : "greater than zero")}",
-                DocumentRules.QuantityRange
-            );
+            var range = zeroAllowed ? "zero or greater" : "greater than zero";
+            return ($"{text} is too small. The value must be {range}", DocumentRules.QuantityRange);
         }
 
         if (quantity.Units > long.MaxValue)
@@ -35,10 +34,8 @@ internal static class QuantityValidator
 
         if (isBytes && text[^1] is 'm' or 'u' or 'n')
         {
-            return (
-                $"{text} uses a suffix that means fractions of a byte. Did you mean {text[..^1]}{(text[^1] == 'm' ? "Mi" : "Ki")}?",
-                DocumentRules.QuantityUnit
-            );
+            var intended = text[..^1] + (text[^1] == 'm' ? "Mi" : "Ki");
+            return ($"{text} uses a suffix that means fractions of a byte. Did you mean {intended}?", DocumentRules.QuantityUnit);
         }
 
         if (isBytes && quantity.IsPositive && quantity < Kibibyte)

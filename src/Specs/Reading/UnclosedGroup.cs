@@ -8,13 +8,13 @@ public static class UnclosedGroup
 {
     public static bool ExistsIn(string regex)
     {
-        var groups = 0;
+        var openGroups = 0;
         var inClass = false;
         for (var i = 0; i < regex.Length; i++)
         {
             switch (regex[i])
             {
-                case '\\' when i + 1 < regex.Length && regex[i + 1] == 'Q':
+                case '\\' when IsFollowedBy(i, 'Q'):
                     return false;
                 case '\\':
                     i++;
@@ -22,26 +22,28 @@ public static class UnclosedGroup
                 case '[' when !inClass:
                     // A closing bracket is a literal if it directly follows "[" or "[^".
                     inClass = true;
-                    i += i + 1 < regex.Length && regex[i + 1] == '^' ? 1 : 0;
-                    i += i + 1 < regex.Length && regex[i + 1] == ']' ? 1 : 0;
+                    i += IsFollowedBy(i, '^') ? 1 : 0;
+                    i += IsFollowedBy(i, ']') ? 1 : 0;
                     break;
-                case '['
-                    when i + 1 < regex.Length
-                        && regex[i + 1] == ':'
-                        && regex.IndexOf(":]", i + 2, StringComparison.Ordinal) is > 0 and var end:
+                case '[' when IsFollowedBy(i, ':') && regex.IndexOf(":]", i + 2, StringComparison.Ordinal) is > 0 and var end:
                     i = end + 1;
                     break;
                 case ']' when inClass:
                     inClass = false;
                     break;
                 case '(' when !inClass:
-                    groups++;
+                    openGroups++;
                     break;
-                case ')' when !inClass && --groups < 0:
+                case ')' when !inClass && openGroups == 0:
                     return true;
+                case ')' when !inClass:
+                    openGroups--;
+                    break;
             }
         }
 
-        return groups > 0 || inClass;
+        return openGroups > 0 || inClass;
+
+        bool IsFollowedBy(int index, char next) => index + 1 < regex.Length && regex[index + 1] == next;
     }
 }

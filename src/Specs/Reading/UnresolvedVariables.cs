@@ -41,15 +41,16 @@ internal static partial class UnresolvedVariables
         }
     }
 
-    /// <summary>
-    /// Returns true if a variable is meant to be expanded by a program other than Flux. Named capture groups and the container's
-    /// environment variables are such variables. Lowercase names in annotations also count, because they are usually Grafana variables in
-    /// links.
-    /// </summary>
-    private static bool IsExpandedLater(YamlMapping manifest, string field, string name) =>
-        (name == "POD_NAME" && field.StartsWith("spec.externalLabels", StringComparison.Ordinal))
-        || (field.Contains("annotations", StringComparison.Ordinal) && name.Any(char.IsAsciiLetterLower))
-        || YamlScalars
+    /// <summary>Lowercase names in annotations are usually Grafana variables in links.</summary>
+    private static bool IsExpandedLater(YamlMapping manifest, string field, string name)
+    {
+        var isPodNameLabel = name == "POD_NAME" && field.StartsWith("spec.externalLabels", StringComparison.Ordinal);
+        var isGrafanaVariable = field.Contains("annotations", StringComparison.Ordinal) && name.Any(char.IsAsciiLetterLower);
+        return isPodNameLabel || isGrafanaVariable || IsCaptureGroupOrEnvironmentVariable(manifest, name);
+    }
+
+    private static bool IsCaptureGroupOrEnvironmentVariable(YamlMapping manifest, string name) =>
+        YamlScalars
             .Find(manifest["spec"], "spec", text => text == name || text.Contains($"<{name}>", StringComparison.Ordinal), [])
             .Exists(match => match.Scalar.Text != name || match.Field.Contains(".env[", StringComparison.Ordinal));
 

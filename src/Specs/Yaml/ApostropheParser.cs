@@ -23,7 +23,7 @@ internal sealed class ApostropheParser : IParser
     public ApostropheParser(string text)
     {
         _placeholder = text.Contains("\\'", StringComparison.Ordinal) ? FindPlaceholder(text) : null;
-        var masked = _placeholder is { } placeholder ? Mask(text, placeholder) : text;
+        var masked = _placeholder is { } placeholder ? MaskApostropheEscapes(text, placeholder) : text;
         _parser = new(new Scanner(new StringReader(masked), skipComments: true));
     }
 
@@ -32,7 +32,7 @@ internal sealed class ApostropheParser : IParser
     public bool MoveNext()
     {
         var hasMore = _parser.MoveNext();
-        Current = _parser.Current is Scalar scalar ? Unmask(scalar) : _parser.Current;
+        Current = _parser.Current is Scalar scalar ? RemovePlaceholders(scalar) : _parser.Current;
         return hasMore;
     }
 
@@ -56,7 +56,7 @@ internal sealed class ApostropheParser : IParser
         return null;
     }
 
-    private static string Mask(string text, char placeholder)
+    private static string MaskApostropheEscapes(string text, char placeholder)
     {
         var characters = text.ToCharArray();
         for (var i = 0; i + 1 < characters.Length; i++)
@@ -78,7 +78,7 @@ internal sealed class ApostropheParser : IParser
         return new(characters);
     }
 
-    private Scalar Unmask(Scalar scalar)
+    private Scalar RemovePlaceholders(Scalar scalar)
     {
         if (_placeholder is not { } placeholder || !scalar.Value.Contains(placeholder, StringComparison.Ordinal))
         {

@@ -83,6 +83,6 @@ public static class DocumentSplitter
         }
 
         index += position;
-        return file[index] == '\r' && index + 1 < file.Length && file[index + 1] == '\n' ? index + 2 : index + 1;
+        return file.AsSpan(index).StartsWith("\r\n", StringComparison.Ordinal) ? index + 2 : index + 1;
     }
 }

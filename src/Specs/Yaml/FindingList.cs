@@ -124,10 +124,8 @@ public sealed class FindingList
     /// <summary>Appends a field name to a path. Unusual names are quoted and escaped so that the path is safe to print.</summary>
     public static string JoinPath(string path, string name)
     {
-        var segment =
-            name.Length > 0 && name.All(letter => char.IsAsciiLetterOrDigit(letter) || letter is '-' or '_')
-                ? name
-                : $"[{DisplayText.Quote(name)}]";
-        return path.Length == 0 || segment[0] == '[' ? path + segment : $"{path}.{segment}";
+        var isPlainName = name.Length > 0 && name.All(letter => char.IsAsciiLetterOrDigit(letter) || letter is '-' or '_');
+        var separator = path.Length == 0 ? "" : ".";
+        return isPlainName ? $"{path}{separator}{name}" : $"{path}[{DisplayText.Quote(name)}]";
     }
 }

@@ -8,14 +8,14 @@ internal static class MergeConflict
     /// <summary>Returns the line of the first marker (counted from 1) and an error message, or null if the text has no markers.</summary>
     public static (int Line, string Explanation)? FindMarker(string text)
     {
-        var number = 0;
+        var lineNumber = 0;
         foreach (var line in text.EnumerateLines())
         {
-            number++;
+            lineNumber++;
             if (line.StartsWith(StartMarker, StringComparison.Ordinal) || line.StartsWith(EndMarker, StringComparison.Ordinal))
             {
                 return (
-                    number,
+                    lineNumber,
                     $"found the merge conflict marker {DisplayText.Quote(line.ToString())}. Resolve the conflict and remove the markers"
                 );
             }

@@ -14,7 +14,7 @@ internal static class NoBreakSpace
     /// <summary>The maximum number of lines between a no-break space and the parser error that it causes.</summary>
     private const int MaxLineDistance = 2;
 
-    public static bool IsMisread(ReadOnlySpan<char> plain) => FindMisread(plain) >= 0;
+    public static bool IsMisread(ReadOnlySpan<char> plain) => FindMisreadSpace(plain) >= 0;
 
     /// <summary>
     /// Finds the no-break space that probably caused a syntax error. Only the line of the error and the lines shortly before it are
@@ -23,24 +23,25 @@ internal static class NoBreakSpace
     /// <param name="line">The line of the error. Lines and columns are counted from 1.</param>
     public static (int Line, int Column)? FindBefore(string text, int line)
     {
-        var number = 0;
+        var lineNumber = 0;
         foreach (var content in text.EnumerateLines())
         {
-            if (++number > line)
+            lineNumber++;
+            if (lineNumber > line)
             {
                 break;
             }
 
-            if (number >= line - MaxLineDistance && FindMisread(content) is >= 0 and var index)
+            if (lineNumber >= line - MaxLineDistance && FindMisreadSpace(content) is >= 0 and var index)
             {
-                return (number, index + 1);
+                return (lineNumber, index + 1);
             }
         }
 
         return null;
     }
 
-    private static int FindMisread(ReadOnlySpan<char> text)
+    private static int FindMisreadSpace(ReadOnlySpan<char> text)
     {
         var index = text.IndexOf(Character);
         if (index < 0)

@@ -38,27 +38,25 @@ public static partial class Template
     public static (int Line, int Column, string Explanation)? FindBefore(string text, int line)
     {
         const int MaxLineDistance = 2;
-        (int, int, string)? last = null;
-        var number = 0;
+        (int, int, string)? lastMatch = null;
+        var lineNumber = 0;
         foreach (var content in text.EnumerateLines())
         {
-            if (++number > line)
+            lineNumber++;
+            if (lineNumber > line)
             {
                 break;
             }
 
-            if (number >= line - MaxLineDistance && UnquotedPattern().Match(content.ToString()) is { Success: true } match)
+            if (lineNumber >= line - MaxLineDistance && UnquotedPattern().Match(content.ToString()) is { Success: true } match)
             {
                 var expression = match.Groups["template"];
-                last = (
-                    number,
-                    expression.Index + 1,
-                    Explain(expression.Value) ?? $"{DisplayText.Shorten(expression.Value)} is {Explanation}"
-                );
+                var explanation = Explain(expression.Value) ?? $"{DisplayText.Shorten(expression.Value)} is {Explanation}";
+                lastMatch = (lineNumber, expression.Index + 1, explanation);
             }
         }
 
-        return last;
+        return lastMatch;
     }
 
     private static string GetFirstLine(ReadOnlySpan<char> text) =>

@@ -189,23 +189,30 @@ public sealed class YamlDocument
         var name = anchored.Anchor.Value;
         _anchors.Remove(name);
         var nodesBefore = _nodes;
-        var deepest = _deepest;
+        var deepestBefore = _deepest;
         _deepest = depth;
         var node = ReadContent(current, depth, location, attach);
         _anchors[name] = new(node, _nodes - nodesBefore + 1, _deepest - depth);
-        _deepest = Math.Max(deepest, _deepest);
+        _deepest = Math.Max(deepestBefore, _deepest);
         return node;
     }
 
     private YamlNode ReadContent(ParsingEvent current, int depth, SourceLocation location, Action<YamlNode> attach)
     {
-        var isTagged = current is NodeEvent { Tag.IsEmpty: false } node && !IsMergeKey(node) && RefuseTag(node, location);
+        var isRefused = false;
+        if (current is NodeEvent { Tag.IsEmpty: false } node && !IsMergeKey(node))
+        {
+            ReportUnsupportedTag(node, location);
+            // The operator cannot determine the value of a tagged node in a manifest.
+            isRefused = _isManifest;
+        }
+
         switch (current)
         {
             case Scalar scalar:
                 _events.Advance();
                 WarnOfNoBreakSpace(scalar, location);
-                return isTagged
+                return isRefused
                     ? new YamlRefused(location)
                     : new YamlScalar(location, scalar.Value, scalar.Style == ScalarStyle.Plain)
                     {
@@ -268,16 +275,13 @@ public sealed class YamlDocument
     private static bool IsMergeKey(NodeEvent node) =>
         node is Scalar { Value: "<<", Style: ScalarStyle.Plain } && node.Tag == $"{StandardTags}merge";
 
-    /// <returns>True if the node is unusable. The operator cannot determine the value of a tagged node in a manifest.</returns>
-    private bool RefuseTag(NodeEvent node, SourceLocation location)
+    private void ReportUnsupportedTag(NodeEvent node, SourceLocation location)
     {
         var tag = node.Tag.IsNonSpecific ? "!" : node.Tag.Value.Replace(StandardTags, "!!", StringComparison.Ordinal);
         if (_isManifest || tag is not ("!" or "!!str" or "!!int" or "!!float" or "!!bool" or "!!map" or "!!seq"))
         {
             Reject(location, $"unsupported YAML tag {DisplayText.Shorten(tag)}. Remove the tag", DocumentRules.YamlTag);
         }
-
-        return _isManifest;
     }
 
     private YamlSequence ReadSequence(int depth, SourceLocation location, Action<YamlNode> attach)
@@ -289,7 +293,8 @@ public sealed class YamlDocument
         {
             // The node limit applies separately to each item of a Kubernetes list. If the list uses aliases, all items share one limit, so
             // that the aliases cannot expand too far.
-            if (depth == 1 && _fieldPath is ["items"] && !_hasAliases)
+            var isKubernetesList = depth == 1 && _fieldPath is ["items"];
+            if (isKubernetesList && !_hasAliases)
             {
                 _nodes = 0;
             }
@@ -318,15 +323,6 @@ public sealed class YamlDocument
             var key = ReadNode(depth + 1, _ => { });
             if (!_stopped)
             {
-                if (key is not YamlRefused && AsKey(key) is null)
-                {
-                    ReportError(
-                        key.Location,
-                        $"invalid key: expected a non-empty string, but found {key.Description}",
-                        DocumentRules.YamlKey
-                    );
-                }
-
                 ReadEntry(mapping, seenKeys, key, depth);
             }
 
@@ -359,7 +355,8 @@ public sealed class YamlDocument
         }
 
         mapping.Entries.Remove(merge);
-        foreach (var source in merge.Value is YamlSequence sequence ? sequence.Items : [merge.Value])
+        var sources = merge.Value is YamlSequence sequence ? sequence.Items : [merge.Value];
+        foreach (var source in sources)
         {
             if (source is YamlMapping sourceMapping)
             {
@@ -379,6 +376,11 @@ public sealed class YamlDocument
 
     private void ReadEntry(YamlMapping mapping, Dictionary<string, SourceLocation> seenKeys, YamlNode key, int depth)
     {
+        if (key is not YamlRefused && AsKey(key) is null)
+        {
+            ReportError(key.Location, $"invalid key: expected a non-empty string, but found {key.Description}", DocumentRules.YamlKey);
+        }
+
         var attached = false;
         _fieldPath.Add(FindingList.JoinPath("", (key as YamlScalar)?.Text ?? "?"));
         var value = ReadNode(depth + 1, Attach);

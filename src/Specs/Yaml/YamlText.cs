@@ -17,9 +17,8 @@ public static class YamlText
         }
 
         var characters = new char[bytes.Length];
-        if (
-            Utf8.ToUtf16(bytes, characters, out var bytesRead, out var charsWritten, replaceInvalidSequences: false) == OperationStatus.Done
-        )
+        var status = Utf8.ToUtf16(bytes, characters, out var bytesRead, out var charsWritten, replaceInvalidSequences: false);
+        if (status == OperationStatus.Done)
         {
             return new(characters, 0, charsWritten);
         }
@@ -44,13 +43,13 @@ public static class YamlText
     /// <summary>Returns the position of the first tab that is used for indentation, or null.</summary>
     public static Mark? FindIndentingTab(ReadOnlySpan<char> text)
     {
-        var number = 0;
+        var lineNumber = 0;
         foreach (var line in text.EnumerateLines())
         {
-            number++;
+            lineNumber++;
             if (line.IndexOfAnyExcept(' ') is >= 0 and var indent && line[indent] == '\t')
             {
-                return new(0, number, indent + 1);
+                return new(0, lineNumber, indent + 1);
             }
         }
 

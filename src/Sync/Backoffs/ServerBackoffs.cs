@@ -45,7 +45,9 @@ public sealed class ServerBackoffs(TimeProvider time)
         {
             // A call that fails during a backoff was sent before the backoff started, so it does not count as another failure.
             var previous = _entries.GetValueOrDefault(key);
-            var failures = previous is not null && IsActive(previous) ? previous.Failures : (previous?.Failures ?? 0) + 1;
+            var isDuringBackoff = previous is not null && IsActive(previous);
+            var previousFailures = previous?.Failures ?? 0;
+            var failures = isDuringBackoff ? previousFailures : previousFailures + 1;
             var requestedTicks = Math.Min(failure.RetryAfter?.Ticks ?? 0, MaxRequestedDelay.Ticks);
             var delay = TimeSpan.FromTicks(Math.Max(backoff.GetDelay(failures).Ticks, requestedTicks));
             var entry = new Entry(new(failure, time.GetUtcNow() + delay), time.GetTimestamp(), delay, failures);
@@ -78,7 +80,8 @@ public sealed class ServerBackoffs(TimeProvider time)
         await queue.Semaphore.WaitAsync(cancellationToken);
         try
         {
-            if (queue.LastWrite is { } lastWrite && interval - time.GetElapsedTime(lastWrite) is { Ticks: > 0 } delay)
+            var delay = queue.LastWrite is { } lastWrite ? interval - time.GetElapsedTime(lastWrite) : TimeSpan.Zero;
+            if (delay > TimeSpan.Zero)
             {
                 await Task.Delay(delay, time, cancellationToken);
             }

@@ -65,15 +65,15 @@ public sealed class ChildMemory(long bytes, long share, string option)
 
     private void TerminateLargestIfOverLimit()
     {
-        var calls = _children.ConvertAll(child => (Child: child, Bytes: ProcessMemory.MeasureTree(child.Process)));
-        var largest = calls.GroupBy(call => call.Child.Repository).MaxBy(repository => repository.Sum(call => call.Bytes))!;
-        var usedBytes = largest.Sum(call => call.Bytes);
-        if (usedBytes <= share || calls.Sum(call => call.Bytes) + ProcessMemory.Measure(Environment.ProcessId) <= bytes)
+        var usages = _children.ConvertAll(child => (Child: child, Bytes: ProcessMemory.MeasureTree(child.Process)));
+        var largestRepository = usages.GroupBy(usage => usage.Child.Repository).MaxBy(repository => repository.Sum(usage => usage.Bytes))!;
+        var usedBytes = largestRepository.Sum(usage => usage.Bytes);
+        if (usedBytes <= share || usages.Sum(usage => usage.Bytes) + ProcessMemory.Measure(Environment.ProcessId) <= bytes)
         {
             return;
         }
 
-        var victim = largest.MaxBy(call => call.Bytes).Child;
+        var victim = largestRepository.MaxBy(usage => usage.Bytes).Child;
         _children.Remove(victim);
         victim.Terminate(
             $"{victim.Program} was terminated because total memory use exceeded {option}. This repository is guaranteed only "

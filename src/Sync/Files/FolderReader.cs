@@ -83,11 +83,17 @@ internal sealed class FolderReader(Repository repository, RepositoryLimits limit
     /// <summary>The patterns of parent folders also apply to the files under the path.</summary>
     private void LoadParentIgnoreFiles(SourceEntry root, string path)
     {
-        for (var end = path.Length == 0 ? -1 : 0; end >= 0; end = path.IndexOf('/', end + 1))
+        if (path.Length == 0)
         {
-            if ((end == 0 ? root : root.Find(path[..end])) is { } folder)
+            return;
+        }
+
+        LoadIgnoreFile(root, "");
+        for (var slash = path.IndexOf('/', 1); slash >= 0; slash = path.IndexOf('/', slash + 1))
+        {
+            if (root.Find(path[..slash]) is { } folder)
             {
-                LoadIgnoreFile(folder, path[..end]);
+                LoadIgnoreFile(folder, path[..slash]);
             }
         }
     }
@@ -102,7 +108,7 @@ internal sealed class FolderReader(Repository repository, RepositoryLimits limit
         if (size > IgnoreFiles.MaxBytes)
         {
             RefuseEntry(
-                folder.Length == 0 ? file.Name : $"{folder}/{file.Name}",
+                JoinPath(folder, file.Name),
                 RepositoryLimits.FileTooLargeRule,
                 $"the file is too large ({size} bytes). The limit is {IgnoreFiles.MaxBytes} bytes"
             );
@@ -124,7 +130,8 @@ internal sealed class FolderReader(Repository repository, RepositoryLimits limit
         var entries = new List<SourceEntry>();
         foreach (var entry in folder.Entries)
         {
-            if (++_entries > limits.MaxTreeEntries)
+            _entries++;
+            if (_entries > limits.MaxTreeEntries)
             {
                 throw new LimitExceededException($"contains more than {limits.MaxTreeEntries} files and folders");
             }
@@ -135,11 +142,16 @@ internal sealed class FolderReader(Repository repository, RepositoryLimits limit
         LoadIgnoreFile(folder, path);
         if (_ignoreFiles.HasPatterns)
         {
-            entries.RemoveAll(entry =>
-                _ignoreFiles.IsIgnored(path.Length == 0 ? entry.Name : $"{path}/{entry.Name}", entry.Kind == SourceEntryKind.Folder)
-            );
+            entries.RemoveAll(entry => _ignoreFiles.IsIgnored(JoinPath(path, entry.Name), entry.Kind == SourceEntryKind.Folder));
         }
 
+        ReadEntries(entries, path, depth);
+    }
+
+    private static string JoinPath(string folder, string name) => folder.Length == 0 ? name : $"{folder}/{name}";
+
+    private void ReadEntries(List<SourceEntry> entries, string folder, int depth)
+    {
         var caseClashes = entries
             .GroupBy(entry => entry.Name, StringComparer.OrdinalIgnoreCase)
             .Where(group => group.Count() > 1)
@@ -147,18 +159,18 @@ internal sealed class FolderReader(Repository repository, RepositoryLimits limit
             .ToHashSet();
         foreach (var entry in entries)
         {
-            var name = path.Length == 0 ? entry.Name : $"{path}/{entry.Name}";
+            var path = JoinPath(folder, entry.Name);
             if (EntryName.FindError(entry.Name) is { } error)
             {
-                RefuseEntry(name, "entry-name", $"the name {error}. Rename the file or folder");
+                RefuseEntry(path, "entry-name", $"the name {error}. Rename the file or folder");
             }
             else if (caseClashes.Contains(entry))
             {
-                RefuseEntry(name, "entry-case-clash", "two names in this folder differ only in case. Rename one of the files or folders");
+                RefuseEntry(path, "entry-case-clash", "two names in this folder differ only in case. Rename one of the files or folders");
             }
             else
             {
-                ReadEntry(entry, name, depth);
+                ReadEntry(entry, path, depth);
             }
         }
     }
@@ -219,12 +231,17 @@ internal sealed class FolderReader(Repository repository, RepositoryLimits limit
             return;
         }
 
+        AddFile(entry, path, size, isTooLarge: sizeError is not null);
+    }
+
+    private void AddFile(SourceEntry entry, string path, long size, bool isTooLarge)
+    {
         if (_files.Count >= limits.MaxFiles)
         {
             throw new LimitExceededException($"contains more than {limits.MaxFiles} YAML files");
         }
 
-        if (sizeError is not null)
+        if (isTooLarge)
         {
             // List the file without its content, so that the operator keeps any cluster that the file previously defined.
             _files.Add(new(path, BlobId: "", ReadOnlyMemory<byte>.Empty));

@@ -12,8 +12,7 @@ public static class RealPath
         }
 
         var resolved = Path.Combine(Resolve(parent.FullName), folder.Name);
-        return Directory.Exists(resolved) && Directory.ResolveLinkTarget(resolved, returnFinalTarget: true) is { } target
-            ? Resolve(target.FullName)
-            : resolved;
+        var linkTarget = Directory.Exists(resolved) ? Directory.ResolveLinkTarget(resolved, returnFinalTarget: true) : null;
+        return linkTarget is null ? resolved : Resolve(linkTarget.FullName);
     }
 }

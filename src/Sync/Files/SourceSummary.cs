@@ -47,16 +47,13 @@ public sealed record SourceSummary(ImmutableDictionary<string, int> ManifestCoun
         );
 
         // A skipped source with a new name may have replaced the source that read a file.
-        if (
-            lostSource is null
-            && newlySkipped.FirstOrDefault(source => !source.IsExternal) is { } localSource
-            && (before.PlainFiles.Any(isOmitted) || before.ReaderCounts.Any(HasLostReader))
-        )
+        var localSource = newlySkipped.FirstOrDefault(source => !source.IsExternal);
+        if (lostSource is null && localSource is not null && HasLostFile())
         {
             lostSource = localSource;
         }
 
-        var warning = lostSource?.Warning ?? FindNewlyClaimed(before);
+        var warning = lostSource?.Warning ?? FindNewClaimWarning(before);
         return warning is null
             ? null
             : warning with
@@ -67,12 +64,13 @@ public sealed record SourceSummary(ImmutableDictionary<string, int> ManifestCoun
                     + $"managing those manifests, first remove them in a separate commit. Details: {warning.Message}",
             };
 
+        bool HasLostFile() => before.PlainFiles.Any(isOmitted) || before.ReaderCounts.Any(HasLostReader);
         bool HasLostReader(KeyValuePair<string, int> file) =>
             ReaderCounts.TryGetValue(file.Key, out var count) ? count < file.Value : PlainFiles.Contains(file.Key) || isOmitted(file.Key);
     }
 
     /// <summary>Finds a plain file that a source now claims, or a file that may have moved into a skipped source.</summary>
-    private Finding? FindNewlyClaimed(SourceSummary before)
+    private Finding? FindNewClaimWarning(SourceSummary before)
     {
         var missingFiles = before
             .PlainFiles.Union(before.ReaderCounts.Keys)

@@ -90,9 +90,13 @@ internal sealed class ForgeApi
 
         try
         {
-            return JsonSerializer.Deserialize<T>(response.Body, Json) is { } payload && IsComplete(payload)
-                ? payload
-                : throw new JsonException("The response is empty or has no ID");
+            var payload = JsonSerializer.Deserialize<T>(response.Body, Json);
+            if (payload is null || !IsComplete(payload))
+            {
+                throw new JsonException("The response is empty or has no ID");
+            }
+
+            return payload;
         }
         catch (JsonException exception)
         {
@@ -128,11 +132,8 @@ internal sealed class ForgeApi
             423 => (ForgeErrorKind.Refused, "The repository is archived and read-only"),
             _ => (ForgeErrorKind.Refused, "The operator retries automatically"),
         };
-        return new(
-            kind,
-            $"{_options.Api.Host} returned HTTP {(int)response.Status} for {_options.Repository}"
-                + $"{(message.Length > 0 ? $" ({message.TrimEnd('.')})" : "")}. {advice}."
-        );
+        var detail = message.Length > 0 ? $" ({message.TrimEnd('.')})" : "";
+        return new(kind, $"{_options.Api.Host} returned HTTP {(int)response.Status} for {_options.Repository}{detail}. {advice}.");
     }
 
     /// <summary>Returns the configured username, or the user of the current token. A new token can belong to another user.</summary>
@@ -146,7 +147,9 @@ internal sealed class ForgeApi
         var token = await ReadTokenAsync(cancellationToken);
         if (_login is not { } login || login.Token != token)
         {
-            _login = login = (token, readName(await SendRequestAsync<TUser>(HttpMethod.Get, "user", null, cancellationToken)));
+            var user = await SendRequestAsync<TUser>(HttpMethod.Get, "user", null, cancellationToken);
+            login = (token, readName(user));
+            _login = login;
         }
 
         return login.Name;

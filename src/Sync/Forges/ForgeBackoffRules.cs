@@ -33,7 +33,9 @@ internal sealed class ForgeBackoffRules(ForgeOptions options, string rateLimitHe
         var delay = GetRequestedDelay(response);
 
         // GitHub uses status 403 both for rate limits and for missing permissions.
-        if (status == 429 || (status == 403 && (delay is not null || body.IndexOf("rate limit"u8) >= 0)))
+        bool IndicatesRateLimit(ReadOnlySpan<byte> text) => delay is not null || text.IndexOf("rate limit"u8) >= 0;
+        var isGitHubRateLimit = status == 403 && IndicatesRateLimit(body);
+        if (status == 429 || isGitHubRateLimit)
         {
             return new(BackoffCause.RateLimited, $"exceeded the API rate limit for {host}", delay);
         }
@@ -77,9 +79,10 @@ internal sealed class ForgeBackoffRules(ForgeOptions options, string rateLimitHe
             return retryAfter.Delta ?? (retryAfter.Date - time.GetUtcNow());
         }
 
-        return ReadHeader(response, "remaining") == 0 && ReadHeader(response, "reset") is { } reset and > 0 and < 253_402_300_800
-            ? DateTimeOffset.FromUnixTimeSeconds(reset) - time.GetUtcNow()
-            : null;
+        const long EndOfYear9999 = 253_402_300_800;
+        var isExhausted = ReadHeader(response, "remaining") == 0;
+        var resetTime = isExhausted ? ReadHeader(response, "reset") : null;
+        return resetTime is > 0 and < EndOfYear9999 ? DateTimeOffset.FromUnixTimeSeconds(resetTime.Value) - time.GetUtcNow() : null;
     }
 
     private long? ReadHeader(HttpResponseMessage response, string name) =>

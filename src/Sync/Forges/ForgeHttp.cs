@@ -40,16 +40,16 @@ internal sealed class ForgeHttp(ForgeOptions options, string rateLimitHeaders, T
         RequireConfiguredHost(request.RequestUri!);
         var call = _rules.IdentifyCall(request);
         return request.Method == HttpMethod.Get || request.Method == HttpMethod.Head
-            ? await ExchangeAsync(request, call, cancellationToken)
+            ? await SendOnceAsync(request, call, cancellationToken)
             : await _backoffs.ThrottleWriteAsync(
                 call,
                 options.MinWriteInterval,
-                () => ExchangeAsync(request, call, cancellationToken),
+                () => SendOnceAsync(request, call, cancellationToken),
                 cancellationToken
             );
     }
 
-    private async Task<HttpResponseMessage> ExchangeAsync(HttpRequestMessage request, ServerCall call, CancellationToken cancellationToken)
+    private async Task<HttpResponseMessage> SendOnceAsync(HttpRequestMessage request, ServerCall call, CancellationToken cancellationToken)
     {
         if (_backoffs.Find(call) is { } backoff)
         {
@@ -62,9 +62,9 @@ internal sealed class ForgeHttp(ForgeOptions options, string rateLimitHeaders, T
         try
         {
             var response = await base.SendAsync(request, timeout.Token);
-            var type = response.Content.Headers.ContentType;
+            var contentType = response.Content.Headers.ContentType;
             var body = await ReadBodyAsync(response, timeout.Token);
-            response.Content = new ByteArrayContent(body) { Headers = { ContentType = type } };
+            response.Content = new ByteArrayContent(body) { Headers = { ContentType = contentType } };
             if (_rules.FindFailure(response, body) is { } failure)
             {
                 throw ForgeBackoffRules.ToException(_backoffs.RecordFailure(call, failure));
@@ -79,11 +79,8 @@ internal sealed class ForgeHttp(ForgeOptions options, string rateLimitHeaders, T
         }
         catch (Exception exception) when (exception is HttpRequestException or IOException)
         {
-            throw RecordUnreachable(
-                call,
-                Redaction.Sanitize((exception.InnerException as AuthenticationException ?? exception).Message),
-                exception
-            );
+            var cause = exception.InnerException as AuthenticationException ?? exception;
+            throw RecordUnreachable(call, Redaction.Sanitize(cause.Message), exception);
         }
         catch (OperationCanceledException exception) when (!cancellationToken.IsCancellationRequested)
         {

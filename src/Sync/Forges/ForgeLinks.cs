@@ -24,9 +24,9 @@ public sealed class ForgeLinks(string repository, ForgePages pages)
             return new($"https://{url.Host}/{path}", publicKind.Pages);
         }
 
-        return url.Scheme is "https" or "http" && ForgeFactory.Kinds.FirstOrDefault(forge => forge.Name == kind) is { } configuredKind
-            ? new($"{url.Scheme}://{url.Authority}/{path}", configuredKind.Pages)
-            : null;
+        var configuredKind = ForgeFactory.Kinds.FirstOrDefault(forge => forge.Name == kind);
+        var isWebUrl = url.Scheme is "https" or "http";
+        return isWebUrl && configuredKind is not null ? new($"{url.Scheme}://{url.Authority}/{path}", configuredKind.Pages) : null;
     }
 
     public string GetCommitUrl(string commit) => $"{repository}/{pages.Commit}/{commit}";

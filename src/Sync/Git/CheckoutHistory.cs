@@ -21,7 +21,12 @@ public static class CheckoutHistory
                 return true;
             }
 
-            return repository.Info.IsShallow ? throw new IOException("the clone is shallow (run git fetch --unshallow)") : false;
+            if (repository.Info.IsShallow)
+            {
+                throw new IOException("the clone is shallow (run git fetch --unshallow)");
+            }
+
+            return false;
         }
         catch (LibGit2SharpException error)
         {

@@ -65,12 +65,13 @@ public static partial class RepositoryUrl
             return $"ssh://{scp.Groups["login"].Value}/{scp.Groups["path"].Value}";
         }
 
-        return
-            Uri.TryCreate(url, UriKind.Absolute, out var uri)
-            && uri is { Scheme: "https", Host: AzureHost, UserInfo.Length: > 0 }
-            && uri.AbsolutePath.StartsWith($"/{uri.UserInfo}/", StringComparison.Ordinal)
-            ? url.Replace($"{uri.UserInfo}@", "", StringComparison.Ordinal)
-            : url;
+        if (!Uri.TryCreate(url, UriKind.Absolute, out var uri) || uri is not { Scheme: "https", Host: AzureHost })
+        {
+            return url;
+        }
+
+        var isUserOrganization = uri.UserInfo.Length > 0 && uri.AbsolutePath.StartsWith($"/{uri.UserInfo}/", StringComparison.Ordinal);
+        return isUserOrganization ? url.Replace($"{uri.UserInfo}@", "", StringComparison.Ordinal) : url;
     }
 
     /// <summary>
@@ -101,6 +102,11 @@ public static partial class RepositoryUrl
                     + "or special characters";
         }
 
+        return FindHttpOrFileUrlError(url);
+    }
+
+    private static string? FindHttpOrFileUrlError(string url)
+    {
         if (
             !Uri.TryCreate(url, UriKind.Absolute, out var uri)
             || uri.Scheme is not ("file" or "http" or "https")

@@ -19,7 +19,7 @@ internal sealed partial class BuildRelevance(SourceTree tree)
 
     public bool IsRelevant(Kustomization root) =>
         root.All.Any(kustomization =>
-            kustomization.Resources.Any(file => Summarize(file) is var summary && (summary.IsDamaged || IsRelevant(summary)))
+            kustomization.Resources.Select(Summarize).Any(summary => summary.IsDamaged || IsRelevant(summary))
             || kustomization.Settings.Any(file => tree.Find(file)?.Size is not null && IsRelevant(Summarize(file)))
         );
 
@@ -39,14 +39,12 @@ internal sealed partial class BuildRelevance(SourceTree tree)
         }
 
         var text = tree.ReadText(file);
-        return _files[file] = new(
-            tree.Filter.MentionsOwnKind(text),
-            DeliveryManifests.MayContain(text, tree.Filter),
-            IsDamaged: !text.Contains("apiVersion", StringComparison.Ordinal) && DocumentSplitter.Count(text) > 0,
-            DefinesDataPattern().IsMatch(text)
-                ? [.. NamePattern().Matches(text).Select(match => match.Groups["name"].Value).Distinct().Take(1000)]
-                : []
-        );
+        var isDamaged = !text.Contains("apiVersion", StringComparison.Ordinal) && DocumentSplitter.Count(text) > 0;
+        string[] dataNames = DefinesDataPattern().IsMatch(text)
+            ? [.. NamePattern().Matches(text).Select(match => match.Groups["name"].Value).Distinct().Take(1000)]
+            : [];
+        _files[file] = new(tree.Filter.MentionsOwnKind(text), DeliveryManifests.MayContain(text, tree.Filter), isDamaged, dataNames);
+        return _files[file];
     }
 
     [GeneratedRegex("""kind["']?: *["']?(?:ConfigMap|Secret)|(?:configMap|secret)Generator""", RegexOptions.CultureInvariant)]

@@ -39,35 +39,25 @@ internal sealed class FolderRenderer(
     public RevisionFiles Render()
     {
         var scan = scanner.ScanConfigured(path);
-        if (scan.Files is not RevisionFiles.Read && (scan.Files is not RevisionFiles.Empty || scan.BuildFolders.Count == 0))
+        return scan.Files switch
         {
-            return scan.Files;
-        }
+            RevisionFiles.Read files => RenderUntilStable(files, scan.BuildFolders),
+            RevisionFiles.Empty empty when scan.BuildFolders.Count > 0 => RenderUntilStable(new([], empty.Findings, []), scan.BuildFolders),
+            _ => scan.Files,
+        };
+    }
 
-        var plainFiles = scan.Files as RevisionFiles.Read ?? new([], ((RevisionFiles.Empty)scan.Files).Findings, []);
-        var (buildFolders, buildInputs) = FindTopLevelBuilds(scan.BuildFolders);
+    private RevisionFiles RenderUntilStable(RevisionFiles.Read plainFiles, IReadOnlyList<string> kustomizeFolders)
+    {
+        var (buildFolders, buildInputs) = FindTopLevelBuilds(kustomizeFolders);
         var files = plainFiles.Files.RemoveAll(file => buildInputs.Contains(file.Path));
         SourceWalk? previous = null;
         for (var pass = 0; pass < MaxPasses; pass++)
         {
-            var entries = files
-                .Where(file => IsVisible(file.Path))
-                .Select(RenderFile)
-                .Concat(buildFolders.Select(FindKustomizationFile).Where(IsVisible).Select(RenderBuild))
-                .ToList();
-            var directSources = entries
-                .Where(entry => !_included.Contains(entry.Path))
-                .Select(entry => _claims.Covers(entry.Path) ? KeepOnlySources(entry.Source) : entry.Source)
-                .ToList();
-            var claimCount = _claims.Count;
-            var walk = new SourceWalk(tree, sources, identity, _claims, previous, IsSkipped);
-            walk.Run(directSources, entries.Where(entry => _included.Contains(entry.Path)).Select(entry => (entry.Source, entry.Path)));
-
-            var hasChanged = sources.AddVariableSources(walk.Catalog.VariableSourceNames);
-            hasChanged |= UpdateIncluded(walk, entries.Select(entry => entry.Path));
-            hasChanged |= _claims.Count != claimCount;
-
-            if (!hasChanged && walk.Followed.Keys.ToHashSet().SetEquals(previous?.Followed.Keys ?? Enumerable.Empty<string>()))
+            var fileEntries = files.Where(file => IsVisible(file.Path)).Select(RenderFile);
+            var buildEntries = buildFolders.Select(FindKustomizationFile).Where(IsVisible).Select(RenderBuild);
+            var (walk, directSources, isStable) = RunPass([.. fileEntries, .. buildEntries], previous);
+            if (isStable)
             {
                 return walk.Failure is { } failure
                     ? new RevisionFiles.BuildFailed(failure)
@@ -80,13 +70,30 @@ internal sealed class FolderRenderer(
         throw new RenderLimitException("has a circular dependency between Flux variables");
     }
 
+    private (SourceWalk Walk, List<ReachedSource> DirectSources, bool IsStable) RunPass(
+        List<(string Path, ReachedSource Source)> entries,
+        SourceWalk? previous
+    )
+    {
+        var directSources = entries
+            .Where(entry => !_included.Contains(entry.Path))
+            .Select(entry => _claims.Covers(entry.Path) ? KeepOnlySources(entry.Source) : entry.Source)
+            .ToList();
+        var claimCount = _claims.Count;
+        var walk = new SourceWalk(tree, sources, identity, _claims, previous, IsSkipped);
+        walk.Run(directSources, entries.Where(entry => _included.Contains(entry.Path)).Select(entry => (entry.Source, entry.Path)));
+        var hasChanged = sources.AddVariableSources(walk.Catalog.VariableSourceNames);
+        hasChanged |= UpdateIncluded(walk, entries.Select(entry => entry.Path));
+        hasChanged |= _claims.Count != claimCount;
+        var followsSameSources = walk.Followed.Keys.ToHashSet().SetEquals(previous?.Followed.Keys ?? Enumerable.Empty<string>());
+        return (walk, directSources, IsStable: !hasChanged && followsSameSources);
+    }
+
     private RevisionFiles.Read Combine(RevisionFiles.Read plainFiles, List<ReachedSource> reachedSources, SourceWalk walk)
     {
         var usedFiles = reachedSources.SelectMany(source => source.Rendered.PlainFile is { } file ? [file.Path] : source.Rendered.Inputs);
-        var omitted = new OmittedManifests(tree, scanner, _claims).Find(
-            path,
-            usedFiles.Concat(plainFiles.Findings.Select(finding => finding.Location.Path))
-        );
+        var reportedFiles = plainFiles.Findings.Select(finding => finding.Location.Path);
+        var omitted = new OmittedManifests(tree, scanner, _claims).Find(path, usedFiles.Concat(reportedFiles));
         return new RenderedFiles(tree).Combine(plainFiles, reachedSources, [.. walk.Warnings, .. omitted], walk.Skipped);
     }
 
@@ -113,9 +120,8 @@ internal sealed class FolderRenderer(
             .Where(build => !build.IsComponent || build.Folder == path)
             .ToList();
         var included = builds.SelectMany(build => build.All.Skip(1)).Select(build => build.Folder).ToHashSet();
-        var topLevel = candidates.Where(candidate =>
-            !included.Contains(candidate.Folder) && (candidate.Kustomization is null || builds.Contains(candidate.Kustomization))
-        );
+        var buildsAndInvalid = candidates.Where(candidate => candidate.Kustomization is null || builds.Contains(candidate.Kustomization));
+        var topLevel = buildsAndInvalid.Where(candidate => !included.Contains(candidate.Folder));
         return ([.. topLevel.Select(build => build.Folder)], [.. builds.SelectMany(build => build.Inputs)]);
     }
 

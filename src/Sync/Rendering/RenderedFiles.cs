@@ -58,22 +58,30 @@ internal sealed class RenderedFiles(SourceTree tree)
         {
             Inputs = [.. inputs.Select(tree.ToDisplay)],
             Entries = [.. entryPaths],
-            Sources = new(CountManifests(sources), [.. skipped, .. sources.SelectMany(source => source.Rendered.Skipped)])
-            {
-                ReaderCounts = sources
-                    .SelectMany(source => source.Rendered.Files.Where(HasManifests).Select(file => file.Path).Distinct())
-                    .CountBy(path => path)
-                    .ToImmutableDictionary(),
-                ClaimedFiles = warnings
-                    .Where(warning => warning.Cause == OmittedManifests.ClaimedReason)
-                    .ToImmutableDictionary(warning => warning.Location.Path),
-                PlainFiles =
-                [
-                    .. plainFiles.Where(file => tree.Filter.MentionsOwnKind(tree.Decode(file.Content.Span))).Select(file => file.Path),
-                ],
-            },
+            Sources = SummarizeSources(sources, plainFiles, warnings, skipped),
         };
     }
+
+    private SourceSummary SummarizeSources(
+        List<ReachedSource> sources,
+        List<SourceFile> plainFiles,
+        IReadOnlyList<Finding> warnings,
+        IEnumerable<SkippedSource> skipped
+    ) =>
+        new(CountManifests(sources), [.. skipped, .. sources.SelectMany(source => source.Rendered.Skipped)])
+        {
+            ReaderCounts = sources
+                .SelectMany(source => source.Rendered.Files.Where(HasManifests).Select(file => file.Path).Distinct())
+                .CountBy(path => path)
+                .ToImmutableDictionary(),
+            ClaimedFiles = warnings
+                .Where(warning => warning.Cause == OmittedManifests.ClaimedReason)
+                .ToImmutableDictionary(warning => warning.Location.Path),
+            PlainFiles =
+            [
+                .. plainFiles.Where(file => tree.Filter.MentionsOwnKind(tree.Decode(file.Content.Span))).Select(file => file.Path),
+            ],
+        };
 
     private ImmutableDictionary<string, int> CountManifests(List<ReachedSource> sources) =>
         (
@@ -99,7 +107,8 @@ internal sealed class RenderedFiles(SourceTree tree)
                 $"{source.Entry}",
                 .. inputs.SelectMany(path => (string[])[path, tree.GetBlobId(path)]),
             ]);
-            _origins[(source, file.Inputs)] = cached = (new(source.Entry, new(inputs.Select(tree.ToDisplay))), digest);
+            cached = (new ManifestOrigin(source.Entry, new(inputs.Select(tree.ToDisplay))), digest);
+            _origins[(source, file.Inputs)] = cached;
         }
 
         // DocumentReader uses the blob ID as its cache key. Compute the ID from the source files as well as the rendered text, because

@@ -105,7 +105,7 @@ internal sealed class SourceRenderer(SourceTree tree, FolderScanner scanner, Bui
         }
 
         var scan = source.Directory is { } selection ? scanner.ScanForArgo(folder, selection) : scanner.ScanForFlux(folder);
-        var files = ReadFiles(scan, source, rendered).ToList();
+        var files = RecordScannedFiles(scan, source, rendered).ToList();
         if (!source.IsPlain)
         {
             // Flux fails on a file that is not a manifest. The operator excludes such a file from the build and validates it like any plain
@@ -114,16 +114,18 @@ internal sealed class SourceRenderer(SourceTree tree, FolderScanner scanner, Bui
             files = [.. files.Except(manifests)];
             AddBuild(_loader.Generate(source, manifests.Select(file => file.Path).Concat(scan.BuildFolders)), source, rendered);
         }
-
-        foreach (var subfolder in source.IsPlain ? scan.BuildFolders : [])
+        else
         {
-            AddBuild(_loader.Load(subfolder, source.Location), source, rendered);
+            foreach (var subfolder in scan.BuildFolders)
+            {
+                AddBuild(_loader.Load(subfolder, source.Location), source, rendered);
+            }
         }
 
         files.ForEach(file => AddFile(file, source.DefaultNamespace, rendered));
     }
 
-    private IEnumerable<SourceFile> ReadFiles(FolderScan scan, ManifestSource source, RenderedSource rendered)
+    private IEnumerable<SourceFile> RecordScannedFiles(FolderScan scan, ManifestSource source, RenderedSource rendered)
     {
         if (scan.Files is RevisionFiles.TooLarge tooLarge)
         {
@@ -146,13 +148,11 @@ internal sealed class SourceRenderer(SourceTree tree, FolderScanner scanner, Bui
         rendered.Inputs.UnionWith(result.Files.Select(file => file.Path).Concat(result.Refused));
         var marker = Encoding.UTF8.GetBytes(ArgoSkipMarker);
         var skippedFiles = result.Files.RemoveAll(file => source.Directory is null || file.Content.Span.IndexOf(marker) < 0);
+        var reason = $"it contains {ArgoSkipMarker}. To manage it, remove that comment";
         rendered.Findings.AddRange(
             from file in skippedFiles
             where tree.Filter.ContainsOwnManifest(tree.Decode(file.Content.Span))
-            select OmittedManifests.CreateWarning(
-                tree.GetStart(file.Path),
-                $"it contains {ArgoSkipMarker}. To manage it, remove that comment"
-            )
+            select OmittedManifests.CreateWarning(tree.GetStart(file.Path), reason)
         );
         return result.Files.Except(skippedFiles);
     }

@@ -87,13 +87,15 @@ internal sealed class SourceWalk
         level.ForEach(Register);
         var selfReferences = included
             .SelectMany(inclusion =>
-                FollowSources(inclusion.Entry, source => TreePath.IsWithin(inclusion.Path, source.Folder), warns: false)
+                FollowSources(inclusion.Entry, source => TreePath.IsWithin(inclusion.Path, source.Folder), reportsFindings: false)
             )
             .ToList();
         selfReferences.ForEach(Register);
-        for (level.AddRange(selfReferences); level.Count > 0; level.ForEach(Register))
+        level.AddRange(selfReferences);
+        while (level.Count > 0)
         {
-            level = [.. level.SelectMany(parent => FollowSources(parent, _ => true, warns: true))];
+            level = [.. level.SelectMany(parent => FollowSources(parent, _ => true, reportsFindings: true))];
+            level.ForEach(Register);
         }
     }
 
@@ -103,7 +105,7 @@ internal sealed class SourceWalk
         source.Rendered.DeliveryManifests.ForEach(Catalog.Add);
     }
 
-    private List<ReachedSource> FollowSources(ReachedSource parent, Func<ManifestSource, bool> shouldFollow, bool warns)
+    private List<ReachedSource> FollowSources(ReachedSource parent, Func<ManifestSource, bool> shouldFollow, bool reportsFindings)
     {
         var children = new List<ReachedSource>();
         var warningCount = Warnings.Count;
@@ -116,32 +118,39 @@ internal sealed class SourceWalk
                 sources.ForEach(source => _claims.Add(source.Folder, isFollowed: true));
                 foreach (var source in sources.Where(source => !Followed.ContainsKey(source.Key)))
                 {
-                    if (Followed.Count == MaxSources)
-                    {
-                        throw new RenderLimitException($"has more than {MaxSources} Flux Kustomizations and Argo CD sources");
-                    }
-
-                    // For a plain file, use the location of the Flux or Argo CD manifest instead of the start of the file.
-                    var entry =
-                        parent.Inputs.Count == 0 && manifest.Manifest.Location.Path == parent.Entry.Path
-                            ? manifest.Manifest.Location
-                            : parent.Entry;
-                    Followed[source.Key] = new(_renderer.Render(source), entry, [.. parent.Inputs.Union(manifest.Inputs)])
-                    {
-                        Owners = [.. parent.Owners, SourceMatcher.GetId(manifest.Manifest)],
-                        ArgoSource = source.ArgoSource,
-                    };
-                    children.Add(Followed[source.Key]);
+                    children.Add(FollowSource(parent, manifest, source));
                 }
             }
             catch (BuildException failure)
             {
-                Failure ??= warns ? failure.Finding : null;
+                Failure ??= reportsFindings ? failure.Finding : null;
             }
         }
 
-        Warnings.RemoveRange(warningCount, warns ? 0 : Warnings.Count - warningCount);
+        if (!reportsFindings)
+        {
+            Warnings.RemoveRange(warningCount, Warnings.Count - warningCount);
+        }
+
         return children;
+    }
+
+    private ReachedSource FollowSource(ReachedSource parent, DeliveryManifest manifest, ManifestSource source)
+    {
+        if (Followed.Count == MaxSources)
+        {
+            throw new RenderLimitException($"has more than {MaxSources} Flux Kustomizations and Argo CD sources");
+        }
+
+        // For a plain file, use the location of the Flux or Argo CD manifest instead of the start of the file.
+        var isInPlainFile = parent.Inputs.Count == 0 && manifest.Manifest.Location.Path == parent.Entry.Path;
+        var entry = isInPlainFile ? manifest.Manifest.Location : parent.Entry;
+        Followed[source.Key] = new(_renderer.Render(source), entry, [.. parent.Inputs.Union(manifest.Inputs)])
+        {
+            Owners = [.. parent.Owners, SourceMatcher.GetId(manifest.Manifest)],
+            ArgoSource = source.ArgoSource,
+        };
+        return Followed[source.Key];
     }
 
     private List<ManifestSource> ToSources(DeliveryManifest delivery)

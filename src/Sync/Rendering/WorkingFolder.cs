@@ -28,7 +28,8 @@ public sealed class WorkingFolder(string folder, string? root, ManifestRenderer 
             return new(file, blobId, content) { IsExplicit = true };
         }
 
-        return entry.Size <= RepositoryLimits.MaxInspectedFileBytes && !filter.ContainsOwnManifest(File.ReadAllText(file))
+        var isForeign = entry.Size <= RepositoryLimits.MaxInspectedFileBytes && !filter.ContainsOwnManifest(File.ReadAllText(file));
+        return isForeign
             ? new(file, BlobId: "", ReadOnlyMemory<byte>.Empty) { IsExplicit = true }
             : throw new IOException($"{file}: the file is too large ({entry.Size} bytes). The limit is {maxBytes} bytes");
     }
@@ -66,9 +67,10 @@ public sealed class WorkingFolder(string folder, string? root, ManifestRenderer 
     private SourceTree OpenTree()
     {
         var rootFolder = RealPath.Resolve(root ?? "/");
+        var relativeFolder = Path.GetRelativePath(rootFolder, RealPath.Resolve(folder));
         return new(new DiskEntry(new DirectoryInfo(rootFolder), isRoot: true), new(), renderer.Filter, chargeBytes: null)
         {
-            DisplayRoot = Path.GetRelativePath(rootFolder, RealPath.Resolve(folder)) is var relative and not "." ? relative : "",
+            DisplayRoot = relativeFolder == "." ? "" : relativeFolder,
             IsRootUnknown = root is null,
         };
     }

@@ -78,12 +78,15 @@ internal sealed class GitHubApp(ForgeAppOptions app, string host, ForgeApi api, 
     {
         var path = $"app/installations/{app.Installation}/access_tokens";
         var response = await AppApi.SendRequestAsync(HttpMethod.Post, path, null, cancellationToken);
-        return response.Status == HttpStatusCode.NotFound
-            ? throw new ForgeException(
+        if (response.Status == HttpStatusCode.NotFound)
+        {
+            throw new ForgeException(
                 ForgeErrorKind.NotFound,
                 $"{host} cannot find installation {app.Installation} of the GitHub App. Check pullRequests.app.installation."
-            )
-            : AppApi.ReadBody<GitHubToken>(response);
+            );
+        }
+
+        return AppApi.ReadBody<GitHubToken>(response);
     }
 
     private ForgeException OnRejected(ForgeException error)

@@ -12,26 +12,18 @@ internal sealed record GitHubCheckOutput(string Title, string Summary, Immutable
 
     /// <summary>Returns an annotation for each finding, with errors first. GitHub displays annotation messages as plain text.</summary>
     public static ImmutableArray<GitHubAnnotation> CreateAnnotations(ImmutableArray<Finding> findings) =>
-        [
-            .. findings
-                .OrderByDescending(finding => finding.Severity)
-                .Take(MaxAnnotations)
-                .Select(finding => new GitHubAnnotation(
-                    finding.Location.Path,
-                    finding.Location.Line,
-                    finding.Location.Line,
-                    finding.Severity == FindingSeverity.Error ? "failure" : "warning",
-                    DisplayText.Shorten(
-                        finding.Field.Length > 0 ? $"{finding.Field}: {finding.Message}" : finding.Message,
-                        MaxMessageLength
-                    )
-                        + " "
-                        + $"[{finding.Rule}]"
-                )),
-        ];
+        [.. findings.OrderByDescending(finding => finding.Severity).Take(MaxAnnotations).Select(CreateAnnotation)];
 
     public static GitHubCheckOutput Create(CommitStatus status, ImmutableArray<GitHubAnnotation> annotations) =>
         new(DisplayText.Shorten(status.TruncateDescription(MaxTitleLength), MaxTitleLength), Summarize(status), annotations);
+
+    private static GitHubAnnotation CreateAnnotation(Finding finding)
+    {
+        var (path, line, _) = finding.Location;
+        var level = finding.Severity == FindingSeverity.Error ? "failure" : "warning";
+        var message = finding.Field.Length > 0 ? $"{finding.Field}: {finding.Message}" : finding.Message;
+        return new(path, line, line, level, $"{DisplayText.Shorten(message, MaxMessageLength)} [{finding.Rule}]");
+    }
 
     private static string Summarize(CommitStatus status)
     {

@@ -48,7 +48,8 @@ internal sealed class GitHubForge : IForge
         for (var page = 1; ; page++)
         {
             var pulls = await ListPullsAsync($"{query}&page={page}", cancellationToken);
-            if (!openPulls.AddPage(pulls.Select(pull => (pull.Number, pull.ToPullRequest()))) || pulls.Count < PageSize)
+            var needsMore = openPulls.AddPage(pulls.Select(pull => (pull.Number, pull.ToPullRequest())));
+            if (!needsMore || pulls.Count < PageSize)
             {
                 return openPulls;
             }
@@ -83,7 +84,8 @@ internal sealed class GitHubForge : IForge
     {
         var login = await _connection.GetLoginAsync(cancellationToken);
         var (match, lastPage) = await SearchPageAsync(1);
-        for (var page = lastPage; match is null && page > Math.Max(1, lastPage - MaxCommentPages + 1); page--)
+        var stopPage = Math.Max(1, lastPage - MaxCommentPages + 1);
+        for (var page = lastPage; match is null && page > stopPage; page--)
         {
             (match, _) = await SearchPageAsync(page);
         }

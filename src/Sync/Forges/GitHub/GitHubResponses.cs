@@ -25,16 +25,10 @@ internal sealed record GitHubPull(
         }
 
         var closedState = Merged == true || MergedAt is not null ? PullRequestState.Merged : PullRequestState.Closed;
-        return new(
-            Number,
-            State == "open" ? PullRequestState.Open : closedState,
-            head,
-            target,
-            User?.Login ?? "",
-            Head.Repo?.Id is not { } source || source != Base.Repo?.Id,
-            RefSelector.IsCommit(MergeCommitSha ?? "") ? MergeCommitSha : null,
-            Locked ?? false
-        )
+        var state = State == "open" ? PullRequestState.Open : closedState;
+        var isFromFork = Head.Repo?.Id is not { } source || source != Base.Repo?.Id;
+        var mergeCommit = RefSelector.IsCommit(MergeCommitSha ?? "") ? MergeCommitSha : null;
+        return new(Number, state, head, target, User?.Login ?? "", isFromFork, mergeCommit, Locked ?? false)
         {
             Title = Title ?? "",
             Base = Base.Sha,
@@ -61,13 +55,18 @@ internal sealed record GitHubComment(long Id, string? Body, string? HtmlUrl, Git
 internal sealed record GitHubReference(string? Ref, GitHubObject? Object)
 {
     /// <summary>Parses a merge queue ref. Returns null if the ref has a different format.</summary>
-    public QueuedMerge? ToQueuedMerge(string target) =>
-        Ref?.Split("/pr-") is [.., var suffix]
-        && int.TryParse(suffix.Split('-')[0], NumberStyles.None, CultureInfo.InvariantCulture, out var number)
-        && Object?.Sha is { } commit
-        && RefSelector.IsCommit(commit)
+    public QueuedMerge? ToQueuedMerge(string target)
+    {
+        if (Ref is null || Object?.Sha is not { } commit || !RefSelector.IsCommit(commit))
+        {
+            return null;
+        }
+
+        var numberText = Ref.Split("/pr-")[^1].Split('-')[0];
+        return int.TryParse(numberText, NumberStyles.None, CultureInfo.InvariantCulture, out var number)
             ? new(Ref, new(number, PullRequestState.Open, commit, target, "", FromFork: false, MergeCommit: null, IsLocked: false))
             : null;
+    }
 }
 
 internal sealed record GitHubObject(string? Sha);

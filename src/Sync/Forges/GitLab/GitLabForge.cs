@@ -47,7 +47,8 @@ internal sealed class GitLabForge : IForge
         while (query is not null)
         {
             var (rows, nextQuery) = await ListPageAsync(query, cancellationToken);
-            query = openPulls.AddPage(rows.Select(row => (row.Iid, row.ToPullRequest()))) ? nextQuery : null;
+            var needsMore = openPulls.AddPage(rows.Select(row => (row.Iid, row.ToPullRequest())));
+            query = needsMore ? nextQuery : null;
         }
 
         return openPulls;
@@ -93,12 +94,8 @@ internal sealed class GitLabForge : IForge
 
     public async Task<ForgeComment> PostCommentAsync(int number, string body, CancellationToken cancellationToken)
     {
-        var response = await _api.SendRequestAsync(
-            HttpMethod.Post,
-            await GetNotesPathAsync(number, cancellationToken),
-            new { body = QuickActions.Escape(body) },
-            cancellationToken
-        );
+        var path = await GetNotesPathAsync(number, cancellationToken);
+        var response = await _api.SendRequestAsync(HttpMethod.Post, path, new { body = QuickActions.Escape(body) }, cancellationToken);
         return ToComment(number, _api.ReadBody<GitLabNote>(await EnsureUnlockedAsync(number, response, cancellationToken)));
     }
 
@@ -111,12 +108,8 @@ internal sealed class GitLabForge : IForge
 
     public async Task<ForgeComment?> EditCommentAsync(int number, long comment, string body, CancellationToken cancellationToken)
     {
-        var response = await _api.SendRequestAsync(
-            HttpMethod.Put,
-            $"{await GetNotesPathAsync(number, cancellationToken)}/{comment}",
-            new { body = QuickActions.Escape(body) },
-            cancellationToken
-        );
+        var path = $"{await GetNotesPathAsync(number, cancellationToken)}/{comment}";
+        var response = await _api.SendRequestAsync(HttpMethod.Put, path, new { body = QuickActions.Escape(body) }, cancellationToken);
         return response.Status == System.Net.HttpStatusCode.NotFound
             ? null
             : ToComment(number, _api.ReadBody<GitLabNote>(await EnsureUnlockedAsync(number, response, cancellationToken)));
@@ -169,12 +162,8 @@ internal sealed class GitLabForge : IForge
     private async Task<(List<GitLabMergeRequest> Rows, string? Next)> ListPageAsync(string query, CancellationToken cancellationToken)
     {
         var project = await GetProjectAsync(cancellationToken);
-        var response = await _api.SendRequestAsync(
-            HttpMethod.Get,
-            $"projects/{project.Id}/merge_requests?{query}",
-            null,
-            cancellationToken
-        );
+        var path = $"projects/{project.Id}/merge_requests?{query}";
+        var response = await _api.SendRequestAsync(HttpMethod.Get, path, null, cancellationToken);
         return (_api.ReadBody<List<GitLabMergeRequest>>(response), response.NextQuery);
     }
 

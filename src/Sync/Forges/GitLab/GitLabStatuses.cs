@@ -37,9 +37,9 @@ internal sealed class GitLabStatuses(ForgeApi api, TimeProvider time)
         {
             // A status without a pipeline creates an external pipeline, which would satisfy "Pipelines must succeed" in place of CI. If
             // the merge request uses CI, GitLab blocks the merge until it has created a pipeline, and the status is set at that time.
-            return gate.UsesCi
-                || await RequiresMergeRequestPipelineAsync(project, cancellationToken)
-                || await PostAsync(project, source, pull.Head, job with { Ref = gate.Request.SourceBranch }, cancellationToken);
+            var awaitsCi = gate.UsesCi || await RequiresMergeRequestPipelineAsync(project, cancellationToken);
+            return awaitsCi
+                || await PostJobAsync(project, source, pull.Head, job with { Ref = gate.Request.SourceBranch }, cancellationToken);
         }
 
         // Older GitLab versions make an external pipeline the head pipeline even if a merge request pipeline was created a moment earlier.
@@ -90,7 +90,8 @@ internal sealed class GitLabStatuses(ForgeApi api, TimeProvider time)
         }
 
         var path = $"projects/{pipeline.ProjectId ?? project}/repository/commits/{Uri.EscapeDataString(pipeline.Sha ?? "")}";
-        return (await api.FindAsync<GitLabCommit>(HttpMethod.Get, path, null, cancellationToken))?.ParentIds?.Contains(commit) == true;
+        var mergeCommit = await api.FindAsync<GitLabCommit>(HttpMethod.Get, path, null, cancellationToken);
+        return mergeCommit?.ParentIds?.Contains(commit) == true;
     }
 
     /// <param name="owner">The ID of the project that contains the pipeline.</param>
@@ -117,24 +118,25 @@ internal sealed class GitLabStatuses(ForgeApi api, TimeProvider time)
             .MaxBy(status => status.Id);
 
         // GitLab cannot change the description of a pending status.
-        if (current?.Status == job.State && (job.State == "pending" || current.Description == job.Description))
+        var keepsDescription = job.State == "pending" || current?.Description == job.Description;
+        if (current?.Status == job.State && keepsDescription)
         {
             return true;
         }
 
-        if (current is null && await WouldUnblockAsync(project, pipeline, cancellationToken))
+        if (current is null && await WouldUnblockMergeAsync(project, pipeline, cancellationToken))
         {
             return true;
         }
 
-        return await PostAsync(project, owner, commit, job with { Ref = pipeline.Ref, PipelineId = pipeline.Id }, cancellationToken);
+        return await PostJobAsync(project, owner, commit, job with { Ref = pipeline.Ref, PipelineId = pipeline.Id }, cancellationToken);
     }
 
     /// <summary>
     /// Returns true if a pipeline blocks the merge although none of its jobs has run, for example because .gitlab-ci.yml is invalid. GitLab
     /// computes a pipeline's result from its jobs, so one successful commit status would make such a pipeline succeed.
     /// </summary>
-    private async Task<bool> WouldUnblockAsync(long project, GitLabPipeline pipeline, CancellationToken cancellationToken)
+    private async Task<bool> WouldUnblockMergeAsync(long project, GitLabPipeline pipeline, CancellationToken cancellationToken)
     {
         if (!pipeline.IsSkipped)
         {
@@ -144,7 +146,7 @@ internal sealed class GitLabStatuses(ForgeApi api, TimeProvider time)
         return (await ReadSettingsAsync(project, cancellationToken)).AllowMergeOnSkippedPipeline != true;
     }
 
-    private async Task<bool> PostAsync(long project, long owner, string commit, Job job, CancellationToken cancellationToken)
+    private async Task<bool> PostJobAsync(long project, long owner, string commit, Job job, CancellationToken cancellationToken)
     {
         var path = $"projects/{owner}/statuses/{commit}";
         var response = await api.SendRequestAsync(HttpMethod.Post, path, job, cancellationToken);

@@ -37,7 +37,8 @@ internal sealed class GiteaForge : IForge
         for (var page = 1; ; page++)
         {
             var rows = await ListPullsAsync($"state=open&sort=oldest&limit={PageSize}&page={page}", cancellationToken);
-            if (!openPulls.AddPage(rows.Select((row, index) => (row?.Number ?? -index, row?.ToPullRequest()))))
+            var needsMore = openPulls.AddPage(rows.Select((row, index) => (row?.Number ?? -index, row?.ToPullRequest())));
+            if (!needsMore)
             {
                 return openPulls;
             }
@@ -83,19 +84,20 @@ internal sealed class GiteaForge : IForge
             CommitState.Failure => "failure",
             _ => "pending",
         };
-        var response = await _api.SendRequestAsync(
-            HttpMethod.Post,
-            $"{_repository}/statuses/{pull.Head}",
-            new
-            {
-                state,
-                context = status.Context,
-                description = status.Description,
-                target_url = status.Url,
-            },
-            cancellationToken
-        );
-        return (int)response.Status < 300 ? true : throw _api.CreateException(response);
+        var body = new
+        {
+            state,
+            context = status.Context,
+            description = status.Description,
+            target_url = status.Url,
+        };
+        var response = await _api.SendRequestAsync(HttpMethod.Post, $"{_repository}/statuses/{pull.Head}", body, cancellationToken);
+        if ((int)response.Status >= 300)
+        {
+            throw _api.CreateException(response);
+        }
+
+        return true;
     }
 
     private string GetCommentsPath(int number) => $"{_repository}/issues/{number}/comments";

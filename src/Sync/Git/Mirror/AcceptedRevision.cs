@@ -14,13 +14,8 @@ internal sealed class AcceptedRevision(string directory, string source)
     {
         try
         {
-            return
-                File.Exists(_file)
-                && File.ReadAllText(_file).Split(' ', 2) is [var revision, var storedSource]
-                && storedSource == source
-                && RefSelector.IsCommit(revision)
-                ? revision
-                : null;
+            var fields = File.Exists(_file) ? File.ReadAllText(_file).Split(' ', 2) : [];
+            return fields is [var revision, var storedSource] && storedSource == source && RefSelector.IsCommit(revision) ? revision : null;
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {

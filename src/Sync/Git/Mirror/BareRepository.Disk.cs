@@ -71,12 +71,8 @@ internal sealed partial class BareRepository
         var initialBytes = Math.Max(disk.AvailableInShare / 2, Math.Clamp(disk.AvailableBytes / 4, MinReservation, FirstReservation));
         for (var desiredBytes = initialBytes; ; desiredBytes *= GrowthFactor)
         {
-            var (reply, grantedBytes) = await FetchReservedAsync(
-                disk,
-                request,
-                Math.Min(desiredBytes, request.MaxBytes),
-                cancellationToken
-            );
+            var requestedBytes = Math.Min(desiredBytes, request.MaxBytes);
+            var (reply, grantedBytes) = await FetchReservedAsync(disk, request, requestedBytes, cancellationToken);
             if (!reply.HasPassedMaxBytes || grantedBytes == request.MaxBytes)
             {
                 return reply;
@@ -90,7 +86,7 @@ internal sealed partial class BareRepository
         }
     }
 
-    private async Task<(GitNetworkReply Reply, long FreeSpace)> FetchReservedAsync(
+    private async Task<(GitNetworkReply Reply, long GrantedBytes)> FetchReservedAsync(
         BudgetAccount disk,
         GitNetworkRequest request,
         long desiredBytes,
@@ -121,7 +117,8 @@ internal sealed partial class BareRepository
     private async Task<string> PackWithinBudgetAsync(BudgetClaim? reservation, CancellationToken cancellationToken)
     {
         var desiredBytes = Size + FirstReservation;
-        if (reservation?.GrowUpTo(desiredBytes) is not { } grantedBytes || grantedBytes == desiredBytes)
+        var grantedBytes = reservation?.GrowUpTo(desiredBytes) ?? desiredBytes;
+        if (grantedBytes == desiredBytes)
         {
             return await _network.PackAsync(_directory, _options, long.MaxValue, PackTimeout, cancellationToken);
         }

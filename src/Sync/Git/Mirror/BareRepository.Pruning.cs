@@ -41,9 +41,10 @@ internal sealed partial class BareRepository
     public async Task<(long Before, long After)?> PruneAsync(long? growth, CancellationToken cancellationToken)
     {
         using var lockScope = await LockAsync(cancellationToken);
-        var (before, files) = Measure();
+        var (before, fileCount) = Measure();
         var prunedSize = ReadPrunedSize();
-        if (before - prunedSize < (growth ?? Math.Max(MinGrowth, prunedSize / 2)) && files <= MaxFiles)
+        var minGrowth = growth ?? Math.Max(MinGrowth, prunedSize / 2);
+        if (before - prunedSize < minGrowth && fileCount <= MaxFiles)
         {
             return null;
         }
@@ -70,8 +71,8 @@ internal sealed partial class BareRepository
     /// <returns>The size in bytes before clearing, or null if the mirror was not cleared.</returns>
     public long? ClearIfFragmented()
     {
-        var (bytes, files) = Measure();
-        if (files <= MaxFiles)
+        var (bytes, fileCount) = Measure();
+        if (fileCount <= MaxFiles)
         {
             return null;
         }

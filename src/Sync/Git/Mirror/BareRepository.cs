@@ -147,9 +147,13 @@ internal sealed partial class BareRepository : IDisposable
         {
             var reply = await CallWithinBudgetAsync(request with { Directory = _directory }, cancellationToken);
             succeeded = reply.Error is null;
-            return reply is { Error: not null, MayBeCorruption: true } && !isEmpty && _rebuildBackoff.IsOver
-                ? throw new CorruptMirrorException(reply.Message)
-                : reply;
+            var suspectsCorruption = !succeeded && reply.MayBeCorruption && !isEmpty;
+            if (suspectsCorruption && _rebuildBackoff.IsOver)
+            {
+                throw new CorruptMirrorException(reply.Message);
+            }
+
+            return reply;
         }
         finally
         {
@@ -207,14 +211,15 @@ internal sealed partial class BareRepository : IDisposable
     /// <returns>True if the mirror was replaced.</returns>
     private async Task<bool> RebuildAsync(CorruptMirrorException corruption, CancellationToken cancellationToken)
     {
-        var isCertain = _corruption is not null;
+        var isLocalCorruption = _corruption is not null;
         var newFolder = _directory + ".new";
         var reply = await CloneAsync(newFolder, cancellationToken);
 
         // A missing ref is acceptable for the status branch, which may not exist yet.
-        if (reply.Error is { } kind && !(kind == SyncErrorKind.RefMissing && _trackedFetch.MayBeMissing))
+        var isOptionalRefMissing = reply.Error == SyncErrorKind.RefMissing && _trackedFetch.MayBeMissing;
+        if (reply.Error is { } kind && !isOptionalRefMissing)
         {
-            if (!isCertain)
+            if (!isLocalCorruption)
             {
                 // Fetching into a new mirror also failed, so the problem is in the remote repository. The caller retries the operation, and
                 // that retry reports the error.

@@ -27,19 +27,15 @@ public sealed partial class GitMirror
     {
         if (!RefSelector.IsUsable(remoteRef) || RefSelector.IsCommit(remoteRef))
         {
-            return (
-                null,
-                new(
-                    SyncErrorKind.RefMissing,
-                    $"Invalid ref '{Redaction.Sanitize(remoteRef)}'. Specify a branch, tag or ref, such as refs/heads/feature."
-                )
-            );
+            var message = $"Invalid ref '{Redaction.Sanitize(remoteRef)}'. Specify a branch, tag or ref, such as refs/heads/feature.";
+            return (null, new(SyncErrorKind.RefMissing, message));
         }
 
         try
         {
             var result = await TryFetchAsync(remoteRef, name, cancellationToken);
-            if (result.Error is not { Kind: SyncErrorKind.Full } || !_mayHaveGarbage)
+            var pruningMayHelp = result.Error is { Kind: SyncErrorKind.Full } && _mayHaveGarbage;
+            if (!pruningMayHelp)
             {
                 return result;
             }
@@ -102,15 +98,14 @@ public sealed partial class GitMirror
             }
 
             var result = repository.ObjectDatabase.MergeCommits(targetTip, pullTip, new MergeTreeOptions());
-            return result.Status == MergeTreeStatus.Succeeded
-                ? new MergeOutcome.Merged(result.Tree.Sha)
-                : new MergeOutcome.Conflict([
-                    .. result
-                        .Conflicts.Select(conflict => (conflict.Ours ?? conflict.Theirs ?? conflict.Ancestor).Path)
-                        .Distinct(StringComparer.Ordinal)
-                        .Order(StringComparer.Ordinal)
-                        .Select(Redaction.Sanitize),
-                ]);
+            if (result.Status == MergeTreeStatus.Succeeded)
+            {
+                return new MergeOutcome.Merged(result.Tree.Sha);
+            }
+
+            var paths = result.Conflicts.Select(conflict => (conflict.Ours ?? conflict.Theirs ?? conflict.Ancestor).Path);
+            var sortedPaths = paths.Distinct(StringComparer.Ordinal).Order(StringComparer.Ordinal);
+            return new MergeOutcome.Conflict([.. sortedPaths.Select(Redaction.Sanitize)]);
         });
 
     /// <summary>
@@ -150,27 +145,21 @@ public sealed partial class GitMirror
     )
     {
         var freeSpace = Options.Limits.MaxMirrorBytes - _repository.Size;
-        var reply = await _repository.CallRemoteAsync(
-            new()
-            {
-                Operation = GitNetworkOperation.Fetch,
-                RemoteRefs = RefSelector.ListCandidates(remoteRef),
-                LocalRef = ProposalsRef + name,
-                MaxBytes = Math.Min(Options.Limits.MaxFetchBytes, Math.Max(freeSpace, 0)),
-                IsProposal = true,
-            },
-            cancellationToken
-        );
+        var request = new GitNetworkRequest
+        {
+            Operation = GitNetworkOperation.Fetch,
+            RemoteRefs = RefSelector.ListCandidates(remoteRef),
+            LocalRef = ProposalsRef + name,
+            MaxBytes = Math.Min(Options.Limits.MaxFetchBytes, Math.Max(freeSpace, 0)),
+            IsProposal = true,
+        };
+        var reply = await _repository.CallRemoteAsync(request, cancellationToken);
         if (reply.HasPassedMaxBytes && freeSpace < Options.Limits.MaxFetchBytes)
         {
-            return (
-                null,
-                new(
-                    SyncErrorKind.Full,
-                    $"Cannot fetch {remoteRef} from {Options.Url}: the local Git mirror would exceed {Options.Limits.MaxMirrorBytes} "
-                        + "bytes. Close pull requests with large files, or raise limits.maxMirrorBytes. The operator retries automatically."
-                )
-            );
+            var message =
+                $"Cannot fetch {remoteRef} from {Options.Url}: the local Git mirror would exceed {Options.Limits.MaxMirrorBytes} "
+                + "bytes. Close pull requests with large files, or raise limits.maxMirrorBytes. The operator retries automatically.";
+            return (null, new(SyncErrorKind.Full, message));
         }
 
         if (reply.Error is { } kind)
@@ -178,10 +167,8 @@ public sealed partial class GitMirror
             return (null, SyncErrors.CreateReadError(kind, reply.Message, Options with { Ref = remoteRef }));
         }
 
-        return _repository.Read(repository =>
-            Peel(repository, reply.RemoteId) is Commit commit
-                ? (commit.Sha, (SyncError?)null)
-                : (null, SyncErrors.CreateReadError(SyncErrorKind.RefMissing, "", Options with { Ref = remoteRef }))
-        );
+        var commit = _repository.Read(repository => (Peel(repository, reply.RemoteId) as Commit)?.Sha);
+        var error = commit is null ? SyncErrors.CreateReadError(SyncErrorKind.RefMissing, "", Options with { Ref = remoteRef }) : null;
+        return (commit, error);
     }
 }

@@ -25,16 +25,11 @@ public sealed partial class GitMirror
     /// <exception cref="IOException">The revision is missing, or the mirror is corrupt.</exception>
     public RevisionFiles ReadFiles(string revision, Action<long>? chargeBytes = null, RenderMode? mode = null) =>
         _repository.Read(repository =>
-            Read(
-                repository,
-                GetCommit(repository, revision).Tree,
-                CreateRequest($"revision {revision[..12]}") with
-                {
-                    Mode = mode ?? Mode,
-                },
-                chargeBytes
-            )
-        );
+        {
+            var tree = GetCommit(repository, revision).Tree;
+            var request = CreateRequest($"revision {revision[..12]}") with { Mode = mode ?? Mode };
+            return Read(repository, tree, request, chargeBytes);
+        });
 
     /// <summary>Reads the manifest files from the merged tree of a pull request.</summary>
     /// <param name="name">The name of the tree, for use in messages.</param>

@@ -40,9 +40,8 @@ public sealed partial class GitMirror
         if (reason is not null && tagSignature is not null)
         {
             // A trusted signature on the tag also authenticates the tagged commit.
-            reason = await keys.FindSignatureErrorAsync(tagSignature, cancellationToken) is { } tagError
-                ? $"{reason}. The tag also failed verification: {tagError}"
-                : null;
+            var tagError = await keys.FindSignatureErrorAsync(tagSignature, cancellationToken);
+            reason = tagError is null ? null : $"{reason}. The tag also failed verification: {tagError}";
         }
 
         if (reason is not null)
@@ -61,12 +60,7 @@ public sealed partial class GitMirror
     private GitSignature? FindTagSignature(Repository repository, Commit commit)
     {
         var name = Options.Ref.StartsWith(TagPrefix, StringComparison.Ordinal) ? Options.Ref[TagPrefix.Length..] : Options.Ref;
-        return
-            repository.Refs[FetchedRef]?.TargetIdentifier is { } fetchedId
-            && repository.Lookup<TagAnnotation>(fetchedId) is { } tag
-            && tag.Name == name
-            && tag.Target.Id == commit.Id
-            ? GitSignature.FromTag(tag)
-            : null;
+        var tag = repository.Refs[FetchedRef]?.TargetIdentifier is { } fetchedId ? repository.Lookup<TagAnnotation>(fetchedId) : null;
+        return tag is not null && tag.Name == name && tag.Target.Id == commit.Id ? GitSignature.FromTag(tag) : null;
     }
 }

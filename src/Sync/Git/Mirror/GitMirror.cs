@@ -65,27 +65,18 @@ public sealed partial class GitMirror : IDisposable
         GitNetwork network,
         ManifestRenderer? renderer = null,
         RenderMode mode = RenderMode.Auto
-    ) =>
-        new(
-            BareRepository.Open(
-                directory,
-                options,
-                network,
-                options.Ref,
-                new()
-                {
-                    Operation = GitNetworkOperation.Fetch,
-                    RemoteRefs = RefSelector.IsCommit(options.Ref) ? [] : RefSelector.ListCandidates(options.Ref),
-                    LocalRef = FetchedRef,
-                    MaxBytes = options.Limits.MaxFetchBytes,
-                }
-            ),
-            new(directory, $"{options.Url} {options.Ref}")
-        )
+    )
+    {
+        var trackedFetch = new GitNetworkRequest
         {
-            Renderer = renderer,
-            Mode = mode,
+            Operation = GitNetworkOperation.Fetch,
+            RemoteRefs = RefSelector.IsCommit(options.Ref) ? [] : RefSelector.ListCandidates(options.Ref),
+            LocalRef = FetchedRef,
+            MaxBytes = options.Limits.MaxFetchBytes,
         };
+        var repository = BareRepository.Open(directory, options, network, options.Ref, trackedFetch);
+        return new(repository, new(directory, $"{options.Url} {options.Ref}")) { Renderer = renderer, Mode = mode };
+    }
 
     public async Task<PollResult> PollAsync(CancellationToken cancellationToken)
     {
@@ -128,14 +119,10 @@ public sealed partial class GitMirror : IDisposable
     /// <exception cref="IOException">The revision is missing, or the mirror is corrupt.</exception>
     public ImmutableHashSet<string> ListNewestCommits(string revision, int maxCount) =>
         _repository.Read(repository =>
-            repository
-                .Commits.QueryBy(
-                    new CommitFilter { IncludeReachableFrom = GetCommit(repository, revision), SortBy = CommitSortStrategies.Time }
-                )
-                .Take(maxCount)
-                .Select(commit => commit.Sha)
-                .ToImmutableHashSet()
-        );
+        {
+            var filter = new CommitFilter { IncludeReachableFrom = GetCommit(repository, revision), SortBy = CommitSortStrategies.Time };
+            return repository.Commits.QueryBy(filter).Take(maxCount).Select(commit => commit.Sha).ToImmutableHashSet();
+        });
 
     /// <summary>
     /// Returns the commit that last changed the files of each manifest. A manifest is omitted if its file does not exist, or if no change
@@ -211,6 +198,11 @@ public sealed partial class GitMirror : IDisposable
             return new PollResult.Failed(SyncErrors.CreateReadError(SyncErrorKind.RefMissing, "", Options));
         }
 
+        return TryAdvanceToCommit(repository, before, commit, remoteRef);
+    }
+
+    private PollResult TryAdvanceToCommit(Repository repository, string? before, Commit commit, string remoteRef)
+    {
         if (before == commit.Sha)
         {
             UpdateAcceptedRef(repository, commit);
@@ -225,10 +217,8 @@ public sealed partial class GitMirror : IDisposable
 
         // Check only branches for force pushes, because a tag or commit ID selects one exact revision. The mirror always has the branch's
         // full history, even after a rebuild. If the last accepted commit is missing, the branch must have been force-pushed.
-        var isForcePush =
-            before is not null
-            && remoteRef.StartsWith("refs/heads/", StringComparison.Ordinal)
-            && (accepted is null || repository.ObjectDatabase.FindMergeBase(accepted, commit)?.Id != accepted.Id);
+        var isBranch = remoteRef.StartsWith("refs/heads/", StringComparison.Ordinal);
+        var isForcePush = before is not null && isBranch && !IsFastForward();
         if (isForcePush && !Options.AllowRewrite && !ConfirmsForcePush(commit, before!))
         {
             return new PollResult.Failed(SyncErrors.CreateForcePushError(Options, before!, commit.Sha));
@@ -236,16 +226,16 @@ public sealed partial class GitMirror : IDisposable
 
         UpdateAcceptedRef(repository, commit);
         return new PollResult.Advanced(before, commit.Sha, isForcePush);
+
+        bool IsFastForward() => accepted is not null && repository.ObjectDatabase.FindMergeBase(accepted, commit)?.Id == accepted.Id;
     }
 
     private static bool ConfirmsForcePush(Commit tip, string before) =>
         tip
             .Message.Split('\n')
-            .Any(line =>
-                line.StartsWith(SyncErrors.RewriteTrailer, StringComparison.Ordinal)
-                && line[SyncErrors.RewriteTrailer.Length..].Trim() is { Length: >= 12 } replacedId
-                && before.StartsWith(replacedId, StringComparison.Ordinal)
-            );
+            .Where(line => line.StartsWith(SyncErrors.RewriteTrailer, StringComparison.Ordinal))
+            .Select(line => line[SyncErrors.RewriteTrailer.Length..].Trim())
+            .Any(replacedId => replacedId.Length >= 12 && before.StartsWith(replacedId, StringComparison.Ordinal));
 
     /// <summary>Points a ref at the accepted commit, so that pruning keeps the commit even if the branch changes.</summary>
     private static void UpdateAcceptedRef(Repository repository, Commit accepted)
@@ -283,12 +273,12 @@ public sealed partial class GitMirror : IDisposable
     }
 
     private static Commit GetCommit(Repository repository, string revision) =>
-        repository.Lookup<Commit>(revision)
-        ?? throw (
-            repository.Refs[AcceptedRef]?.TargetIdentifier == revision
-                ? CreateMissingRevisionError(repository, revision)
-                : new IOException($"Cannot find revision {revision} in the local Git mirror {repository.Info.Path}.")
-        );
+        repository.Lookup<Commit>(revision) ?? throw CreateLookupError(repository, revision);
+
+    private static IOException CreateLookupError(Repository repository, string revision) =>
+        repository.Refs[AcceptedRef]?.TargetIdentifier == revision
+            ? CreateMissingRevisionError(repository, revision)
+            : new IOException($"Cannot find revision {revision} in the local Git mirror {repository.Info.Path}.");
 
     private static CorruptMirrorException CreateMissingRevisionError(Repository repository, string revision) =>
         new(

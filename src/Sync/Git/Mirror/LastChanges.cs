@@ -50,6 +50,14 @@ internal sealed class LastChanges(int maxCommits)
             }
 
             unresolved.RemoveAll(files => TryUseCached(files, commit.Sha));
+            var changedHere = PassUnchangedToParents(commit, unresolved);
+            changedHere.ForEach(files => lastChanges[files] = commit.Sha);
+        }
+
+        return lastChanges;
+
+        List<ManifestFiles> PassUnchangedToParents(Commit commit, List<ManifestFiles> unresolved)
+        {
             foreach (var parent in commit.Parents.TakeWhile(_ => unresolved.Count > 0))
             {
                 var unchanged = parent.Tree.Id == commit.Tree.Id ? [.. unresolved] : FindUnchanged(repository, parent, commit, unresolved);
@@ -68,10 +76,8 @@ internal sealed class LastChanges(int maxCommits)
                 queue.Enqueue(parent, -parent.Committer.When.ToUnixTimeSeconds());
             }
 
-            unresolved.ForEach(files => lastChanges[files] = commit.Sha);
+            return unresolved;
         }
-
-        return lastChanges;
 
         bool TryUseCached(ManifestFiles files, string commit)
         {
@@ -88,26 +94,21 @@ internal sealed class LastChanges(int maxCommits)
     private static List<ManifestFiles> FindUnchanged(Repository repository, Commit parent, Commit commit, List<ManifestFiles> manifests)
     {
         var inputSets = manifests.Select(files => files.Inputs).OfType<InputSet>().Distinct().ToList();
-        var changedPaths =
-            manifests.Count + inputSets.Sum(inputs => inputs.Paths.Length) <= FewPaths
-                ? manifests.Select(files => files.Path).Concat(inputSets.SelectMany(inputs => inputs.Paths)).Where(Differs).ToHashSet()
-                : ListChangedPaths(repository, parent, commit);
+        var paths = manifests.Select(files => files.Path).Concat(inputSets.SelectMany(inputs => inputs.Paths));
+        var pathCount = manifests.Count + inputSets.Sum(inputs => inputs.Paths.Length);
+        var changedPaths = pathCount <= FewPaths ? paths.Where(Differs).ToHashSet() : ListChangedPaths(repository, parent, commit);
         var changedSets = inputSets.Where(inputs => inputs.Paths.Any(changedPaths.Contains)).ToHashSet();
-        return manifests.FindAll(files =>
-            !changedPaths.Contains(files.Path) && (files.Inputs is null || !changedSets.Contains(files.Inputs))
-        );
+        return manifests.FindAll(files => !changedPaths.Contains(files.Path) && !HasChangedInputs(files));
 
+        bool HasChangedInputs(ManifestFiles files) => files.Inputs is not null && changedSets.Contains(files.Inputs);
         bool Differs(string path) => parent.Tree[path]?.Target.Id != commit.Tree[path]?.Target.Id;
     }
 
     /// <summary>Returns the paths that differ between two commits. The diff skips folders that are identical.</summary>
     private static HashSet<string> ListChangedPaths(Repository repository, Commit parent, Commit commit)
     {
-        using var changes = repository.Diff.Compare<TreeChanges>(
-            parent.Tree,
-            commit.Tree,
-            new CompareOptions { Similarity = SimilarityOptions.None }
-        );
+        var options = new CompareOptions { Similarity = SimilarityOptions.None };
+        using var changes = repository.Diff.Compare<TreeChanges>(parent.Tree, commit.Tree, options);
         return [.. changes.Select(change => change.Path)];
     }
 

@@ -30,7 +30,8 @@ internal sealed class MergeCost(Repository repository, RepositoryLimits limits)
                 continue;
             }
 
-            if (++_entries > limits.MaxTreeEntries)
+            _entries++;
+            if (_entries > limits.MaxTreeEntries)
             {
                 return $"changes more than {limits.MaxTreeEntries} files and folders";
             }

@@ -35,7 +35,7 @@ internal sealed class PackInspection
         {
             foreach (var index in indexes.Where(index => !_inspected.Contains(Path.GetFileName(index))))
             {
-                if (FindOversized(directory, index) is { } sizeError)
+                if (DescribeOversizedObject(directory, index) is { } sizeError)
                 {
                     reason = sizeError;
                     RemovePack(directory, index);
@@ -59,10 +59,10 @@ internal sealed class PackInspection
         return reason;
     }
 
-    private static string? FindOversized(string directory, string index)
+    private static string? DescribeOversizedObject(string directory, string index)
     {
         using var repository = new Repository(directory);
-        foreach (var id in ReadIds(index))
+        foreach (var id in ReadObjectIds(index))
         {
             if (repository.ObjectDatabase.RetrieveObjectMetadata(id) is { Type: not ObjectType.Blob, Size: > MaxObjectBytes } metadata)
             {
@@ -74,7 +74,7 @@ internal sealed class PackInspection
         return null;
     }
 
-    private static IEnumerable<ObjectId> ReadIds(string index)
+    private static IEnumerable<ObjectId> ReadObjectIds(string index)
     {
         using var file = File.OpenRead(index);
         var header = new byte[HeaderBytes];

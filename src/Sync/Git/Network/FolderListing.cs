@@ -13,8 +13,8 @@ internal static class FolderListing
         try
         {
             using var repository = new Repository(RepositoryUrl.GetFolder(url));
-            return
-                refs.Select(name => repository.Refs[name]).FirstOrDefault(candidate => candidate is not null) is DirectReference reference
+            var firstMatch = refs.Select(name => repository.Refs[name]).FirstOrDefault(candidate => candidate is not null);
+            return firstMatch is DirectReference reference
                 ? new() { RemoteRef = reference.CanonicalName, RemoteId = reference.TargetIdentifier }
                 : null;
         }

@@ -42,11 +42,8 @@ public sealed class GitNetwork(TimeProvider time, string git = "git") : IDisposa
             () => RunUnlessPausedAsync(options, request, cancellationToken),
             cancellationToken
         );
-        SyncMetrics.RecordCall(
-            request.Operation.ToString(),
-            reply.Error?.ToString() ?? (reply.Rejected ? "rejected" : "ok"),
-            time.GetElapsedTime(startedAt)
-        );
+        var outcome = reply.Error?.ToString() ?? (reply.Rejected ? "rejected" : "ok");
+        SyncMetrics.RecordCall(request.Operation.ToString(), outcome, time.GetElapsedTime(startedAt));
         return reply;
     }
 
@@ -65,18 +62,15 @@ public sealed class GitNetwork(TimeProvider time, string git = "git") : IDisposa
         using var cancellation = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, deadline.Token);
         try
         {
-            var result = await Program.RunAsync(
-                new()
-                {
-                    Directory = directory,
-                    Arguments = ["pack-objects", "--all", "--quiet", "--delta-base-offset", "objects/pack/pack"],
-                    Limits = options.Limits,
-                    Share = options.Share,
-                    MaxFileBytes = maxBytes,
-                },
-                _ => { },
-                cancellation.Token
-            );
+            var call = new GitCall
+            {
+                Directory = directory,
+                Arguments = ["pack-objects", "--all", "--quiet", "--delta-base-offset", "objects/pack/pack"],
+                Limits = options.Limits,
+                Share = options.Share,
+                MaxFileBytes = maxBytes,
+            };
+            var result = await Program.RunAsync(call, _ => { }, cancellation.Token);
             if (result.ExitCode == 0)
             {
                 return result.Output.Trim();
@@ -121,6 +115,12 @@ public sealed class GitNetwork(TimeProvider time, string git = "git") : IDisposa
             reply = await RunWithTimeoutsAsync(options, request, login, cancellationToken);
         }
 
+        RecordOutcome(options, call, reply);
+        return reply;
+    }
+
+    private void RecordOutcome(RepositoryOptions options, ServerCall call, GitNetworkReply reply)
+    {
         if (GitBackoffRules.FindFailure(reply) is { } failure)
         {
             _backoffs.RecordFailure(call, failure);
@@ -135,8 +135,6 @@ public sealed class GitNetwork(TimeProvider time, string git = "git") : IDisposa
         {
             options.Tokens?.DiscardToken();
         }
-
-        return reply;
     }
 
     private async Task<GitNetworkReply> RunWithTimeoutsAsync(
@@ -188,7 +186,9 @@ public sealed class GitNetwork(TimeProvider time, string git = "git") : IDisposa
         if (IsHttp(options))
         {
             var listing = await _listing.FindRefAsync(options, refs, call.Login.Header, call.ReportProgress, cancellationToken);
-            if (listing.Error is not null || (refs.Count > 0 && ReadLocalId(request) == listing.RemoteId))
+            var hasFoundRef = listing.Error is null && refs.Count > 0;
+            var isUpToDate = hasFoundRef && ReadLocalId(request) == listing.RemoteId;
+            if (listing.Error is not null || isUpToDate)
             {
                 return listing;
             }
@@ -196,24 +196,25 @@ public sealed class GitNetwork(TimeProvider time, string git = "git") : IDisposa
             refs = refs.Count > 0 ? [listing.RemoteRef] : [];
         }
 
-        if (
-            RepositoryUrl.IsLocal(options.Url)
-            && FolderListing.FindRef(options.Url, refs) is { } localListing
-            && ReadLocalId(request) == localListing.RemoteId
-        )
+        var localListing = RepositoryUrl.IsLocal(options.Url) ? FolderListing.FindRef(options.Url, refs) : null;
+        if (localListing is not null && ReadLocalId(request) == localListing.RemoteId)
         {
             return localListing;
         }
 
-        if (refs.Count == 0)
-        {
-            return await TransferAsync(call, ["+refs/heads/*:refs/remotes/origin/*", "+refs/tags/*:refs/tags/*"], cancellationToken);
-        }
+        return refs.Count == 0
+            ? await FetchRefspecsAsync(call, ["+refs/heads/*:refs/remotes/origin/*", "+refs/tags/*:refs/tags/*"], cancellationToken)
+            : await FetchFirstRefAsync(call, refs, cancellationToken);
+    }
+
+    private async Task<GitNetworkReply> FetchFirstRefAsync(Call call, IReadOnlyList<string> refs, CancellationToken cancellationToken)
+    {
+        var request = call.Request;
 
         var reply = new GitNetworkReply { Error = SyncErrorKind.RefMissing };
         foreach (var name in refs)
         {
-            reply = await TransferAsync(call, [$"+{name}:{request.LocalRef}"], cancellationToken);
+            reply = await FetchRefspecsAsync(call, [$"+{name}:{request.LocalRef}"], cancellationToken);
             if (reply.Error is null)
             {
                 return reply with { RemoteRef = name, RemoteId = ReadLocalId(request) ?? "" };
@@ -228,7 +229,7 @@ public sealed class GitNetwork(TimeProvider time, string git = "git") : IDisposa
         return reply;
     }
 
-    private async Task<GitNetworkReply> TransferAsync(Call call, string[] refspecs, CancellationToken cancellationToken)
+    private async Task<GitNetworkReply> FetchRefspecsAsync(Call call, string[] refspecs, CancellationToken cancellationToken)
     {
         string[] depth = call.Request.IsShallow ? ["--depth=1"] : [];
         string[] fetch = ["fetch", "--stdin", "--no-tags", "--no-write-fetch-head", "--progress", .. depth];
@@ -276,7 +277,8 @@ public sealed class GitNetwork(TimeProvider time, string git = "git") : IDisposa
         }
 
         // A rejected ref is printed as "!", the refspec and the reason, separated by tabs. See --porcelain in git-push(1).
-        return result.Output.Split('\n').FirstOrDefault(line => line.StartsWith("!\t", StringComparison.Ordinal)) is { } rejection
+        var rejection = result.Output.Split('\n').FirstOrDefault(line => line.StartsWith("!\t", StringComparison.Ordinal));
+        return rejection is not null
             ? new() { Rejected = true, Message = $"{rejection.Split('\t')[^1]} {GitNetworkErrors.ExtractReason(result.Errors)}".Trim() }
             : ToFailureReply(call, result);
     }
@@ -298,21 +300,18 @@ public sealed class GitNetwork(TimeProvider time, string git = "git") : IDisposa
         var needsToken = location is null || location.MaySendLogin || call.Request.Operation == GitNetworkOperation.Push;
         var proxy =
             address.Protocol == "https" ? ProxyChoice.FindProxy(new(address.Url), options.Proxy, Environment.GetEnvironmentVariable) : null;
-        return Program.RunAsync(
-            new()
-            {
-                Directory = call.Request.Directory,
-                Arguments = [.. command, address.Url, .. refspecs],
-                Input = input,
-                Configuration = GitConfiguration.Render(options, needsToken ? call.Login.Header : null, proxy),
-                Protocol = address.Protocol,
-                Limits = options.Limits,
-                Share = options.Share,
-                MaxFileBytes = maxFileBytes,
-            },
-            call.ReportProgress,
-            cancellationToken
-        );
+        var gitCall = new GitCall
+        {
+            Directory = call.Request.Directory,
+            Arguments = [.. command, address.Url, .. refspecs],
+            Input = input,
+            Configuration = GitConfiguration.Render(options, needsToken ? call.Login.Header : null, proxy),
+            Protocol = address.Protocol,
+            Limits = options.Limits,
+            Share = options.Share,
+            MaxFileBytes = maxFileBytes,
+        };
+        return Program.RunAsync(gitCall, call.ReportProgress, cancellationToken);
     }
 
     private static bool IsHttp(RepositoryOptions options) => !RepositoryUrl.IsSsh(options.Url) && !RepositoryUrl.IsLocal(options.Url);

@@ -42,7 +42,7 @@ internal sealed partial class GitProgram(string file, bool isLinux)
         }
 
         using var configuration = isLinux ? SecretFile.CreateInMemory(call.Configuration) : SecretFile.CreateOnDisk(call.Configuration);
-        using var process = Start(call, configuration.Path);
+        using var process = StartGit(call, configuration.Path);
         LastId = process.Id;
         using var watch = call.Share?.Children.Watch(call.Share.Repository, process.Id, () => process.Kill(entireProcessTree: true));
         return await RunToExitAsync(process, call, onProgress, cancellationToken) with { TerminationReason = watch?.TerminationReason };
@@ -51,7 +51,7 @@ internal sealed partial class GitProgram(string file, bool isLinux)
     private async Task CheckVersionAsync(GitCall call, Action<string> onProgress, CancellationToken cancellationToken)
     {
         var versionCall = call with { Arguments = ["--version"], Input = "" };
-        using var process = Start(versionCall, configuration: "/dev/null");
+        using var process = StartGit(versionCall, configuration: "/dev/null");
         var result = await RunToExitAsync(process, versionCall, onProgress, cancellationToken);
         if (Version.TryParse(VersionNumberPattern().Match(result.Output).Value, out var version) && version < MinVersion)
         {
@@ -77,9 +77,9 @@ internal sealed partial class GitProgram(string file, bool isLinux)
                 ProcessLimits.Set(process.Id, call.Limits.MaxMemoryBytes, call.MaxFileBytes);
             }
 
-            var outputTask = ReadAsync(output.BaseStream, cancellationToken);
+            var outputTask = ReadOutputAsync(output.BaseStream, cancellationToken);
             var errorText = ReadErrorsAsync(errors, onProgress, cancellationToken);
-            await WriteAsync(process.StandardInput, call.Input, cancellationToken);
+            await WriteInputAsync(process.StandardInput, call.Input, cancellationToken);
             await process.WaitForExitAsync(cancellationToken);
             return new(process.ExitCode, await outputTask, await errorText);
         }
@@ -95,7 +95,7 @@ internal sealed partial class GitProgram(string file, bool isLinux)
         }
     }
 
-    private Process Start(GitCall call, string configuration)
+    private Process StartGit(GitCall call, string configuration)
     {
         var program = ProgramFile.Find(file) ?? throw CreateStartError("not found in PATH", null);
         string[] command = [program, .. call.Arguments];
@@ -143,7 +143,7 @@ internal sealed partial class GitProgram(string file, bool isLinux)
     private IOException CreateStartError(string reason, Exception? cause) =>
         new($"cannot start {file}, which the operator needs to fetch and push: {reason}. {Requirement}", cause);
 
-    private static async Task WriteAsync(StreamWriter input, string text, CancellationToken cancellationToken)
+    private static async Task WriteInputAsync(StreamWriter input, string text, CancellationToken cancellationToken)
     {
         try
         {
@@ -158,7 +158,7 @@ internal sealed partial class GitProgram(string file, bool isLinux)
         }
     }
 
-    private static async Task<string> ReadAsync(Stream stream, CancellationToken cancellationToken)
+    private static async Task<string> ReadOutputAsync(Stream stream, CancellationToken cancellationToken)
     {
         var buffer = new byte[MaxOutputBytes];
         var length = await stream.ReadAtLeastAsync(buffer, buffer.Length, throwOnEndOfStream: false, cancellationToken);

@@ -41,11 +41,11 @@ internal sealed class HttpListing : IDisposable
     )
     {
         var call = new Call(options, login, onProgress) { Location = GetLocation(options.Url) ?? HttpRepositoryLocation.From(options.Url) };
-        var isFound = false;
+        var isLocationValid = false;
         try
         {
-            var reply = await SearchAsync(call, refs, cancellationToken);
-            isFound = reply.Error is null or SyncErrorKind.Auth or SyncErrorKind.RefMissing;
+            var reply = await LookUpRefAsync(call, refs, cancellationToken);
+            isLocationValid = reply.Error is null or SyncErrorKind.Auth or SyncErrorKind.RefMissing;
             return reply;
         }
         catch (Exception exception) when (exception is HttpRequestException or IOException or InvalidDataException)
@@ -54,7 +54,7 @@ internal sealed class HttpListing : IDisposable
         }
         finally
         {
-            if (isFound)
+            if (isLocationValid)
             {
                 _locations[options.Url] = call.Location;
             }
@@ -69,11 +69,11 @@ internal sealed class HttpListing : IDisposable
 
     public void Dispose() => _clients.Dispose();
 
-    private async Task<GitNetworkReply> SearchAsync(Call call, IReadOnlyList<string> refs, CancellationToken cancellationToken)
+    private async Task<GitNetworkReply> LookUpRefAsync(Call call, IReadOnlyList<string> refs, CancellationToken cancellationToken)
     {
         if (refs.Count > 0 && call.Location.HasProtocol2)
         {
-            var reply = await QueryAsync(call, refs, cancellationToken);
+            var reply = await QueryRefsAsync(call, refs, cancellationToken);
             if (reply.Error is not (SyncErrorKind.NotFound or SyncErrorKind.Unreachable))
             {
                 return reply;
@@ -84,7 +84,8 @@ internal sealed class HttpListing : IDisposable
         for (var redirects = 0; redirects <= MaxRedirects; redirects++)
         {
             using var response = await SendAsync(call, Service, query: null, cancellationToken);
-            if (response.Headers.Location is not { } location || (int)response.StatusCode is < 300 or >= 400)
+            var isRedirect = (int)response.StatusCode is >= 300 and < 400;
+            if (response.Headers.Location is not { } location || !isRedirect)
             {
                 return await ReadAdvertisementAsync(call, response, refs, cancellationToken);
             }
@@ -130,7 +131,7 @@ internal sealed class HttpListing : IDisposable
         call.Location = call.Location with { HasProtocol2 = firstLine == "version 2" };
         if (!call.Location.HasProtocol2)
         {
-            return SelectRef(refs, await ReadListAsync(lines, firstLine, refs, call.ReportProgress, cancellationToken));
+            return SelectRef(refs, await ReadRefIdsAsync(lines, firstLine, refs, call.ReportProgress, cancellationToken));
         }
 
         while (await lines.ReadAsync(cancellationToken) is { } capability)
@@ -141,10 +142,10 @@ internal sealed class HttpListing : IDisposable
             }
         }
 
-        return refs.Count == 0 ? new() : await QueryAsync(call, refs, cancellationToken);
+        return refs.Count == 0 ? new() : await QueryRefsAsync(call, refs, cancellationToken);
     }
 
-    private async Task<GitNetworkReply> QueryAsync(Call call, IReadOnlyList<string> refs, CancellationToken cancellationToken)
+    private async Task<GitNetworkReply> QueryRefsAsync(Call call, IReadOnlyList<string> refs, CancellationToken cancellationToken)
     {
         var query = new StringBuilder(PacketLines.Encode("command=ls-refs\n")).Append(PacketLines.Delimiter);
         foreach (var name in refs)
@@ -161,10 +162,10 @@ internal sealed class HttpListing : IDisposable
 
         var lines = new PacketLines(await response.Content.ReadAsStreamAsync(cancellationToken));
         var firstLine = await lines.ReadAsync(cancellationToken);
-        return SelectRef(refs, await ReadListAsync(lines, firstLine, refs, call.ReportProgress, cancellationToken));
+        return SelectRef(refs, await ReadRefIdsAsync(lines, firstLine, refs, call.ReportProgress, cancellationToken));
     }
 
-    private static async Task<Dictionary<string, string>> ReadListAsync(
+    private static async Task<Dictionary<string, string>> ReadRefIdsAsync(
         PacketLines lines,
         string? line,
         IReadOnlyList<string> refs,
@@ -178,7 +179,8 @@ internal sealed class HttpListing : IDisposable
             onProgress("listing refs");
 
             // In the older protocol, the server's capabilities follow the first ref name.
-            var (id, name) = line.Split('\0')[0].Split(' ', 2) is [var before, var after] ? (before, after) : (line, "");
+            var withoutCapabilities = line.Split('\0')[0];
+            var (id, name) = withoutCapabilities.Split(' ', 2) is [var before, var after] ? (before, after) : (line, "");
             if (line.StartsWith("ERR ", StringComparison.Ordinal))
             {
                 throw new InvalidDataException(line);
@@ -229,7 +231,8 @@ internal sealed class HttpListing : IDisposable
 
         var client = _clients.Get(call.Options, url);
         var response = await client.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, cancellationToken);
-        if (response.StatusCode != HttpStatusCode.Unauthorized || login == call.Login)
+        var shouldRetryWithLogin = response.StatusCode == HttpStatusCode.Unauthorized && login != call.Login;
+        if (!shouldRetryWithLogin)
         {
             return response;
         }
@@ -259,11 +262,7 @@ internal sealed class HttpListing : IDisposable
     )
     {
         var status = (int)response.StatusCode;
-        var reason = status switch
-        {
-            401 when !hasLogin => "HTTP 401, no credentials were sent",
-            _ => $"HTTP {status}",
-        };
+        var reason = status == 401 && !hasLogin ? "HTTP 401, no credentials were sent" : $"HTTP {status}";
         var errorText = await ReadErrorTextAsync(response, cancellationToken);
         return CreateFailure(GitNetworkErrors.Classify(status), errorText.Length > 0 ? $"{reason}: {errorText}" : reason) with
         {

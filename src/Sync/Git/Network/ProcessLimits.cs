@@ -52,7 +52,8 @@ internal static class ProcessLimits
             isSet = Change(process, resource, new() { Soft = value, Hard = value }, 0) == 0;
         }
 
-        if (!isSet && Marshal.GetLastPInvokeError() is var error and not NoSuchProcess)
+        var error = Marshal.GetLastPInvokeError();
+        if (!isSet && error != NoSuchProcess)
         {
             throw new IOException($"Cannot set resource limits for a child process (errno {error}).");
         }

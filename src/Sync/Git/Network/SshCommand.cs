@@ -27,14 +27,12 @@ internal static partial class SshCommand
             $"ServerAliveInterval={seconds}",
             "SendEnv=GIT_PROTOCOL",
         ];
-        return
-        [
-            .. (string[])["ssh", "-F", "/dev/null", "-i", options.SshKeyFile!],
-            .. settings.SelectMany(setting => (string[])["-o", setting]),
-            .. (string[])["-p", url.IsDefaultPort || url.Port < 0 ? "22" : $"{url.Port}", $"{url.UserInfo}@{url.Host}"],
-            // The remote shell parses these two arguments as one command line.
-            .. (string[])["%S", $"'{RemoteAddress.Escape(GetPath(options.Url))}'"],
-        ];
+        var settingFlags = settings.SelectMany(setting => (string[])["-o", setting]);
+        var port = url.IsDefaultPort || url.Port < 0 ? "22" : $"{url.Port}";
+        var destination = $"{url.UserInfo}@{url.Host}";
+        // The remote shell parses these two arguments as one command line.
+        string[] remoteCommand = ["%S", $"'{RemoteAddress.Escape(GetPath(options.Url))}'"];
+        return ["ssh", "-F", "/dev/null", "-i", options.SshKeyFile!, .. settingFlags, "-p", port, destination, .. remoteCommand];
     }
 
     /// <summary>

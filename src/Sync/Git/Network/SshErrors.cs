@@ -30,7 +30,7 @@ internal static class SshErrors
     /// <returns>The kind of error, or null if the failure is not specific to SSH.</returns>
     public static SyncErrorKind? Classify(string output, string reason)
     {
-        if (Match(ClientErrors, output) is { } clientError)
+        if (FindErrorKind(ClientErrors, output) is { } clientError)
         {
             return clientError;
         }
@@ -41,10 +41,10 @@ internal static class SshErrors
         var isRejected =
             output.Contains("Could not read from remote repository", StringComparison.Ordinal)
             || output.Contains("remote error:", StringComparison.Ordinal);
-        return isRejected && reason.Length > 0 ? Match(ServerErrors, reason) ?? SyncErrorKind.Busy : null;
+        return isRejected && reason.Length > 0 ? FindErrorKind(ServerErrors, reason) ?? SyncErrorKind.Busy : null;
     }
 
-    private static SyncErrorKind? Match((string[] Texts, SyncErrorKind Kind)[] errors, string output) =>
+    private static SyncErrorKind? FindErrorKind((string[] Texts, SyncErrorKind Kind)[] errors, string output) =>
         errors
             .Where(error => error.Texts.Any(text => output.Contains(text, StringComparison.OrdinalIgnoreCase)))
             .Select(error => (SyncErrorKind?)error.Kind)

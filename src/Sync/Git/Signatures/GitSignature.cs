@@ -45,7 +45,7 @@ internal sealed record GitSignature(string Text, string Payload)
     public static GitSignature? FromTag(TagAnnotation tag)
     {
         var message = tag.Message;
-        var start = ((string[])[SshHeader, OpenPgpHeader]).Max(header => FindHeader(message, header));
+        var start = Math.Max(FindHeader(message, SshHeader), FindHeader(message, OpenPgpHeader));
         if (start < 0 || tag.Tagger is not { } tagger)
         {
             return null;
@@ -67,6 +67,7 @@ internal sealed record GitSignature(string Text, string Payload)
             return 0;
         }
 
-        return message.LastIndexOf("\n" + header, StringComparison.Ordinal) is >= 0 and var line ? line + 1 : -1;
+        var lineBreak = message.LastIndexOf("\n" + header, StringComparison.Ordinal);
+        return lineBreak < 0 ? -1 : lineBreak + 1;
     }
 }

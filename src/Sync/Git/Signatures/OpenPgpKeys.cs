@@ -28,12 +28,15 @@ internal sealed class OpenPgpKeys
             var keys = blocks
                 .SelectMany(block => new PgpPublicKeyRingBundle(PgpUtilities.GetDecoderStream(AsStream(Header + block))).GetKeyRings())
                 // Merge duplicate keys, because a newer export of the same key may contain a new expiration date or a revocation.
-                .GroupBy(ring => Convert.ToHexString(ring.GetPublicKey().GetFingerprint()))
+                .GroupBy(keyRing => Convert.ToHexString(keyRing.GetPublicKey().GetFingerprint()))
                 .Select(copies => copies.Aggregate(PgpPublicKeyRing.Join))
                 .ToImmutableArray();
-            return keys.IsEmpty
-                ? throw new IOException($"{file} contains no OpenPGP keys. Export a key with gpg --export --armor")
-                : new(file, keys, now);
+            if (keys.IsEmpty)
+            {
+                throw new IOException($"{file} contains no OpenPGP keys. Export a key with gpg --export --armor");
+            }
+
+            return new(file, keys, now);
         }
         catch (PgpException exception)
         {
@@ -62,19 +65,26 @@ internal sealed class OpenPgpKeys
 
     private string? FindSignatureError(PgpSignature signature, string payload)
     {
-        var ring = _keys.FirstOrDefault(ring => ring.GetPublicKey(signature.KeyId) is not null);
-        if (ring is null)
+        var keyRing = _keys.FirstOrDefault(keyRing => keyRing.GetPublicKey(signature.KeyId) is not null);
+        if (keyRing is null)
         {
             return $"the OpenPGP signing key {signature.KeyId:X16} is not listed in {_file}";
         }
 
-        var key = ring.GetPublicKey(signature.KeyId);
-        var primary = ring.GetPublicKey();
-        if ((FindKeyError(primary, null) ?? (key.IsMasterKey ? null : FindKeyError(key, primary))) is { } reason)
+        var key = keyRing.GetPublicKey(signature.KeyId);
+        var primary = keyRing.GetPublicKey();
+        var reason = FindKeyError(primary, null);
+        reason ??= key.IsMasterKey ? null : FindKeyError(key, primary);
+        if (reason is not null)
         {
             return $"the OpenPGP signing key {signature.KeyId:X16} {reason}";
         }
 
+        return FindVerificationError(signature, key, payload);
+    }
+
+    private string? FindVerificationError(PgpSignature signature, PgpPublicKey key, string payload)
+    {
         if (signature.HashAlgorithm is not (HashAlgorithmTag.Sha256 or HashAlgorithmTag.Sha384 or HashAlgorithmTag.Sha512))
         {
             return $"the signature uses a weak hash algorithm ({signature.HashAlgorithm}). Sign with SHA-256 or stronger";

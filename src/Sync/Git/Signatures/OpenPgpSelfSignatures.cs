@@ -19,16 +19,15 @@ internal static class OpenPgpSelfSignatures
         );
         var userIds = primary
             .GetUserIds()
-            .Select(name => FindCertification(name, primary))
-            .Where(name => name.Certification is not null)
+            .Select(userId => FindCertification(userId, primary))
+            .Where(userId => userId.Certification is not null)
             .ToList();
 
         // Ignore revoked user IDs, unless all user IDs are revoked. In that case, their expiration times still apply to the key.
-        var effectiveIds = userIds.TrueForAll(name => name.IsRevoked) ? userIds : userIds.Where(name => !name.IsRevoked);
-        var certifications = effectiveIds.Select(name => name.Certification).OrderByDescending(signature => signature!.CreationTime);
-        return ((PgpSignature?[])[directSignature, .. certifications])
-            .Select(signature => ReadExpiry(signature, primary))
-            .FirstOrDefault(expiry => expiry is not null);
+        var effectiveIds = userIds.TrueForAll(userId => userId.IsRevoked) ? userIds : userIds.Where(userId => !userId.IsRevoked);
+        var certifications = effectiveIds.Select(userId => userId.Certification).OrderByDescending(signature => signature!.CreationTime);
+        PgpSignature?[] selfSignatures = [directSignature, .. certifications];
+        return selfSignatures.Select(signature => ReadExpiry(signature, primary)).FirstOrDefault(expiry => expiry is not null);
     }
 
     /// <returns>The newest binding signature, or null if the primary key has not signed the subkey.</returns>
@@ -49,21 +48,20 @@ internal static class OpenPgpSelfSignatures
     /// Returns true if a subkey has the signing flag and a valid back signature, which proves that the subkey belongs to the primary key.
     /// Without the back signature, an attacker could bind another user's subkey to the attacker's primary key.
     /// </summary>
-    public static bool MaySign(PgpSignature binding, PgpPublicKey subkey, PgpPublicKey primary) =>
-        (binding.GetHashedSubPackets().GetKeyFlags() & PgpKeyFlags.CanSign) != 0
-        && ((PgpSignatureSubpacketVector?[])[binding.GetHashedSubPackets(), binding.GetUnhashedSubPackets()])
-            .Select(packets => packets?.GetEmbeddedSignatures())
-            .OfType<PgpSignatureList>()
-            .SelectMany(list => Enumerable.Range(0, list.Count).Select(index => list[index]))
-            .Any(signature =>
-                signature.SignatureType == PgpSignature.PrimaryKeyBinding
-                && IsSignedBy(signature, subkey, backSignature => backSignature.VerifyCertification(primary, subkey))
-            );
+    public static bool MaySign(PgpSignature binding, PgpPublicKey subkey, PgpPublicKey primary)
+    {
+        var hasSigningFlag = (binding.GetHashedSubPackets().GetKeyFlags() & PgpKeyFlags.CanSign) != 0;
+        return hasSigningFlag && ListEmbeddedSignatures(binding).Any(IsValidBackSignature);
+
+        bool IsValidBackSignature(PgpSignature signature) =>
+            signature.SignatureType == PgpSignature.PrimaryKeyBinding
+            && IsSignedBy(signature, subkey, backSignature => backSignature.VerifyCertification(primary, subkey));
+    }
 
     public static DateTimeOffset ToUtc(DateTime time) => new(DateTime.SpecifyKind(time, DateTimeKind.Utc));
 
     /// <summary>Returns the newest certification of a user ID, and whether the key's owner revoked the ID afterward.</summary>
-    private static (PgpSignature? Certification, bool IsRevoked) FindCertification(string name, PgpPublicKey primary)
+    private static (PgpSignature? Certification, bool IsRevoked) FindCertification(string userId, PgpPublicKey primary)
     {
         var certification = FindNewestMatching(signature => signature.IsCertification());
         var revocation = FindNewestMatching(signature => signature.SignatureType == PgpSignature.CertificationRevocation);
@@ -71,9 +69,9 @@ internal static class OpenPgpSelfSignatures
 
         PgpSignature? FindNewestMatching(Func<PgpSignature, bool> isOfKind) =>
             FindNewest(
-                primary.GetSignaturesForId(name).Where(isOfKind),
+                primary.GetSignaturesForId(userId).Where(isOfKind),
                 primary,
-                signature => signature.VerifyCertification(name, primary)
+                signature => signature.VerifyCertification(userId, primary)
             );
     }
 
@@ -81,6 +79,13 @@ internal static class OpenPgpSelfSignatures
         signatures
             .Where(signature => signature.KeyId == signer.KeyId && IsSignedBy(signature, signer, verify))
             .MaxBy(signature => signature.CreationTime);
+
+    private static IEnumerable<PgpSignature> ListEmbeddedSignatures(PgpSignature binding)
+    {
+        PgpSignatureSubpacketVector?[] subpackets = [binding.GetHashedSubPackets(), binding.GetUnhashedSubPackets()];
+        var signatureLists = subpackets.Select(packets => packets?.GetEmbeddedSignatures()).OfType<PgpSignatureList>();
+        return signatureLists.SelectMany(list => Enumerable.Range(0, list.Count).Select(index => list[index]));
+    }
 
     private static bool IsSignedBy(PgpSignature signature, PgpPublicKey key, Func<PgpSignature, bool> verify)
     {

@@ -10,11 +10,8 @@ public static class SigningKey
     public static async Task<string> SignAsync(string keyFile, string text, CancellationToken cancellationToken)
     {
         // Pass an empty passphrase, so that ssh-keygen rejects an encrypted key instead of prompting.
-        var result = await SshKeygen.RunAsync(
-            ["sign", "-n", SshKeygen.SignatureNamespace, "-P", "", "-f", keyFile],
-            text,
-            cancellationToken
-        );
+        string[] arguments = ["sign", "-n", SshKeygen.SignatureNamespace, "-P", "", "-f", keyFile];
+        var result = await SshKeygen.RunAsync(arguments, text, cancellationToken);
         return result.Succeeded ? result.Output.TrimEnd('\n') : throw new IOException(DescribeUnusableKey(keyFile, result.Reason));
     }
 

@@ -25,7 +25,7 @@ internal static class SshKeygen
             using var errors = process.StandardError;
             var outputTask = output.ReadToEndAsync(deadline.Token);
             var errorTask = errors.ReadToEndAsync(deadline.Token);
-            await WriteAsync(process.StandardInput, input, deadline.Token);
+            await WriteInputAsync(process.StandardInput, input, deadline.Token);
             await process.WaitForExitAsync(deadline.Token);
             return new(process.ExitCode == 0, await outputTask, await errorTask);
         }
@@ -37,7 +37,7 @@ internal static class SshKeygen
         }
     }
 
-    private static async Task WriteAsync(StreamWriter input, string text, CancellationToken cancellationToken)
+    private static async Task WriteInputAsync(StreamWriter input, string text, CancellationToken cancellationToken)
     {
         try
         {

@@ -10,13 +10,11 @@ internal sealed class SshSignature(string file, string payload)
     public async Task<bool> IsTrustedAsync(string keysFile, CancellationToken cancellationToken)
     {
         // The verify command requires a principal, so first look up the principals that match the signature's key.
-        var names = await RunKeygenAsync(["find-principals", "-f", keysFile], cancellationToken);
-        foreach (var name in names.Output.Split('\n', StringSplitOptions.RemoveEmptyEntries))
+        var principals = await RunKeygenAsync(["find-principals", "-f", keysFile], cancellationToken);
+        foreach (var principal in principals.Output.Split('\n', StringSplitOptions.RemoveEmptyEntries))
         {
-            var result = await RunKeygenAsync(
-                ["verify", "-n", SshKeygen.SignatureNamespace, "-f", keysFile, "-I", name],
-                cancellationToken
-            );
+            string[] arguments = ["verify", "-n", SshKeygen.SignatureNamespace, "-f", keysFile, "-I", principal];
+            var result = await RunKeygenAsync(arguments, cancellationToken);
             if (result.Succeeded)
             {
                 return true;
@@ -40,9 +38,8 @@ internal sealed class SshSignature(string file, string payload)
         }
 
         // Any other failure is an error in ssh-keygen and does not mean that the signature is invalid.
-        return result.Output.Contains("Could not verify signature", StringComparison.Ordinal)
-            ? null
-            : throw new IOException($"cannot verify a signature with ssh-keygen: {result.Reason}");
+        var isInvalidSignature = result.Output.Contains("Could not verify signature", StringComparison.Ordinal);
+        return isInvalidSignature ? null : throw new IOException($"cannot verify a signature with ssh-keygen: {result.Reason}");
     }
 
     private Task<SshKeygenResult> RunKeygenAsync(string[] arguments, CancellationToken cancellationToken) =>

@@ -24,31 +24,29 @@ public sealed partial class StatusBranch
     )
     {
         using var lockScope = await _repository.LockAsync(cancellationToken);
-        return await _repository.RunAsync(
-            async () =>
-            {
-                if (!IsCached && await FetchAsync(cancellationToken) is { } fetchError)
-                {
-                    throw new IOException(fetchError.ToString());
-                }
+        return await _repository.RunAsync(FetchAndReadAsync, cancellationToken);
 
-                return _repository.Read(repository =>
-                {
-                    try
-                    {
-                        return new StatusFolderReader(repository, chargeBytes).Read(FindTip(repository)?[folder]);
-                    }
-                    catch (LibGit2SharpException exception) when (IsRemoteCorrupt(exception, repository))
-                    {
-                        throw new UnreadableTipException(
-                            $"Cannot read the tip of branch {Name}: {Redaction.Sanitize(exception.Message)}",
-                            exception
-                        );
-                    }
-                });
-            },
-            cancellationToken
-        );
+        async Task<IReadOnlyDictionary<string, string>> FetchAndReadAsync()
+        {
+            if (!IsCached && await FetchAsync(cancellationToken) is { } fetchError)
+            {
+                throw new IOException(fetchError.ToString());
+            }
+
+            return _repository.Read(repository => ReadTipFolder(repository, folder, chargeBytes));
+        }
+    }
+
+    private IReadOnlyDictionary<string, string> ReadTipFolder(Repository repository, string folder, Action<long> chargeBytes)
+    {
+        try
+        {
+            return new StatusFolderReader(repository, chargeBytes).Read(FindTip(repository)?[folder]);
+        }
+        catch (LibGit2SharpException exception) when (IsRemoteCorrupt(exception, repository))
+        {
+            throw new UnreadableTipException($"Cannot read the tip of branch {Name}: {Redaction.Sanitize(exception.Message)}", exception);
+        }
     }
 
     /// <summary>The remote is assumed to be corrupt if the tip is still unreadable after the local copy was rebuilt.</summary>
@@ -68,9 +66,14 @@ public sealed partial class StatusBranch
         return tip is not null && tip == _unusableTip;
     }
 
-    private static Commit? FindTip(Repository repository) =>
-        repository.Refs[FetchedRef]?.TargetIdentifier is not { } tip
-            ? null
-            : repository.Lookup<Commit>(tip)
-                ?? throw new CorruptMirrorException($"The local Git mirror in {repository.Info.Path} is corrupt: commit {tip} is missing.");
+    private static Commit? FindTip(Repository repository)
+    {
+        if (repository.Refs[FetchedRef]?.TargetIdentifier is not { } tip)
+        {
+            return null;
+        }
+
+        return repository.Lookup<Commit>(tip)
+            ?? throw new CorruptMirrorException($"The local Git mirror in {repository.Info.Path} is corrupt: commit {tip} is missing.");
+    }
 }

@@ -102,12 +102,8 @@ public sealed partial class StatusBranch : IDisposable
             // Fetch only the tip. Reading and writing the status needs no history, and the history grows without limit.
             IsShallow = true,
         };
-        return new(
-            BareRepository.Open(directory, options, network, name, tipFetch),
-            name,
-            time ?? TimeProvider.System,
-            random ?? Random.Shared
-        );
+        var repository = BareRepository.Open(directory, options, network, name, tipFetch);
+        return new(repository, name, time ?? TimeProvider.System, random ?? Random.Shared);
     }
 
     /// <summary>Failures are returned rather than thrown, so that a failed status update does not block other work.</summary>
@@ -122,12 +118,9 @@ public sealed partial class StatusBranch : IDisposable
         }
         catch (Exception exception) when (exception is IOException or UnauthorizedAccessException)
         {
-            return new StatusWriteResult.Failed(
-                new(
-                    (exception as CorruptMirrorException)?.Kind ?? SyncErrorKind.Local,
-                    $"Cannot write the status to branch {Name} of {_repository.Options.Url}: {exception.Message}"
-                )
-            );
+            var kind = (exception as CorruptMirrorException)?.Kind ?? SyncErrorKind.Local;
+            var message = $"Cannot write the status to branch {Name} of {_repository.Options.Url}: {exception.Message}";
+            return new StatusWriteResult.Failed(new(kind, message));
         }
     }
 
@@ -176,25 +169,37 @@ public sealed partial class StatusBranch : IDisposable
                 return new StatusWriteResult.Written(commit, tries) { Replaced = tipError };
             }
 
-            if (await FetchAsync(cancellationToken) is { } refetchError)
+            if (await RefetchAfterRejectionAsync(reply, parent, tries, cancellationToken) is { } failure)
             {
-                return new StatusWriteResult.Failed(refetchError);
+                return failure;
             }
 
-            if (ReadFetchedRef() == parent)
-            {
-                // The remote tip has not moved, so a concurrent push is not the cause. The server rejected the commit itself, and a retry
-                // would not help.
-                return CreateFailure(SyncErrorKind.Refused, reply.Message);
-            }
-
-            if (tries == MaxTries)
-            {
-                return CreateFailure(SyncErrorKind.Contended, $"{MaxTries} attempts failed: {reply.Message}");
-            }
-
-            await Task.Delay(FirstPause * (_random.NextDouble() * (1 << (tries - 1))), _time, cancellationToken);
+            var pause = FirstPause * (_random.NextDouble() * (1 << (tries - 1)));
+            await Task.Delay(pause, _time, cancellationToken);
         }
+    }
+
+    /// <returns>The failure, or null if the push should be retried.</returns>
+    private async Task<StatusWriteResult.Failed?> RefetchAfterRejectionAsync(
+        GitNetworkReply reply,
+        string? parent,
+        int tries,
+        CancellationToken cancellationToken
+    )
+    {
+        if (await FetchAsync(cancellationToken) is { } refetchError)
+        {
+            return new StatusWriteResult.Failed(refetchError);
+        }
+
+        if (ReadFetchedRef() == parent)
+        {
+            // The remote tip has not moved, so a concurrent push is not the cause. The server rejected the commit itself, and a retry
+            // would not help.
+            return CreateFailure(SyncErrorKind.Refused, reply.Message);
+        }
+
+        return tries == MaxTries ? CreateFailure(SyncErrorKind.Contended, $"{MaxTries} attempts failed: {reply.Message}") : null;
     }
 
     /// <summary>
@@ -222,18 +227,15 @@ public sealed partial class StatusBranch : IDisposable
     private async Task<SyncError?> FetchAsync(CancellationToken cancellationToken)
     {
         var reply = await _repository.FetchTrackedRefAsync(cancellationToken);
-        switch (reply.Error)
+        if (reply.Error is { } error && error != SyncErrorKind.RefMissing)
         {
-            case null:
-                break;
-            case SyncErrorKind.RefMissing when ReadFetchedRef() is not null:
-                // The remote branch was deleted. Clear the local copy, because it is shallow and lacks the history that a push would need.
-                _repository.Clear();
-                break;
-            case SyncErrorKind.RefMissing:
-                break;
-            case { } error:
-                return SyncErrors.CreateWriteError(error, reply.Message, _repository.Options, Name);
+            return SyncErrors.CreateWriteError(error, reply.Message, _repository.Options, Name);
+        }
+
+        if (reply.Error == SyncErrorKind.RefMissing && ReadFetchedRef() is not null)
+        {
+            // The remote branch was deleted. Clear the local copy, because it is shallow and lacks the history that a push would need.
+            _repository.Clear();
         }
 
         _lastSeen = _time.GetTimestamp();

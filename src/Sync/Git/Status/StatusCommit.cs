@@ -59,13 +59,11 @@ public sealed record StatusCommit
     internal bool HasSameFiles(StatusCommit other) =>
         KubernetesCluster == other.KubernetesCluster
         && OwnedFolders.SequenceEqual(other.OwnedFolders)
-        && (
-            ReferenceEquals(Files, other.Files)
-            || (
-                Files.Count == other.Files.Count
-                && Files.Zip(other.Files).All(pair => pair.First.Key == pair.Second.Key && pair.First.Value == pair.Second.Value)
-            )
-        );
+        && (ReferenceEquals(Files, other.Files) || HasEqualContents(other));
+
+    private bool HasEqualContents(StatusCommit other) =>
+        Files.Count == other.Files.Count
+        && Files.Zip(other.Files).All(pair => pair.First.Key == pair.Second.Key && pair.First.Value == pair.Second.Value);
 
     internal void ThrowIfUnusable()
     {

@@ -34,14 +34,9 @@ internal static class StatusCommitBuilder
         }
 
         var signature = new Signature(author.Name, author.Email, GetCommitTime(tip, status));
-        return repository.ObjectDatabase.CreateCommit(
-            signature,
-            signature,
-            FormatMessage(status, tip),
-            tree,
-            tip is null ? [] : [tip],
-            prettifyMessage: false
-        );
+        Commit[] parents = tip is null ? [] : [tip];
+        var message = FormatMessage(status, tip);
+        return repository.ObjectDatabase.CreateCommit(signature, signature, message, tree, parents, prettifyMessage: false);
     }
 
     /// <summary>Returns the raw text of a commit, which is the payload to sign.</summary>
@@ -49,14 +44,17 @@ internal static class StatusCommitBuilder
         Commit.CreateBuffer(commit.Author, commit.Committer, commit.Message, commit.Tree, commit.Parents, prettifyMessage: false, null);
 
     /// <summary>Returns the ID of another Kubernetes cluster that owns the branch, or null if there is no conflict.</summary>
-    public static string? FindOtherCluster(Repository repository, Commit? tip, StatusCommit status) =>
-        status.KubernetesCluster is { } clusterId
-        && tip?[ClusterFile] is { Mode: Mode.NonExecutableFile, Target: Blob blob }
-        && repository.ObjectDatabase.RetrieveObjectMetadata(blob.Id) is { Size: < 1024 }
-        && blob.GetContentText().Trim() is { Length: > 0 } storedId
-        && !IsSameWriter(storedId, clusterId)
-            ? Redaction.Sanitize(storedId)
-            : null;
+    public static string? FindOtherCluster(Repository repository, Commit? tip, StatusCommit status)
+    {
+        if (status.KubernetesCluster is not { } clusterId || tip?[ClusterFile] is not { Mode: Mode.NonExecutableFile, Target: Blob blob })
+        {
+            return null;
+        }
+
+        var isSmall = repository.ObjectDatabase.RetrieveObjectMetadata(blob.Id) is { Size: < 1024 };
+        var storedId = isSmall ? blob.GetContentText().Trim() : "";
+        return storedId.Length == 0 || IsSameWriter(storedId, clusterId) ? null : Redaction.Sanitize(storedId);
+    }
 
     /// <summary>
     /// Returns true if two Kubernetes cluster IDs refer to the same operator. An ID has the form <c>CLUSTER</c> or <c>CLUSTER SHARD</c>. An

@@ -29,9 +29,8 @@ internal sealed class ApplicationSet(SourceTree tree, SourceMatcher matcher)
 
         var generators = new SetGenerators(tree, matcher, new(spec.IsTrue("goTemplate"), ChargeCharacters));
         return from generator in spec.GetItems("generators").DefaultIfEmpty(YamlTrees.ToMapping(set.Manifest.Location))
-            let template = generator
-                .GetEntries()
-                .Aggregate(spec.Find("template"), (merged, entry) => Merge(merged, entry.Value.Find("template")))
+            let overrides = generator.GetEntries().Select(entry => entry.Value.Find("template"))
+            let template = overrides.Aggregate(spec.Find("template"), MergeTemplates)
             from parameters in generators.Generate(generator)
             select CreateApplication(set, template, parameters);
     }
@@ -52,12 +51,12 @@ internal sealed class ApplicationSet(SourceTree tree, SourceMatcher matcher)
         return new(application, set.Inputs, [.. unresolved.Take(100)])
         {
             IsGenerated = true,
-            Obstacle = parameters.Obstacle ?? ExplainPatch(set),
+            Obstacle = parameters.Obstacle ?? ExplainUnsupportedPatch(set),
         };
     }
 
     /// <summary>Most patches only set labels or the sync policy, which do not affect the manifests.</summary>
-    private static string? ExplainPatch(DeliveryManifest set)
+    private static string? ExplainUnsupportedPatch(DeliveryManifest set)
     {
         var words = set.Manifest.GetText("spec", "templatePatch").Split([' ', '\n', ':', '"', '\'', '{', '}', ',']);
         return words.Intersect([.. UsedFields, "toYaml", "toJson"]).Any()
@@ -66,14 +65,14 @@ internal sealed class ApplicationSet(SourceTree tree, SourceMatcher matcher)
     }
 
     /// <summary>The fields of a generator's template take precedence unless they are empty.</summary>
-    private YamlNode? Merge(YamlNode? template, YamlNode? overrides)
+    private YamlNode? MergeTemplates(YamlNode? template, YamlNode? overrides)
     {
         ChargeCharacters(template.GetEntries().Count * (long)overrides.GetEntries().Count);
         return (template, overrides) switch
         {
             (YamlMapping mapping, YamlMapping fields) => fields.Entries.Aggregate(
                 mapping,
-                (merged, entry) => merged.With(entry.Key.Text, Merge(mapping[entry.Key.Text], entry.Value.Find()))
+                (merged, entry) => merged.With(entry.Key.Text, MergeTemplates(mapping[entry.Key.Text], entry.Value.Find()))
             ),
             (_, null or YamlScalar { Text: "" } or YamlSequence { Items: [] }) => template,
             _ => overrides,

@@ -19,28 +19,22 @@ internal sealed class ArgoApplication(SourceTree tree, SourceMatcher matcher)
     public List<ManifestSource> ToSources(DeliveryManifest delivery)
     {
         var application = delivery.Manifest;
-        var sourceNodes = application.GetItems("spec", "sources") is { Count: > 0 } items
-            ? items
-            : [application.Find("spec", "source") ?? application];
+        var listedSources = application.GetItems("spec", "sources");
+        var sourceNodes = listedSources.Count > 0 ? listedSources : [application.Find("spec", "source") ?? application];
 
         sourceNodes.ForEach(ClaimValuesFiles);
         foreach (var chart in sourceNodes.Select(source => source.GetText("chart")).Where(chart => chart.Length > 0))
         {
-            matcher.Skipped.Add(
-                new(SourceMatcher.GetId(application), chart, HelmCharts.CreateWarning(application.Location, chart, tree.Filter))
-                {
-                    IsExternal = true,
-                }
-            );
+            var warning = HelmCharts.CreateWarning(application.Location, chart, tree.Filter);
+            matcher.Skipped.Add(new(SourceMatcher.GetId(application), chart, warning) { IsExternal = true });
         }
 
         matcher.Claim(application.GetText("spec", "sourceHydrator", "drySource", "path"));
 
         // Skip sources that are not manifest folders. A source with a chart field refers to a Helm repository. A source without a path
         // field only provides values files for Helm.
-        var folders = sourceNodes
-            .Where(source => source.GetText("chart").Length == 0 && (sourceNodes.Count == 1 || source.Find("path") is not null))
-            .ToList();
+        var gitSources = sourceNodes.FindAll(source => source.GetText("chart").Length == 0);
+        var folders = gitSources.FindAll(source => sourceNodes.Count == 1 || source.Find("path") is not null);
         var sources = folders.Select(source => ToSource(delivery, source)).OfType<ManifestSource>();
 
         // Generated Applications can share a name if the operator cannot evaluate it.
@@ -51,15 +45,16 @@ internal sealed class ArgoApplication(SourceTree tree, SourceMatcher matcher)
     /// <summary>A path that starts with a reference to another source, such as <c>$values/</c>, is relative to the root.</summary>
     private void ClaimValuesFiles(YamlNode source)
     {
-        foreach (
-            var file in source.GetItems("helm", "valueFiles").Select(item => item.GetText()).Where(file => !FolderClaims.IsTemplated(file))
-        )
+        var files = source.GetItems("helm", "valueFiles").Select(item => item.GetText());
+        foreach (var file in files.Where(file => !FolderClaims.IsTemplated(file)))
         {
-            matcher.Claim(file.Split('/', 2) is ["" or ['$', ..], var rootPath] ? rootPath : $"{source.GetText("path")}/{file}");
+            var parts = file.Split('/', 2);
+            var startsAtRoot = parts is ["" or ['$', ..], _];
+            matcher.Claim(startsAtRoot ? parts[1] : $"{source.GetText("path")}/{file}");
         }
     }
 
-    private static string? FindUnresolved(DeliveryManifest delivery, YamlNode source)
+    private static string? ExplainUnresolvedExpression(DeliveryManifest delivery, YamlNode source)
     {
         YamlNode?[] settings = delivery.IsGenerated ? [source, delivery.Manifest.Find("spec", "destination")] : [];
         return delivery.UnresolvedExpressions.FirstOrDefault(IsUsed) is { } unresolved
@@ -95,12 +90,12 @@ internal sealed class ArgoApplication(SourceTree tree, SourceMatcher matcher)
     }
 
     /// <summary>If Argo CD runs in another cluster, <c>in-cluster</c> refers to that other cluster and must not match.</summary>
-    private bool IsThisCluster(string destination) =>
-        matcher
-            .Identity.ArgoDestinations.DefaultIfEmpty(InCluster)
-            .Any(name =>
-                destination == name || (IsInCluster(destination) && (tree.IsFirstVersion ? name == InCluster : IsInCluster(name)))
-            );
+    private bool IsThisCluster(string destination)
+    {
+        var names = matcher.Identity.ArgoDestinations.DefaultIfEmpty(InCluster).ToList();
+        var acceptsInCluster = tree.IsFirstVersion ? names.Contains(InCluster) : names.Exists(IsInCluster);
+        return names.Contains(destination) || (acceptsInCluster && IsInCluster(destination));
+    }
 
     private static bool IsInCluster(string destination) =>
         destination == InCluster || destination.StartsWith(InClusterServer, StringComparison.Ordinal);
@@ -115,7 +110,7 @@ internal sealed class ArgoApplication(SourceTree tree, SourceMatcher matcher)
     {
         var application = delivery.Manifest;
         var path = source.GetText("path");
-        var obstacle = delivery.Obstacle ?? FindUnresolved(delivery, source) ?? FindObstacle(application, source);
+        var obstacle = delivery.Obstacle ?? ExplainUnresolvedExpression(delivery, source) ?? FindObstacle(application, source);
         var url = source.GetText("repoURL");
         if (FolderClaims.IsTemplated(url))
         {
@@ -130,18 +125,21 @@ internal sealed class ArgoApplication(SourceTree tree, SourceMatcher matcher)
         // A template often expects a subfolder that only some of the generated folders have.
         if (delivery.IsGenerated && tree.Resolve("", folder, []).Kind != PathKind.Folder)
         {
-            matcher.Skip(
-                application,
-                path,
-                $"{DisplayText.Quote(path)} is not a folder of this repository. Create it, or exclude it in the generator"
-            );
+            var reason = $"{DisplayText.Quote(path)} is not a folder of this repository. Create it, or exclude it in the generator";
+            matcher.Skip(application, path, reason);
             return null;
         }
 
+        return ReadFolderSource(application, source, path, folder);
+    }
+
+    private ManifestSource? ReadFolderSource(YamlMapping application, YamlNode source, string path, string folder)
+    {
         var entry = tree.Find(tree.IsFirstVersion ? folder : tree.Resolve("", folder, []).Path);
         var hasKustomization = entry is not null && Kustomization.FindFileName(entry) is not null;
         var isDirectory = HasSettings(source.Find("directory"));
-        if (!hasKustomization && !isDirectory && entry?.FindChild("Chart.yaml") is not null)
+        var isHelmChart = !hasKustomization && !isDirectory && entry?.FindChild("Chart.yaml") is not null;
+        if (isHelmChart)
         {
             matcher.SkipOwn(application, path, HelmObstacle);
             return null;
@@ -208,16 +206,18 @@ internal sealed class ArgoApplication(SourceTree tree, SourceMatcher matcher)
     /// <summary>Parses <c>[NAME=]IMAGE[:TAG][@DIGEST]</c>, the argument of <c>kustomize edit set image</c>.</summary>
     private static YamlMapping ReadImage(YamlNode node)
     {
-        var sides = node.GetText().Split('=', 2);
-        var digestParts = sides[^1].Split('@', 2);
-        var colon = digestParts[0].LastIndexOf(':');
-        var hasTag = colon > digestParts[0].LastIndexOf('/');
-        var image = hasTag ? digestParts[0][..colon] : digestParts[0];
+        var renameParts = node.GetText().Split('=', 2);
+        var isRenamed = renameParts.Length > 1;
+        var digestParts = renameParts[^1].Split('@', 2);
+        var taggedImage = digestParts[0];
+        var colon = taggedImage.LastIndexOf(':');
+        var hasTag = colon > taggedImage.LastIndexOf('/');
+        var image = hasTag ? taggedImage[..colon] : taggedImage;
         return YamlTrees.ToMapping(
             node.Location,
-            ("name", ToScalar(sides.Length > 1 ? sides[0] : image)),
-            ("newName", sides.Length > 1 ? ToScalar(image) : null),
-            ("newTag", hasTag ? ToScalar(digestParts[0][(colon + 1)..]) : null),
+            ("name", ToScalar(isRenamed ? renameParts[0] : image)),
+            ("newName", isRenamed ? ToScalar(image) : null),
+            ("newTag", hasTag ? ToScalar(taggedImage[(colon + 1)..]) : null),
             ("digest", digestParts.Length > 1 ? ToScalar(digestParts[1]) : null)
         );
 

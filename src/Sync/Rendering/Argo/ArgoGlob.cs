@@ -13,7 +13,7 @@ internal static class ArgoGlob
     {
         try
         {
-            return new Regex($"\\A(?:{Translate(pattern)})\\z", RegexOptions.CultureInvariant | RegexOptions.NonBacktracking).IsMatch;
+            return new Regex($"\\A(?:{ToRegex(pattern)})\\z", RegexOptions.CultureInvariant | RegexOptions.NonBacktracking).IsMatch;
         }
         catch (Exception error) when (error is ArgumentException or NotSupportedException)
         {
@@ -21,10 +21,11 @@ internal static class ArgoGlob
         }
     }
 
-    private static string Translate(string pattern)
+    private static string ToRegex(string pattern)
     {
         var expression = new StringBuilder();
-        var (depth, isInClass) = (0, false);
+        var braceDepth = 0;
+        var isInClass = false;
         for (var index = 0; index < pattern.Length; index++)
         {
             var letter = pattern[index];
@@ -38,13 +39,14 @@ internal static class ArgoGlob
                 '*' => ".*",
                 '?' => ".",
                 '{' => "(?:",
-                ',' when depth > 0 => "|",
-                '}' when depth > 0 => ")",
+                ',' when braceDepth > 0 => "|",
+                '}' when braceDepth > 0 => ")",
                 _ => Regex.Escape($"{letter}"),
             };
             expression.Append(part);
-            isInClass = part == "[" || (isInClass && part != "]");
-            depth += (part == "(?:" ? 1 : 0) - (part == ")" ? 1 : 0);
+            isInClass = isInClass ? part != "]" : part == "[";
+            braceDepth += part == "(?:" ? 1 : 0;
+            braceDepth -= part == ")" ? 1 : 0;
         }
 
         return expression.ToString();

@@ -19,10 +19,7 @@ internal sealed class SetGenerators(SourceTree tree, SourceMatcher matcher, SetP
         {
             "list" when settings.Find("elementsYaml") is not null => [MarkUnsupported(inherited, "list.elementsYaml")],
             "list" => settings.GetItems("elements").Select(element => inherited.Add("", element)),
-            "git" => GenerateFromGit(settings)
-                .Select(parameters =>
-                    parameters.Add("values", settings.Find("values") is { } values ? parameters.Render(values, []) : null)
-                ),
+            "git" => GenerateFromGit(settings).Select(AddRenderedValues),
             "matrix" when settings.GetItems("generators") is [var first, var second] => Generate(first)
                 .SelectMany(outer => new SetGenerators(tree, matcher, outer).Generate(second)),
             var name => settings
@@ -34,6 +31,9 @@ internal sealed class SetGenerators(SourceTree tree, SourceMatcher matcher, SetP
         return generator.GetEntries("selector") is []
             ? parameterSets
             : parameterSets.Select(parameters => MarkUnsupported(parameters, "selector"));
+
+        SetParameters AddRenderedValues(SetParameters parameters) =>
+            parameters.Add("values", settings.Find("values") is { } values ? parameters.Render(values, []) : null);
     }
 
     private static SetParameters MarkUnsupported(SetParameters parameters, string feature) =>
@@ -46,14 +46,15 @@ internal sealed class SetGenerators(SourceTree tree, SourceMatcher matcher, SetP
 
     private IEnumerable<SetParameters> GenerateFromGit(YamlNode git)
     {
-        var (url, prefix) = (git.GetText("repoURL"), git.GetText("pathParamPrefix"));
-        var patterns = git.GetItems("directories").ToLookup(item => item.IsTrue("exclude"), item => item.GetText("path"));
-        if (patterns.Count == 0)
+        var url = git.GetText("repoURL");
+        var prefix = git.GetText("pathParamPrefix");
+        var directories = git.GetItems("directories");
+        var includes = directories.Where(item => !item.IsTrue("exclude")).Select(item => item.GetText("path")).ToList();
+        var excludes = directories.Where(item => item.IsTrue("exclude")).Select(item => item.GetText("path")).ToList();
+        if (directories.Count == 0)
         {
-            return GuessParameters(
-                MarkUnsupported(inherited, "git.files"),
-                git.GetItems("files").Select(item => TreePath.GetParent(item.GetText("path"))).DefaultIfEmpty("*")
-            );
+            var fileFolders = git.GetItems("files").Select(item => TreePath.GetParent(item.GetText("path")));
+            return GuessParameters(MarkUnsupported(inherited, "git.files"), fileFolders.DefaultIfEmpty("*"));
         }
 
         var obstacle =
@@ -61,22 +62,17 @@ internal sealed class SetGenerators(SourceTree tree, SourceMatcher matcher, SetP
             ?? matcher.ExplainOtherRepository(url)
             ?? matcher.ExplainOtherRevision(git.GetText("revision"))
             ?? (HasTemplatedPattern() ? "the operator cannot evaluate a directory pattern. Use a literal pattern" : null);
-        var folders = obstacle is null ? patterns[false].SelectMany(FindFolders).ToList() : [];
-        if (obstacle is not null || (folders is [] && !matcher.Identity.HasUrl(url)))
+        var folders = obstacle is null ? includes.SelectMany(FindFolders).ToList() : [];
+        obstacle ??= folders is [] && !matcher.Identity.HasUrl(url) ? "cannot confirm that the source is this repository" : null;
+        if (obstacle is not null)
         {
-            return GuessParameters(
-                inherited with
-                {
-                    Obstacle = obstacle ?? "cannot confirm that the source is this repository",
-                },
-                patterns[false]
-            );
+            return GuessParameters(inherited with { Obstacle = obstacle }, includes);
         }
 
         folders.ForEach(matcher.Claim);
-        return folders.Except(patterns[true].SelectMany(FindFolders)).Select(folder => inherited.AddFolder(prefix, folder));
+        return folders.Except(excludes.SelectMany(FindFolders)).Select(folder => inherited.AddFolder(prefix, folder));
 
-        bool HasTemplatedPattern() => patterns.SelectMany(group => group).Any(FolderClaims.IsTemplated);
+        bool HasTemplatedPattern() => includes.Concat(excludes).Any(FolderClaims.IsTemplated);
 
         IEnumerable<SetParameters> GuessParameters(SetParameters parameters, IEnumerable<string> globs) =>
             globs.Select(glob => parameters.AddFolder(prefix, ReplaceWildcards(glob)));
@@ -87,14 +83,10 @@ internal sealed class SetGenerators(SourceTree tree, SourceMatcher matcher, SetP
 
     /// <summary>Matches like Go's <c>path.Match</c>, in which no wildcard matches a slash. Argo CD ignores hidden folders.</summary>
     private IEnumerable<string> FindFolders(string pattern) =>
-        tree.PossibleRoots.Select(root =>
-                pattern
-                    .Split('/')
-                    .Aggregate<string, List<string>>([root], FindChildren)
-                    .ConvertAll(folder => TreePath.GetRelative(root, folder))
-            )
-            .FirstOrDefault(folders => folders.Count > 0)
-        ?? [];
+        tree.PossibleRoots.Select(root => FindFoldersBelow(root, pattern)).FirstOrDefault(folders => folders.Count > 0) ?? [];
+
+    private List<string> FindFoldersBelow(string root, string pattern) =>
+        pattern.Split('/').Aggregate<string, List<string>>([root], FindChildren).ConvertAll(folder => TreePath.GetRelative(root, folder));
 
     private List<string> FindChildren(List<string> parents, string segment)
     {

@@ -41,13 +41,9 @@ internal sealed partial record SetParameters(bool IsGoTemplate, Action<long> Cha
         var withNames = Add(IsGoTemplate ? $"{name}.path" : name, folder)
             .Add($"{name}.basename", basename)
             .Add($"{name}.basenameNormalized", normalized);
-        return TreePath
-            .Split(folder)
-            .Index()
-            .Aggregate(
-                withNames,
-                (parameters, segment) => parameters.Add($"{name}{(IsGoTemplate ? ".segments" : "")}[{segment.Index}]", segment.Item)
-            );
+        var listName = IsGoTemplate ? $"{name}.segments" : name;
+        var segments = TreePath.Split(folder).Index();
+        return segments.Aggregate(withNames, (parameters, segment) => parameters.Add($"{listName}[{segment.Index}]", segment.Item));
     }
 
     /// <param name="unresolved">Receives the expressions that are not plain references to parameters. They stay in the result.</param>
@@ -70,7 +66,7 @@ internal sealed partial record SetParameters(bool IsGoTemplate, Action<long> Cha
 
         string Evaluate(Match expression)
         {
-            var value = Values.GetValueOrDefault(ToName(expression.Groups["body"].Value.Trim()), expression.Value);
+            var value = Values.GetValueOrDefault(ToParameterName(expression.Groups["body"].Value.Trim()), expression.Value);
             Charge(value.Length);
             unresolved.UnionWith(ExpressionPattern().Matches(value).Select(match => match.Value));
             return value;
@@ -86,7 +82,7 @@ internal sealed partial record SetParameters(bool IsGoTemplate, Action<long> Cha
     private static char NormalizeLetter(char letter) =>
         char.IsAsciiLetterOrDigit(letter) || letter == '.' ? char.ToLowerInvariant(letter) : '-';
 
-    private string ToName(string expression) =>
+    private string ToParameterName(string expression) =>
         expression.Split(' ', StringSplitOptions.RemoveEmptyEntries) switch
         {
             _ when !IsGoTemplate => expression,

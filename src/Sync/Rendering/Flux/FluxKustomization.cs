@@ -44,7 +44,8 @@ internal sealed class FluxKustomization(SourceTree tree, SourceMatcher matcher, 
         }
 
         RejectMisplacedFields(manifest);
-        if ((manifest.Find("spec", "patchesStrategicMerge") ?? manifest.Find("spec", "patchesJson6902")) is { } legacyPatches)
+        var legacyPatches = manifest.Find("spec", "patchesStrategicMerge") ?? manifest.Find("spec", "patchesJson6902");
+        if (legacyPatches is not null)
         {
             throw new BuildException(
                 legacyPatches.Location,
@@ -73,7 +74,8 @@ internal sealed class FluxKustomization(SourceTree tree, SourceMatcher matcher, 
         var fields =
             from patch in instance.GetItems("spec", "kustomize", "patches")
             let text = patch.GetText("patch")
-            where (patch.Find("target") is { } target ? target.GetText("kind") : text).Contains("Kustomization", StringComparison.Ordinal)
+            let targetText = patch.Find("target") is { } target ? target.GetText("kind") : text
+            where targetText.Contains("Kustomization", StringComparison.Ordinal)
             from field in AppliedFields.Except(["path"])
             where text.Contains(field, StringComparison.Ordinal)
             select field;
@@ -95,14 +97,8 @@ internal sealed class FluxKustomization(SourceTree tree, SourceMatcher matcher, 
         var source = catalog.Find("GitRepository", sourceNamespace, reference.GetText("name")).FirstOrDefault()?.Manifest;
         var revision = RefFields.Select(field => source.GetText("spec", "ref", field)).FirstOrDefault(text => text.Length > 0) ?? "";
         var isBootstrapSource = reference.GetText("name") == BootstrapSource;
-        return matcher.FindFolder(
-            manifest,
-            manifest.GetText("spec", "path"),
-            source?.GetText("spec", "url"),
-            revision,
-            FindObstacle(manifest),
-            isBootstrapSource
-        );
+        var url = source?.GetText("spec", "url");
+        return matcher.FindFolder(manifest, manifest.GetText("spec", "path"), url, revision, FindObstacle(manifest), isBootstrapSource);
     }
 
     private static string? FindObstacle(YamlMapping manifest)

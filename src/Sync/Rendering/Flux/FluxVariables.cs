@@ -25,7 +25,8 @@ internal static class FluxVariables
             // In substituteFrom, each entry overrides the entries before it. If a required ConfigMap is not in the repository, that
             // ConfigMap could override any variable that is defined so far. A missing Secret is assumed to contain only credentials and to
             // override no variables.
-            if (definitions.Count == 0 && reference.GetText("kind") == "ConfigMap" && !reference.IsTrue("optional"))
+            var isRequiredConfigMap = reference.GetText("kind") == "ConfigMap" && !reference.IsTrue("optional");
+            if (definitions.Count == 0 && isRequiredConfigMap)
             {
                 hasUnknownValues = true;
                 values.Keys.ToList().ForEach(name => values[name] = null);
@@ -54,7 +55,7 @@ internal static class FluxVariables
     {
         foreach (var problem in problems.Distinct().Take(MaxReported))
         {
-            if (ExplainProblem(problem, variables) is not var (severity, message))
+            if (ExplainProblem(problem, variables) is not { } explanation)
             {
                 continue;
             }
@@ -62,12 +63,9 @@ internal static class FluxVariables
             var fields = YamlScalars
                 .Find(manifest, "", text => IsMentioned(problem, text), [])
                 .ConvertAll(use => (use.Field, use.Scalar.Location));
-            if (
-                manifest.GetText("kind") == "PrometheusRule"
-                && problem.Kind is VariableProblemKind.Undefined or VariableProblemKind.DefaultUsed
-                && fields.Count > 0
-                && fields.TrueForAll(use => IsAlertAnnotation(use.Field))
-            )
+            var lacksValue = problem.Kind is VariableProblemKind.Undefined or VariableProblemKind.DefaultUsed;
+            var isOnlyInAnnotations = fields.Count > 0 && fields.TrueForAll(use => IsAlertAnnotation(use.Field));
+            if (manifest.GetText("kind") == "PrometheusRule" && lacksValue && isOnlyInAnnotations)
             {
                 var displayed = problem.Kind == VariableProblemKind.DefaultUsed ? "its default" : "the expression";
                 var warning = $"cannot read the value of {DisplayText.Shorten(problem.Expression)}, so alert annotations show {displayed}";
@@ -82,7 +80,7 @@ internal static class FluxVariables
 
             foreach (var (field, location) in fields.DefaultIfEmpty(("", manifest.Location)))
             {
-                findings.Add(severity, location, field, message, DocumentRules.UnresolvedVariable);
+                findings.Add(explanation.Severity, location, field, explanation.Message, DocumentRules.UnresolvedVariable);
             }
         }
     }
@@ -102,6 +100,8 @@ internal static class FluxVariables
         const string Fix = "Define the variable in postBuild.substitute or in a ConfigMap in this repository";
         var expression = DisplayText.Shorten(problem.Expression);
         var missingSources = string.Join(", ", variables.MissingSources.Take(3));
+        var isDefinedButUnreadable = variables.Values.ContainsKey(problem.Name) && !variables.HasUnknownValues;
+        var mayBeInMissingSource = problem.Kind == VariableProblemKind.Undefined && missingSources.Length > 0;
         return problem.Kind switch
         {
             VariableProblemKind.InvalidSyntax => (
@@ -112,11 +112,11 @@ internal static class FluxVariables
                 FindingSeverity.Error,
                 "cannot substitute variables: the result is too large. Use smaller values"
             ),
-            _ when variables.Values.ContainsKey(problem.Name) && !variables.HasUnknownValues => (
+            _ when isDefinedButUnreadable => (
                 FindingSeverity.Error,
                 $"unresolved variable {expression}: it is defined in a Secret, or its definitions conflict or cannot be resolved. {Fix}"
             ),
-            _ when variables.HasUnknownValues || (problem.Kind == VariableProblemKind.Undefined && missingSources.Length > 0) => (
+            _ when variables.HasUnknownValues || mayBeInMissingSource => (
                 FindingSeverity.Error,
                 $"unresolved variable {expression}: it may be defined in {missingSources}, which is not in this repository. {Fix}"
             ),

@@ -47,7 +47,7 @@ internal sealed partial class VariableEvaluator(string text, Func<string, string
 
         if (value is not null)
         {
-            return isPlain ? value : Transform(variable, value);
+            return isPlain ? value : ApplyOperator(variable, value);
         }
 
         return isPlain && IsNamedGroup(variable.Name) ? text[variable.Source] : KeepUnresolved(variable, VariableProblemKind.Undefined);
@@ -75,7 +75,7 @@ internal sealed partial class VariableEvaluator(string text, Func<string, string
         return fallback.ToString();
     }
 
-    private string Transform(VariablePart variable, string value)
+    private string ApplyOperator(VariablePart variable, string value)
     {
         var unresolvedBefore = _unresolvedCount;
         string[] arguments = [.. variable.Arguments.Select(Expand)];

@@ -44,7 +44,9 @@ internal static class VariableOperators
     private static string? Slice(string value, string[] arguments)
     {
         var length = long.MaxValue;
-        if (!TryParseInteger(arguments[0], out var offset) || (arguments.Length > 1 && !TryParseInteger(arguments[1], out length)))
+        var isOffsetValid = TryParseInteger(arguments[0], out var offset);
+        var isLengthValid = arguments.Length == 1 || TryParseInteger(arguments[1], out length);
+        if (!isOffsetValid || !isLengthValid)
         {
             return value;
         }

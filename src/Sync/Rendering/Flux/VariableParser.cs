@@ -68,7 +68,7 @@ internal sealed class VariableParser(string text)
         var literal = new StringBuilder();
         while (!Remaining.IsEmpty && !Remaining.StartsWith("${") && !terminators.Contains(text[_position]))
         {
-            literal.Append(ReadAny(escapes) is { } escape ? escape[1] : text[_position++]);
+            literal.Append(ReadFirstMatch(escapes) is { } escape ? escape[1] : text[_position++]);
         }
 
         return literal.Length == 0 ? null : new LiteralPart(literal.ToString());
@@ -87,21 +87,21 @@ internal sealed class VariableParser(string text)
             return null;
         }
 
-        var symbol = isLength ? VariablePart.LengthOperator : ReadAny(Operators) ?? "";
+        var symbol = isLength ? VariablePart.LengthOperator : ReadFirstMatch(Operators) ?? "";
         var arguments = ImmutableArray.CreateBuilder<TemplatePart>();
-        var isValid = ReadArguments(symbol, arguments, depth) && TrySkip('}');
+        var isValid = TryReadArguments(symbol, arguments, depth) && TrySkip('}');
         return isValid ? new VariablePart(name, symbol, arguments.ToImmutable(), start.._position) : null;
     }
 
     // In Flux, only a default value can mix literal text and nested expressions. Escape sequences are recognized only in search-and-replace
     // expressions.
-    private bool ReadArguments(string symbol, ImmutableArray<TemplatePart>.Builder arguments, int depth)
+    private bool TryReadArguments(string symbol, ImmutableArray<TemplatePart>.Builder arguments, int depth)
     {
         if (VariablePart.DefaultOperators.Contains(symbol))
         {
             while (!Remaining.StartsWith('}'))
             {
-                if (!ReadArgument("}", []))
+                if (!TryReadArgument("}", []))
                 {
                     return false;
                 }
@@ -112,15 +112,15 @@ internal sealed class VariableParser(string text)
 
         return symbol switch
         {
-            ":" => ReadArgument(":}", []) && (!SkipRepeated(':') || ReadArgument("}", [])),
-            ['#' or '%', ..] => ReadArgument("}", []),
-            ['/', ..] => ReadArgument("/", ReplacementEscapes)
-                && SkipRepeated('/')
-                && (Remaining.StartsWith('}') || ReadArgument("}", ReplacementEscapes)),
+            ":" => TryReadArgument(":}", []) && TryReadOptionalLength(),
+            ['#' or '%', ..] => TryReadArgument("}", []),
+            ['/', ..] => TryReadArgument("/", ReplacementEscapes) && SkipRepeated('/') && TryReadOptionalReplacement(),
             _ => true,
         };
 
-        bool ReadArgument(string terminators, string[] escapes)
+        bool TryReadOptionalLength() => !SkipRepeated(':') || TryReadArgument("}", []);
+        bool TryReadOptionalReplacement() => Remaining.StartsWith('}') || TryReadArgument("}", ReplacementEscapes);
+        bool TryReadArgument(string terminators, string[] escapes)
         {
             if (ReadPart(terminators, escapes, depth) is not { } argument)
             {
@@ -132,7 +132,7 @@ internal sealed class VariableParser(string text)
         }
     }
 
-    private string? ReadAny(string[] candidates)
+    private string? ReadFirstMatch(string[] candidates)
     {
         foreach (var candidate in candidates)
         {

@@ -22,16 +22,15 @@ internal static class VariablePattern
 
     private static Rune[]? RemoveMatch(Rune[] value, Rune[] pattern, bool greedy)
     {
-        // The pattern is processed from left to right. matches[n] is true if the processed part of the pattern matches exactly the first n
-        // characters of the value.
-        var matches = new bool[value.Length + 1];
-        matches[0] = true;
+        // Entry n is true if the part of the pattern that has been processed so far matches exactly the first n characters of the value.
+        var matchesAtLength = new bool[value.Length + 1];
+        matchesAtLength[0] = true;
         var remaining = new Queue<Rune>(pattern);
         while (remaining.Count > 0)
         {
             if (TrySkip(remaining, '*'))
             {
-                matches.AsSpan(Array.IndexOf(matches, true)).Fill(true);
+                matchesAtLength.AsSpan(Array.IndexOf(matchesAtLength, true)).Fill(true);
                 continue;
             }
 
@@ -42,18 +41,18 @@ internal static class VariablePattern
 
             for (var i = value.Length; i > 0; i--)
             {
-                matches[i] = matches[i - 1] && accepts(value[i - 1]);
+                matchesAtLength[i] = matchesAtLength[i - 1] && accepts(value[i - 1]);
             }
 
-            matches[0] = false;
-            if (!matches.Contains(true))
+            matchesAtLength[0] = false;
+            if (!matchesAtLength.Contains(true))
             {
                 return null;
             }
         }
 
-        matches[0] = false;
-        var length = greedy ? Array.LastIndexOf(matches, true) : Array.IndexOf(matches, true);
+        matchesAtLength[0] = false;
+        var length = greedy ? Array.LastIndexOf(matchesAtLength, true) : Array.IndexOf(matchesAtLength, true);
         return length < 0 ? null : value[length..];
     }
 

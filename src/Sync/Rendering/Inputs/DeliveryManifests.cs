@@ -33,19 +33,21 @@ internal static partial class DeliveryManifests
     {
         var document = YamlTrees.Parse(path, part);
         var error = document.Findings.ListFindings(null, 1).FirstOrDefault(finding => finding.Severity == FindingSeverity.Error);
-        if (
-            isTemplate
-            && error is not null
-            && (error.Rule == DocumentRules.Template.Id || path.Contains("templates/", StringComparison.Ordinal))
-        )
+        var mayBeTemplateError = error?.Rule == DocumentRules.Template.Id || path.Contains("templates/", StringComparison.Ordinal);
+        if (isTemplate && error is not null && mayBeTemplateError)
         {
             return TemplatedSources.FromHelm(path, part);
         }
 
-        var isMalformed = error is not null && (!document.IsComplete || error.Rule == DocumentRules.DuplicateKey.Id);
-        return isMalformed && StrictKindPattern().Matches(part.Text).Any(match => readsSets || !match.Groups["set"].Success)
-            ? throw new BuildException(error!.Location, $"cannot parse the manifest: {error.Message}", error.Field)
-            : document.Root;
+        var losesContent = !document.IsComplete || error?.Rule == DocumentRules.DuplicateKey.Id;
+        if (error is not null && losesContent && HasStrictKind())
+        {
+            throw new BuildException(error.Location, $"cannot parse the manifest: {error.Message}", error.Field);
+        }
+
+        return document.Root;
+
+        bool HasStrictKind() => StrictKindPattern().Matches(part.Text).Any(match => readsSets || !match.Groups["set"].Success);
     }
 
     public static bool IsDelivery(YamlMapping manifest) =>

@@ -51,11 +51,11 @@ internal sealed partial class FolderClaims(SourceTree tree, string rootFolder)
         }
     }
 
-    public bool Covers(string file) =>
-        Count > 0
-        && TreePath
-            .ListFromRoot(file)
-            .Any(path => _folders.ContainsKey(path) || (path != file && path != rootFolder && MatchesPattern(path)));
+    public bool Covers(string file)
+    {
+        bool IsMatchingParent(string path) => path != file && path != rootFolder && MatchesPattern(path);
+        return Count > 0 && TreePath.ListFromRoot(file).Any(path => _folders.ContainsKey(path) || IsMatchingParent(path));
+    }
 
     /// <summary>Returns true if the operator must also ignore the Flux and Argo CD manifests in the file.</summary>
     public bool Hides(string file) =>

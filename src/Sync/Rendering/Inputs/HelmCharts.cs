@@ -29,16 +29,14 @@ internal static class HelmCharts
     public static IEnumerable<Finding> WithoutRepeatedAdvice(IEnumerable<Finding> findings) =>
         findings.DistinctBy(finding => finding.Rule == RenderRules.HelmMigration.Id ? finding with { Location = default } : finding);
 
-    private static Finding? AdviseMigration(SourceLocation location, string[] names, ManifestFilter filter) =>
-        filter.MigratableCharts.FirstOrDefault(chart => names.Any(name => name.EndsWith(chart, StringComparison.Ordinal))) is { } chartName
-            ? RenderRules.CreateWarning(
-                RenderRules.HelmMigration,
-                location,
-                $"{chartName} is installed with Helm, and the operator does not render Helm charts. To migrate it to the operator, see "
-                    + "docs/monitoring/migration.md",
-                chartName
-            )
-            : null;
+    private static Finding? AdviseMigration(SourceLocation location, string[] names, ManifestFilter filter)
+    {
+        var chartName = filter.MigratableCharts.FirstOrDefault(chart => names.Any(name => name.EndsWith(chart, StringComparison.Ordinal)));
+        var message =
+            $"{chartName} is installed with Helm, and the operator does not render Helm charts. To migrate it to the operator, see "
+            + "docs/monitoring/migration.md";
+        return chartName is null ? null : RenderRules.CreateWarning(RenderRules.HelmMigration, location, message, chartName);
+    }
 
     private static string GetHelmPath(YamlNode? source) => source.Find("helm") is null ? "" : source.GetText("path").TrimEnd('/');
 }

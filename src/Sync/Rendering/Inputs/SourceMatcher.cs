@@ -38,12 +38,8 @@ internal sealed partial class SourceMatcher(SourceTree tree, RepositoryIdentity 
         if (url is not null && ExplainOtherRepository(url) is { } otherRepository)
         {
             // A URL is probably an alias if its path exists here, so that warning is not grouped with the warnings for other URLs.
-            return Skip(
-                manifest,
-                path,
-                obstacle ?? otherRepository,
-                obstacle is null && FindSubfolder(path) is not null ? RedactUrl(url) : null
-            );
+            var mayBeAlias = obstacle is null && FindSubfolder(path) is not null;
+            return Skip(manifest, path, obstacle ?? otherRepository, cause: mayBeAlias ? RedactUrl(url) : null);
         }
 
         var isOwn = hasOwnUrl || isBootstrapSource;
@@ -59,11 +55,11 @@ internal sealed partial class SourceMatcher(SourceTree tree, RepositoryIdentity 
             return isOwn ? SkipOwn(manifest, path, obstacle) : Skip(manifest, path, obstacle);
         }
 
-        if (isOwn)
-        {
-            return FindOwnFolder(manifest, path);
-        }
+        return isOwn ? FindOwnFolder(manifest, path) : AssumeOwnFolderOrSkip(manifest, path, url);
+    }
 
+    private string? AssumeOwnFolderOrSkip(YamlMapping manifest, string path, string? url)
+    {
         if (FindSubfolder(path) is not { } folder)
         {
             Claim(path);
@@ -101,10 +97,8 @@ internal sealed partial class SourceMatcher(SourceTree tree, RepositoryIdentity 
     {
         if (FindSubfolder(path) is { } folder)
         {
-            claims.Add(
-                folder,
-                appliesToFirstVersion: !TreePath.IsWithin(TreePath.Join(tree.DisplayRoot, manifest.Location.Path) ?? "", folder)
-            );
+            var manifestFile = TreePath.Join(tree.DisplayRoot, manifest.Location.Path) ?? "";
+            claims.Add(folder, appliesToFirstVersion: !TreePath.IsWithin(manifestFile, folder));
         }
 
         return Skip(manifest, path, reason);
@@ -139,30 +133,22 @@ internal sealed partial class SourceMatcher(SourceTree tree, RepositoryIdentity 
     /// <returns>Always null.</returns>
     public string? Skip(YamlMapping manifest, string path, string reason, string? cause = null)
     {
-        warnings.Add(
-            RenderRules.CreateWarning(
-                RenderRules.SourceSkipped,
-                manifest.Location,
-                $"skipped {Describe(manifest)}: {reason}",
-                cause ?? QuotedValuePattern().Replace(reason, "")
-            )
-        );
-        Skipped.Add(new(GetId(manifest), path, warnings[^1]));
+        cause ??= QuotedValuePattern().Replace(reason, "");
+        var message = $"skipped {Describe(manifest)}: {reason}";
+        var warning = RenderRules.CreateWarning(RenderRules.SourceSkipped, manifest.Location, message, cause);
+        warnings.Add(warning);
+        Skipped.Add(new(GetId(manifest), path, warning));
         return null;
     }
 
     public static string GetId(YamlMapping manifest) =>
         $"{manifest.GetText("kind")} {manifest.GetText("metadata", "namespace")}/{manifest.GetText("metadata", "name")}";
 
-    public void Warn(YamlMapping manifest, string message) =>
-        warnings.Add(
-            RenderRules.CreateWarning(
-                RenderRules.SourceDiffers,
-                manifest.Location,
-                $"{Describe(manifest)} {message}",
-                QuotedValuePattern().Replace(message, "")
-            )
-        );
+    public void Warn(YamlMapping manifest, string message)
+    {
+        var cause = QuotedValuePattern().Replace(message, "");
+        warnings.Add(RenderRules.CreateWarning(RenderRules.SourceDiffers, manifest.Location, $"{Describe(manifest)} {message}", cause));
+    }
 
     /// <summary>Formats a URL for display. Removes the credentials and also the query string, which can contain a token.</summary>
     public static string RedactUrl(string url) => DisplayText.Shorten(Redaction.WithoutSecret.Apply(url.Split('?')[0]), 250);

@@ -98,20 +98,23 @@ internal sealed class SourceTree(SourceEntry root, RepositoryLimits limits, Mani
                 return (PathKind.Missing, path);
             }
 
-            var step = TreePath.ListFromRoot(path).FirstOrDefault(step => !IsFolder(step));
-            switch (step is null ? SourceEntryKind.Folder : Find(step)?.Kind)
+            var firstNonFolder = TreePath.ListFromRoot(path).FirstOrDefault(prefix => !IsFolder(prefix));
+            if (firstNonFolder is null)
             {
-                case SourceEntryKind.Folder:
-                    return (PathKind.Folder, path);
-                case SourceEntryKind.File when step == path:
+                return (PathKind.Folder, path);
+            }
+
+            switch (Find(firstNonFolder)?.Kind)
+            {
+                case SourceEntryKind.File when firstNonFolder == path:
                     return (PathKind.File, path);
                 case SourceEntryKind.Submodule:
                     return (PathKind.Submodule, path);
                 case SourceEntryKind.SymbolicLink:
-                    links.Add(step!);
-                    var target = Find(step!)!.ReadLink();
-                    _blobIds[step!] = target;
-                    path = TreePath.Join(TreePath.GetParent(step!), target + path[step!.Length..]);
+                    links.Add(firstNonFolder);
+                    var target = Find(firstNonFolder)!.ReadLink();
+                    _blobIds[firstNonFolder] = target;
+                    path = TreePath.Join(TreePath.GetParent(firstNonFolder), target + path[firstNonFolder.Length..]);
                     break;
                 default:
                     return (PathKind.Missing, path);
@@ -153,7 +156,8 @@ internal sealed class SourceTree(SourceEntry root, RepositoryLimits limits, Mani
         }
 
         ChargeBytes(0);
-        (_blobIds[path], var content) = entry.Read();
+        var (blobId, content) = entry.Read();
+        _blobIds[path] = blobId;
         if (_cachedBytes + size <= MaxCachedBytes)
         {
             _cachedBytes += size;
@@ -173,7 +177,8 @@ internal sealed class SourceTree(SourceEntry root, RepositoryLimits limits, Mani
     {
         if (!_retainedTexts.TryGetValue(path, out var text))
         {
-            _retainedTexts[path] = text = ReadText(path);
+            text = ReadText(path);
+            _retainedTexts[path] = text;
             ChargeBytes(text.Length * (long)sizeof(char));
         }
 

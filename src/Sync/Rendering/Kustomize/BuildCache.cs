@@ -39,7 +39,8 @@ internal sealed class BuildCache(TimeProvider time)
             var pullResult = _pullRequests.GetValueOrDefault(key);
 
             // A pull request has a lower time limit, so a build that failed for a pull request may succeed after the merge.
-            return branchResult ?? (IsUsable(pullResult) && (isPullRequest || pullResult!.Error is null) ? pullResult : null);
+            var mayUsePullResult = isPullRequest || pullResult?.Error is null;
+            return branchResult ?? (IsUsable(pullResult) && mayUsePullResult ? pullResult : null);
         }
     }
 

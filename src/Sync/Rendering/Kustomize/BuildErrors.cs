@@ -24,7 +24,8 @@ internal static partial class BuildErrors
 
     public static BuildException CreateException(SourceTree tree, Kustomization root, string error)
     {
-        var location = FindSyntaxError(tree, root, error) ?? FindPatch(tree, root, error) ?? FindResource(tree, root, error);
+        var location =
+            FindSyntaxError(tree, root, error) ?? LocateMentionedPatch(tree, root, error) ?? LocateMentionedResource(tree, root, error);
         var hint =
             Mentions(error, "replace operation does not apply") && Mentions(error, "missing key")
                 ? ". Unlike the official releases, Debian's Kustomize cannot replace a missing key. Use op: add"
@@ -42,20 +43,17 @@ internal static partial class BuildErrors
             select (SourceLocation?)finding.Location
         ).FirstOrDefault();
 
-    private static SourceLocation? FindPatch(SourceTree tree, Kustomization root, string error)
+    private static SourceLocation? LocateMentionedPatch(SourceTree tree, Kustomization root, string error)
     {
-        return root
-            .All.SelectMany(kustomization => Patch.ReadAll(tree, kustomization))
-            .FirstOrDefault(patch =>
-                IsNamed(patch.Content) || patch.Content.GetItems().Exists(operation => Mentions(error, operation.GetText("path")))
-            )
-            ?.Content.Location;
+        var patches = root.All.SelectMany(kustomization => Patch.ReadAll(tree, kustomization)).Select(patch => patch.Content);
+        return patches.FirstOrDefault(patch => IsNamed(patch) || HasMentionedOperation(patch))?.Location;
 
+        bool HasMentionedOperation(YamlNode patch) => patch.GetItems().Exists(operation => Mentions(error, operation.GetText("path")));
         bool IsNamed(YamlNode patch) =>
             Mentions(error, "patch") && Mentions(error, patch.GetText("kind")) && Mentions(error, $"/{patch.GetText("metadata", "name")}.");
     }
 
-    private static SourceLocation? FindResource(SourceTree tree, Kustomization root, string error)
+    private static SourceLocation? LocateMentionedResource(SourceTree tree, Kustomization root, string error)
     {
         var resources = root.All.SelectMany(kustomization => kustomization.Resources);
         var mentionedFiles = resources.Where(file => Mentions(error, $"/{TreePath.GetName(file)}")).Distinct().ToList();

@@ -101,14 +101,10 @@ internal sealed class BuildInput
 
     private static YamlMapping RemoveSecrets(YamlMapping fields)
     {
+        string[] identityKeys = ["name", "namespace", "behavior"];
         var generators = fields
             .GetItems("secretGenerator")
-            .Select(generator =>
-                YamlTrees.ToMapping(
-                    generator.Location,
-                    ((string[])["name", "namespace", "behavior"]).Select(key => (key, generator.Find(key)))
-                )
-            );
+            .Select(generator => YamlTrees.ToMapping(generator.Location, identityKeys.Select(key => (key, generator.Find(key)))));
         return fields.With("secretGenerator", YamlTrees.ToSequence(fields.Location, generators)).With("generators", null);
     }
 
@@ -124,7 +120,7 @@ internal sealed class BuildInput
             .ReadAll(_tree, kustomization)
             .Where(patch => patch.Field != "patchesJson6902")
             .Select(patch =>
-                patch.Target is null ? RewritePatch(patch, isOptional: !MustMatch(patch.Content.GetText("kind"))) : patch.Entry
+                patch.Target is null ? InlinePatch(patch, isOptional: !NeedsTarget(patch.Content.GetText("kind"))) : patch.Entry
             )
             .Distinct();
         fields = fields.With("patchesStrategicMerge", null).With("patches", YamlTrees.ToSequence(fields.Location, patches));
@@ -166,19 +162,19 @@ internal sealed class BuildInput
     /// Returns true if a patch for the given Kubernetes kind must match an object. If the build includes objects of that kind, a patch that
     /// matches no object probably has a typo. Ignoring the patch would silently drop its settings.
     /// </summary>
-    private bool MustMatch(string kind) =>
-        (
-            _tree.Filter.IsClusterKind(kind)
-            || kind is "Kustomization" or "Application"
-            || (kind == "ApplicationSet" && !_tree.IsFirstVersion)
-        )
-        && _resources.Any(file =>
-            YamlTrees
-                .ParseManifests(file, _tree.ReadText(file), text => text.Contains(kind, StringComparison.Ordinal))
-                .Any(manifest => manifest.GetText("kind") == kind)
-        );
+    private bool NeedsTarget(string kind)
+    {
+        var isFollowedSet = kind == "ApplicationSet" && !_tree.IsFirstVersion;
+        var isCriticalKind = _tree.Filter.IsClusterKind(kind) || kind is "Kustomization" or "Application" || isFollowedSet;
+        return isCriticalKind && _resources.Any(file => DefinesKind(file, kind));
+    }
 
-    private static YamlMapping RewritePatch(Patch patch, bool isOptional)
+    private bool DefinesKind(string file, string kind) =>
+        YamlTrees
+            .ParseManifests(file, _tree.ReadText(file), text => text.Contains(kind, StringComparison.Ordinal))
+            .Any(manifest => manifest.GetText("kind") == kind);
+
+    private static YamlMapping InlinePatch(Patch patch, bool isOptional)
     {
         var location = patch.Entry.Location;
         var target = YamlTrees.ToMapping(

@@ -39,13 +39,14 @@ internal static partial class BuildOutput
             checkBudget();
             var isOwn = filter.ContainsOwnManifest(text);
             var kind = TopLevelKindPattern().Match(text).Groups["kind"].Value;
-            if (!isOwn && kind is not ("ConfigMap" or "Secret") && !DeliveryManifests.MayContain(text, filter))
+            var mayBeNeeded = isOwn || kind is "ConfigMap" or "Secret" || DeliveryManifests.MayContain(text, filter);
+            if (!mayBeNeeded)
             {
                 continue;
             }
 
             var root = isOwn ? YamlTrees.ParseHeader(text) : YamlTrees.Parse("", new(text, 1)).Root;
-            var reducedText = isOwn ? text : Reduce(kind, text, root);
+            var reducedText = isOwn ? text : ReduceForeignManifest(kind, text, root);
             if (kind == "Secret")
             {
                 secretValues.UnionWith(root.GetEntries("data").Select(entry => entry.Value.GetText().Trim()));
@@ -89,7 +90,7 @@ internal static partial class BuildOutput
     /// Reduces another tool's manifest to the parts that are needed to resolve Flux and Argo CD sources. Returns null if the manifest is
     /// not needed.
     /// </summary>
-    private static string? Reduce(string kind, string text, YamlNode? root)
+    private static string? ReduceForeignManifest(string kind, string text, YamlNode? root)
     {
         if (root is not YamlMapping manifest)
         {

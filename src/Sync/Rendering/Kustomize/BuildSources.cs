@@ -36,8 +36,8 @@ internal sealed class BuildSources(SourceTree tree, BuildInput input)
 
     public ManifestSources Trace(BuiltManifest manifest)
     {
-        var file = input.IsResource(manifest.SourceFile) ? manifest.SourceFile : SearchFile(manifest);
-        var chain = FindChain(file, manifest);
+        var file = input.IsResource(manifest.SourceFile) ? manifest.SourceFile : FindDefiningFile(manifest);
+        var chain = FindKustomizationChain(file, manifest);
         var inputs = _allInputs ?? FindInputs(file is null ? input.Root.All : chain);
         var displayFile = file ?? input.Root.Path;
         var start = file is null ? input.Root.Fields.Location : tree.GetStart(file);
@@ -48,30 +48,25 @@ internal sealed class BuildSources(SourceTree tree, BuildInput input)
 
         var manifests = file is null ? null : ParseLazily(file);
         var edits = chain.ConvertAll(kustomization => (kustomization.Fields, Patches: GetPatches(kustomization)));
-        return new(
-            displayFile,
-            inputs,
-            builtNode =>
-            {
-                var source = manifests?.Value[manifest.Kind].MaxBy(candidate => Score(candidate, manifest));
-                var name = source is null ? manifest.Name : source.GetText("metadata", "name");
-                var layers = edits.SelectMany(edit =>
-                    ToLayers(edit.Fields, edit.Patches.Where(patch => patch.MayApplyTo(manifest.Kind, name, manifest.Name)))
-                );
-                return SourceMap.Apply(
-                    SourceAnnotation.Remove(builtNode, source),
-                    [source ?? YamlTrees.ToMapping(start), .. layers],
-                    start
-                );
-            }
-        );
+        return new(displayFile, inputs, MapToSources);
+
+        YamlNode MapToSources(YamlNode builtNode)
+        {
+            var source = manifests?.Value[manifest.Kind].MaxBy(candidate => Score(candidate, manifest));
+            var name = source is null ? manifest.Name : source.GetText("metadata", "name");
+            var layers = edits.SelectMany(edit =>
+                ToLayers(edit.Fields, edit.Patches.Where(patch => patch.MayApplyTo(manifest.Kind, name, manifest.Name)))
+            );
+            var baseLayer = source ?? YamlTrees.ToMapping(start);
+            return SourceMap.Apply(SourceAnnotation.Remove(builtNode, source), [baseLayer, .. layers], start);
+        }
     }
 
     /// <summary>
     /// Searches for the file that defines a manifest that has no source annotation. The annotation is missing if the manifest is an item of
     /// a Kubernetes List, or if a patch replaced the manifest's annotations.
     /// </summary>
-    private string? SearchFile(BuiltManifest manifest)
+    private string? FindDefiningFile(BuiltManifest manifest)
     {
         if (manifest.Kind is "ConfigMap" or "Secret")
         {
@@ -81,9 +76,8 @@ internal sealed class BuildSources(SourceTree tree, BuildInput input)
         if (!_filesByKind.TryGetValue(manifest.Kind, out var files))
         {
             var resources = input.Root.All.SelectMany(kustomization => kustomization.Resources).Distinct();
-            _filesByKind[manifest.Kind] = files = [
-                .. resources.Where(file => tree.ReadText(file).Contains(manifest.Kind, StringComparison.Ordinal)),
-            ];
+            files = [.. resources.Where(file => tree.ReadText(file).Contains(manifest.Kind, StringComparison.Ordinal))];
+            _filesByKind[manifest.Kind] = files;
         }
 
         var sources = files.SelectMany(
@@ -94,7 +88,7 @@ internal sealed class BuildSources(SourceTree tree, BuildInput input)
     }
 
     /// <summary>Returns the kustomizations and components that edit a file's manifests, from the innermost to the outermost.</summary>
-    private List<Kustomization> FindChain(string? file, BuiltManifest manifest)
+    private List<Kustomization> FindKustomizationChain(string? file, BuiltManifest manifest)
     {
         var chain = new List<Kustomization>();
         for (var current = input.Root; current is not null; current = FindIncluding(current))
@@ -108,12 +102,15 @@ internal sealed class BuildSources(SourceTree tree, BuildInput input)
         Kustomization? FindIncluding(Kustomization parent) =>
             file is null ? null : parent.Bases.Where(child => child.Includes(file)).MaxBy(child => child.All.Sum(CountEvidence));
 
-        int CountEvidence(Kustomization kustomization) =>
-            (kustomization.Fields.GetText("namespace") is { Length: > 0 } name && name == manifest.Namespace ? 1 : 0)
-            + ((string[])["namePrefix", "nameSuffix"])
-                .Select(field => kustomization.Fields.GetText(field))
+        int CountEvidence(Kustomization kustomization)
+        {
+            var setsNamespace = manifest.Namespace.Length > 0 && kustomization.Fields.GetText("namespace") == manifest.Namespace;
+            string[] affixes = [kustomization.Fields.GetText("namePrefix"), kustomization.Fields.GetText("nameSuffix")];
+            var affixScore = affixes
                 .Where(affix => affix.Length > 0)
                 .Sum(affix => manifest.Name.Contains(affix, StringComparison.Ordinal) ? 1 : -1);
+            return affixScore + (setsNamespace ? 1 : 0);
+        }
     }
 
     private IReadOnlyList<string> FindInputs(IReadOnlyList<Kustomization> chain)
@@ -135,10 +132,10 @@ internal sealed class BuildSources(SourceTree tree, BuildInput input)
     {
         if (!_files.TryGetValue(file, out var manifests))
         {
-            var (path, text) = (tree.ToDisplay(file), tree.RetainText(file));
-            _files[file] = manifests = new(() =>
-                YamlTrees.ParseManifests(path, text, IsNotCrd).ToLookup(manifest => manifest.GetText("kind"))
-            );
+            var path = tree.ToDisplay(file);
+            var text = tree.RetainText(file);
+            manifests = new(() => YamlTrees.ParseManifests(path, text, IsNotCrd).ToLookup(manifest => manifest.GetText("kind")));
+            _files[file] = manifests;
         }
 
         return manifests;
@@ -163,17 +160,11 @@ internal sealed class BuildSources(SourceTree tree, BuildInput input)
     private static IEnumerable<YamlNode> ToLayers(YamlMapping fields, IEnumerable<Patch> patches)
     {
         var labels = fields.GetItems("labels").Select(entry => entry.Find("pairs")).Append(fields.Find("commonLabels"));
-        var metadata = labels
-            .Select(pairs => YamlTrees.ToMapping(fields.Location, ("labels", pairs)))
-            .Append(
-                YamlTrees.ToMapping(
-                    fields.Location,
-                    ("namespace", fields.Find("namespace")),
-                    ("annotations", fields.Find("commonAnnotations"))
-                )
-            );
-        return patches
-            .SelectMany(patch => patch.ToLayers())
-            .Concat(metadata.Select(set => YamlTrees.ToMapping(fields.Location, ("metadata", set))));
+        var location = fields.Location;
+        var labelMetadata = labels.Select(pairs => YamlTrees.ToMapping(location, ("labels", pairs)));
+        var annotations = fields.Find("commonAnnotations");
+        var otherMetadata = YamlTrees.ToMapping(location, ("namespace", fields.Find("namespace")), ("annotations", annotations));
+        var metadataLayers = labelMetadata.Append(otherMetadata).Select(metadata => YamlTrees.ToMapping(location, ("metadata", metadata)));
+        return patches.SelectMany(patch => patch.ToLayers()).Concat(metadataLayers);
     }
 }

@@ -81,6 +81,12 @@ internal static class KustomizationFile
         }
 
         var fields = NormalizeKeys(root, Fields);
+        RejectInvalidFields(fields);
+        return fields;
+    }
+
+    private static void RejectInvalidFields(YamlMapping fields)
+    {
         foreach (var (key, value) in fields.Entries)
         {
             if (!Fields.Contains(key.Text))
@@ -94,8 +100,6 @@ internal static class KustomizationFile
                 throw new BuildException(value.Location, "invalid kustomization: the value must be a list", key.Text);
             }
         }
-
-        return fields;
     }
 
     /// <summary>Kustomize ignores case in field names, so <c>Path</c> needs the same checks as <c>path</c>.</summary>

@@ -36,8 +36,13 @@ internal sealed class KustomizationLoader(SourceTree tree)
         var fields = KustomizationFile.Override(KustomizationFile.Parse(tree.ToDisplay(file), tree.ReadText(file)), overrides);
         var kustomization = new Kustomization(TreePath.GetChild(folder, name), fields);
         kustomization.Settings.UnionWith([file, .. links]);
-        Resolve(kustomization, reference);
-        return isShared ? _loaded[folder] = kustomization : kustomization;
+        ResolveReferences(kustomization, reference);
+        if (isShared)
+        {
+            _loaded[folder] = kustomization;
+        }
+
+        return kustomization;
     }
 
     /// <summary>
@@ -64,11 +69,11 @@ internal sealed class KustomizationLoader(SourceTree tree)
             TreePath.GetChild(source.Folder, Kustomization.FileNames[0]),
             KustomizationFile.Override(fields, source.Overrides)
         );
-        Resolve(kustomization, source.Location);
+        ResolveReferences(kustomization, source.Location);
         return kustomization;
     }
 
-    private void Resolve(Kustomization kustomization, SourceLocation reference)
+    private void ResolveReferences(Kustomization kustomization, SourceLocation reference)
     {
         if (_loading.Count >= tree.Limits.MaxTreeDepth)
         {

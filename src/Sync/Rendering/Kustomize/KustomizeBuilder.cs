@@ -15,7 +15,8 @@ internal sealed class KustomizeBuilder(SourceTree tree, KustomizeProgram program
     {
         if (!_results.TryGetValue(input.Key, out var result))
         {
-            _results[input.Key] = result = cache.Find(input.Key, budget.IsPullRequest) ?? WithRetry(RunWithSafeError(input));
+            result = cache.Find(input.Key, budget.IsPullRequest) ?? WithRetryTime(RunWithSafeError(input));
+            _results[input.Key] = result;
             tree.ChargeBytes(result.Bytes);
         }
 
@@ -50,7 +51,7 @@ internal sealed class KustomizeBuilder(SourceTree tree, KustomizeProgram program
             : redactedResult;
     }
 
-    private BuildResult WithRetry(BuildResult result) =>
+    private BuildResult WithRetryTime(BuildResult result) =>
         result.Error is null ? result : result with { RetryAt = time.GetUtcNow() + RetryPause };
 
     private BuildResult Run(BuildInput input)
@@ -60,15 +61,15 @@ internal sealed class KustomizeBuilder(SourceTree tree, KustomizeProgram program
         var scratch = RealPath.Resolve(Directory.CreateTempSubdirectory("kustomize-").FullName);
         try
         {
-            var files = Path.Combine(scratch, "repository");
+            var inputFolder = Path.Combine(scratch, "repository");
             var output = Path.Combine(scratch, "output.yaml");
-            input.WriteTo(files);
-            var exit = program.Run(Path.Combine(files, input.Root.Folder), output, budget);
+            input.WriteTo(inputFolder);
+            var exit = program.Run(Path.Combine(inputFolder, input.Root.Folder), output, budget);
             return exit switch
             {
                 { Error: null } => new(BuildOutput.Read(output, tree.Filter, () => tree.ChargeBytes(0)), Error: null),
                 { IsAborted: true } => new([], exit.Error) { IsAborted = true },
-                _ => new([], BuildErrors.Shorten(exit.Error, files, tree.IsRootUnknown)),
+                _ => new([], BuildErrors.Shorten(exit.Error, inputFolder, tree.IsRootUnknown)),
             };
         }
         finally

@@ -50,7 +50,7 @@ internal sealed class KustomizeProgram(params string[] candidates)
         {
             using var process = OfflineProcess.Start(CreateStartInfo(program, folder, output, budget.Limits));
             Interlocked.Increment(ref _runs);
-            var exit = Supervise(process, budget);
+            var exit = WaitWithinBudget(process, budget);
             return File.Exists(output) && new FileInfo(output).Length >= budget.Limits.MaxTotalBytes
                 ? KustomizeExit.CreateAborted(
                     $"the output exceeds {budget.Limits.MaxTotalBytes} bytes. Split the build, or raise limits.maxTotalBytes"
@@ -65,10 +65,8 @@ internal sealed class KustomizeProgram(params string[] candidates)
 
     private static ProcessStartInfo CreateStartInfo(string program, string folder, string output, RepositoryLimits limits)
     {
-        var startInfo = new ProcessStartInfo(
-            program,
-            [Path.GetFileName(program) == "kubectl" ? "kustomize" : "build", ".", "--output", output]
-        )
+        var command = Path.GetFileName(program) == "kubectl" ? "kustomize" : "build";
+        var startInfo = new ProcessStartInfo(program, [command, ".", "--output", output])
         {
             WorkingDirectory = folder,
             RedirectStandardError = true,
@@ -88,7 +86,7 @@ internal sealed class KustomizeProgram(params string[] candidates)
         return startInfo;
     }
 
-    private static KustomizeExit Supervise(Process process, BuildBudget budget)
+    private static KustomizeExit WaitWithinBudget(Process process, BuildBudget budget)
     {
         using var errors = process.StandardError;
         using var watch = budget.Share?.Children.Watch(budget.Share.Repository, process.Id, () => Kill(process), "kustomize");
@@ -111,7 +109,7 @@ internal sealed class KustomizeProgram(params string[] candidates)
                 }
             }
 
-            return Classify(process.ExitCode, message.GetAwaiter().GetResult(), watch?.TerminationReason, budget.Limits);
+            return ClassifyExit(process.ExitCode, message.GetAwaiter().GetResult(), watch?.TerminationReason, budget.Limits);
         }
         finally
         {
@@ -122,7 +120,7 @@ internal sealed class KustomizeProgram(params string[] candidates)
     }
 
     /// <summary>Kustomize exits with code 1 for invalid input. Any other nonzero code indicates a crash or a signal.</summary>
-    private static KustomizeExit Classify(int exitCode, string errors, string? killReason, RepositoryLimits limits)
+    private static KustomizeExit ClassifyExit(int exitCode, string errors, string? killReason, RepositoryLimits limits)
     {
         var isOutOfMemory =
             errors.Contains("out of memory", StringComparison.Ordinal) || errors.Contains("cannot allocate", StringComparison.Ordinal);

@@ -30,7 +30,8 @@ internal sealed record Patch(string Field, YamlNode Entry, string Text, YamlNode
             return Content.GetText("kind") == kind && IsSameName(Content.GetText("metadata", "name"));
         }
 
-        return Matches(Target.GetText("kind"), kind) && (IsSameName(Target.GetText("name")) || Matches(Target.GetText("name"), sourceName));
+        return MatchesPattern(Target.GetText("kind"), kind)
+            && (IsSameName(Target.GetText("name")) || MatchesPattern(Target.GetText("name"), sourceName));
 
         bool IsSameName(string name) =>
             name == sourceName
@@ -40,13 +41,13 @@ internal sealed record Patch(string Field, YamlNode Entry, string Text, YamlNode
     /// <summary>
     /// Returns the values that the patch sets, as partial manifests. For a JSON patch, list indexes are represented as mapping keys.
     /// </summary>
-    public IEnumerable<YamlNode> ToLayers() =>
-        Content is YamlSequence operations
-            ? from operation in operations.Items
-            let value = (operation as YamlMapping)?["value"]
-            where operation.GetText("op") is "add" or "replace" && value is not null
-            select operation.GetText("path").Split('/').Skip(1).Take(MaxPathLength).Reverse().Aggregate(value, Nest)
-            : [Content];
+    public IEnumerable<YamlNode> ToLayers() => Content is YamlSequence operations ? ToOperationLayers(operations) : [Content];
+
+    private static IEnumerable<YamlNode> ToOperationLayers(YamlSequence operations) =>
+        from operation in operations.Items
+        let value = (operation as YamlMapping)?["value"]
+        where operation.GetText("op") is "add" or "replace" && value is not null
+        select operation.GetText("path").Split('/').Skip(1).Take(MaxPathLength).Reverse().Aggregate(value, Nest);
 
     private const int MaxPathLength = 64;
 
@@ -77,7 +78,7 @@ internal sealed record Patch(string Field, YamlNode Entry, string Text, YamlNode
             select new Patch(field, entry, part.Text, content);
     }
 
-    private static bool Matches(string pattern, string text)
+    private static bool MatchesPattern(string pattern, string text)
     {
         if (pattern.All(letter => char.IsAsciiLetterOrDigit(letter) || letter == '-'))
         {

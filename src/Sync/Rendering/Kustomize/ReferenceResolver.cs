@@ -73,13 +73,14 @@ internal sealed partial class ReferenceResolver(SourceTree tree, Kustomization t
 
     private YamlScalar? ResolveResource(YamlNode entry)
     {
-        if (Locate(entry) is not (PathKind.File, var path))
+        var (kind, path) = Locate(entry);
+        if (kind != PathKind.File)
         {
             return ResolveFolder(entry, target.Bases);
         }
 
         target.Resources.Add(path);
-        return Stage(entry, path);
+        return StageFile(entry, path);
     }
 
     private YamlScalar? ResolveFolder(YamlNode entry, List<Kustomization> children)
@@ -108,14 +109,10 @@ internal sealed partial class ReferenceResolver(SourceTree tree, Kustomization t
 
     private YamlScalar ResolveFile(YamlNode entry)
     {
-        var (kind, path) = Locate(entry);
-        if (kind != PathKind.File)
-        {
-            throw CreatePathError(entry, kind);
-        }
+        var path = LocateFile(entry);
 
         target.Settings.Add(path);
-        return Stage(entry, path);
+        return StageFile(entry, path);
     }
 
     /// <summary>Resolves the paths in a patch, a replacement or a generator.</summary>
@@ -131,10 +128,8 @@ internal sealed partial class ReferenceResolver(SourceTree tree, Kustomization t
         {
             Func<YamlNode, YamlNode> resolve = key == "files" ? ResolveGeneratorFile : ResolveFile;
             var value = fields[key]!;
-            fields = fields.With(
-                key,
-                value is YamlSequence list ? YamlTrees.ToSequence(list.Location, list.Items.Select(resolve)) : resolve(value)
-            );
+            var resolved = value is YamlSequence list ? YamlTrees.ToSequence(list.Location, list.Items.Select(resolve)) : resolve(value);
+            fields = fields.With(key, resolved);
         }
 
         return fields;
@@ -217,7 +212,7 @@ internal sealed partial class ReferenceResolver(SourceTree tree, Kustomization t
     private string LocateFile(YamlNode entry) =>
         Locate(entry) is var (kind, path) && kind == PathKind.File ? path : throw CreatePathError(entry, kind);
 
-    private YamlScalar Stage(YamlNode entry, string path)
+    private YamlScalar StageFile(YamlNode entry, string path)
     {
         var stagedPath = TreePath.IsWithin(path, target.Folder) ? path : TreePath.GetChild(target.Folder, $"{OutsideFolder}/{path}");
         target.StagedFiles[stagedPath] = path;

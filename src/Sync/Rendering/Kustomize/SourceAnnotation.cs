@@ -70,12 +70,8 @@ internal static partial class SourceAnnotation
         var (mapping, insertion) = metadata["annotations"] is { } annotations
             ? (annotations, entry)
             : (metadata, $"\"annotations\": {{{entry}}}");
-        if (
-            mapping is not YamlMapping
-            || mapping.Find(Key) is not null
-            || SharedNodePattern().IsMatch(text)
-            || FindOffset(text, mapping) is not { } offset
-        )
+        var isEditable = mapping is YamlMapping && mapping.Find(Key) is null && !SharedNodePattern().IsMatch(text);
+        if (!isEditable || FindOffset(text, mapping) is not { } offset)
         {
             return text;
         }
@@ -100,8 +96,9 @@ internal static partial class SourceAnnotation
             return null;
         }
 
-        var isFirstKey =
-            !text.AsSpan(lineStart, offset - lineStart).ContainsAnyExcept(' ') && (char.IsAsciiLetter(text[offset]) || text[offset] == '"');
+        var startsLine = !text.AsSpan(lineStart, offset - lineStart).ContainsAnyExcept(' ');
+        var startsKey = char.IsAsciiLetter(text[offset]) || text[offset] == '"';
+        var isFirstKey = startsLine && startsKey;
         return text[offset] == '{' || isFirstKey ? offset : null;
     }
 

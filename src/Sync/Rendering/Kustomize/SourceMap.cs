@@ -65,10 +65,8 @@ internal static class SourceMap
     private static YamlSequence MapSequence(YamlSequence built, IReadOnlyList<YamlNode> layers, SourceLocation fallback)
     {
         var location = layers.OfType<YamlSequence>().LastOrDefault()?.Location ?? fallback;
-        return YamlTrees.ToSequence(
-            location,
-            built.Items.Select((item, index) => Apply(item, FindItemLayers(item, index, layers), location))
-        );
+        var items = built.Items.Select((item, index) => Apply(item, FindItemLayers(item, index, layers), location));
+        return YamlTrees.ToSequence(location, items);
     }
 
     /// <summary>
@@ -79,16 +77,18 @@ internal static class SourceMap
     {
         var maxScore = CountMatches(item, item);
         var position = index.ToString(CultureInfo.InvariantCulture);
-        var (best, bestLayer, bestScore) = ((YamlNode?)null, -1, -1);
+        (YamlNode? Item, int Layer, int Score) best = (null, -1, -1);
         foreach (var (layerIndex, layer) in layers.Index())
         {
             foreach (var candidate in FindCandidates(layer, index, position))
             {
                 var score = CountMatches(item, candidate);
-                var winsTie = score == maxScore || (layer is YamlSequence && layerIndex > bestLayer);
-                if (score > bestScore || (score == bestScore && winsTie))
+                var isInLaterList = layer is YamlSequence && layerIndex > best.Layer;
+                var winsTie = score == maxScore || isInLaterList;
+                var isBetter = score == best.Score ? winsTie : score > best.Score;
+                if (isBetter)
                 {
-                    (best, bestLayer, bestScore) = (candidate, layerIndex, score);
+                    best = (candidate, layerIndex, score);
                 }
 
                 if (score == maxScore)
@@ -98,8 +98,8 @@ internal static class SourceMap
             }
         }
 
-        var edits = layers.Skip(bestLayer + 1).OfType<YamlMapping>().Select(layer => layer[position]);
-        return [.. edits.Prepend(best).OfType<YamlNode>()];
+        var edits = layers.Skip(best.Layer + 1).OfType<YamlMapping>().Select(layer => layer[position]);
+        return [.. edits.Prepend(best.Item).OfType<YamlNode>()];
     }
 
     private static IEnumerable<YamlNode> FindCandidates(YamlNode layer, int index, string position) =>
