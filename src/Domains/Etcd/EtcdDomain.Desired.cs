@@ -39,11 +39,8 @@ public sealed partial class EtcdDomain
 
     protected override EtcdDesired BuildDesired(ClusterDocument document, DocumentSource source, EtcdDesired? before)
     {
-        var desired = CreateDesired(Services.Owner, (EtcdClusterDocument)document, source).WithHistory(before) with
-        {
-            OperatorNamespace = Services.Namespace,
-            Defaults = _defaults,
-        };
+        var fromManifest = CreateDesired(Services.Owner, (EtcdClusterDocument)document, source).WithHistory(before);
+        var desired = fromManifest with { OperatorNamespace = Services.Namespace, Defaults = _defaults };
         if (source.IsProposal && before is not null)
         {
             // The import settings in a pull request are not trusted yet, so observe the cluster with the settings from the merged manifest.
@@ -53,8 +50,13 @@ public sealed partial class EtcdDomain
             };
         }
 
-        var accepted = source.IsDraft ? _observer.FindRecord(document.Key, Services.Owner)?.Accepted : null;
-        return accepted is not null && accepted.Spec == desired.Source.Spec ? desired with { Source = accepted } : desired;
+        return source.IsDraft ? WithAcceptedSourceIfUnchanged(desired) : desired;
+    }
+
+    private EtcdDesired WithAcceptedSourceIfUnchanged(EtcdDesired desired)
+    {
+        var accepted = _observer.FindRecord(desired.Cluster, Services.Owner)?.Accepted;
+        return accepted is not null && accepted.Spec == desired.Spec ? desired with { Source = accepted } : desired;
     }
 
     protected override EtcdDesired? LoadAccepted(ClusterKey cluster, DocumentSource source)

@@ -30,7 +30,7 @@ public sealed partial class EtcdDomain
     {
         // The drift detection reads requested restarts, and finds further pods to restart.
         live = WithRestarts(desired, WithDrifts(desired, WithRestarts(desired, live)));
-        live = await WithNamespaceAsync(desired, live, cancellationToken);
+        live = await MarkMissingNamespaceAsync(desired, live, cancellationToken);
         return live with { PodCheck = await CheckPodAsync(desired, live, cancellationToken) };
     }
 
@@ -42,7 +42,8 @@ public sealed partial class EtcdDomain
             return null;
         }
 
-        var (nextTarget, hashes) = (desired.CreateTarget(desired.Source, live), RenderCache.For(desired).Hashes);
+        var nextTarget = desired.CreateTarget(desired.Source, live);
+        var hashes = RenderCache.For(desired).Hashes;
         var currentTarget = live.Record is { ClusterId: not null } ? desired.GetEffectiveTarget(live) : null;
         if (currentTarget is not null && hashes.Desired(currentTarget, 0) == hashes.Desired(nextTarget, 0))
         {
@@ -81,13 +82,19 @@ public sealed partial class EtcdDomain
         }
     }
 
-    private async Task<EtcdLive> WithNamespaceAsync(EtcdDesired desired, EtcdLive live, CancellationToken cancellationToken) =>
-        live is { Record: null, RecordError: null, Members.IsEmpty: true } && !desired.Spec.Suspend
-            ? live with
-            {
-                NamespaceMissing = await _records.IsNamespaceMissingAsync(desired.Cluster, Services.Owner, cancellationToken),
-            }
-            : live;
+    private async Task<EtcdLive> MarkMissingNamespaceAsync(EtcdDesired desired, EtcdLive live, CancellationToken cancellationToken)
+    {
+        var isNewCluster = live is { Record: null, RecordError: null, Members.IsEmpty: true };
+        if (!isNewCluster || desired.Spec.Suspend)
+        {
+            return live;
+        }
+
+        return live with
+        {
+            NamespaceMissing = await _records.IsNamespaceMissingAsync(desired.Cluster, Services.Owner, cancellationToken),
+        };
+    }
 
     /// <summary>
     /// Observes the cluster in order to compute a plan. Reuses the reconcile loop's observation if one exists. When an observation is

@@ -141,20 +141,23 @@ public sealed partial class EtcdDomain : ClusterDomain<EtcdDesired, EtcdLive, Et
         }
 
         var desired = accepted with { Source = accepted.Source with { Spec = accepted.Spec with { Suspend = true } } };
+        bool IsAdmitted() => Services.Admission.Admit(new(cluster, Disruptive: false, Urgent: false)) is null;
         while (true)
         {
             var observedAt = Services.Time.GetTimestamp();
             var live = await ObserveAsync(desired, cancellationToken);
             var decision = Decide(desired, live).Decision;
-            if (
-                decision is not Decision<EtcdStep>.Act { Step: EtcdStep.IssueCertificate renewal }
-                || Services.Admission.Admit(new(cluster, Disruptive: false, Urgent: false)) is not null
-                || await ExecuteAsync(desired, live, observedAt, renewal, cancellationToken) is StepOutcome.NotYet
-            )
+            if (decision is Decision<EtcdStep>.Act { Step: EtcdStep.IssueCertificate renewal } && IsAdmitted())
             {
-                ResetCluster(cluster);
-                return EtcdReport.Create(desired, live, decision, note: null).Certificates;
+                var outcome = await ExecuteAsync(desired, live, observedAt, renewal, cancellationToken);
+                if (outcome is not StepOutcome.NotYet)
+                {
+                    continue;
+                }
             }
+
+            ResetCluster(cluster);
+            return EtcdReport.Create(desired, live, decision, note: null).Certificates;
         }
     }
 

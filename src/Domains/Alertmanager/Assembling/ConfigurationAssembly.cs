@@ -77,11 +77,17 @@ internal sealed class ConfigurationAssembly(
             .Append(document.Version)
             .Min();
 
-    private static bool IsBaseSuspect(RenderedConfiguration rendered, AlertmanagerLive live) =>
-        live.Confirmed is { } confirmed
-        && (
-            rendered.Files is null || live.HasRefusal || (rendered.MissingBase is not null && !BaseConfiguration.UsesDefaultBase(confirmed))
-        );
+    private static bool IsBaseSuspect(RenderedConfiguration rendered, AlertmanagerLive live)
+    {
+        if (live.Confirmed is not { } confirmed)
+        {
+            return false;
+        }
+
+        return rendered.Files is null || live.HasRefusal || HasLostBase();
+
+        bool HasLostBase() => rendered.MissingBase is not null && !BaseConfiguration.UsesDefaultBase(confirmed);
+    }
 
     /// <summary>
     /// Merges the AlertmanagerConfigs in Git into the last known good base configuration. Returns null if that base configuration is
@@ -122,7 +128,8 @@ internal sealed class ConfigurationAssembly(
         ToolResult? validation = null;
         try
         {
-            var @base = await MountedTemplates.AddToAsync(formerBase ?? await RenderBaseAsync(), document, contents, cancellationToken);
+            var baseWithoutTemplates = formerBase ?? await RenderBaseAsync();
+            var @base = await MountedTemplates.AddToAsync(baseWithoutTemplates, document, contents, cancellationToken);
             var files = await new ValidatedMerge(document, ledger, @base, live, ValidateAsync).CreateFilesAsync();
             ledger.AddWarnings(ListWarnings(@base, ledger.ListMerged(@base)));
             return new(files, null, ledger.Selection, ledger.Notes) { MissingBase = @base.Missing, Validation = validation };
@@ -173,7 +180,8 @@ internal sealed class ConfigurationAssembly(
         ];
 
         // It is common to use AlertmanagerConfigs without a Secret for the base configuration, so that setup needs no warning.
-        if (@base.Missing is { } missing && (@base.HasSecret || merged.All(config => config.Route is null)))
+        var isBaseExpected = @base.HasSecret || merged.All(config => config.Route is null);
+        if (isBaseExpected && @base.Missing is { } missing)
         {
             warnings.Add($"{missing}, so notifications are sent only to receivers that are defined in AlertmanagerConfigs");
         }

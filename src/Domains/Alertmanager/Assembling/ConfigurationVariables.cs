@@ -1,7 +1,7 @@
 using GitOpsOperator.Domains.Alertmanager.Configuration;
 using GitOpsOperator.Domains.Alertmanager.Spec;
-using GitOpsOperator.Reconcile.References;
 using GitOpsOperator.Monitoring.Spec;
+using GitOpsOperator.Reconcile.References;
 using GitOpsOperator.Specs.Configuration;
 
 namespace GitOpsOperator.Domains.Alertmanager.Assembling;
@@ -16,8 +16,8 @@ internal sealed class ConfigurationVariables(AlertmanagerDocument document, Refe
     {
         var (expansion, references, missing) = await PrepareExpansionAsync([@base.Root], allowSecrets: true, cancellationToken);
         var root = expansion.Expand(@base.Root);
-        var error =
-            contents.FindReadError(references) ?? (missing.Length > 0 ? $"cannot find {string.Join(", ", missing)}" : expansion.SizeError);
+        var missingError = missing.Length > 0 ? $"cannot find {string.Join(", ", missing)}" : null;
+        var error = contents.FindReadError(references) ?? missingError ?? expansion.SizeError;
         if (error is not null)
         {
             throw new InvalidDataException($"cannot expand the variables in the base configuration: {error}");
@@ -66,11 +66,9 @@ internal sealed class ConfigurationVariables(AlertmanagerDocument document, Refe
         var search = new VariableExpansion(_variables, _ => null, allowSecrets);
         search.Expand(new ConfigSequence(sections));
         var objects = await contents.ReadAsync(search.Sources.Select(ToReference), cancellationToken);
-        return (
-            new(_variables, ReadValue, allowSecrets),
-            [.. objects.Keys],
-            [.. search.Sources.Where(source => ReadValue(source) is null).Select(source => $"{ToReference(source)}, key {source.Key}")]
-        );
+        var missingSources = search.Sources.Where(source => ReadValue(source) is null);
+        var missing = missingSources.Select(source => $"{ToReference(source)}, key {source.Key}");
+        return (new VariableExpansion(_variables, ReadValue, allowSecrets), [.. objects.Keys], [.. missing]);
 
         string? ReadValue(VariableSource source) => objects[ToReference(source)]?.GetValueOrDefault(source.Key);
     }

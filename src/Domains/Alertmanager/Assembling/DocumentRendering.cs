@@ -1,7 +1,7 @@
 using GitOpsOperator.Domains.Alertmanager.Configuration;
 using GitOpsOperator.Domains.Alertmanager.Spec;
-using GitOpsOperator.Reconcile.References;
 using GitOpsOperator.Monitoring.Selection;
+using GitOpsOperator.Reconcile.References;
 
 namespace GitOpsOperator.Domains.Alertmanager.Assembling;
 
@@ -41,11 +41,8 @@ internal sealed class DocumentRendering(AlertmanagerDocument document, Alertmana
     {
         var secretName = document.Spec["configSecret"].NonEmptyText;
         var secret = new ReferencedObject(IsSecret: true, document.Key.Namespace, document.BaseSecret);
-        return BaseConfiguration.FromSecret(
-            (await contents.RequireAsync([secret], cancellationToken))[secret],
-            $"{secret.Namespace}/{secret.Name}",
-            isNamed: secretName is not null
-        );
+        var secrets = await contents.RequireAsync([secret], cancellationToken);
+        return BaseConfiguration.FromSecret(secrets[secret], $"{secret.Namespace}/{secret.Name}", isNamed: secretName is not null);
     }
 
     private async Task<BaseConfiguration> ReadBaseFromConfigAsync(Candidate? baseResource, CancellationToken cancellationToken)
@@ -60,11 +57,8 @@ internal sealed class DocumentRendering(AlertmanagerDocument document, Alertmana
 
         var requestedEntries = new ReferencedEntries(NoObjects, document.Key.Namespace, new());
         BaseConfiguration.FromConfig(ConfigRendering.Render(config, version, NoObjects, new()), baseSpec, version, requestedEntries);
-        var entries = new ReferencedEntries(
-            await contents.RequireAsync(requestedEntries.References, cancellationToken),
-            document.Key.Namespace,
-            contents.Files
-        );
+        var referencedObjects = await contents.RequireAsync(requestedEntries.References, cancellationToken);
+        var entries = new ReferencedEntries(referencedObjects, document.Key.Namespace, contents.Files);
         var rendered = await RenderUnexpandedAsync(config, cancellationToken);
         if (contents.FindReadError(rendered.References) is { } refusal)
         {

@@ -23,10 +23,7 @@ internal static class LastKnownGoodBase
         }
 
         var route = root["route"] as ConfigMapping ?? [];
-        var @base = root.With(
-            "route",
-            FilterList(route, "routes", routes => routes.Where(child => !ResourceDigests.ListReceivers(child).Any(IsMerged)))
-        );
+        var @base = root.With("route", FilterList(route, "routes", routes => routes.Where(IsBaseRoute)));
         @base = FilterList(@base, "receivers", receivers => receivers.Where(receiver => !IsMerged(receiver["name"])));
         @base = FilterList(@base, "mute_time_intervals", intervals => intervals.Where(interval => !IsMerged(interval["name"])));
         @base = FilterList(@base, "inhibit_rules", rules => rules.SkipLast(sources.Values.Sum(source => source.Inhibitions)));
@@ -37,6 +34,7 @@ internal static class LastKnownGoodBase
         var files = activeFiles.Others.Where(file => ReferencesFile(text, file.Key) || !ReferencesFile(activeFiles.Text, file.Key));
         return new(@base, text, files.ToImmutableDictionary());
 
+        bool IsBaseRoute(ConfigMapping child) => !ResourceDigests.ListReceivers(child).Any(IsMerged);
         bool IsMerged(ConfigNode? name) => sources.ContainsKey(ResourceDigests.GetOwner(name));
     }
 

@@ -33,9 +33,8 @@ internal static class MountedTemplates
             var entries = (await contents.ReadAsync([source], cancellationToken))[source];
             if (entries is null)
             {
-                notes.Add(
-                    $"cannot detect edits of the templates in {source}: {contents.FindReadError([source]) ?? "the object is missing"}"
-                );
+                var reason = contents.FindReadError([source]) ?? "the object is missing";
+                notes.Add($"cannot detect edits of the templates in {source}: {reason}");
                 continue;
             }
 
@@ -66,11 +65,11 @@ internal static class MountedTemplates
         [
             .. new[] { rendered.Files, rendered.ForRunningPods, rendered.Fallback }.OfType<ConfigurationFiles>(),
         ];
-        var errors = (live?.Replicas ?? [])
-            .Select(replica => variants.Any(files => files.Digest == replica.Refusal?.Digest) ? replica.Refusal!.Error : null)
-            .Concat((live?.Replicas ?? []).Where(replica => !replica.Running).Select(replica => replica.StartError))
-            .OfType<string>()
-            .ToList();
+        var replicas = live?.Replicas ?? [];
+        var refusingReplicas = replicas.Where(replica => variants.Any(files => files.Digest == replica.Refusal?.Digest));
+        IEnumerable<string?> reloadErrors = refusingReplicas.Select(replica => replica.Refusal!.Error);
+        var startErrors = replicas.Where(replica => !replica.Running).Select(replica => replica.StartError);
+        var errors = reloadErrors.Concat(startErrors).OfType<string>().ToList();
         foreach (var template in variants.FirstOrDefault()?.Templates ?? [])
         {
             if (GoTemplateSyntax.FindError(template.Text) is { } syntaxError)
@@ -82,10 +81,8 @@ internal static class MountedTemplates
 
             // Only Alertmanager knows its template functions. Go starts a parse error with the file name, without the folder.
             var prefix = $"template: {template.FileName}:";
-            if (
-                !variants[0].Others.ContainsKey(template.FileName)
-                && errors.Find(message => message.Contains(prefix, StringComparison.Ordinal)) is { } error
-            )
+            var isNameUnique = !variants[0].Others.ContainsKey(template.FileName);
+            if (isNameUnique && errors.Find(message => message.Contains(prefix, StringComparison.Ordinal)) is { } error)
             {
                 return $"invalid {template}: a replica rejected the template: {error}";
             }
@@ -97,7 +94,8 @@ internal static class MountedTemplates
     /// <summary>Lists the mounted ConfigMaps and Secrets. The kubelet never updates a <c>subPath</c> mount, so those are omitted.</summary>
     private static IEnumerable<(ReferencedObject Source, string Folder, SpecNode Items)> ListMounts(AlertmanagerDocument document)
     {
-        var (spec, namespaceName) = (document.Spec, document.Key.Namespace);
+        var spec = document.Spec;
+        var namespaceName = document.Key.Namespace;
         var secrets = spec["secrets"]
             .Texts.Select(name => (new ReferencedObject(true, namespaceName, name), $"/etc/alertmanager/secrets/{name}"));
         var configMaps = spec["configMaps"]

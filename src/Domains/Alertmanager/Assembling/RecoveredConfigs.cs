@@ -38,7 +38,9 @@ internal sealed class RecoveredConfigs(AlertmanagerDocument document, Configurat
         ImmutableArray<ConfigMapping> ClaimInhibitions(AlertmanagerConfigDocument config)
         {
             unclaimed ??= [.. GetItems(Root, "inhibit_rules").ExceptBy(ListOtherInhibitions(), ConfigWriter.Write)];
-            return [.. unclaimed.Where(rule => merger.MayOwnInhibition(config, rule)).ToList().Where(unclaimed.Remove)];
+            ImmutableArray<ConfigMapping> claimed = [.. unclaimed.Where(rule => merger.MayOwnInhibition(config, rule))];
+            unclaimed.ExceptWith(claimed);
+            return claimed;
         }
 
         IEnumerable<string> ListOtherInhibitions() =>

@@ -30,7 +30,8 @@ internal sealed class ReferencedContents(IReferencedObjects referencedObjects)
         {
             if (!_cache.TryGetValue(reference, out var entries))
             {
-                _cache[reference] = entries = await ReadAsync(reference, cancellationToken);
+                entries = await ReadAsync(reference, cancellationToken);
+                _cache[reference] = entries;
             }
 
             contents[reference] = entries;
@@ -47,7 +48,8 @@ internal sealed class ReferencedContents(IReferencedObjects referencedObjects)
     )
     {
         var contents = await ReadAsync(objects, cancellationToken);
-        return FindReadError(contents.Keys) is { } refusal ? throw new InvalidDataException(refusal) : contents;
+        var readError = FindReadError(contents.Keys);
+        return readError is null ? contents : throw new InvalidDataException(readError);
     }
 
     /// <summary>Returns the first read error among the given objects, or null if no read failed.</summary>

@@ -28,13 +28,11 @@ internal static class ServingFileValidator
                 ClusterTls.Render(document.Spec, document.Version),
             }.OfType<PodFile>(),
         ];
-        var contents = await readObjects(
-            files.SelectMany(file => file.Entries).Select(reference => ToReference(reference.Entry)).Distinct()
-        );
+        var references = files.SelectMany(file => file.Entries);
+        var contents = await readObjects(references.Select(reference => ToReference(reference.Entry)).Distinct());
         string[] errors =
         [
-            .. files
-                .SelectMany(file => file.Entries)
+            .. references
                 .Where(reference => FindValue(reference.Entry) is null)
                 .Select(reference => $"{reference.Section}.{reference.Field}: {reference.Entry.Describe(namespaceName)} is missing"),
             .. files.Select(file => file.FindError(namespaceName, FindValue)).OfType<string>(),

@@ -43,7 +43,7 @@ internal sealed class ValidatedMerge(
             {
                 RejectLargest(merged, excess);
             }
-            else if (!RejectSuspects(merged, files))
+            else if (!TryRejectSuspects(merged, files))
             {
                 return files;
             }
@@ -71,8 +71,8 @@ internal sealed class ValidatedMerge(
             throw CreateBaseError(brokenByBase[0].Config, $"amtool validation failed: {brokenByBase[0].LastKnownGoodError}");
         }
 
-        var areAllLost =
-            invalid.Count == merged.Count && brokenByBase.Count > 0 && brokenByBase.Count == invalid.Count(entry => entry.WasLoaded);
+        var areAllLoadedBroken = brokenByBase.Count > 0 && brokenByBase.Count == invalid.Count(entry => entry.WasLoaded);
+        var areAllLost = invalid.Count == merged.Count && areAllLoadedBroken;
         if (invalid.Count == 0 || areAllLost)
         {
             throw new InvalidDataException(
@@ -108,9 +108,9 @@ internal sealed class ValidatedMerge(
     }
 
     /// <summary>Rejects the resources whose current form a running Alertmanager rejected. Returns false if there are none.</summary>
-    private bool RejectSuspects(IReadOnlyList<ConfigRendering> merged, ConfigurationFiles files)
+    private bool TryRejectSuspects(IReadOnlyList<ConfigRendering> merged, ConfigurationFiles files)
     {
-        if (live is not { Suspects.ByName.IsEmpty: false })
+        if (live is null || live.Suspects.ByName.IsEmpty)
         {
             return false;
         }
@@ -119,10 +119,8 @@ internal sealed class ValidatedMerge(
         var isAnyRejected = false;
         foreach (var config in merged.Where(config => ledger.GetForm(AlertmanagerLedger.GetName(config)) == ResourceForm.Current))
         {
-            if (
-                digests.TryGetValue(config.Config.Name, out var digest)
-                && live.GetPostponementReason(config.Config.Name, digest) is { } reason
-            )
+            var name = config.Config.Name;
+            if (digests.TryGetValue(name, out var digest) && live.GetPostponementReason(name, digest) is { } reason)
             {
                 isAnyRejected |= ledger.Reject(AlertmanagerLedger.GetName(config), reason);
             }

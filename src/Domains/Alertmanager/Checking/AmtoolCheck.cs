@@ -88,7 +88,8 @@ public sealed class AmtoolCheck : IDisposable
                 _cache.Clear();
             }
 
-            return _cache[key] = result;
+            _cache[key] = result;
+            return result;
         }
         finally
         {

@@ -41,12 +41,16 @@ internal static class BaseSecretValidator
         server is { BaseConfig: null, AwaitsSpec: false }
         && secret["metadata"] is YamlMapping metadata
         && (metadata["name"] as YamlScalar)?.Text == server.BaseSecret
-        && ((metadata["namespace"] as YamlScalar)?.Text ?? server.Key.Namespace) == server.Key.Namespace;
+        && MayBeInNamespace(metadata, server.Key.Namespace);
+
+    private static bool MayBeInNamespace(YamlMapping metadata, string namespaceName) =>
+        metadata["namespace"] is not YamlScalar declared || declared.Text == namespaceName;
 
     private static IEnumerable<Finding> Check(YamlMapping secret, AlertmanagerDocument server)
     {
         var entries = ReadEntries(secret).DistinctBy(entry => entry.Key).ToList();
-        if (entries.Find(entry => entry.Key == ConfigurationFiles.ConfigurationKey) is not { Value: { } text, Field: var field })
+        var (_, field, text) = entries.Find(entry => entry.Key == ConfigurationFiles.ConfigurationKey);
+        if (text is null)
         {
             return [];
         }
@@ -100,7 +104,8 @@ internal static class BaseSecretValidator
         {
             foreach (var (key, value) in (secret[section] as YamlMapping)?.Entries ?? [])
             {
-                if (value is YamlScalar scalar && (section == "data" ? Decode(scalar) : scalar) is { } decoded)
+                var decoded = section == "data" && value is YamlScalar encoded ? Decode(encoded) : value as YamlScalar;
+                if (decoded is not null)
                 {
                     yield return (key.Text, FindingList.JoinPath(section, key.Text), decoded);
                 }

@@ -33,9 +33,8 @@ internal static class CheckableText
         // Replacing the template list with an empty list preserves the line numbers in amtool's errors. If the replacement breaks a YAML
         // alias, serialize the whole configuration again.
         var clearedText = ClearTemplates(text);
-        return TryParse(clearedText) is { } clearedRoot && clearedRoot[Templates] is null or ConfigSequence { Count: 0 }
-            ? clearedText
-            : ConfigWriter.Write(root.Without(Templates));
+        var isCleared = TryParse(clearedText) is { } clearedRoot && clearedRoot[Templates] is null or ConfigSequence { Count: 0 };
+        return isCleared ? clearedText : ConfigWriter.Write(root.Without(Templates));
     }
 
     private static ConfigMapping? TryParse(string text)
@@ -63,7 +62,8 @@ internal static class CheckableText
             {
                 level += events.Current.NestingIncrease;
                 isFlow |= level == TopLevel && events.Current is MappingStart { Style: MappingStyle.Flow };
-                if (level != TopLevel || events.Current is not (Scalar or AnchorAlias or SequenceEnd or MappingEnd))
+                var endsTopLevelNode = level == TopLevel && events.Current is Scalar or AnchorAlias or SequenceEnd or MappingEnd;
+                if (!endsTopLevelNode)
                 {
                     continue;
                 }

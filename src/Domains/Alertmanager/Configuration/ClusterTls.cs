@@ -48,7 +48,8 @@ internal static class ClusterTls
         rendered.Copy("insecure_skip_verify", tls["insecureSkipVerify"]);
         foreach (var (key, field) in ((string, string)[])[("min_version", "minVersion"), ("max_version", "maxVersion")])
         {
-            if (VersionGates.FindMinVersion("TlsConfig", field) is not { } minVersion || version >= minVersion)
+            var isSupported = VersionGates.FindMinVersion("TlsConfig", field) is not { } minVersion || version >= minVersion;
+            if (isSupported)
             {
                 rendered.CopyNonEmpty(key, tls[field]);
             }

@@ -47,28 +47,25 @@ internal sealed partial record ConfigRendering(
                 .ToArray()
             : [];
         var unsupported = receivers
-            .Where(receiver => receiver.Specified.SortedFields.Any(field => field.Value.Count > 0) && HasNoIntegrations(receiver.Rendered))
+            .Where(receiver => SpecifiesIntegrations(receiver.Specified) && HasNoIntegrations(receiver.Rendered))
             .Select(receiver => receiver.Specified["name"].Text)
             .OfType<string>()
             .ToHashSet(StringComparer.Ordinal);
         var route = spec["route"].Exists ? RenderRoute(config, renderer, spec["route"], unsupported) : null;
+        var intervals = spec["muteTimeIntervals"].Items.Concat(spec["timeIntervals"].Items);
+        var unsupportedNotes = unsupported.Select(name =>
+            $"receiver {name} has no supported integrations, so the parent route's receiver is used instead"
+        );
         return new(
             config,
             route,
             [.. receivers.Select(receiver => receiver.Rendered)],
-            route is null
-                ? []
-                : [.. spec["muteTimeIntervals"].Items.Concat(spec["timeIntervals"].Items).Select(item => RenderInterval(config, item))],
+            route is null ? [] : [.. intervals.Select(item => RenderInterval(config, item))],
             [.. spec["inhibitRules"].Items.Select(RenderInhibition)],
             entries.Files,
             entries.References,
             entries.Missing,
-            [
-                .. renderer.Notes,
-                .. unsupported.Select(name =>
-                    $"receiver {name} has no supported integrations, so the parent route's receiver is used instead"
-                ),
-            ]
+            [.. renderer.Notes, .. unsupportedNotes]
         )
         {
             Error =
@@ -77,6 +74,8 @@ internal sealed partial record ConfigRendering(
                     : null,
         };
     }
+
+    private static bool SpecifiesIntegrations(SpecNode receiver) => receiver.SortedFields.Any(field => field.Value.Count > 0);
 
     private static bool HasNoIntegrations(ConfigMapping receiver) =>
         receiver.Without("name").All(entry => entry.Value is ConfigSequence { Count: 0 });
@@ -127,10 +126,13 @@ internal sealed partial record ConfigRendering(
         }
 
         AddTexts(rendered, "group_by", route["groupBy"].Texts);
-        foreach (
-            var (field, key) in ((string, string)[])
-                [("groupWait", "group_wait"), ("groupInterval", "group_interval"), ("repeatInterval", "repeat_interval")]
-        )
+        (string, string)[] durationFields =
+        [
+            ("groupWait", "group_wait"),
+            ("groupInterval", "group_interval"),
+            ("repeatInterval", "repeat_interval"),
+        ];
+        foreach (var (field, key) in durationFields)
         {
             if (route[field].NonEmptyText is { } duration)
             {
@@ -179,17 +181,13 @@ internal sealed partial record ConfigRendering(
         var rendered = new ConfigMapping();
         if (interval["times"].Count > 0)
         {
-            rendered.Add(
-                "times",
-                new ConfigSequence(
-                    interval["times"]
-                        .Items.Select(time => new ConfigMapping
-                        {
-                            { "start_time", time["startTime"].Text ?? "" },
-                            { "end_time", time["endTime"].Text ?? "" },
-                        })
-                )
-            );
+            var times = interval["times"]
+                .Items.Select(time => new ConfigMapping
+                {
+                    { "start_time", time["startTime"].Text ?? "" },
+                    { "end_time", time["endTime"].Text ?? "" },
+                });
+            rendered.Add("times", new ConfigSequence(times));
         }
 
 #pragma warning disable CA1308 // Alertmanager expects lowercase values.

@@ -25,10 +25,8 @@ internal static class GlobalSection
             foreach (var (field, setting) in service)
             {
                 var isHost = field == "smart_host";
-                section.Add(
-                    isHost ? $"{prefix}_smarthost" : $"{prefix}_{field}",
-                    isHost && setting is ConfigMapping host ? $"{GetText(host, "host")}:{GetText(host, "port")}" : setting
-                );
+                var key = isHost ? $"{prefix}_smarthost" : $"{prefix}_{field}";
+                section.Add(key, isHost && setting is ConfigMapping host ? $"{GetText(host, "host")}:{GetText(host, "port")}" : setting);
             }
         }
 

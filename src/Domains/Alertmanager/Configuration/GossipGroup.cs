@@ -19,10 +19,8 @@ public sealed record GossipGroup(string Label, bool IsEncrypted, bool IsAlone)
     public static GossipGroup FromArguments(IEnumerable<string> arguments)
     {
         var argumentList = arguments.ToList();
-        return new(
-            argumentList.FindLast(argument => argument.StartsWith(LabelFlag, StringComparison.Ordinal))?[LabelFlag.Length..] ?? "",
-            argumentList.Exists(argument => argument.StartsWith(ClusterTls.Flag, StringComparison.Ordinal)),
-            argumentList.Contains(DisableGossipArgument)
-        );
+        var labelArgument = argumentList.FindLast(argument => argument.StartsWith(LabelFlag, StringComparison.Ordinal));
+        var isEncrypted = argumentList.Exists(argument => argument.StartsWith(ClusterTls.Flag, StringComparison.Ordinal));
+        return new(labelArgument?[LabelFlag.Length..] ?? "", isEncrypted, IsAlone: argumentList.Contains(DisableGossipArgument));
     }
 }

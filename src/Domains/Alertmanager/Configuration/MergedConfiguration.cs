@@ -29,11 +29,8 @@ internal sealed class MergedConfiguration(AlertmanagerDocument server)
         var merged = @base.With("route", route.With("routes", new ConfigSequence([.. routes, .. GetItems(route, "routes")])));
         merged = Append(merged, "receivers", sortedConfigs.SelectMany(config => config.Receivers));
         merged = Append(merged, "mute_time_intervals", sortedConfigs.SelectMany(config => config.Intervals));
-        return Append(
-            merged,
-            "inhibit_rules",
-            sortedConfigs.SelectMany(config => config.Inhibitions.Select(rule => ScopeInhibition(config.Config, rule)))
-        );
+        var inhibitions = sortedConfigs.SelectMany(config => config.Inhibitions.Select(rule => ScopeInhibition(config.Config, rule)));
+        return Append(merged, "inhibit_rules", inhibitions);
     }
 
     /// <summary>
@@ -54,9 +51,8 @@ internal sealed class MergedConfiguration(AlertmanagerDocument server)
     private static ConfigMapping WithNamespace(ConfigMapping owner, string key, string @namespace)
     {
         var matcher = ConfigRendering.FormatMatcher(NamespaceLabel, "=", @namespace);
-        return GetItems(owner, key).Any(item => item is ConfigScalar { Text: var text } && text == matcher)
-            ? owner
-            : Append(owner, key, [matcher]);
+        var hasMatcher = GetItems(owner, key).OfType<ConfigScalar>().Any(item => item.Text == matcher);
+        return hasMatcher ? owner : Append(owner, key, [matcher]);
     }
 
     private static ConfigMapping Append(ConfigMapping target, string key, IEnumerable<ConfigNode> items)

@@ -50,12 +50,8 @@ internal static class ResourceDigests
 
         void AddSection(string owner, ConfigMapping section)
         {
-            if (!texts.TryGetValue(owner, out var ownerTexts))
-            {
-                texts[owner] = ownerTexts = [];
-            }
-
-            ownerTexts.Add(ConfigWriter.Write(section));
+            texts.TryAdd(owner, []);
+            texts[owner].Add(ConfigWriter.Write(section));
         }
     }
 

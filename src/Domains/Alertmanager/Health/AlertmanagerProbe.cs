@@ -1,8 +1,8 @@
 using GitOpsOperator.Domains.Alertmanager.Live;
 using GitOpsOperator.Domains.Alertmanager.Live.Access;
-using GitOpsOperator.Reconcile.Health;
 using GitOpsOperator.Monitoring.Access;
 using GitOpsOperator.Monitoring.Health;
+using GitOpsOperator.Reconcile.Health;
 
 namespace GitOpsOperator.Domains.Alertmanager.Health;
 
@@ -26,21 +26,21 @@ public sealed class AlertmanagerProbe(AlertmanagerEndpoints endpoints) : IHealth
 
     public async Task<HealthSample?> SampleAsync(ServerAddress address, ServerLive server, CancellationToken cancellationToken)
     {
-        if (
-            await endpoints.GetMetricsAsync(address, [Requests, FailedRequests, FailedNotifications, LoadedAt], cancellationToken)
-            is not { } metrics
-        )
+        var metrics = await endpoints.GetMetricsAsync(
+            address,
+            [Requests, FailedRequests, FailedNotifications, LoadedAt],
+            cancellationToken
+        );
+        if (metrics is null)
         {
             return null;
         }
 
         // The receiver_name label exists only with the feature flag receiver-name-in-metrics. Newer releases also split the failures by
         // a reason label.
-        var (requests, failures, undelivered) = (
-            SumByReceiver(Requests),
-            SumByReceiver(FailedRequests),
-            SumByReceiver(FailedNotifications)
-        );
+        var requests = SumByReceiver(Requests);
+        var failures = SumByReceiver(FailedRequests);
+        var undelivered = SumByReceiver(FailedNotifications);
         var deliveries =
             from key in requests.Keys.Union(failures.Keys).Union(undelivered.Keys)
             let problem = CreateProblem(key.Integration, key.Receiver)

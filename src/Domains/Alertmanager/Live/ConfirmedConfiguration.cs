@@ -67,13 +67,16 @@ public static class ConfirmedConfiguration
                 entry => Encoding.UTF8.GetString(entry.Value),
                 StringComparer.Ordinal
             );
-        return files.TryGetValue(ConfigurationFiles.ConfigurationKey, out var text)
-            ? new(text, files.Remove(ConfigurationFiles.ConfigurationKey))
-            {
-                Sources = Read<Dictionary<string, ConfigSource>>(secret, SourcesKey)?.ToImmutableSortedDictionary(StringComparer.Ordinal),
-                Spec = Read<JsonObject>(secret, SpecKey) is { } spec ? SpecNode.Parse(spec.ToJsonString()) : null,
-            }
-            : null;
+        if (!files.TryGetValue(ConfigurationFiles.ConfigurationKey, out var text))
+        {
+            return null;
+        }
+
+        return new(text, files.Remove(ConfigurationFiles.ConfigurationKey))
+        {
+            Sources = Read<Dictionary<string, ConfigSource>>(secret, SourcesKey)?.ToImmutableSortedDictionary(StringComparer.Ordinal),
+            Spec = Read<JsonObject>(secret, SpecKey) is { } spec ? SpecNode.Parse(spec.ToJsonString()) : null,
+        };
     }
 
     /// <summary>Returns the stored record of a rejected configuration, or null if the record is missing or invalid.</summary>

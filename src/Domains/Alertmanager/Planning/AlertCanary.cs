@@ -20,10 +20,10 @@ internal static class AlertCanary
 
         var nextReplica = context.Live.Replicas.First(replica => replica.PodUid == restart.PodUid);
         var updatedReplicas = context.Pods.CurrentReplicas.Select(entry => entry.Replica).ToList();
-        var losesAlerts =
-            nextReplica.GetProcess() is { AlertCount: > 0 } or { HasCountFailed: true }
-            && !updatedReplicas.Exists(replica => replica.GetProcess()?.AlertCount > 0);
-        if (!losesAlerts || updatedReplicas.Find(replica => replica.Server is { IsAssumed: false }) is not { } canary)
+        var mayHaveAlerts = nextReplica.GetProcess() is { AlertCount: > 0 } or { HasCountFailed: true };
+        var isUpdateProven = updatedReplicas.Exists(replica => replica.GetProcess()?.AlertCount > 0);
+        var canary = updatedReplicas.Find(replica => replica.Server is { IsAssumed: false });
+        if (!mayHaveAlerts || isUpdateProven || canary is null)
         {
             return decision;
         }

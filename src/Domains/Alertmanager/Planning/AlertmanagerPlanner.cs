@@ -39,7 +39,8 @@ public static class AlertmanagerPlanner
     /// </summary>
     private static Decision<ServerStep>.Act? RestoreSilences(AlertmanagerComparison context)
     {
-        if (!context.Live.HasSavedSilences || !context.Pods.RunningShards.All(context.Pods.IsAsDesired) || context.Pods.Outdated.Any())
+        bool IsRollingOut() => !context.Pods.RunningShards.All(context.Pods.IsAsDesired) || context.Pods.Outdated.Any();
+        if (!context.Live.HasSavedSilences || IsRollingOut())
         {
             return null;
         }

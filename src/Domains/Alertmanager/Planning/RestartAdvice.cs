@@ -18,10 +18,11 @@ internal static class RestartAdvice
     public static IEnumerable<string> ListWarnings(AlertmanagerDesired desired, AlertmanagerLive live, IEnumerable<ServerStep> steps)
     {
         var canDelay = desired.Version.Minor >= StartDelayMinor;
-        var isDelayed =
+        var requestsDelay =
             desired.Spec["additionalArgs"].Items.Any(argument => argument["name"].Text == "dispatch.start-delay")
             || desired.Spec["minReadySeconds"].WholeNumber >= ResendSeconds;
-        if ((canDelay && isDelayed) || !steps.Any(step => step is ServerStep.Restart) || !HasInhibitRules(live))
+        var isDelayed = canDelay && requestsDelay;
+        if (isDelayed || !steps.Any(step => step is ServerStep.Restart) || !HasInhibitRules(live))
         {
             yield break;
         }

@@ -29,7 +29,9 @@ internal sealed class AmtoolRoutes : IAlertRoutes
     /// <param name="version">The amtool version to run, or null if amtool is not installed.</param>
     public AmtoolRoutes(RouteNode root, AlertmanagerVersion? version, AmtoolRouting amtool)
     {
-        (_root, _version, _amtool) = (root, version, amtool);
+        _root = root;
+        _version = version;
+        _amtool = amtool;
         _receivers = AssignAliases(root.All.Select(route => route.Receiver), "receiver");
         _probes = AssignAliases(root.All.SelectMany(route => route.Matchers), "probe");
         _configuration = WriteConfiguration();
@@ -64,13 +66,9 @@ internal sealed class AmtoolRoutes : IAlertRoutes
         var aliases = _receivers.ToDictionary(entry => entry.Value, entry => entry.Key);
         var probes = _probes.Select(probe => WriteRoute(probe.Key, [probe.Value], continues: true, []));
         var names = _receivers.Keys.Concat(_probes.Keys).Append(Unused);
-        return ConfigWriter.Write(
-            new()
-            {
-                { "route", WriteRoute(Unused, [], continues: false, [Write(_root with { Continues = true }), .. probes]) },
-                { "receivers", new ConfigSequence(names.Select(name => new ConfigMapping { { "name", name } })) },
-            }
-        );
+        var rootRoute = WriteRoute(Unused, [], continues: false, [Write(_root with { Continues = true }), .. probes]);
+        var receivers = new ConfigSequence(names.Select(name => new ConfigMapping { { "name", name } }));
+        return ConfigWriter.Write(new() { { "route", rootRoute }, { "receivers", receivers } });
 
         ConfigMapping Write(RouteNode route) =>
             WriteRoute(aliases[route.Receiver], route.Matchers, route.Continues, route.Routes.Select(Write));

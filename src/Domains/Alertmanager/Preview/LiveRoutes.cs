@@ -21,7 +21,8 @@ internal sealed class LiveRoutes(AmtoolRouting amtool, IKubernetes client, Kuber
     {
         // If the base configuration disappears, the operator keeps the last known good one instead of publishing the default.
         var rendered = live.Rendered;
-        return ReadRoot(rendered is { Files: not null, MissingBase: null } ? rendered.Files : rendered.Fallback ?? rendered.Files);
+        var hasUsableBase = rendered is { Files: not null, MissingBase: null };
+        return ReadRoot(hasUsableBase ? rendered.Files : rendered.Fallback ?? rendered.Files);
     }
 
     /// <param name="version">The amtool version to run, or null if amtool is not installed.</param>
@@ -67,15 +68,15 @@ internal sealed class LiveRoutes(AmtoolRouting amtool, IKubernetes client, Kuber
     }
 
     /// <summary>Lists the labels of the pod template. For a new Alertmanager, lists the labels that Services usually select.</summary>
-    private IEnumerable<KeyValuePair<string, string>> ListPodLabels(AlertmanagerDocument document) =>
-        view.StatefulSets.Find(
-            document.Key.Namespace,
-            AlertmanagerDocument.GetStatefulSetName(document.Key)
-        )?.Spec?.Template?.Metadata?.Labels
-        ?? document
-            .Spec["podMetadata"]["labels"]
-            .Fields.Select(label => KeyValuePair.Create(label.Key, label.Value.Text ?? ""))
-            .Concat([new(ObjectLabels.Application, "alertmanager"), new("alertmanager", document.Key.Name)]);
+    private IEnumerable<KeyValuePair<string, string>> ListPodLabels(AlertmanagerDocument document)
+    {
+        var statefulSet = view.StatefulSets.Find(document.Key.Namespace, AlertmanagerDocument.GetStatefulSetName(document.Key));
+        return statefulSet?.Spec?.Template?.Metadata?.Labels
+            ?? document
+                .Spec["podMetadata"]["labels"]
+                .Fields.Select(label => KeyValuePair.Create(label.Key, label.Value.Text ?? ""))
+                .Concat([new(ObjectLabels.Application, "alertmanager"), new("alertmanager", document.Key.Name)]);
+    }
 
     private static RouteNode? ReadRoot(ConfigurationFiles? files)
     {

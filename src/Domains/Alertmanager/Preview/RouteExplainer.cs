@@ -89,7 +89,7 @@ internal sealed class RouteExplainer(string defaultAmtool) : IDocumentExplainer,
     {
         try
         {
-            return ConfigParser.Parse(path is null ? UnknownBase : _baseText ??= File.ReadAllText(path)) as ConfigMapping;
+            return ConfigParser.Parse(path is null ? UnknownBase : ReadBaseTextOnce(path)) as ConfigMapping;
         }
         catch (InvalidDataException exception)
         {
@@ -101,11 +101,16 @@ internal sealed class RouteExplainer(string defaultAmtool) : IDocumentExplainer,
         }
     }
 
-    private static ConfigMapping? RenderBaseConfig(AlertmanagerDocument document) =>
-        document.Configs.FirstOrDefault(config => config.Name == document.BaseConfig) is { } baseConfig
-        && Render(document, baseConfig) is { Route: { } route } rendering
-            ? new() { { "route", route }, { "receivers", new ConfigSequence(rendering.Receivers) } }
-            : null;
+    private string ReadBaseTextOnce(string path) => _baseText ??= File.ReadAllText(path);
+
+    private static ConfigMapping? RenderBaseConfig(AlertmanagerDocument document)
+    {
+        var baseConfig = document.Configs.FirstOrDefault(config => config.Name == document.BaseConfig);
+        var rendering = baseConfig is null ? null : Render(document, baseConfig);
+        return rendering?.Route is null
+            ? null
+            : new() { { "route", rendering.Route }, { "receivers", new ConfigSequence(rendering.Receivers) } };
+    }
 
     private static ConfigRendering Render(AlertmanagerDocument document, AlertmanagerConfigDocument config) =>
         ConfigRendering.Render(

@@ -39,31 +39,35 @@ internal sealed class RouteWalk(AlertLabels labels, IReadOnlySet<RouteMatcher> s
     private List<AlertReceiver> Visit(RouteNode route, string condition)
     {
         List<AlertReceiver> certainReceivers = [];
-        var (hasCertainChild, hasPossibleChild, mayHaveStopped) = (false, false, false);
-        foreach (var child in route.Routes.Where(CanMatch))
+        var hasCertainChild = false;
+        var hasPossibleChild = false;
+        var mayHaveStopped = false;
+        foreach (var child in route.Routes.Where(MatchOrRecordMissingLabels))
         {
             var unknownMatchers = child.Matchers.Where(matcher => labels.IsUnknown(matcher.Label)).ToList();
             var assumption = string.Join(',', unknownMatchers.Select(matcher => matcher.Text).Order(StringComparer.Ordinal));
             _dependsOn.AddRange(unknownMatchers.Select(matcher => matcher.Label));
-            var childReceivers = Visit(
-                child,
-                unknownMatchers.Count == 0 ? condition : ContentDigest.Compute([condition, "if", assumption])
-            );
+            var isCertain = unknownMatchers.Count == 0;
+            var childReceivers = Visit(child, isCertain ? condition : ContentDigest.Compute([condition, "if", assumption]));
             hasPossibleChild = true;
-            if (unknownMatchers.Count == 0)
+            hasCertainChild |= isCertain;
+            if (isCertain && !mayHaveStopped)
             {
-                hasCertainChild = true;
-                certainReceivers.AddRange(mayHaveStopped ? [] : childReceivers);
-                if (!child.Continues)
-                {
-                    break;
-                }
+                certainReceivers.AddRange(childReceivers);
             }
-            else if (!child.Continues)
+
+            if (child.Continues)
             {
-                mayHaveStopped = true;
-                condition = ContentDigest.Compute([condition, "unless", assumption]);
+                continue;
             }
+
+            if (isCertain)
+            {
+                break;
+            }
+
+            mayHaveStopped = true;
+            condition = ContentDigest.Compute([condition, "unless", assumption]);
         }
 
         // A route's own receiver gets an alert only if no child route matches.
@@ -77,7 +81,7 @@ internal sealed class RouteWalk(AlertLabels labels, IReadOnlySet<RouteMatcher> s
     }
 
     /// <summary>Returns false if the route cannot match. If absent labels are the only cause, records those labels.</summary>
-    private bool CanMatch(RouteNode route)
+    private bool MatchOrRecordMissingLabels(RouteNode route)
     {
         var failingMatchers = route
             .Matchers.Where(matcher => !labels.IsUnknown(matcher.Label) && !satisfiedMatchers.Contains(matcher))

@@ -19,7 +19,13 @@ internal static class AlertmanagerArguments
         ("clusterPeerTimeout", "cluster.peer-timeout"),
     ];
 
-    public static IEnumerable<string> Render(AlertmanagerDesired desired)
+    public static IEnumerable<string> Render(AlertmanagerDesired desired) =>
+        RenderServingFlags(desired)
+            .Concat(RenderTuningFlags(desired.Spec, desired.Version))
+            .Concat(RenderGossipFlags(desired))
+            .Concat(RenderFileAndAdditionalFlags(desired.Spec, desired.Version));
+
+    private static IEnumerable<string> RenderServingFlags(AlertmanagerDesired desired)
     {
         var spec = desired.Spec;
         var version = desired.Version;
@@ -53,7 +59,10 @@ internal static class AlertmanagerArguments
             // The field is in seconds, but the flag takes a duration. A duration of 0 needs no unit.
             yield return string.Create(CultureInfo.InvariantCulture, $"--web.timeout={timeout}{(timeout == 0 ? "" : "s")}");
         }
+    }
 
+    private static IEnumerable<string> RenderTuningFlags(SpecNode spec, AlertmanagerVersion version)
+    {
         if (version.Minor >= 28 && spec["limits"]["maxSilences"].WholeNumber is { } silences)
         {
             yield return string.Create(CultureInfo.InvariantCulture, $"--silences.max-silences={silences}");
@@ -66,11 +75,8 @@ internal static class AlertmanagerArguments
             yield return string.Create(CultureInfo.InvariantCulture, $"--silences.max-silence-size-bytes={bytes}");
         }
 
-        if (
-            version.Minor >= 30
-            && spec["minReadySeconds"].WholeNumber is { } seconds
-            && !spec["additionalArgs"].Items.Any(argument => argument["name"].Text == "dispatch.start-delay")
-        )
+        var overridesDelay = spec["additionalArgs"].Items.Any(argument => argument["name"].Text == "dispatch.start-delay");
+        if (version.Minor >= 30 && spec["minReadySeconds"].WholeNumber is { } seconds && !overridesDelay)
         {
             yield return string.Create(CultureInfo.InvariantCulture, $"--dispatch.start-delay={seconds}s");
         }
@@ -84,7 +90,11 @@ internal static class AlertmanagerArguments
         {
             yield return $"--log.format={format}";
         }
+    }
 
+    private static IEnumerable<string> RenderGossipFlags(AlertmanagerDesired desired)
+    {
+        var spec = desired.Spec;
         foreach (var (field, flag) in Flags)
         {
             if (ReadSetting(desired, field) is { } value)
@@ -93,19 +103,17 @@ internal static class AlertmanagerArguments
             }
         }
 
-        if (version.Minor >= 26)
+        if (desired.Version.Minor >= 26)
         {
             // Pod IP addresses are reused. Without the cluster label, a replica of another Alertmanager could be mistaken for a peer.
             yield return $"--cluster.label={spec["clusterLabel"].Text ?? $"{desired.Cluster.Namespace}/{desired.Cluster.Name}"}";
         }
 
         var names = desired.Names;
-        foreach (
-            var peer in Enumerable
-                .Range(0, desired.Replicas)
-                .Select(ordinal => $"{names.GetPodName(ordinal)}.{ServerObjects.GetServiceName(desired)}:{AlertmanagerNames.ClusterPort}")
-                .Concat(spec["additionalPeers"].Texts)
-        )
+        var ownPeers = Enumerable
+            .Range(0, desired.Replicas)
+            .Select(ordinal => $"{names.GetPodName(ordinal)}.{ServerObjects.GetServiceName(desired)}:{AlertmanagerNames.ClusterPort}");
+        foreach (var peer in ownPeers.Concat(spec["additionalPeers"].Texts))
         {
             yield return $"--cluster.peer={peer}";
         }
@@ -113,6 +121,10 @@ internal static class AlertmanagerArguments
         // By default, Alertmanager tries to reconnect to a lost peer for six hours
         // (https://github.com/prometheus/alertmanager/issues/1820).
         yield return "--cluster.reconnect-timeout=5m";
+    }
+
+    private static IEnumerable<string> RenderFileAndAdditionalFlags(SpecNode spec, AlertmanagerVersion version)
+    {
         if (AlertmanagerServer.RenderWebConfig(spec) is { } web)
         {
             yield return $"--web.config.file={web.Path}";

@@ -2,8 +2,8 @@ using GitOpsOperator.Domains.Alertmanager.Configuration;
 using GitOpsOperator.Domains.Alertmanager.Live;
 using GitOpsOperator.Domains.Alertmanager.Live.Access;
 using GitOpsOperator.Domains.Alertmanager.Spec;
-using GitOpsOperator.Reconcile.Rendering;
 using GitOpsOperator.Monitoring.Pods;
+using GitOpsOperator.Reconcile.Rendering;
 using k8s.Models;
 
 namespace GitOpsOperator.Domains.Alertmanager.Rendering;
@@ -21,14 +21,10 @@ internal sealed class AlertmanagerPod(AlertmanagerDesired desired)
         var files = ListStartupFiles().ToList();
         var alertmanager = RenderContainer(files.Select(entry => entry.File.RenderMount(entry.Volume)));
         var pod = PodFields.Render(desired.Spec, terminationGracePeriod: 120);
-        pod.Containers =
-        [
-            .. ContainerPatches.Apply(
-                desired.ListensLocally ? [alertmanager, RenderReloader(alertmanager)] : [alertmanager],
-                desired.Spec["containers"]
-            ),
-        ];
-        RequestMemory(pod.Containers[0].Resources ??= new());
+        V1Container[] containers = desired.ListensLocally ? [alertmanager, RenderReloader(alertmanager)] : [alertmanager];
+        pod.Containers = [.. ContainerPatches.Apply(containers, desired.Spec["containers"])];
+        pod.Containers[0].Resources ??= new();
+        RequestMemory(pod.Containers[0].Resources);
         pod.Volumes =
         [
             new()
@@ -84,7 +80,9 @@ internal sealed class AlertmanagerPod(AlertmanagerDesired desired)
     private static void RequestMemory(V1ResourceRequirements resources)
     {
         var request = new ResourceQuantity("200Mi");
-        if (resources.Limits is not { } limits || !limits.TryGetValue("memory", out var limit) || limit.ToDecimal() >= request.ToDecimal())
+        var exceedsLimit =
+            resources.Limits is { } limits && limits.TryGetValue("memory", out var limit) && limit.ToDecimal() < request.ToDecimal();
+        if (!exceedsLimit)
         {
             resources.Requests ??= new Dictionary<string, ResourceQuantity>();
             resources.Requests.TryAdd("memory", request);

@@ -80,16 +80,14 @@ internal sealed class AlertmanagerConfigValidator(FindingList findings)
 
     private void CheckGroupBy(YamlMapping route, string path)
     {
-        if (
-            route["groupBy"] is YamlSequence { Items: { Count: > 1 } labels }
-            && labels.Any(label => label is YamlScalar { Text: AllLabels })
-        )
+        var labels = (route["groupBy"] as YamlSequence)?.Items ?? [];
+        if (labels.Count > 1 && labels.Any(label => label is YamlScalar { Text: AllLabels }))
         {
             AddError(route["groupBy"]!, $"{path}.groupBy", $"\"{AllLabels}\" means all labels and cannot be combined with other labels");
         }
 
         var seenLabels = new HashSet<string>(StringComparer.Ordinal);
-        foreach (var (index, label) in ((route["groupBy"] as YamlSequence)?.Items ?? []).Index())
+        foreach (var (index, label) in labels.Index())
         {
             if (label is YamlScalar { Text: var labelName } && !seenLabels.Add(labelName))
             {
@@ -102,10 +100,7 @@ internal sealed class AlertmanagerConfigValidator(FindingList findings)
     {
         foreach (var field in (string[])["groupInterval", "repeatInterval"])
         {
-            if (
-                route[field] is YamlScalar { Text: ['0', ..] interval } intervalNode
-                && interval.All(letter => letter is '0' || char.IsAsciiLetter(letter))
-            )
+            if (route[field] is YamlScalar intervalNode && IsZeroDuration(intervalNode.Text))
             {
                 AddError(intervalNode, $"{path}.{field}", "must be greater than zero. Specify a longer interval or remove the field");
             }
@@ -120,11 +115,7 @@ internal sealed class AlertmanagerConfigValidator(FindingList findings)
             {
                 AddError(webhook, $"{path}.webhookConfigs[{index}].url", "missing URL. Set either url or urlSecret: {name: …, key: …}");
             }
-            else if (
-                webhook["url"] is YamlScalar { Text: var url } node
-                && !url.Contains("://", StringComparison.Ordinal)
-                && !IsTemplate(url)
-            )
+            else if (webhook["url"] is YamlScalar { Text: var url } node && LacksScheme(url))
             {
                 AddError(node, $"{path}.webhookConfigs[{index}].url", $"{DisplayText.Quote(url)} must start with http:// or https://");
             }
@@ -150,11 +141,7 @@ internal sealed class AlertmanagerConfigValidator(FindingList findings)
     {
         foreach (var (index, mail) in GetItems(receiver["emailConfigs"]).Index())
         {
-            if (
-                mail["smarthost"] is YamlScalar { Text: { Length: > 0 } host } node
-                && !host.Contains(':', StringComparison.Ordinal)
-                && !IsTemplate(host)
-            )
+            if (mail["smarthost"] is YamlScalar { Text: var host } node && LacksPort(host))
             {
                 AddError(
                     node,
@@ -180,6 +167,12 @@ internal sealed class AlertmanagerConfigValidator(FindingList findings)
             }
         }
     }
+
+    private static bool IsZeroDuration(string text) => text is ['0', ..] && text.All(letter => letter is '0' || char.IsAsciiLetter(letter));
+
+    private static bool LacksScheme(string url) => !url.Contains("://", StringComparison.Ordinal) && !IsTemplate(url);
+
+    private static bool LacksPort(string host) => host.Length > 0 && !host.Contains(':', StringComparison.Ordinal) && !IsTemplate(host);
 
     private static bool IsTemplate(string text) => text.Contains("{{", StringComparison.Ordinal);
 

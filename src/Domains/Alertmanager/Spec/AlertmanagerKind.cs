@@ -1,5 +1,5 @@
-using GitOpsOperator.Reconcile.Rendering;
 using GitOpsOperator.Monitoring.Spec;
+using GitOpsOperator.Reconcile.Rendering;
 using GitOpsOperator.Specs.Kubernetes;
 using GitOpsOperator.Specs.Reading;
 using GitOpsOperator.Specs.Yaml;
@@ -58,25 +58,25 @@ public sealed class AlertmanagerKind : DocumentKind
             new MountValidator(spec.Findings, parsedSpec, containers, name => IsOwnVolume(name, metadata?.Key.Name)).Check(spec.Mapping);
         }
 
-        if (
-            metadata is not null
-            && StatefulSetName.FindError(AlertmanagerDocument.GetStatefulSetName(metadata.Key), metadata.Key.Name) is { } error
-        )
+        if (metadata is null)
+        {
+            return null;
+        }
+
+        if (StatefulSetName.FindError(AlertmanagerDocument.GetStatefulSetName(metadata.Key), metadata.Key.Name) is { } error)
         {
             spec.Findings.Warn(metadata.Location, "metadata.name", error, DocumentRules.Name);
         }
 
-        return metadata is null
-            ? null
-            : new AlertmanagerDocument(
-                metadata.Key,
-                metadata.Location,
-                metadata.BlobId,
-                metadata.Labels,
-                metadata.Annotations,
-                parsedSpec,
-                []
-            );
+        return new AlertmanagerDocument(
+            metadata.Key,
+            metadata.Location,
+            metadata.BlobId,
+            metadata.Labels,
+            metadata.Annotations,
+            parsedSpec,
+            []
+        );
     }
 
     public override ClusterDocument Assemble(
@@ -124,10 +124,9 @@ public sealed class AlertmanagerKind : DocumentKind
 
     private static void CheckVersion(Fields spec, SpecNode parsedSpec)
     {
-        if (
-            parsedSpec["version"].NonEmptyText is { } text
-            && !(AlertmanagerVersion.TryParse(text, out var version) && version >= AlertmanagerVersion.Oldest)
-        )
+        var text = parsedSpec["version"].NonEmptyText;
+        var isSupported = AlertmanagerVersion.TryParse(text, out var version) && version >= AlertmanagerVersion.Oldest;
+        if (text is not null && !isSupported)
         {
             spec.AddError(
                 "version",

@@ -27,7 +27,8 @@ internal static class FlagFieldValidator
             "Specify a host and port, such as alerts.example.org:9094"
         );
         flags.ValidateField("clusterAdvertiseAddress", IsAddress, "Specify an IP address and port, such as 192.0.2.1:9094");
-        if (!AlertmanagerVersion.TryParse(parsedSpec["version"].Text, out var version) || version >= FirstWithLabel)
+        var hasVersion = AlertmanagerVersion.TryParse(parsedSpec["version"].Text, out var version);
+        if (!hasVersion || version >= FirstWithLabel)
         {
             flags.ValidateField(
                 "clusterLabel",

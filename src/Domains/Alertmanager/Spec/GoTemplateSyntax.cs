@@ -32,11 +32,13 @@ internal sealed partial class GoTemplateSyntax
 
     private string? ReadTemplate()
     {
-        while ((_start = _text.IndexOf("{{", _position, StringComparison.Ordinal)) >= 0)
+        while (_text.IndexOf("{{", _position, StringComparison.Ordinal) is >= 0 and var actionStart)
         {
+            _start = actionStart;
             _position = _start + 2;
             Consume(LeftTrimRegex());
-            if ((_text.AsSpan(_position).StartsWith("/*") ? ReadComment() : ReadAction()) is { } error)
+            var error = _text.AsSpan(_position).StartsWith("/*") ? ReadComment() : ReadAction();
+            if (error is not null)
             {
                 return error;
             }
@@ -55,7 +57,8 @@ internal sealed partial class GoTemplateSyntax
     {
         var end = _text.IndexOf("*/", _position + 2, StringComparison.Ordinal);
         _position = end + 2;
-        return end >= 0 && Consume(RightDelimiterRegex()) is not null ? null : "the comment is not closed. End it with */}}";
+        var isClosed = end >= 0 && Consume(RightDelimiterRegex()) is not null;
+        return isClosed ? null : "the comment is not closed. End it with */}}";
     }
 
     private string? ReadAction()
@@ -133,14 +136,15 @@ internal sealed partial class GoTemplateSyntax
             case ["if" or "range" or "with" or "define" or "block" or "template"] or ["else", "if" or "with"]:
                 return $"missing value after {tokens[^1]}. Add the value before }}}}";
             case ["if" or "range" or "with" or "define" or "block", ..]:
-                _blocks.Push((tokens[0], _start, false));
+                _blocks.Push((tokens[0], _start, HasElse: false));
                 return null;
             case ["end", _, ..]:
                 return "unexpected text after end. Use {{ end }}";
             case ["end"]:
                 return _blocks.TryPop(out _) ? null : "unexpected {{ end }}. Remove it, or add the if, range or with that it closes";
             case ["else", ..]:
-                if (!_blocks.TryPop(out var block) || block is { HasElse: true } or { Keyword: "define" or "block" })
+                var acceptsElse = _blocks.TryPop(out var block) && !block.HasElse && block.Keyword is not ("define" or "block");
+                if (!acceptsElse)
                 {
                     return "unexpected {{ else }}. Remove it, or add the if, range or with that it belongs to";
                 }

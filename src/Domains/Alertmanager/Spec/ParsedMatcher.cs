@@ -22,11 +22,8 @@ internal sealed partial record ParsedMatcher(string Label, string Operator, stri
         if (matcher is YamlMapping fields)
         {
             var defaultOperator = GetText(fields["regex"]).Equals("true", StringComparison.OrdinalIgnoreCase) ? "=~" : "=";
-            return new(
-                GetText(fields["name"]),
-                GetText(fields["matchType"]) is { Length: > 0 } type ? type : defaultOperator,
-                GetText(fields["value"])
-            );
+            var matchType = GetText(fields["matchType"]);
+            return new(GetText(fields["name"]), matchType.Length > 0 ? matchType : defaultOperator, GetText(fields["value"]));
         }
 
         return SimpleMatcherRegex().Match(GetText(matcher)) is { Success: true } match

@@ -68,7 +68,8 @@ internal sealed class RoutingValidator(FindingList findings)
         var requiredLabels = new Dictionary<string, string>(inheritedLabels);
         foreach (var matcher in ParsedMatcher.ReadAll(route).Where(matcher => matcher.RequiresValue))
         {
-            if (!requiredLabels.TryAdd(matcher.Label, matcher.Value) && requiredLabels[matcher.Label] != matcher.Value)
+            requiredLabels.TryAdd(matcher.Label, matcher.Value);
+            if (requiredLabels[matcher.Label] != matcher.Value)
             {
                 WarnUnreachable(
                     route,
@@ -81,6 +82,11 @@ internal sealed class RoutingValidator(FindingList findings)
             }
         }
 
+        CheckChildRoutes(route, path, requiredLabels);
+    }
+
+    private void CheckChildRoutes(YamlMapping route, string path, Dictionary<string, string> requiredLabels)
+    {
         // Alertmanager stops at the first matching sibling without "continue", even if a time interval mutes that sibling.
         var terminalRoutes = new List<(string Path, HashSet<ParsedMatcher> Matchers)>();
         foreach (var (childPath, child) in GetItems(route, "routes", path))

@@ -6,13 +6,17 @@ namespace GitOpsOperator.Domains.Alertmanager.Spec;
 /// <summary>Finds the problems of an AlertmanagerConfig that depend on the Alertmanagers that select it.</summary>
 internal static class SelectedConfigValidator
 {
-    public static ValueList<LocatedValue> FindNamespaceMatchers(YamlMapping spec) =>
+    public static ValueList<LocatedValue> FindNamespaceMatchers(YamlMapping spec)
+    {
+        var matchers = (spec["route"] as YamlMapping)?["matchers"] as YamlSequence;
+        return
         [
-            .. from item in (((spec["route"] as YamlMapping)?["matchers"] as YamlSequence)?.Items ?? []).Index()
+            .. from item in (matchers?.Items ?? []).Index()
             let matcher = ParsedMatcher.Read(item.Item)
             where matcher is { Label: "namespace", RequiresValue: true }
             select new LocatedValue($"spec.route.matchers[{item.Index}]", item.Item.Location, matcher.Value),
         ];
+    }
 
     public static IEnumerable<Finding> Check(AlertmanagerConfigDocument config, IReadOnlyCollection<ClusterDocument> documents)
     {

@@ -31,7 +31,8 @@ internal static class TemplateValidator
     {
         foreach (var (index, receiver) in ((receivers as YamlSequence)?.Items ?? []).Index())
         {
-            foreach (var (key, integrations) in (receiver as YamlMapping)?.Entries.Where(entry => entry.Value is YamlSequence) ?? [])
+            var fields = (receiver as YamlMapping)?.Entries ?? [];
+            foreach (var (key, integrations) in fields.Where(entry => entry.Value is YamlSequence))
             {
                 Check(findings, integrations, FindingList.JoinPath($"{path}[{index}]", key.Text));
             }

@@ -47,9 +47,10 @@ public sealed class AlertmanagerComparison(AlertmanagerDesired desired, Alertman
             return false;
         }
 
-        var newFiles = ConfirmedConfiguration.Read(
-            AlertmanagerRendering.RenderConfirmedSecret(Desired, live with { Confirmed = live.Rendered.Files })
-        )!;
-        return (storedFiles.Sources is null && newFiles.Sources is not null) || (storedFiles.Spec is null && newFiles.Spec is not null);
+        var newSecret = AlertmanagerRendering.RenderConfirmedSecret(Desired, live with { Confirmed = live.Rendered.Files });
+        var newFiles = ConfirmedConfiguration.Read(newSecret)!;
+        var addsSources = storedFiles.Sources is null && newFiles.Sources is not null;
+        var addsSpec = storedFiles.Spec is null && newFiles.Spec is not null;
+        return addsSources || addsSpec;
     }
 }

@@ -63,7 +63,8 @@ internal static class AlertmanagerLosses
             return [];
         }
 
-        return [.. set.Claim is null ? FindPodLosses(context) : [], .. FindFirstVolumeLosses(context, set)];
+        var podLosses = set.Claim is null ? FindPodLosses(context) : [];
+        return [.. podLosses, .. FindFirstVolumeLosses(context, set)];
     }
 
     private static IEnumerable<DataEffect> FindPodLosses(AlertmanagerComparison context)

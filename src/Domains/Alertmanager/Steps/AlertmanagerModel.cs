@@ -44,12 +44,16 @@ public sealed class AlertmanagerModel(AlertmanagerDesired desired, AlertmanagerH
         ImmutableSortedSet<string> podIps = [.. replicas.Select(replica => replica.PodIp).OfType<string>()];
         var alerts = replicas.Max(replica => replica.GetProcess()?.AlertCount);
         return replicas.Select(replica =>
-            replica.GetProcess() is { } server && (server.HasStartedRecently || !server.Peers.SetEquals(podIps))
-                ? replica with
-                {
-                    Server = server with { Peers = podIps, HasStartedRecently = false, AlertCount = alerts },
-                }
-                : replica
+            replica.GetProcess() is { } server && IsBehind(server) ? replica with { Server = CatchUp(server) } : replica
         );
+
+        bool IsBehind(AlertmanagerProcess server) => server.HasStartedRecently || !server.Peers.SetEquals(podIps);
+        AlertmanagerProcess CatchUp(AlertmanagerProcess server) =>
+            server with
+            {
+                Peers = podIps,
+                HasStartedRecently = false,
+                AlertCount = alerts,
+            };
     }
 }

@@ -26,9 +26,9 @@ public sealed class AlertmanagerPodComparison(AlertmanagerComparison context, Al
     /// </summary>
     public override int GetReplicaCount(ShardLive shard)
     {
-        var wouldLoseData =
-            !context.Live.Approval.IsActive
-            && (Outdated.Any(entry => entry.Replica.DataInPod && !entry.Replica.GetGossipGroup().IsAlone) || IsFirstMissing);
+        static bool CanHandOverData(ReplicaLive replica) => replica.DataInPod && !replica.GetGossipGroup().IsAlone;
+        bool NeedsPeer() => Outdated.Any(entry => CanHandOverData(entry.Replica)) || IsFirstMissing;
+        var wouldLoseData = !context.Live.Approval.IsActive && NeedsPeer();
         return context.Desired.Replicas == 1 && shard.Set is not null && wouldLoseData ? 2 : context.Desired.Replicas;
     }
 

@@ -21,9 +21,8 @@ public sealed class AlertmanagerProcessComparison(AlertmanagerComparison context
         }
 
         var gossip = replica.GetGossipGroup();
-        return context
-            .Live.Replicas.Where(other => !other.Terminating && !IsAbandoned(other) && other.GetGossipGroup() == gossip)
-            .All(replica.GetProcess()!.IsConnectedTo);
+        var peers = context.Live.Replicas.Where(other => !other.Terminating && !IsAbandoned(other) && other.GetGossipGroup() == gossip);
+        return peers.All(replica.GetProcess()!.IsConnectedTo);
     }
 
     /// <summary>

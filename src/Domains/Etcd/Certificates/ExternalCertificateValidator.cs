@@ -30,32 +30,38 @@ internal static class ExternalCertificateValidator
                 return (null, $"the certificate in {name} {leafError}");
             }
 
-            var trustedCas = new X509Certificate2Collection();
-            try
-            {
-                trustedCas.ImportFromPem(CertificateSecret.ReadText(secret, CertificateSecret.TrustKey) ?? "");
-                if (trustedCas.FirstOrDefault(authority => IsSignedBy(certificate, authority, now)) is not { } signer)
-                {
-                    return (null, $"the certificate in {name} {DescribeMissingSigner(certificate, secret)}");
-                }
+            return FindSigningCa(certificate, secret, now);
+        }
+    }
 
-                return CertificateAuthority.FindError(signer) is { } caError
-                    ? (null, $"the CA certificate ({CertificateSecret.TrustKey}) in {name} {caError}")
-                    : (signer.ExportCertificatePem(), null);
-            }
-            catch (CryptographicException)
+    private static (string? Authority, string? Error) FindSigningCa(X509Certificate2 certificate, V1Secret secret, DateTimeOffset now)
+    {
+        var name = $"Secret {secret.Metadata.Name}";
+        var trustedCas = new X509Certificate2Collection();
+        try
+        {
+            trustedCas.ImportFromPem(CertificateSecret.ReadText(secret, CertificateSecret.TrustKey) ?? "");
+            if (trustedCas.FirstOrDefault(authority => IsSignedBy(certificate, authority, now)) is not { } signer)
             {
-                return (
-                    null,
-                    $"{CertificateSecret.TrustKey} or {CertificateSecret.CertificateKey} in {name} contains invalid certificate data"
-                );
+                return (null, $"the certificate in {name} {DescribeMissingSigner(certificate, secret)}");
             }
-            finally
+
+            return CertificateAuthority.FindError(signer) is { } caError
+                ? (null, $"the CA certificate ({CertificateSecret.TrustKey}) in {name} {caError}")
+                : (signer.ExportCertificatePem(), null);
+        }
+        catch (CryptographicException)
+        {
+            return (
+                null,
+                $"{CertificateSecret.TrustKey} or {CertificateSecret.CertificateKey} in {name} contains invalid certificate data"
+            );
+        }
+        finally
+        {
+            foreach (var trustedCa in trustedCas)
             {
-                foreach (var trustedCa in trustedCas)
-                {
-                    trustedCa.Dispose();
-                }
+                trustedCa.Dispose();
             }
         }
     }
@@ -71,7 +77,8 @@ internal static class ExternalCertificateValidator
         {
             candidates.ImportFromPem(CertificateSecret.ReadText(secret, CertificateSecret.TrustKey) ?? "");
             candidates.ImportFromPem(CertificateSecret.ReadText(secret, CertificateSecret.CertificateKey) ?? "");
-            return candidates.Any(issuer => issuer.Subject == certificate.Issuer && issuer.Subject != issuer.Issuer)
+            var hasIntermediate = candidates.Any(issuer => issuer.Subject == certificate.Issuer && issuer.Subject != issuer.Issuer);
+            return hasIntermediate
                 ? $"is signed by the intermediate CA \"{certificate.Issuer}\", but intermediate CAs are not supported. "
                     + "Issue the certificate directly from a self-signed CA"
                 : $"is not signed by any CA in {CertificateSecret.TrustKey}";

@@ -32,10 +32,10 @@ internal static class CheckSnapshotCommand
             async (parsed, cancellationToken) =>
             {
                 var text = parsed.GetRequiredValue(version);
-                EnsureCompatible(
-                    parsed.GetRequiredValue(file),
-                    EtcdVersion.TryParse(text, out var desired) ? desired : throw new CommandException($"invalid etcd version '{text}'")
-                );
+                var desired = EtcdVersion.TryParse(text, out var valid)
+                    ? valid
+                    : throw new CommandException($"invalid etcd version '{text}'");
+                EnsureCompatible(parsed.GetRequiredValue(file), desired);
 
                 // The operator compares the size with the quota, which a commit can raise while the pod exists.
                 await VerifySnapshotCommand.WriteResultAsync(new FileInfo(parsed.GetRequiredValue(file)).Length, cancellationToken);
@@ -69,11 +69,8 @@ internal static class CheckSnapshotCommand
         using var file = File.OpenRead(path);
         try
         {
-            return
-                new BoltFile(file).FindValue("cluster"u8, "clusterVersion"u8) is { } value
-                && EtcdVersion.TryParse(Encoding.UTF8.GetString(value), out var version)
-                ? version
-                : null;
+            var storedVersion = new BoltFile(file).FindValue("cluster"u8, "clusterVersion"u8);
+            return storedVersion is { } value && EtcdVersion.TryParse(Encoding.UTF8.GetString(value), out var version) ? version : null;
         }
         catch (InvalidDataException)
         {

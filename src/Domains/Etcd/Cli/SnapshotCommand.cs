@@ -151,11 +151,8 @@ internal static class SnapshotCommand
         var watch = watchedRecord.RunAsync(watchCancellation.Token);
         try
         {
-            await SubmitRequestAsync(
-                client,
-                SnapshotRequest.Render(cluster, record.GetLabel(ObjectLabels.Owner), file),
-                linkedCancellation.Token
-            );
+            var request = SnapshotRequest.Render(cluster, record.GetLabel(ObjectLabels.Owner), file);
+            await SubmitRequestAsync(client, request, linkedCancellation.Token);
             await watchedRecord.WaitAsync(map => FindResult(map) is not null, linkedCancellation.Token);
             return FindResult(watchedRecord.Current);
         }

@@ -56,14 +56,11 @@ internal static class VerifySnapshotCommand
             {
                 var result = await QueryAsync(parsed.GetRequiredValue(url), StartupTimeout, TimeProvider.System, cancellationToken);
                 var objectStore = parsed.GetValue(store) is { } storeJson ? SnapshotStoreCommands.ParseStore(storeJson) : null;
-                await WriteResultAsync<SnapshotVerification>(
-                    new(result, objectStore is null ? null : await UploadAsync(objectStore))
-                    {
-                        // Omit the CA bundle, because Kubernetes limits a termination message to 4 KiB.
-                        Store = objectStore is null ? null : objectStore with { Authorities = null },
-                    },
-                    cancellationToken
-                );
+                var uploadedObject = objectStore is null ? null : await UploadAsync(objectStore);
+
+                // Omit the CA bundle, because Kubernetes limits a termination message to 4 KiB.
+                var reportedStore = objectStore is null ? null : objectStore with { Authorities = null };
+                await WriteResultAsync(new SnapshotVerification(result, uploadedObject) { Store = reportedStore }, cancellationToken);
                 return ExitCode.Success;
 
                 async Task<string> UploadAsync(EtcdObjectStore objectStore)
@@ -75,9 +72,7 @@ internal static class VerifySnapshotCommand
                             parsed.GetRequiredValue(folder),
                             parsed.GetRequiredValue(purpose),
                             parsed.GetRequiredValue(keep),
-                            parsed.GetValue(retain) is { } retentionJson
-                                ? JsonSerializer.Deserialize<SnapshotRetention>(retentionJson) ?? SnapshotRetention.None
-                                : SnapshotRetention.None,
+                            ParseRetention(parsed.GetValue(retain)) ?? SnapshotRetention.None,
                             Console.Error.WriteLine,
                             cancellationToken
                         )
@@ -87,6 +82,9 @@ internal static class VerifySnapshotCommand
         );
         return command;
     }
+
+    private static SnapshotRetention? ParseRetention(string? json) =>
+        json is null ? null : JsonSerializer.Deserialize<SnapshotRetention>(json);
 
     /// <summary>Writes a command's result to the container's termination message, from which the operator reads the result.</summary>
     internal static async Task WriteResultAsync<T>(T result, CancellationToken cancellationToken)

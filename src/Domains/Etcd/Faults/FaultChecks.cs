@@ -89,13 +89,12 @@ internal sealed class FaultChecks(TimeProvider time)
         var cachedHashes = hashes.WithCache();
         var baseline = desired with { Source = live.Record?.Accepted ?? desired.Source };
         var findings = SimulateFaults(desired);
-        findings = findings with
-        {
-            BaselineOutcomes = [.. (baseline.Spec == desired.Spec ? findings : SimulateFaults(baseline)).Outcomes.Keys],
-        };
+        var baselineFindings = baseline.Spec == desired.Spec ? findings : SimulateFaults(baseline);
+        findings = findings with { BaselineOutcomes = [.. baselineFindings.Outcomes.Keys] };
         _timeSpent += time.GetElapsedTime(startedAt);
         CheckCount++;
-        return _findings[cacheKey] = findings;
+        _findings[cacheKey] = findings;
+        return findings;
 
         FaultFindings SimulateFaults(EtcdDesired goal) =>
             new FaultWalk(

@@ -47,11 +47,12 @@ internal sealed class FaultWalk(
             stoppedByRepair += EtcdModel.HasQuorum(live) && outcome.LosesQuorum ? 1 : 0;
         }
 
+        var weakSteps = scenarios.Where(scenario => !EtcdModel.HasQuorum(scenario.Live)).Select(scenario => scenario.Number);
         return new(
             moments.Count,
             _states,
             _statesWithQuorum,
-            [.. scenarios.Where(scenario => !EtcdModel.HasQuorum(scenario.Live)).Select(scenario => scenario.Number).Distinct().Order()],
+            [.. weakSteps.Distinct().Order()],
             steps,
             stoppedByRepair,
             outcomeCounts.ToImmutableSortedDictionary(StringComparer.Ordinal),
@@ -63,9 +64,11 @@ internal sealed class FaultWalk(
     {
         var moments = new List<Moment>();
         var stepNumber = 0;
-        for (var live = initialState; moments.Count < maxStates; )
+        var live = initialState;
+        while (moments.Count < maxStates)
         {
-            if (!_outcomes.TryAdd(ComputeStateKey(live), new(FaultFindings.AsPlanned, LosesQuorum: false)))
+            var isNewState = _outcomes.TryAdd(ComputeStateKey(live), new(FaultFindings.AsPlanned, LosesQuorum: false));
+            if (!isNewState)
             {
                 break;
             }
@@ -77,7 +80,8 @@ internal sealed class FaultWalk(
                 break;
             }
 
-            stepNumber += step is not null && !step.Describe(live).IsMinor ? 1 : 0;
+            var isMajorStep = step is not null && !step.Describe(live).IsMinor;
+            stepNumber += isMajorStep ? 1 : 0;
             live = after;
         }
 
@@ -87,12 +91,10 @@ internal sealed class FaultWalk(
     private static IEnumerable<EtcdLive> InjectFaults(Moment moment)
     {
         var live = moment.Live;
+        Func<MemberLive, MemberLive>[] faults = [UnresponsiveMember.MakeUnresponsive, MemberFaults.WithoutData, MemberFaults.WithoutNode];
         foreach (var member in live.Members.Where(member => member is { Pod: not null, Entry.Started: true }))
         {
-            foreach (
-                var injectedFault in (Func<MemberLive, MemberLive>[])
-                    [UnresponsiveMember.MakeUnresponsive, MemberFaults.WithoutData, MemberFaults.WithoutNode]
-            )
+            foreach (var injectedFault in faults)
             {
                 yield return EtcdModel.ElectLeader(EtcdModel.ChangeMember(live, member.Index, injectedFault)) with
                 {
@@ -117,13 +119,24 @@ internal sealed class FaultWalk(
     private Outcome SimulateRecovery(EtcdLive faultyState)
     {
         var path = new List<(string Key, bool HasQuorum)>();
-        Outcome outcome;
-        for (var live = faultyState; ; )
+        var outcome = WalkToOutcome(faultyState, path);
+        foreach (var (key, hasQuorum) in Enumerable.Reverse(path))
+        {
+            outcome = outcome with { LosesQuorum = outcome.LosesQuorum || !hasQuorum };
+            _outcomes[key] = outcome;
+        }
+
+        return outcome;
+    }
+
+    private Outcome WalkToOutcome(EtcdLive live, List<(string Key, bool HasQuorum)> path)
+    {
+        while (true)
         {
             var key = ComputeStateKey(live);
-            if (_outcomes.TryGetValue(key, out outcome))
+            if (_outcomes.TryGetValue(key, out var knownOutcome))
             {
-                break;
+                return knownOutcome;
             }
 
             // If this state is visited again before its outcome is known, the path is an endless cycle.
@@ -135,26 +148,17 @@ internal sealed class FaultWalk(
             if (_states >= maxStates || time.GetElapsedTime(_startedAt) >= maxTime)
             {
                 _isComplete = false;
-                outcome = new(FaultFindings.Unknown, LosesQuorum: false);
-                break;
+                return new(FaultFindings.Unknown, LosesQuorum: false);
             }
 
             var (after, _, finalOutcome) = Advance(live, canExpireGrace: true);
             if (after is null)
             {
-                outcome = new(finalOutcome!, LosesQuorum: false);
-                break;
+                return new(finalOutcome!, LosesQuorum: false);
             }
 
             live = after;
         }
-
-        foreach (var (key, hasQuorum) in Enumerable.Reverse(path))
-        {
-            _outcomes[key] = outcome = outcome with { LosesQuorum = outcome.LosesQuorum || !hasQuorum };
-        }
-
-        return outcome;
     }
 
     /// <summary>
@@ -166,24 +170,24 @@ internal sealed class FaultWalk(
         var decision = decide(desired, EtcdModel.SimulateObservation(live));
         if (decision is Decision<EtcdStep>.Act { Step: var step } && EtcdModel.IsAcceptedByEtcd(live, step))
         {
-            return (ClearStartedFlag(EtcdForecast.SimulateStep(desired, _model, live, step)), step, null);
+            return (ClearStartedFlag(EtcdForecast.SimulateStep(desired, _model, live, step)), step, End: null);
         }
 
         if (decision is Decision<EtcdStep>.Converged)
         {
-            return (null, null, FaultFindings.AsPlanned);
+            return (After: null, Step: null, End: FaultFindings.AsPlanned);
         }
 
         var laterState = EtcdForecast.SimulateProgress(desired, _model, live);
         if (!ReferenceEquals(laterState, live))
         {
-            return (laterState, null, null);
+            return (laterState, Step: null, End: null);
         }
 
         var afterGrace = canExpireGrace ? EtcdModel.ExpireGracePeriods(live) : live;
         return ReferenceEquals(afterGrace, live)
-            ? (null, null, decision.Blocker?.Rule ?? ReconcileBlockers.Waiting.Id)
-            : (afterGrace, null, null);
+            ? (After: null, Step: null, End: decision.Blocker?.Rule ?? ReconcileBlockers.Waiting.Id)
+            : (After: afterGrace, Step: null, End: null);
     }
 
     /// <summary>Clears <c>HasStarted</c> to merge states that differ only in this flag, which affects only maintenance windows.</summary>
@@ -194,13 +198,12 @@ internal sealed class FaultWalk(
     /// Returns a key that covers the planner's entire input, so that two states are merged only if the planner cannot distinguish them.
     /// Consecutive states share the cluster record and most members, so each of those objects is serialized only once.
     /// </summary>
-    private string ComputeStateKey(EtcdLive live) =>
-        string.Join(
-            ' ',
-            live.Members.Select(GetCachedDigest)
-                .Prepend(GetCachedDigest(live.Record))
-                .Append(ComputeDigest(live with { Record = null, Members = [] }))
-        );
+    private string ComputeStateKey(EtcdLive live)
+    {
+        var partDigests = live.Members.Select(GetCachedDigest).Prepend(GetCachedDigest(live.Record));
+        var remainderDigest = ComputeDigest(live with { Record = null, Members = [] });
+        return string.Join(' ', partDigests.Append(remainderDigest));
+    }
 
     private string GetCachedDigest(object? part)
     {
@@ -209,7 +212,13 @@ internal sealed class FaultWalk(
             return "";
         }
 
-        return _digests.TryGetValue(part, out var digest) ? digest : _digests[part] = ComputeDigest(part);
+        if (!_digests.TryGetValue(part, out var digest))
+        {
+            digest = ComputeDigest(part);
+            _digests[part] = digest;
+        }
+
+        return digest;
     }
 
     private static string ComputeDigest(object part) =>

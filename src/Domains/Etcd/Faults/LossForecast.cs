@@ -25,28 +25,28 @@ internal static class LossForecast
     {
         var names = new EtcdNames(live.Cluster);
         var liveMembers = live.Members.Where(member => member is { Pod: not null, Entry: not null });
-        return locations is null
-            ? [.. liveMembers.Select(member => ForecastLoss(names.GetMemberName(member.Index), [member.Index], MemberFaults.WithoutData))]
-            :
+        if (locations is null)
+        {
+            return
             [
-                .. liveMembers
-                    .Where(member => locations.ContainsKey(member.Index))
-                    .GroupBy(member => locations[member.Index])
-                    .OrderBy(location => location.Key, StringComparer.Ordinal)
-                    .Select(location =>
-                        ForecastLoss(
-                            $"{location.Key} with {string.Join(", ", location.Select(member => names.GetMemberName(member.Index)))}",
-                            [.. location.Select(member => member.Index)],
-                            member => UnresponsiveMember.MakeUnresponsiveForLong(MemberFaults.WithoutNode(member))
-                        )
-                    ),
+                .. liveMembers.Select(member => ForecastLoss(names.GetMemberName(member.Index), [member.Index], MemberFaults.WithoutData)),
             ];
+        }
+
+        var indexesByLocation = liveMembers.Select(member => member.Index).Where(locations.ContainsKey).GroupBy(index => locations[index]);
+        return [.. indexesByLocation.OrderBy(location => location.Key, StringComparer.Ordinal).Select(ForecastLocationLoss)];
+
+        PlanForecast ForecastLocationLoss(IGrouping<string, int> location) =>
+            ForecastLoss(
+                $"{location.Key} with {string.Join(", ", location.Select(names.GetMemberName))}",
+                [.. location],
+                member => UnresponsiveMember.MakeUnresponsiveForLong(MemberFaults.WithoutNode(member))
+            );
 
         PlanForecast ForecastLoss(string description, ImmutableArray<int> lostIndexes, Func<MemberLive, MemberLive> injectedFault)
         {
-            var after = EtcdModel.ElectLeader(
-                lostIndexes.Aggregate(live, (before, index) => EtcdModel.ChangeMember(before, index, injectedFault))
-            );
+            var faultyState = lostIndexes.Aggregate(live, (before, index) => EtcdModel.ChangeMember(before, index, injectedFault));
+            var after = EtcdModel.ElectLeader(faultyState);
             var writeImpact = EtcdModel.HasQuorum(after) ? "writes would continue" : "writes would stop until quorum is restored";
             var plan = EtcdForecast.ComputePlan(desired, EtcdModel.SimulateObservation(after), hashes);
             return plan with { Change = [$"if {description} were lost now, {writeImpact}", .. plan.Change] };

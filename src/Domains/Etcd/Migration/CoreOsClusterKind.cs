@@ -177,24 +177,19 @@ internal sealed class CoreOsClusterKind : OtherClusterKind
         ForeignFlag.AddToSpec(translated, flags);
         if (otherVariables.Count > 0)
         {
-            var location = pod.GetLocation("etcdEnv");
-            var variables = TranslatedSpec.CreateList(location, otherVariables.Select(other => other.Item));
-            var container = TranslatedSpec.CreateMapping(
-                location,
-                ("name", TranslatedSpec.CreateText(location, "etcd")),
-                ("env", variables)
-            );
-            translated.SetField(
-                TranslatedSpec.CreateList(location, container),
-                pod.GetPath("etcdEnv"),
-                "podTemplate",
-                "spec",
-                "containers"
-            );
-            foreach (var (index, (_, path)) in otherVariables.Index())
-            {
-                translated.SetOriginPath($"spec.podTemplate.spec.containers[0].env[{index}]", path);
-            }
+            AddContainerVariables(pod, translated, otherVariables);
+        }
+    }
+
+    private static void AddContainerVariables(SpecSection pod, TranslatedSpec translated, List<(YamlNode Item, string Path)> entries)
+    {
+        var location = pod.GetLocation("etcdEnv");
+        var variables = TranslatedSpec.CreateList(location, entries.Select(entry => entry.Item));
+        var container = TranslatedSpec.CreateMapping(location, ("name", TranslatedSpec.CreateText(location, "etcd")), ("env", variables));
+        translated.SetField(TranslatedSpec.CreateList(location, container), pod.GetPath("etcdEnv"), "podTemplate", "spec", "containers");
+        foreach (var (index, (_, path)) in entries.Index())
+        {
+            translated.SetOriginPath($"spec.podTemplate.spec.containers[0].env[{index}]", path);
         }
     }
 }

@@ -40,11 +40,9 @@ internal abstract class CoreOsRequestKind : DocumentKind
 
         var path = (store.ReadText("path", StoreHint) ?? "BUCKET/FILE").Split('/', 2);
         var endpoint = store.ReadText("endpoint", StoreHint) is { Length: > 0 } url ? $", endpoint: {DisplayText.Shorten(url)}" : "";
-        return (
-            path.Length > 1 ? DisplayText.Shorten(path[1], maxLength: 200) : "FILE",
-            $"bucket: {DisplayText.Shorten(path[0])}{endpoint}, credentialsSecret: "
-                + $"{DisplayText.Shorten(store.ReadText("awsSecret", StoreHint) ?? "NAME")}"
-        );
+        var file = path.Length > 1 ? DisplayText.Shorten(path[1], maxLength: 200) : "FILE";
+        var secret = DisplayText.Shorten(store.ReadText("awsSecret", StoreHint) ?? "NAME");
+        return (file, $"bucket: {DisplayText.Shorten(path[0])}{endpoint}, credentialsSecret: {secret}");
     }
 }
 
@@ -72,12 +70,8 @@ internal sealed class CoreOsBackupKind : CoreOsRequestKind
             return null;
         }
 
-        var keep = (int)
-            BigInteger.Clamp(
-                policy.ReadInteger("maxBackups", PolicyHint) is { Sign: > 0 } maxBackups ? maxBackups : MaxKept,
-                EtcdBackup.MinKept,
-                MaxKept
-            );
+        var requestedCount = policy.ReadInteger("maxBackups", PolicyHint) is { Sign: > 0 } maxBackups ? maxBackups : MaxKept;
+        var keep = (int)BigInteger.Clamp(requestedCount, EtcdBackup.MinKept, MaxKept);
         var (path, store) = ReadStore(spec);
         spec.AddError(
             "backupPolicy",

@@ -14,11 +14,13 @@ internal sealed class SilenceClient(ServerClient client, TimeProvider time)
 
     /// <summary>Returns the active and pending silences.</summary>
     /// <exception cref="ServerCallException">The server does not respond.</exception>
-    public async Task<byte[]> ExportAsync(ServerAddress server, CancellationToken cancellationToken) =>
-        JsonSerializer.SerializeToUtf8Bytes(
+    public async Task<byte[]> ExportAsync(ServerAddress server, CancellationToken cancellationToken)
+    {
+        var silences =
             await client.QueryAsync<List<JsonElement>>(server, async (session, token) => await ListAsync(session, token), cancellationToken)
-                ?? throw new ServerCallException($"cannot read the silences from {server.Root}")
-        );
+            ?? throw new ServerCallException($"cannot read the silences from {server.Root}");
+        return JsonSerializer.SerializeToUtf8Bytes(silences);
+    }
 
     /// <summary>Creates the silences that the server lacks, so an interrupted import can be repeated.</summary>
     /// <returns>The silences that the server rejected, or null if it did not respond.</returns>

@@ -52,13 +52,14 @@ internal static partial class ActivePeers
     }
 
     /// <returns>The IDs of the connected peers, or null if the text contains no peer metrics.</returns>
-    internal static IReadOnlySet<ulong>? Parse(string metrics) =>
-        PeerMetricRegex().Matches(metrics) is { Count: > 0 } peers
-            ? peers
-                .Where(peer => peer.Groups["active"].Value != "0")
-                .Select(peer => ulong.Parse(peer.Groups["id"].Value, NumberStyles.HexNumber, CultureInfo.InvariantCulture))
-                .ToHashSet()
-            : null;
+    internal static IReadOnlySet<ulong>? Parse(string metrics)
+    {
+        var peers = PeerMetricRegex().Matches(metrics);
+        var activeIds = peers
+            .Where(peer => peer.Groups["active"].Value != "0")
+            .Select(peer => ulong.Parse(peer.Groups["id"].Value, NumberStyles.HexNumber, CultureInfo.InvariantCulture));
+        return peers.Count == 0 ? null : activeIds.ToHashSet();
+    }
 
     [GeneratedRegex("""^etcd_network_active_peers\{[^}]*Remote="(?<id>[0-9a-f]{1,16})"[^}]*\} (?<active>\S+)""", RegexOptions.Multiline)]
     private static partial Regex PeerMetricRegex();

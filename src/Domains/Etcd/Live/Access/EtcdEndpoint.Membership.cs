@@ -19,7 +19,8 @@ public sealed partial class EtcdEndpoint
     /// </remarks>
     public async Task<MembershipLive> GetMembershipAsync(CancellationToken cancellationToken)
     {
-        if (!Interlocked.Exchange(ref _listsLinearizably, false))
+        var listsLinearizably = Interlocked.Exchange(ref _listsLinearizably, false);
+        if (!listsLinearizably)
         {
             await CatchUpAsync(cancellationToken);
         }

@@ -70,6 +70,7 @@ public sealed partial class EtcdEndpoint : IEtcdEndpoint
             cancellationToken
         );
         _listsLinearizably = EtcdVersion.TryParse(status.Version, out var version) && version >= FirstWithLinearizableList;
+        var downgradeVersion = status.DowngradeInfo is { Enabled: true } downgrade ? downgrade.TargetVersion : "";
         return new(
             status.Header.ClusterId,
             status.Header.MemberId,
@@ -89,10 +90,7 @@ public sealed partial class EtcdEndpoint : IEtcdEndpoint
             Certificate = _certificateSerial,
             OtherAlarms = [.. ParseAlarms(status.Errors).Where(alarm => alarm.MemberId != status.Header.MemberId)],
             StorageVersion = EtcdVersion.TryParse(status.StorageVersion, out var storage) ? storage : null,
-            DowngradeTarget =
-                status.DowngradeInfo is { Enabled: true } downgrade && EtcdVersion.TryParse(downgrade.TargetVersion, out var target)
-                    ? target
-                    : null,
+            DowngradeTarget = EtcdVersion.TryParse(downgradeVersion, out var target) ? target : null,
         };
     }
 
@@ -120,18 +118,15 @@ public sealed partial class EtcdEndpoint : IEtcdEndpoint
     {
         // The range from "\0" to "\0" selects all keys (https://etcd.io/docs/v3.5/learning/api/#range).
         var zeroKey = ByteString.CopyFrom(0);
+        var request = new RangeRequest
+        {
+            Key = zeroKey,
+            RangeEnd = zeroKey,
+            CountOnly = true,
+        };
         var range = await CallAsync(
             "Range",
-            token =>
-                new KV.KVClient(_channel).RangeAsync(
-                    new()
-                    {
-                        Key = zeroKey,
-                        RangeEnd = zeroKey,
-                        CountOnly = true,
-                    },
-                    CreateOptions(token)
-                ),
+            token => new KV.KVClient(_channel).RangeAsync(request, CreateOptions(token)),
             cancellationToken,
             LongDeadline
         );
@@ -183,15 +178,13 @@ public sealed partial class EtcdEndpoint : IEtcdEndpoint
     internal static IEnumerable<MemberAlarm> ParseAlarms(IEnumerable<string> errors) =>
         errors
             .SelectMany(error => AlarmRegex().Matches(error))
-            .Select(match => new MemberAlarm(
-                match.Groups["member"] is { Success: true } id
-                    ? ulong.Parse(id.ValueSpan, NumberStyles.None, CultureInfo.InvariantCulture)
-                    : 0,
-                match.Groups["alarm"].Value
-            ))
+            .Select(match => new MemberAlarm(ParseMemberId(match.Groups["member"]), match.Groups["alarm"].Value))
             .Distinct()
             .OrderBy(alarm => alarm.MemberId)
             .ThenBy(alarm => alarm.Name, StringComparer.Ordinal);
+
+    private static ulong ParseMemberId(Group id) =>
+        id.Success ? ulong.Parse(id.ValueSpan, NumberStyles.None, CultureInfo.InvariantCulture) : 0;
 
     [GeneratedRegex(@"(?:memberID:(?<member>\d+)\s+)?alarm:(?<alarm>\w+)", RegexOptions.CultureInvariant)]
     private static partial Regex AlarmRegex();

@@ -64,9 +64,8 @@ internal sealed class EtcdUsers(EtcdEndpoint member, Auth.AuthClient client) : I
 
         // Compare only the key ranges. If the permission type for a key range has changed, the grant call above has already replaced the
         // old permission.
-        foreach (
-            var keys in livePermissions.Select(permission => permission.Keys).Except(role.Permissions.Select(permission => permission.Keys))
-        )
+        var desiredKeys = role.Permissions.Select(permission => permission.Keys);
+        foreach (var keys in livePermissions.Select(permission => permission.Keys).Except(desiredKeys))
         {
             var request = new AuthRoleRevokePermissionRequest
             {
@@ -146,12 +145,11 @@ internal sealed class EtcdUsers(EtcdEndpoint member, Auth.AuthClient client) : I
     /// <summary>Changes a managed password atomically. Returns false if the user must be recreated instead.</summary>
     private async Task<bool> TryRotatePasswordAsync(string name, string password, CancellationToken cancellationToken)
     {
+        var userExists = (await ListUsersAsync(cancellationToken)).Contains(name);
+        var hasManagedPassword = userExists && (await ListUserRolesAsync(name, cancellationToken)).Contains(PasswordRole);
+
         // While authentication is disabled, no login can confirm the change, and recreating the user affects no client.
-        if (
-            !(await ListUsersAsync(cancellationToken)).Contains(name)
-            || !(await ListUserRolesAsync(name, cancellationToken)).Contains(PasswordRole)
-            || !await IsEnabledAsync(cancellationToken)
-        )
+        if (!hasManagedPassword || !await IsEnabledAsync(cancellationToken))
         {
             return false;
         }
@@ -203,23 +201,21 @@ internal sealed class EtcdUsers(EtcdEndpoint member, Auth.AuthClient client) : I
     private async Task<IEnumerable<string>> ListUsersAsync(CancellationToken cancellationToken) =>
         (await SendAsync("UserList", options => client.UserListAsync(new(), options), cancellationToken)).Users;
 
-    private async Task<ImmutableArray<string>> ListUserRolesAsync(string user, CancellationToken cancellationToken) =>
-        [
-            .. (await SendAsync("UserGet", options => client.UserGetAsync(new() { Name = user }, options), cancellationToken)).Roles.Order(
-                StringComparer.Ordinal
-            ),
-        ];
+    private async Task<ImmutableArray<string>> ListUserRolesAsync(string user, CancellationToken cancellationToken)
+    {
+        var response = await SendAsync("UserGet", options => client.UserGetAsync(new() { Name = user }, options), cancellationToken);
+        return [.. response.Roles.Order(StringComparer.Ordinal)];
+    }
 
-    private async Task<EtcdRole> GetRoleAsync(string name, CancellationToken cancellationToken) =>
-        EtcdRole.Create(
-            name,
-            (await SendAsync("RoleGet", options => client.RoleGetAsync(new() { Role = name }, options), cancellationToken)).Perm.Select(
-                permission => new EtcdPermission(
-                    Enum.Parse<PermissionType>(permission.PermType.ToString(), ignoreCase: true),
-                    KeyRange.FromBytes(permission.Key.Span, permission.RangeEnd.Span)
-                )
-            )
-        );
+    private async Task<EtcdRole> GetRoleAsync(string name, CancellationToken cancellationToken)
+    {
+        var response = await SendAsync("RoleGet", options => client.RoleGetAsync(new() { Role = name }, options), cancellationToken);
+        var permissions = response.Perm.Select(permission => new EtcdPermission(
+            Enum.Parse<PermissionType>(permission.PermType.ToString(), ignoreCase: true),
+            KeyRange.FromBytes(permission.Key.Span, permission.RangeEnd.Span)
+        ));
+        return EtcdRole.Create(name, permissions);
+    }
 
     private async Task AddRoleAsync(string name, CancellationToken cancellationToken)
     {

@@ -26,7 +26,8 @@ internal sealed class KeyPrefixCounter(EtcdEndpoint endpoint, KV.KVClient client
     public async Task<string?> DescribeTopPrefixesAsync(CancellationToken cancellationToken)
     {
         var groups = new List<(KeyRange Keys, long Count)>();
-        for (byte[] startKey = [0]; startKey.Length > 0; )
+        byte[] startKey = [0];
+        while (startKey.Length > 0)
         {
             var response = await ReadRangeAsync(startKey, [0], new() { Limit = 1, KeysOnly = true }, cancellationToken);
             if (response.Kvs.Count == 0)
@@ -41,12 +42,16 @@ internal sealed class KeyPrefixCounter(EtcdEndpoint endpoint, KV.KVClient client
 
             var group = KeyRange.FromPrefix(GetPrefix(response.Kvs[0].Key.Span));
             var end = KeyRange.ToBytes(group.End);
-            groups.Add(
-                (group, (await ReadRangeAsync(KeyRange.ToBytes(group.Key), end, new() { CountOnly = true }, cancellationToken)).Count)
-            );
+            var counted = await ReadRangeAsync(KeyRange.ToBytes(group.Key), end, new() { CountOnly = true }, cancellationToken);
+            groups.Add((group, counted.Count));
             startKey = end is [0] ? [] : end;
         }
 
+        return DescribeShares(groups);
+    }
+
+    private static string? DescribeShares(List<(KeyRange Keys, long Count)> groups)
+    {
         var totalKeys = groups.Sum(group => group.Count);
         var topPrefixes = groups
             .Select(group => (group.Keys, Tenths: (int)Math.Round(10.0 * group.Count / totalKeys)))
@@ -62,10 +67,11 @@ internal sealed class KeyPrefixCounter(EtcdEndpoint endpoint, KV.KVClient client
     /// </summary>
     private static ReadOnlySpan<byte> GetPrefix(ReadOnlySpan<byte> key)
     {
-        var (end, levels) = key[0] == Slash ? (1, 2) : (0, 1);
-        for (; levels > 0 && key[end..].IndexOf(Slash) is >= 0 and var length; levels--)
+        var maxSlashes = key[0] == Slash ? 3 : 1;
+        var end = 0;
+        for (var slashes = 0; slashes < maxSlashes && key[end..].Contains(Slash); slashes++)
         {
-            end += length + 1;
+            end += key[end..].IndexOf(Slash) + 1;
         }
 
         if (end > 1)

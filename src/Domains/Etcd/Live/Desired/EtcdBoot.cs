@@ -15,10 +15,8 @@ public static class EtcdBoot
         var initialCluster = GetValue(InitialClusterKey);
         var isAlone =
             initialCluster == FormatSingleMember(names, index) || initialCluster == FormatSingleMember(names, index, encrypted: true);
-        return new(GetValue(StateKey) == "existing" && isAlone, initialCluster)
-        {
-            Token = GetValue(TokenKey) is { Length: > 0 } token ? token : null,
-        };
+        var isSealed = GetValue(StateKey) == "existing" && isAlone;
+        return new(isSealed, initialCluster) { Token = GetValue(TokenKey) is { Length: > 0 } token ? token : null };
 
         string GetValue(string key) => data is not null && data.TryGetValue(key, out var value) ? value : "";
     }

@@ -56,10 +56,11 @@ public sealed record EtcdDesired(ClusterKey Cluster, OwnerId Owner, string Repos
             // Only a manifest that was read from Git can authorize the deletion of data.
             DeleteVolumes = accepted.Spec.DeleteVolumes && record.Deleted is null,
         };
+        var isDeleted = record is { Deleted.IsRecreated: false } or { Import.IsCanceled: true };
         return new(cluster, owner, repository, accepted with { Spec = spec }, newIncarnation)
         {
             IsFromGit = false,
-            Tombstone = record is { Deleted.IsRecreated: false } or { Import.IsCanceled: true } ? record.Incarnation : null,
+            Tombstone = isDeleted ? record.Incarnation : null,
             Approvals = record.Successor is { Approval: var approval } ? [approval] : [],
         };
     }
@@ -72,20 +73,16 @@ public sealed record EtcdDesired(ClusterKey Cluster, OwnerId Owner, string Repos
     /// </summary>
     public string? WrittenFor { get; init; }
 
-    public EtcdDesired WithHistory(EtcdDesired? before) =>
-        before is not { IsFromGit: true }
-            ? this
-            : this with
-            {
-                Earlier =
-                [
-                    .. before
-                        .Earlier.Prepend(before.Source)
-                        .Where(earlier => earlier.BlobId != Source.BlobId)
-                        .DistinctBy(earlier => earlier.BlobId)
-                        .Take(MaxEarlierVersions),
-                ],
-            };
+    public EtcdDesired WithHistory(EtcdDesired? before)
+    {
+        if (before is not { IsFromGit: true })
+        {
+            return this;
+        }
+
+        var otherVersions = before.Earlier.Prepend(before.Source).Where(earlier => earlier.BlobId != Source.BlobId);
+        return this with { Earlier = [.. otherVersions.DistinctBy(earlier => earlier.BlobId).Take(MaxEarlierVersions)] };
+    }
 
     /// <summary>Returns the spec with the specified Git blob ID, or null if this operator process has not read that blob.</summary>
     public EtcdSpec? FindSpec(string blobId) =>

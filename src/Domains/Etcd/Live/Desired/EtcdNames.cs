@@ -136,22 +136,25 @@ public readonly record struct EtcdNames(ClusterKey Cluster)
 
         var rest = peerUrl.AsSpan(prefix.Length);
         var end = rest.IndexOf('-');
-        return
-            end > 0
-            && int.TryParse(rest[..end], NumberStyles.None, CultureInfo.InvariantCulture, out var index)
-            && GetPeerUrl(index, encrypted) == peerUrl
-            ? index
-            : null;
+        if (end <= 0 || !int.TryParse(rest[..end], NumberStyles.None, CultureInfo.InvariantCulture, out var index))
+        {
+            return null;
+        }
+
+        return GetPeerUrl(index, encrypted) == peerUrl ? index : null;
     }
 
-    public static ClusterKey? ParsePeerCluster(string peerUrl) =>
-        Uri.TryCreate(peerUrl, UriKind.Absolute, out var url)
-        && url.Host.Split('.') is [_, var service, var @namespace, "svc"]
-        && service.EndsWith(PeerSuffix, StringComparison.Ordinal)
-        && new ClusterKey("etcd", @namespace, service[..^PeerSuffix.Length]) is var cluster
-        && new EtcdNames(cluster).ParsePeerIndex(peerUrl) is not null
-            ? cluster
-            : null;
+    public static ClusterKey? ParsePeerCluster(string peerUrl)
+    {
+        var host = Uri.TryCreate(peerUrl, UriKind.Absolute, out var url) ? url.Host : "";
+        if (host.Split('.') is not [_, var service, var @namespace, "svc"] || !service.EndsWith(PeerSuffix, StringComparison.Ordinal))
+        {
+            return null;
+        }
+
+        var cluster = new ClusterKey("etcd", @namespace, service[..^PeerSuffix.Length]);
+        return new EtcdNames(cluster).ParsePeerIndex(peerUrl) is null ? null : cluster;
+    }
 
     private string FormatUrl(int index, int port, bool encrypted) =>
         string.Create(CultureInfo.InvariantCulture, $"{(encrypted ? HttpsPrefix : HttpPrefix)}{GetPodHost(index)}:{port}");

@@ -79,13 +79,10 @@ public sealed record EtcdTransport
             Clients = clientMode,
             Addresses = addresses,
             NewAreEncrypted = canEncryptAll,
-            Moving =
-            [
-                .. addresses
-                    .Where(address => canMove && (peerMode == TlsMode.Required ? canEncryptAll && !address.Value : address.Value))
-                    .Select(address => address.Key),
-            ],
+            Moving = [.. addresses.Where(address => canMove && MustSwitch(address.Value)).Select(address => address.Key)],
         };
+
+        bool MustSwitch(bool isEncrypted) => isEncrypted ? peerMode != TlsMode.Required : canEncryptAll;
     }
 
     private static bool RunsWithCertificates(MemberLive member) =>
@@ -98,9 +95,8 @@ public sealed record EtcdTransport
     public static MemberIndexes? ListEncryptedMembers(EtcdLive live)
     {
         var addresses = GetEncryptionByMember(live, live.Members);
-        return live.Record?.Accepted?.Spec.Tls is null && !addresses.ContainsValue(true)
-            ? null
-            : new([.. addresses.Where(address => address.Value).Select(address => address.Key).Order()]);
+        var usesTls = live.Record?.Accepted?.Spec.Tls is not null || addresses.ContainsValue(true);
+        return usesTls ? new([.. addresses.Where(address => address.Value).Select(address => address.Key).Order()]) : null;
     }
 
     private static ImmutableDictionary<int, bool> GetEncryptionByMember(EtcdLive live, IEnumerable<MemberLive> members) =>

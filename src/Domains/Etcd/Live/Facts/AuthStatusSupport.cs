@@ -16,12 +16,11 @@ internal static class AuthStatusSupport
     /// permissions can be revoked while a member is down. The exception is a member that is leaving 3.4, because a rebuilt record can have
     /// that flag before the upgrade is complete.
     /// </summary>
-    public static bool IsSafe(EtcdLive live) =>
-        !HasOldMember(live)
-        && (
-            live.Record is { HasAuth: true, Intent: not EtcdIntent.Update { From: { Major: 3, Minor: 4 } } }
-            || ListReportedVersions(live).All(version => version is not null)
-        );
+    public static bool IsSafe(EtcdLive live) => !HasOldMember(live) && AreVersionsProven(live);
+
+    private static bool AreVersionsProven(EtcdLive live) =>
+        live.Record is { HasAuth: true, Intent: not EtcdIntent.Update { From: { Major: 3, Minor: 4 } } }
+        || ListReportedVersions(live).All(version => version is not null);
 
     /// <summary>Returns true if a member reports etcd 3.4, or if an unresponsive member has an image of that release.</summary>
     public static bool HasOldMember(EtcdLive live) =>

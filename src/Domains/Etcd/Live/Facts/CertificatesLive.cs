@@ -134,11 +134,14 @@ public sealed record AuthorityLive(string KeyId, TrustSet Trusted, string Bundle
     internal AuthorityLive Without(IReadOnlyCollection<string> keys)
     {
         var certificates = Bundle.Split(EndOfCertificate, StringSplitOptions.RemoveEmptyEntries);
-        var remaining = Trusted.Keys.Zip(certificates).Where(entry => !keys.Contains(entry.First)).ToArray();
+        var remaining = Trusted
+            .Keys.Zip(certificates, (key, pem) => (Key: key, Pem: pem))
+            .Where(entry => !keys.Contains(entry.Key))
+            .ToArray();
         return this with
         {
-            Trusted = new([.. remaining.Select(entry => entry.First)]),
-            Bundle = string.Concat(remaining.Select(entry => entry.Second + EndOfCertificate)),
+            Trusted = new([.. remaining.Select(entry => entry.Key)]),
+            Bundle = string.Concat(remaining.Select(entry => entry.Pem + EndOfCertificate)),
             Leaving = TrustSet.Empty,
             Replaced = Replaced.RemoveRange(keys),
             Former = Former is { } previousCa && keys.Contains(previousCa) ? null : Former,

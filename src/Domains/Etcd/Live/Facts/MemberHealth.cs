@@ -117,23 +117,19 @@ public static class MemberHealth
     /// Returns the reason why Kubernetes is not running the member, including node problems. Returns null if the member is running. Also
     /// returns null until the member has been unresponsive for longer than the grace period.
     /// </summary>
-    public static string? GetNotRunningReason(MemberLive member) =>
-        GetNodeNotReadyReason(member)
-        ?? (
-            member switch
-            {
-                { Endpoint: EndpointLive.Unreachable { CannotStart: true }, Pod.WaitingReason: { } reason } => reason,
-                { Endpoint: EndpointLive.Unreachable { CannotStart: true }, Pod: null } => member.StatefulSet switch
-                {
-                    null => "it has no StatefulSet",
-                    { Terminating: true } => "its StatefulSet is being deleted",
-                    { PodRefusal: { } refusal } => refusal,
-                    _ => "the StatefulSet controller has not created its pod (check resource quotas, admission policies and "
-                        + "kube-controller-manager)",
-                },
-                _ => null,
-            }
-        );
+    public static string? GetNotRunningReason(MemberLive member) => GetNodeNotReadyReason(member) ?? GetCannotStartReason(member);
+
+    private static string? GetCannotStartReason(MemberLive member) =>
+        member switch
+        {
+            { Endpoint: not EndpointLive.Unreachable { CannotStart: true } } => null,
+            { Pod: { } pod } => pod.WaitingReason,
+            { StatefulSet: null } => "it has no StatefulSet",
+            { StatefulSet.Terminating: true } => "its StatefulSet is being deleted",
+            { StatefulSet.PodRefusal: { } refusal } => refusal,
+            _ => "the StatefulSet controller has not created its pod (check resource quotas, admission policies and "
+                + "kube-controller-manager)",
+        };
 
     /// <summary>
     /// Returns true if Kubernetes confirms that the member's etcd process is not running. This is the case if the pod is missing or
@@ -147,11 +143,8 @@ public static class MemberHealth
             null => true,
             { Terminating: true } or { Ready: true } or { Phase: PodPhase.Unknown } => false,
             { Node: not null, NodeNotReadyReason: not null } => false,
-            var pod => pod
-                is { Phase: PodPhase.Pending }
-                    or { WaitingReason: not null }
-                    or { NodeNotReadyReason: not null }
-                    or { Problem: not null },
+            { Phase: PodPhase.Pending } => true,
+            var pod => pod.WaitingReason is not null || pod.NodeNotReadyReason is not null || pod.Problem is not null,
         };
 
     public static bool HasObjects(MemberLive member) =>
@@ -165,10 +158,10 @@ public static class MemberHealth
     /// is empty. This proof requires a sealed boot ConfigMap, which lists no peers. The other proof is that the member's StatefulSet, pod
     /// and PVC have all been deleted. Unresponsiveness is never sufficient evidence of data loss.
     /// </summary>
-    public static bool IsWiped(MemberLive member) =>
-        IsUnresponsive(member)
-        && (
-            (member.Pod is { DataLost: true, NodeNotReadyReason: null } && member.Boot is { Sealed: true })
-            || (member.Entry is { Started: true } && member is { StatefulSet: null, Pod: null, Claim: null })
-        );
+    public static bool IsWiped(MemberLive member)
+    {
+        var hasEmptyVolume = member.Pod is { DataLost: true, NodeNotReadyReason: null } && member.Boot is { Sealed: true };
+        var areObjectsDeleted = member is { Entry.Started: true, StatefulSet: null, Pod: null, Claim: null };
+        return IsUnresponsive(member) && (hasEmptyVolume || areObjectsDeleted);
+    }
 }

@@ -105,37 +105,30 @@ public sealed record SnapshotLive(
         var failedContainer = containers.FindFailed();
         var causes = EtcdPod.ReadSchedulingCauses(pod);
         var waitingReason = isDone ? null : EtcdPod.DescribeUnscheduled(pod) ?? containers.FindWaitingReason();
+        var error = failedContainer?.State.Terminated is { } termination
+            ? $"{failedContainer.Name}: {termination.Message?.Trim() ?? termination.Reason}"
+            : pod.Status?.Message;
+        var reportedBytes = containers.Find("check")?.State?.Terminated?.Message;
+        var restoreSeconds = GetRunSeconds(containers.Find(RestoringContainer));
+        var runningContainer = containers.InitContainers.FirstOrDefault(status => status.State?.Running is not null);
         return new(
             pod.Metadata.Uid,
             pod.GetAnnotation(FileAnnotation),
             GetState(pod, isDone, hasFailed: failedContainer is not null),
             Terminating: pod.Metadata.DeletionTimestamp is not null,
-            failedContainer?.State.Terminated is { } termination
-                ? $"{failedContainer.Name}: {termination.Message?.Trim() ?? termination.Reason}"
-                : pod.Status?.Message
+            error
         )
         {
             Location = pod.GetAnnotation(PathAnnotation),
             Object = verification?.Object,
-            Bytes = long.TryParse(containers.Find("check")?.State?.Terminated?.Message, CultureInfo.InvariantCulture, out var bytes)
-                ? bytes
-                : null,
+            Bytes = long.TryParse(reportedBytes, CultureInfo.InvariantCulture, out var bytes) ? bytes : null,
             Store = verification?.Store,
-            Served = verification?.TestRestore is { } testRestore
-                ? testRestore with
-                {
-                    Seconds = testRestore.Seconds + GetRunSeconds(containers.Find(RestoringContainer)),
-                }
-                : null,
+            Served = verification?.TestRestore is { } test ? test with { Seconds = test.Seconds + restoreSeconds } : null,
             IsNotServed = server?.State?.Terminated is not null || EtcdPod.CannotStart(server),
             RestoredBy = pod.GetAnnotation(ImageAnnotation),
             Commit = pod.GetAnnotation(CommitAnnotation),
             Taken = containers.InitContainers.FirstOrDefault()?.State?.Terminated?.FinishedAt,
-            Running =
-                containers.InitContainers.FirstOrDefault(status => status.State?.Running is not null) is { } running
-                && running.State.Running.StartedAt is { } startedAt
-                    ? new(running.Name, startedAt)
-                    : null,
+            Running = runningContainer is { State.Running.StartedAt: { } startedAt } ? new(runningContainer.Name, startedAt) : null,
             WaitingReason = waitingReason,
             SchedulingCauses = causes,
             IsProvisioning = waitingReason is not null && !containers.HasStartError,

@@ -44,13 +44,16 @@ internal sealed class ToolContainers(V1Pod pod)
     /// Returns the container whose exit prevents the pod from finishing its work. An injected init container counts, because the later
     /// containers never start if it fails. An injected sidecar does not count.
     /// </summary>
-    public V1ContainerStatus? FindFailed() =>
-        Find(SnapshotLive.ServingContainer) is { State.Terminated: not null } server
-            ? server
-            : _allInit
-                .Where(status => !PodContainers.IsNativeSidecar(pod, status))
-                .Concat(MainContainers)
-                .FirstOrDefault(status => status.State?.Terminated is { ExitCode: not 0 });
+    public V1ContainerStatus? FindFailed()
+    {
+        if (Find(SnapshotLive.ServingContainer) is { State.Terminated: not null } server)
+        {
+            return server;
+        }
+
+        var requiredContainers = _allInit.Where(status => !PodContainers.IsNativeSidecar(pod, status)).Concat(MainContainers);
+        return requiredContainers.FirstOrDefault(status => status.State?.Terminated is { ExitCode: not 0 });
+    }
 
     public string? FindWaitingReason()
     {

@@ -6,15 +6,14 @@ internal static class UnresponsiveMember
     public static MemberLive MakeUnresponsive(MemberLive member) =>
         member with
         {
-            Endpoint = new EndpointLive.Unreachable(false),
+            Endpoint = new EndpointLive.Unreachable(BeyondGrace: false),
             Pod = member.Pod is { } pod ? pod with { Ready = false } : null,
         };
 
-    public static MemberLive MakeUnresponsiveForLong(MemberLive member) =>
-        MakeUnresponsive(member) with
-        {
-            Endpoint = member.Pod is null or { NodeNotReadyReason: not null } or { WaitingReason: not null }
-                ? new EndpointLive.Unreachable(false) { CannotStart = true }
-                : new EndpointLive.Unreachable(true),
-        };
+    public static MemberLive MakeUnresponsiveForLong(MemberLive member)
+    {
+        var cannotStart = member.Pod is null or { NodeNotReadyReason: not null } or { WaitingReason: not null };
+        var endpoint = new EndpointLive.Unreachable(BeyondGrace: !cannotStart) { CannotStart = cannotStart };
+        return MakeUnresponsive(member) with { Endpoint = endpoint };
+    }
 }

@@ -45,11 +45,12 @@ public static class VolumeHealth
     /// Returns true if the member's pod preserves the data of a deleted PVC. A pod with an init container returns to Pending after its node
     /// reboots. Every scheduled pod delays the deletion of its PVC, and the kubelet can still mount that PVC.
     /// </summary>
-    public static bool HoldsData(MemberLive member) =>
-        member is { Pod.DataLost: false }
-        && member
-            is { Pod.Phase: PodPhase.Running }
-                or { Pod: { Phase: PodPhase.Pending, Node: not null }, Claim.Terminating: true, Boot.Sealed: true };
+    public static bool HoldsData(MemberLive member)
+    {
+        var canRemount = member is { Pod: { Phase: PodPhase.Pending, Node: not null }, Claim.Terminating: true, Boot.Sealed: true };
+        var usesVolume = canRemount || member.Pod is { Phase: PodPhase.Running };
+        return usesVolume && member.Pod is { DataLost: false };
+    }
 
     /// <summary>Describes a problem as the predicate of a sentence about a PVC.</summary>
     public static string Describe(VolumeProblem problem) =>

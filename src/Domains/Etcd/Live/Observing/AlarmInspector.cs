@@ -29,9 +29,13 @@ internal sealed class AlarmInspector
             return live;
         }
 
-        var hasHistory = await queries.HasHistoryAsync(live, cancellationToken);
-        var prefixes = hasHistory ? null : await _prefixes.GetAsync(() => queries.DescribeTopPrefixesAsync(live, cancellationToken), time);
-        return hasHistory ? live with { HasHistory = true } : live with { LargestKeyPrefixes = prefixes };
+        if (await queries.HasHistoryAsync(live, cancellationToken))
+        {
+            return live with { HasHistory = true };
+        }
+
+        var prefixes = await _prefixes.GetAsync(() => queries.DescribeTopPrefixesAsync(live, cancellationToken), time);
+        return live with { LargestKeyPrefixes = prefixes };
     }
 
     /// <summary>

@@ -52,10 +52,8 @@ internal sealed class EtcdAuthorities
         }
 
         using var previousCa = X509Certificate2.CreateFromPem(pem);
-        return authority! with
-        {
-            MustLeaveFormer = _tls?.Certificates is not null || _now < previousCa.NotBefore || _now.AddDays(1) > previousCa.NotAfter,
-        };
+        var isUsableForDay = _now >= previousCa.NotBefore && _now.AddDays(1) <= previousCa.NotAfter;
+        return authority! with { MustLeaveFormer = _tls?.Certificates is not null || !isUsableForDay };
     }
 
     private AuthorityLive? ReadSigner(TrustInUse trust)
@@ -112,25 +110,29 @@ internal sealed class EtcdAuthorities
             return null;
         }
 
-        var isLost = trust.KnownCas.Any(ca =>
-            (trust.Issuers.IsEmpty || trust.Issuers.Contains(ca.KeyId))
-            && CertificateAuthority.ContainsGeneratedCa(ca.Pem, _names.Cluster.Name)
-        );
+        var possibleIssuers = trust.KnownCas.Where(ca => trust.Issuers.IsEmpty || trust.Issuers.Contains(ca.KeyId));
+        var isLost = possibleIssuers.Any(ca => CertificateAuthority.ContainsGeneratedCa(ca.Pem, _names.Cluster.Name));
         var authority = WithSigningError(trust, isLost ? $"Secret {_names.Authority} is missing" : null);
         return isLost ? authority with { Rotation = trust.History?.Rotation } : authority with { IsAbsent = true };
     }
 
-    private AuthorityLive ReadWithSigner(TrustInUse trust, LoadedAuthority signer, string? previousKeyId) =>
-        signer.Pem == ""
-            ? WithSigningError(trust, signer.Error)
-            : CombineWithPrevious(trust, [(signer.KeyId, signer.Pem)]) with
-            {
-                Error = signer.Error,
-                Expires = signer.NotAfter,
-                Renews = signer.RenewsAt,
-                IsDue = _now >= signer.RenewsAt || (_now < signer.NotBefore && !signer.WasValidWhenStored),
-                Former = previousKeyId == signer.KeyId ? null : previousKeyId,
-            };
+    private AuthorityLive ReadWithSigner(TrustInUse trust, LoadedAuthority signer, string? previousKeyId)
+    {
+        if (signer.Pem == "")
+        {
+            return WithSigningError(trust, signer.Error);
+        }
+
+        var isPostdated = _now < signer.NotBefore && !signer.WasValidWhenStored;
+        return CombineWithPrevious(trust, [(signer.KeyId, signer.Pem)]) with
+        {
+            Error = signer.Error,
+            Expires = signer.NotAfter,
+            Renews = signer.RenewsAt,
+            IsDue = _now >= signer.RenewsAt || isPostdated,
+            Former = previousKeyId == signer.KeyId ? null : previousKeyId,
+        };
+    }
 
     /// <summary>
     /// Returns the CA state for externally provided certificates. The operator does not have the CA's private key in this case.
@@ -166,9 +168,10 @@ internal sealed class EtcdAuthorities
     private AuthorityLive CombineWithPrevious(TrustInUse trust, IReadOnlyList<(string KeyId, string Pem)> currentCas)
     {
         var otherCas = trust.KnownCas.ExceptBy(currentCas.Select(ca => ca.KeyId), ca => ca.KeyId).ToArray();
-        var previousCas = otherCas.Where(ca => currentCas.Count == 0 ? !IsRetired(trust, ca.KeyId) : IsTrusted(trust, ca.KeyId)).ToArray();
+        var hasCurrentCa = currentCas.Count > 0;
+        var previousCas = otherCas.Where(ca => hasCurrentCa ? IsTrusted(trust, ca.KeyId) : !IsRetired(trust, ca.KeyId)).ToArray();
         var replacedAt = previousCas
-            .Where(ca => currentCas.Count > 0 || trust.History?.Replaced?.ContainsKey(ca.KeyId) == true)
+            .Where(ca => hasCurrentCa || trust.History?.Replaced?.ContainsKey(ca.KeyId) == true)
             .ToImmutableSortedDictionary(ca => ca.KeyId, ca => GetReplacementTime(trust, ca.KeyId));
         var overlap = _tls?.EffectiveOverlap ?? EtcdTls.DefaultDuration;
         var expiredKeys = replacedAt.Where(ca => ca.Value + overlap <= _now).Select(ca => ca.Key).ToArray();

@@ -43,21 +43,7 @@ internal sealed class EtcdCertificates(ObjectsByName<V1Secret> secrets, EtcdName
     )
     {
         var authorities = new EtcdAuthorities(names, FindOwnedSecret(names.Authority), tls, external, now);
-        var secretNames = secrets
-            .ListByPrefix(names.Cluster.Namespace, $"{names.Cluster.Name}-")
-            .Select(secret => secret.Key.Name)
-            .ToList();
-        var members = secretNames
-            .Select(names.ParseSecretIndex)
-            .OfType<int>()
-            .Select(index =>
-                (
-                    Index: index,
-                    Certificate: ReadCertificate(names.GetMemberSecretName(index), authorities.Signer, getPresentedSerial(index))
-                )
-            )
-            .Where(member => member.Certificate is not null)
-            .ToImmutableSortedDictionary(member => member.Index, member => member.Certificate!);
+        var members = ReadMemberCertificates(authorities.Signer, getPresentedSerial);
         var clients = ReadCertificate(names.ClientCertificate, authorities.Signer);
         var operatorCertificate = ReadCertificate(names.OperatorCertificate, authorities.Signer);
         if (operatorCertificate is not null)
@@ -70,12 +56,7 @@ internal sealed class EtcdCertificates(ObjectsByName<V1Secret> secrets, EtcdName
             };
         }
 
-        var users = secretNames
-            .Select(names.ParseSecretUser)
-            .OfType<string>()
-            .Select(user => (User: user, Certificate: ReadCertificate(names.GetUserSecretName(user), authorities.Signer)))
-            .Where(user => user.Certificate is not null)
-            .ToImmutableSortedDictionary(user => user.User, user => user.Certificate!, StringComparer.Ordinal);
+        var users = ReadUserCertificates(authorities.Signer);
         CertificateLive[] certificates =
         [
             .. members.Values.Concat(users.Values).Append(clients).Append(operatorCertificate).OfType<CertificateLive>(),
@@ -87,6 +68,7 @@ internal sealed class EtcdCertificates(ObjectsByName<V1Secret> secrets, EtcdName
             TrustSecrets.Select(TrustHistory.Read).FirstOrDefault(history => history is not null)
         );
         var authority = authorities.Read(trust);
+        var validExternal = authority is { Error: null } ? external : null;
         return new()
         {
             Authority = authority,
@@ -94,14 +76,33 @@ internal sealed class EtcdCertificates(ObjectsByName<V1Secret> secrets, EtcdName
                 ? new EtcdAuthorities(names, FindOwnedSecret(names.Authority), successorTls, successor.Value.External, now).Read(trust)
                 : null,
             Stored = authorities.Stored,
-            ProvidedForMembers = authority is { Error: null } && external?.Member?.Secret is { } member ? ReadCertificate(member) : null,
-            ProvidedForOperator = authority is { Error: null } && external?.Client?.Secret is { } client ? ReadCertificate(client) : null,
+            ProvidedForMembers = validExternal?.Member?.Secret is { } member ? ReadCertificate(member) : null,
+            ProvidedForOperator = validExternal?.Client?.Secret is { } client ? ReadCertificate(client) : null,
             Members = members,
             Clients = clients,
             Users = users,
             Operator = operatorCertificate,
         };
     }
+
+    private IEnumerable<string> SecretNames =>
+        secrets.ListByPrefix(names.Cluster.Namespace, $"{names.Cluster.Name}-").Select(secret => secret.Key.Name);
+
+    private ImmutableSortedDictionary<int, CertificateLive> ReadMemberCertificates(LoadedAuthority? signer, Func<int, string?> getSerial) =>
+        SecretNames
+            .Select(names.ParseSecretIndex)
+            .OfType<int>()
+            .Select(index => (Index: index, Certificate: ReadCertificate(names.GetMemberSecretName(index), signer, getSerial(index))))
+            .Where(member => member.Certificate is not null)
+            .ToImmutableSortedDictionary(member => member.Index, member => member.Certificate!);
+
+    private ImmutableSortedDictionary<string, CertificateLive> ReadUserCertificates(LoadedAuthority? signer) =>
+        SecretNames
+            .Select(names.ParseSecretUser)
+            .OfType<string>()
+            .Select(user => (User: user, Certificate: ReadCertificate(names.GetUserSecretName(user), signer)))
+            .Where(user => user.Certificate is not null)
+            .ToImmutableSortedDictionary(user => user.User, user => user.Certificate!, StringComparer.Ordinal);
 
     public EtcdIdentity? FindIdentity() =>
         FindOwnedSecret(names.OperatorCertificate) is { } secret ? Identities.GetValue(secret, ReadIdentity) : null;
@@ -114,12 +115,7 @@ internal sealed class EtcdCertificates(ObjectsByName<V1Secret> secrets, EtcdName
     /// <summary>The Secrets that contain a copy of the trust bundle, in the order in which the operator writes them.</summary>
     private IEnumerable<V1Secret> TrustSecrets =>
         new[] { names.OperatorCertificate, names.ClientCertificate }
-            .Concat(
-                secrets
-                    .ListByPrefix(names.Cluster.Namespace, $"{names.Cluster.Name}-")
-                    .Select(secret => secret.Key.Name)
-                    .Where(name => names.ParseSecretUser(name) is not null || names.ParseSecretIndex(name) is not null)
-            )
+            .Concat(SecretNames.Where(name => names.ParseSecretUser(name) is not null || names.ParseSecretIndex(name) is not null))
             .Select(FindOwnedSecret)
             .OfType<V1Secret>();
 
@@ -174,8 +170,8 @@ internal sealed class EtcdCertificates(ObjectsByName<V1Secret> secrets, EtcdName
             return signer is null || signer.NotBefore < certificate.NotBefore;
         }
 
-        return now >= CertificateAuthority.ComputeRenewalTime(certificate.NotBefore, certificate.NotAfter)
-            && (signer is null || certificate.NotAfter < signer.NotAfter);
+        var canExpireLater = signer is null || certificate.NotAfter < signer.NotAfter;
+        return now >= CertificateAuthority.ComputeRenewalTime(certificate.NotBefore, certificate.NotAfter) && canExpireLater;
     }
 
     /// <summary>
@@ -192,9 +188,8 @@ internal sealed class EtcdCertificates(ObjectsByName<V1Secret> secrets, EtcdName
     /// Secret with that name.
     /// </summary>
     private V1Secret? FindOwnedSecret(string name) =>
-        secrets.TryGetValue(new(names.Cluster.Namespace, name), out var secret)
-        && Ownership.IsOwned(secret.Metadata, owner)
-        && (secret.GetLabel(ObjectLabels.Cluster) ?? names.Cluster.Name) == names.Cluster.Name
-            ? secret
-            : null;
+        secrets.TryGetValue(new(names.Cluster.Namespace, name), out var secret) && IsOwned(secret) ? secret : null;
+
+    private bool IsOwned(V1Secret secret) =>
+        Ownership.IsOwned(secret.Metadata, owner) && (secret.GetLabel(ObjectLabels.Cluster) ?? names.Cluster.Name) == names.Cluster.Name;
 }

@@ -36,13 +36,13 @@ internal sealed class EtcdObjects(KubernetesView view, ClusterKey cluster, Owner
         }
     }
 
-    private static string? FindOperatorNamespace(V1NetworkPolicy? policy) =>
-        (policy?.Spec?.Ingress ?? [])
-            .SelectMany(rule => rule.FromProperty ?? [])
-            .Where(peer => peer.PodSelector?.MatchLabels?.Contains(new(ObjectLabels.Application, ObjectLabels.FieldManager)) == true)
-            .Select(peer => peer.NamespaceSelector?.MatchLabels)
-            .Select(labels => labels?.TryGetValue(NamespaceLabels.Name, out var name) == true ? name : null)
-            .FirstOrDefault();
+    private static string? FindOperatorNamespace(V1NetworkPolicy? policy)
+    {
+        var operatorLabel = KeyValuePair.Create(ObjectLabels.Application, ObjectLabels.FieldManager);
+        var peers = (policy?.Spec?.Ingress ?? []).SelectMany(rule => rule.FromProperty ?? []);
+        var operatorPeer = peers.FirstOrDefault(peer => peer.PodSelector?.MatchLabels?.Contains(operatorLabel) == true);
+        return operatorPeer?.NamespaceSelector?.MatchLabels?.AsReadOnly().GetValueOrDefault(NamespaceLabels.Name);
+    }
 
     public V1ConfigMap? Record => FindOwned(_configMaps, _names.Record);
 
@@ -120,32 +120,36 @@ internal sealed class EtcdObjects(KubernetesView view, ClusterKey cluster, Owner
         }
     }
 
-    public StatefulSetLive? ReadStatefulSet(int index) =>
-        FindOwned(_statefulSets, _names.GetMemberName(index)) is { } set
-            ? new(
-                set.Metadata.Uid,
-                GetSpecHash(set),
-                VoterRole: HasVoterRole(set.Spec.Template.Metadata),
-                Terminating: set.Metadata.DeletionTimestamp is not null
-            )
-            {
-                DesiredHash = set.GetAnnotation(ObjectLabels.DesiredHashAnnotation),
-                Image = EtcdPod.GetImage(set.Spec.Template.Spec),
-                IsScaledToZero = set.Spec.Replicas == 0,
-                // The controller removes the PVC's owner reference only some time after the policy has changed.
-                DeletesClaim =
-                    set.Spec.PersistentVolumeClaimRetentionPolicy?.WhenDeleted == "Delete"
-                    || FindOwned(_claims, _names.GetClaimName(index))?.OwnerReferences()?.Any(reference => reference.Uid == set.Uid())
-                        == true,
-                ClaimSize = ClaimRequest.GetSize(set.Spec.VolumeClaimTemplates?.FirstOrDefault()),
-                StorageClass = set.Spec.VolumeClaimTemplates?.FirstOrDefault()?.Spec?.StorageClassName,
-                HasPeerCertificates = EtcdPod.HasPeerCertificates(set.Spec.Template.Spec),
-                Clients = EtcdPod.GetClientTlsMode(set.Spec.Template.Spec),
-                Trusted = TrustSet.Parse(GetAnnotation(set.Spec.Template.Metadata, EtcdNames.TrustedKeysAnnotation)),
-                TrustDigest = EtcdTransport.ComputeDigest(GetAnnotation(set.Spec.Template.Metadata, EtcdNames.TrustAnnotation)),
-                Trust = GetAnnotation(set.Spec.Template.Metadata, EtcdNames.TrustAnnotation),
-            }
-            : null;
+    public StatefulSetLive? ReadStatefulSet(int index)
+    {
+        if (FindOwned(_statefulSets, _names.GetMemberName(index)) is not { } set)
+        {
+            return null;
+        }
+
+        var claimOwners = FindOwned(_claims, _names.GetClaimName(index))?.OwnerReferences() ?? [];
+        var ownsClaim = claimOwners.Any(reference => reference.Uid == set.Uid());
+        return new(
+            set.Metadata.Uid,
+            GetSpecHash(set),
+            VoterRole: HasVoterRole(set.Spec.Template.Metadata),
+            Terminating: set.Metadata.DeletionTimestamp is not null
+        )
+        {
+            DesiredHash = set.GetAnnotation(ObjectLabels.DesiredHashAnnotation),
+            Image = EtcdPod.GetImage(set.Spec.Template.Spec),
+            IsScaledToZero = set.Spec.Replicas == 0,
+            // The controller removes the PVC's owner reference only some time after the policy has changed.
+            DeletesClaim = set.Spec.PersistentVolumeClaimRetentionPolicy?.WhenDeleted == "Delete" || ownsClaim,
+            ClaimSize = ClaimRequest.GetSize(set.Spec.VolumeClaimTemplates?.FirstOrDefault()),
+            StorageClass = set.Spec.VolumeClaimTemplates?.FirstOrDefault()?.Spec?.StorageClassName,
+            HasPeerCertificates = EtcdPod.HasPeerCertificates(set.Spec.Template.Spec),
+            Clients = EtcdPod.GetClientTlsMode(set.Spec.Template.Spec),
+            Trusted = TrustSet.Parse(GetAnnotation(set.Spec.Template.Metadata, EtcdNames.TrustedKeysAnnotation)),
+            TrustDigest = EtcdTransport.ComputeDigest(GetAnnotation(set.Spec.Template.Metadata, EtcdNames.TrustAnnotation)),
+            Trust = GetAnnotation(set.Spec.Template.Metadata, EtcdNames.TrustAnnotation),
+        };
+    }
 
     /// <summary>The distinct PEM trust bundles in the members' pods and pod templates. Empty if no member uses TLS.</summary>
     public IReadOnlyCollection<string> TrustBundles =>
@@ -235,18 +239,8 @@ internal sealed class EtcdObjects(KubernetesView view, ClusterKey cluster, Owner
         var namePrefix = $"{prefix}{cluster.Name}-";
         foreach (var (key, item) in objects.ListByPrefix(cluster.Namespace, namePrefix))
         {
-            if (
-                key.Name.EndsWith(suffix, StringComparison.Ordinal)
-                && key.Name.Length > namePrefix.Length + suffix.Length
-                && int.TryParse(
-                    key.Name.AsSpan(namePrefix.Length..^suffix.Length),
-                    NumberStyles.None,
-                    CultureInfo.InvariantCulture,
-                    out var index
-                )
-                && key.Name == $"{prefix}{_names.GetMemberName(index)}{suffix}"
-                && predicate(item)
-            )
+            var matchesPattern = key.Name.EndsWith(suffix, StringComparison.Ordinal) && key.Name.Length > namePrefix.Length + suffix.Length;
+            if (matchesPattern && _names.ParseMemberIndex(key.Name[prefix.Length..^suffix.Length]) is { } index && predicate(item))
             {
                 yield return index;
             }

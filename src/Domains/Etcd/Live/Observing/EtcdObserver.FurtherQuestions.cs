@@ -10,7 +10,8 @@ public sealed partial class EtcdObserver
         CancellationToken cancellationToken
     )
     {
-        if (record is null or { HasAuth: true } or { Accepted.Spec.Auth: not null })
+        var mayUseAuth = record is null or { HasAuth: true } or { Accepted.Spec.Auth: not null };
+        if (mayUseAuth)
         {
             var previousAuth = history.AuthClusterId == record?.ClusterId ? history.Auth : null;
             history.Auth = await queries.GetAuthAsync(live, previousAuth, cancellationToken);
@@ -25,12 +26,8 @@ public sealed partial class EtcdObserver
         }
 
         var pairs = await queries.FindMissingConnectionsAsync(live, cancellationToken);
-        return live with
-        {
-            MissingConnections = pairs.IsEmpty
-                ? null
-                : new(pairs, RestartIsDue: pendingFor >= options.Reconnect.GetDelay(record!.Reconnects + 1)),
-        };
+        bool IsRestartDue() => pendingFor >= options.Reconnect.GetDelay(record!.Reconnects + 1);
+        return live with { MissingConnections = pairs.IsEmpty ? null : new(pairs, IsRestartDue()) };
     }
 
     /// <summary>

@@ -14,7 +14,7 @@ public sealed partial class EtcdObserver
     {
         var evaluations = live.Members.Select(async member =>
         {
-            var withRefusal = await WithRefusalAsync(live.Cluster, member, observation.History, cancellationToken);
+            var withRefusal = await WithPodRefusalAsync(live.Cluster, member, observation.History, cancellationToken);
             var response = observation.Responses.GetValueOrDefault(member.Index);
             var node = await ReadNodeAsync(member.Pod, responds: response is not null, cancellationToken);
             var memberLimits = live.Record?.Defragmenting == member.Index ? limits.ExtendForDefragmentation() : limits;
@@ -24,18 +24,22 @@ public sealed partial class EtcdObserver
         return live with { Members = [.. members] };
     }
 
-    private async Task<MemberLive> WithRefusalAsync(
+    private async Task<MemberLive> WithPodRefusalAsync(
         ClusterKey cluster,
         MemberLive member,
         EtcdHistory history,
         CancellationToken cancellationToken
-    ) =>
-        history.Pods.IsPodMissing(member, options.Settle, time) && member.StatefulSet is { } set
-            ? member with
-            {
-                StatefulSet = set with { PodRefusal = await refusals.ReadAsync(cluster.Namespace, set.Uid, cancellationToken) },
-            }
-            : member;
+    )
+    {
+        var isPodMissing = history.Pods.IsPodMissing(member, options.Settle, time);
+        if (!isPodMissing || member.StatefulSet is not { } set)
+        {
+            return member;
+        }
+
+        var refusal = await refusals.ReadAsync(cluster.Namespace, set.Uid, cancellationToken);
+        return member with { StatefulSet = set with { PodRefusal = refusal } };
+    }
 
     /// <summary>
     /// Returns the state of an unresponsive member's node. The node's state indicates whether the member could still be running. Returns

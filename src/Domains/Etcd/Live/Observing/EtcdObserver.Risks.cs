@@ -13,9 +13,10 @@ public sealed partial class EtcdObserver
     private async Task<EtcdLive> WithRisksAsync(EtcdLive live, EtcdHistory history, CancellationToken cancellationToken)
     {
         var members = live.Members;
-        foreach (var member in live.Members.Length >= 3 ? live.Members : [])
+        var canTolerateFailure = members.Length >= 3;
+        foreach (var member in live.Members)
         {
-            if (member.Pod is { Node: { } node } pod && await Zones.FindAsync(node, cancellationToken) is { } zone)
+            if (canTolerateFailure && member.Pod is { Node: { } node } pod && await Zones.FindAsync(node, cancellationToken) is { } zone)
             {
                 members = members.Replace(member, member with { Pod = pod with { Zone = zone } });
             }
@@ -36,18 +37,16 @@ public sealed partial class EtcdObserver
         }
 
         // The rescue also waits for a backup that is in progress, because the cluster has only one snapshot pod.
-        if (
-            live.Snapshot is not { State: SnapshotState.UnderWay, File: var activeFile }
-            || (activeFile != file && activeFile != live.RequestedSnapshot)
-        )
+        var isAwaitedFile = live.Snapshot?.File == file || live.Snapshot?.File == live.RequestedSnapshot;
+        if (live.Snapshot is not { State: SnapshotState.UnderWay } || !isAwaitedFile)
         {
             return history.Refusals.FindSnapshotError(file);
         }
 
-        var name = new EtcdNames(live.Cluster).SnapshotPod;
+        var podName = new EtcdNames(live.Cluster).SnapshotPod;
         var bytes = live.Members.Max(member => MemberHealth.GetStatus(member)?.DbSizeBytes) ?? 0;
         var limit = RescueSnapshotTime + (RescueSnapshotTimePerGibibyte * (bytes / (double)(1 << 30)));
-        var age = time.GetUtcNow().UtcDateTime - view.Pods.Find(live.Cluster.Namespace, name)?.Metadata.CreationTimestamp;
-        return age > limit ? $"pod {name} did not finish in time" : null;
+        var age = time.GetUtcNow().UtcDateTime - view.Pods.Find(live.Cluster.Namespace, podName)?.Metadata.CreationTimestamp;
+        return age > limit ? $"pod {podName} did not finish in time" : null;
     }
 }

@@ -18,13 +18,10 @@ public sealed partial class EtcdObserver
         CancellationToken cancellationToken
     )
     {
-        if (
-            pod is { State: SnapshotState.UnderWay, Terminating: false }
-            && objects.FindNode(name) is { } node
-            && await nodes.ReadAsync(node, cancellationToken) is { Uid: not null, NotReadyReason: { } reason }
-        )
+        var nodeName = pod is { State: SnapshotState.UnderWay, Terminating: false } ? objects.FindNode(name) : null;
+        if (nodeName is not null && await nodes.ReadAsync(nodeName, cancellationToken) is { Uid: not null, NotReadyReason: { } reason })
         {
-            pod = pod with { WaitingReason = reason, IsProvisioning = false };
+            pod = pod! with { WaitingReason = reason, IsProvisioning = false };
         }
 
         return history.Pods.MarkIfStuck(name, pod, limits, time);

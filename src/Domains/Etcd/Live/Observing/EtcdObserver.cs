@@ -139,7 +139,8 @@ public sealed partial class EtcdObserver(
 
     private EtcdLive ReadObjects(EtcdLive live, Observation observation, Dictionary<int, PodLive?> pods)
     {
-        var (objects, history) = (observation.Objects, observation.History);
+        var objects = observation.Objects;
+        var history = observation.History;
         var members =
             from index in objects.Indexes
             let set = objects.ReadStatefulSet(index)
@@ -196,11 +197,17 @@ public sealed partial class EtcdObserver(
         };
     }
 
-    private string? FindRequestedSnapshot(EtcdRecord? record, EtcdObjects objects, EtcdHistory history) =>
-        objects.RequestedSnapshot is { } requestedFile && record?.LastRequestResult?.File != requestedFile
-            ? requestedFile
-            : BackupSchedule.FindDueSnapshot(record, objects.Snapshot?.File, time.GetUtcNow(), IsClaimDeleted(objects, history))
-                ?? objects.RequestedSnapshot;
+    private string? FindRequestedSnapshot(EtcdRecord? record, EtcdObjects objects, EtcdHistory history)
+    {
+        var requestedFile = objects.RequestedSnapshot;
+        if (requestedFile is not null && requestedFile != record?.LastRequestResult?.File)
+        {
+            return requestedFile;
+        }
+
+        var dueFile = BackupSchedule.FindDueSnapshot(record, objects.Snapshot?.File, time.GetUtcNow(), IsClaimDeleted(objects, history));
+        return dueFile ?? requestedFile;
+    }
 
     private EtcdLive TrackDueWork(EtcdLive live, EtcdHistory history) =>
         live with
@@ -270,22 +277,21 @@ public sealed partial class EtcdObserver(
     /// <inheritdoc cref="EtcdLive.KeptElsewhere"/>
     public KeptSnapshot? FindSnapshotInOtherCluster(EtcdLive live, OwnerId owner, EtcdRestore? restore)
     {
-        if (
-            restore is not { Claim: { } claim }
-            || EtcdNames.ParseSnapshotClaim(live.Cluster.Namespace, claim) is not { } sourceCluster
-            || sourceCluster == live.Cluster
-            || (live.Record is { ClusterId: not null, Accepted: { } accepted } && restore.IsSameDataAs(accepted.Spec.Restore))
-        )
+        if (restore?.Claim is null || EtcdNames.ParseSnapshotClaim(live.Cluster.Namespace, restore.Claim) is not { } sourceCluster)
+        {
+            return null;
+        }
+
+        var isRestored = live.Record is { ClusterId: not null, Accepted: { } accepted } && restore.IsSameDataAs(accepted.Spec.Restore);
+        if (sourceCluster == live.Cluster || isRestored)
         {
             return null;
         }
 
         var objects = new EtcdObjects(view, sourceCluster, owner);
-        return objects.Record is { } configMap && EtcdRecordJson.Read(configMap).Record is { } record
-            ? KeptSnapshot
-                .ListAll(record)
-                .FirstOrDefault(snapshot => snapshot.File == restore.File && snapshot.IsStoredOn(objects.SnapshotClaim))
-            : null;
+        var record = objects.Record is { } configMap ? EtcdRecordJson.Read(configMap).Record : null;
+        var snapshots = record is null ? [] : KeptSnapshot.ListAll(record);
+        return snapshots.FirstOrDefault(snapshot => snapshot.File == restore.File && snapshot.IsStoredOn(objects.SnapshotClaim));
     }
 
     private static void CloseStaleConnections(EtcdEndpoints endpoints, EtcdHistory history, IEnumerable<string> runningUrls)

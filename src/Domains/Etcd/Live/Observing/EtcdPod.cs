@@ -143,17 +143,26 @@ internal static class EtcdPod
             _ => null,
         };
 
-    private static string? FindWaitingReason(V1Pod pod, V1ContainerStatus? container) =>
-        ParsePhase(pod.Status?.Phase) switch
+    private static string? FindWaitingReason(V1Pod pod, V1ContainerStatus? container)
+    {
+        if (pod.Metadata.DeletionTimestamp is not null)
         {
-            _ when pod.Metadata.DeletionTimestamp is not null => "its pod is terminating",
+            return "its pod is terminating";
+        }
+
+        var hasStarted = container?.State?.Running is not null || FindCrash(container) is not null;
+        return ParsePhase(pod.Status?.Phase) switch
+        {
             PodPhase.Ended => $"its pod has terminated: {Truncate(pod.Status?.Message ?? pod.Status?.Reason ?? "no reason was reported")}",
             PodPhase.Unknown => "the kubelet is not reporting the pod's status",
-            _ when container?.State is { Running: not null } or { Terminated: not null } || FindCrash(container) is not null => null,
-            _ when container?.State?.Waiting is { Reason: { Length: > 0 } } waiting =>
-                $"its container has not started: {DescribeWaiting(waiting, GetImage(pod.Spec))}",
-            _ => "its container has not started",
+            _ => hasStarted ? null : DescribeStartDelay(container?.State?.Waiting, GetImage(pod.Spec)),
         };
+    }
+
+    private static string DescribeStartDelay(V1ContainerStateWaiting? waiting, string? image) =>
+        waiting is { Reason.Length: > 0 }
+            ? $"its container has not started: {DescribeWaiting(waiting, image)}"
+            : "its container has not started";
 
     /// <summary>
     /// Returns the kubelet's reason for a waiting container. The kubelet alternates between ErrImagePull and ImagePullBackOff while it
@@ -213,9 +222,8 @@ internal static class EtcdPod
             return null;
         }
 
-        return condition.Message is not { Length: > 0 } message
-            ? $"its pod cannot be scheduled: {condition.Reason}"
-            : $"its pod cannot be scheduled: {Truncate(message)}";
+        var cause = condition.Message is { Length: > 0 } message ? Truncate(message) : condition.Reason;
+        return $"its pod cannot be scheduled: {cause}";
     }
 
     public static SchedulingCauses ReadSchedulingCauses(V1Pod pod) => SchedulerMessage.Classify(FindSchedulingFailure(pod)?.Message);
@@ -226,10 +234,12 @@ internal static class EtcdPod
     private static string? FindError(V1ContainerStatus? container, string? image)
     {
         var termination = container?.State?.Terminated ?? container?.LastState?.Terminated;
-        var exitMessage = termination is null
-            ? null
-            : string.Create(CultureInfo.InvariantCulture, $"etcd exited with code {termination.ExitCode}");
-        return CannotStart(container) ? exitMessage ?? DescribeWaiting(container!.State.Waiting, image) : exitMessage;
+        if (termination is not null)
+        {
+            return string.Create(CultureInfo.InvariantCulture, $"etcd exited with code {termination.ExitCode}");
+        }
+
+        return CannotStart(container) ? DescribeWaiting(container!.State.Waiting, image) : null;
     }
 
     private static PodPhase ParsePhase(string? phase) =>

@@ -11,13 +11,17 @@ public static class EtcdVolume
     /// </summary>
     /// <param name="claim">The member's PVC, or null if the member has no PVC.</param>
     /// <param name="original">The storage settings with which the PVC was created.</param>
-    public static bool CanKeep(ClaimLive? claim, EtcdStorage original, EtcdStorage desired) =>
-        (original, desired) switch
+    public static bool CanKeep(ClaimLive? claim, EtcdStorage original, EtcdStorage desired)
+    {
+        if (original is not EtcdStorage.Persistent before || desired is not EtcdStorage.Persistent after)
         {
-            (EtcdStorage.Persistent before, EtcdStorage.Persistent after) => HasStorageClass(claim, before, after)
-                && (before.Size <= after.Size || (claim?.Capacity ?? claim?.Size) <= after.Size),
-            _ => original == desired,
-        };
+            return original == desired;
+        }
+
+        var actualSize = claim?.Capacity ?? claim?.Size;
+        var fitsNewSize = before.Size <= after.Size || actualSize <= after.Size;
+        return HasStorageClass(claim, before, after) && fitsNewSize;
+    }
 
     /// <summary>
     /// Returns true if a PVC has the desired storage class. A PVC can have a class that the manifest never specified, because Kubernetes

@@ -145,10 +145,8 @@ internal sealed class ForeignMemberQueries(
             .Where(member => !ListUrls(member).Any(url => request.MayCall(url)))
             .SelectMany(ListUrls)
             .FirstOrDefault();
-        return (
-            new(liveMembers) { Error = forbiddenUrl is null ? null : DescribeForbiddenUrl(forbiddenUrl) },
-            [.. await Task.WhenAll(lists)]
-        );
+        var import = new ImportLive(liveMembers) { Error = forbiddenUrl is null ? null : DescribeForbiddenUrl(forbiddenUrl) };
+        return (import, [.. await Task.WhenAll(lists)]);
     }
 
     /// <summary>
@@ -177,16 +175,13 @@ internal sealed class ForeignMemberQueries(
                 return (Url: url, Endpoint: await queries.QueryEndpointAsync(url, cancellationToken));
             })
         );
-        return
-        [
-            .. members.Select(member =>
-                responses
-                    .Where(response => response.Endpoint is not null && ListUrls(member).Contains(response.Url))
-                    .Select(response => new ForeignMemberLive(member, response.Url, response.Endpoint!))
-                    .FirstOrDefault(response => response.Endpoint is EndpointLive.Closed || response.Status?.MemberId == member.Id)
-                ?? CreateUnqueried(member)
-            ),
-        ];
+        return [.. members.Select(member => FindResponse(member) ?? CreateUnqueried(member))];
+
+        ForeignMemberLive? FindResponse(ForeignMember member) =>
+            responses
+                .Where(response => response.Endpoint is not null && ListUrls(member).Contains(response.Url))
+                .Select(response => new ForeignMemberLive(member, response.Url, response.Endpoint!))
+                .FirstOrDefault(response => response.Endpoint is EndpointLive.Closed || response.Status?.MemberId == member.Id);
     }
 
     private static string DescribeForbiddenUrl(string url) =>
@@ -238,6 +233,7 @@ internal sealed class ForeignMemberQueries(
     public static MembershipLive? FindAgreedMembership(MembershipLive? ownMembership, ImmutableArray<MembershipLive?> foreignLists)
     {
         MembershipLive[] lists = [.. foreignLists.Prepend(ownMembership).OfType<MembershipLive>()];
-        return lists.DistinctBy(MemberListComparison.ComputeKey).Skip(1).Any() ? null : lists.FirstOrDefault();
+        var listsDiffer = lists.DistinctBy(MemberListComparison.ComputeKey).Skip(1).Any();
+        return listsDiffer ? null : lists.FirstOrDefault();
     }
 }

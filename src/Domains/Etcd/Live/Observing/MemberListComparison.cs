@@ -26,35 +26,25 @@ internal static class MemberListComparison
         var knownIndexes = live.Members.Where(MemberHealth.HasObjects).Select(member => member.Index).ToHashSet();
 
         // If a peer URL has an index that the operator has not assigned yet, the member was added externally and is treated as unknown.
-        var entries = (list?.Entries ?? []).ToLookup(entry =>
-            names.ParsePeerIndex(entry.PeerUrl) is { } index
-            && (knownIndexes.Contains(index) || index < (live.Record?.NextIndex ?? int.MaxValue))
-                ? index
-                : (int?)null
-        );
+        bool IsAssigned(int index) => knownIndexes.Contains(index) || index < (live.Record?.NextIndex ?? int.MaxValue);
+        int? FindAssignedIndex(MemberEntry entry) => names.ParsePeerIndex(entry.PeerUrl) is { } index && IsAssigned(index) ? index : null;
+        var entries = (list?.Entries ?? []).ToLookup(FindAssignedIndex);
         var indexes = knownIndexes.Union(entries.Select(group => group.Key).OfType<int>()).Order();
+        var members = indexes.Select(index => live.Members.FirstOrDefault(member => member.Index == index) ?? new MemberLive(index));
         return live with
         {
             Membership = list,
-            Members =
-            [
-                .. indexes.Select(index =>
-                    (live.Members.FirstOrDefault(member => member.Index == index) ?? new MemberLive(index)) with
-                    {
-                        Entry = entries[index].FirstOrDefault(),
-                    }
-                ),
-            ],
+            Members = [.. members.Select(member => member with { Entry = entries[member.Index].FirstOrDefault() })],
             UnknownEntries = [.. entries[null].Where(entry => live.ForeignVoters.All(foreign => foreign.Id != entry.Id))],
-            Import =
-                list is null || live.Import is not { } import
-                    ? live.Import
-                    : import with
-                    {
-                        Members = import.Members.RemoveAll(foreign => list.Entries.All(entry => entry.Id != foreign.Id)),
-                    },
+            Import = list is null || live.Import is null ? live.Import : WithoutUnlistedMembers(live.Import, list),
         };
     }
+
+    private static ImportLive WithoutUnlistedMembers(ImportLive import, MembershipLive list) =>
+        import with
+        {
+            Members = import.Members.RemoveAll(foreign => list.Entries.All(entry => entry.Id != foreign.Id)),
+        };
 
     public static string ComputeKey(MembershipLive list)
     {

@@ -52,16 +52,15 @@ internal sealed class MemberQueries(EtcdEndpoints endpoints, EtcdNames names)
     public async Task<ImmutableArray<MissingConnection>> FindMissingConnectionsAsync(EtcdLive live, CancellationToken cancellationToken)
     {
         var voters = live.Voters.ToArray();
-        var missingByVoter = await Task.WhenAll(
-            voters.Select(async voter =>
-                await endpoints.ReadActivePeersAsync(names.GetMetricsUrl(voter.Index), cancellationToken) is { } activePeers
-                    ? voters
-                        .Where(peer => peer.Index != voter.Index && !activePeers.Contains(peer.Entry!.Id))
-                        .Select(peer => new MissingConnection(voter.Index, peer.Index))
-                    : []
-            )
-        );
+        var missingByVoter = await Task.WhenAll(voters.Select(FindMissingAsync));
         return [.. missingByVoter.SelectMany(pairs => pairs)];
+
+        async Task<IEnumerable<MissingConnection>> FindMissingAsync(MemberLive voter)
+        {
+            var activePeers = await endpoints.ReadActivePeersAsync(names.GetMetricsUrl(voter.Index), cancellationToken);
+            var inactivePeers = activePeers is null ? [] : voters.Where(peer => !activePeers.Contains(peer.Entry!.Id));
+            return inactivePeers.Where(peer => peer.Index != voter.Index).Select(peer => new MissingConnection(voter.Index, peer.Index));
+        }
     }
 
     /// <summary>
@@ -92,7 +91,8 @@ internal sealed class MemberQueries(EtcdEndpoints endpoints, EtcdNames names)
     {
         try
         {
-            if ((await endpoints.GetEndpoint(url).GetStatusAsync(cancellationToken)).AppliedIndex < appliedIndex)
+            var status = await endpoints.GetEndpoint(url).GetStatusAsync(cancellationToken);
+            if (status.AppliedIndex < appliedIndex)
             {
                 return default;
             }
@@ -213,13 +213,14 @@ internal sealed class MemberQueries(EtcdEndpoints endpoints, EtcdNames names)
         try
         {
             await endpoints.GetEndpoint(url).ReadLinearizablyAsync(cancellationToken);
-            return (true, false);
+            return (HasQuorum: true, NeedsUser: false);
         }
         catch (EtcdCallException exception)
         {
             // etcd checks permissions after the quorum read, so an authentication error proves quorum. Any other error means that the
             // quorum read failed.
-            return (exception.Failure == EtcdFailure.NeedsUser, exception.Failure == EtcdFailure.NeedsUser);
+            var isAuthError = exception.Failure == EtcdFailure.NeedsUser;
+            return (HasQuorum: isAuthError, NeedsUser: isAuthError);
         }
     }
 

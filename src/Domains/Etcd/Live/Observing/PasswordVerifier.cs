@@ -110,19 +110,19 @@ internal sealed class PasswordVerifier
     {
         if (_logins.TryGetValue(name, out var login) && login.Password == password)
         {
-            return (!login.IsAccepted, null);
+            return (IsRejected: !login.IsAccepted, Error: null);
         }
 
         if (_pause is { } pause && now < pause.Until)
         {
-            return (false, pause.Error);
+            return (IsRejected: false, pause.Error);
         }
 
         try
         {
             var isAccepted = await etcd.AcceptsPasswordAsync(name, password, cancellationToken);
             _logins[name] = (password, isAccepted);
-            return (!isAccepted, null);
+            return (IsRejected: !isAccepted, Error: null);
         }
         catch (EtcdCallException exception)
         {
@@ -132,7 +132,7 @@ internal sealed class PasswordVerifier
                 _pause = (now + PauseAfterTimeout, error);
             }
 
-            return (false, error);
+            return (IsRejected: false, error);
         }
     }
 }

@@ -28,16 +28,10 @@ internal static class RetainedClaims
         var removedMembers = live
             .Members.Where(member => HasOnlyVolume(member) && recordedVolumes.Members.Any(volume => volume.BelongsTo(member)))
             .ToArray();
-        return (
-            [
-                .. knownVolumes
-                    .Where(retained => recordedVolumes.Members.Any(volume => volume.Index == retained.Index))
-                    .Concat(removedMembers.Select(member => new RetainedVolumeLive(member.Index, member.Claim!)))
-                    .DistinctBy(retained => retained.Index)
-                    .OrderBy(retained => retained.Index),
-            ],
-            live.Members.RemoveAll(removedMembers.Contains)
-        );
+        var stillRecorded = knownVolumes.Where(retained => recordedVolumes.Members.Any(volume => volume.Index == retained.Index));
+        var newlyRetained = removedMembers.Select(member => new RetainedVolumeLive(member.Index, member.Claim!));
+        var volumes = stillRecorded.Concat(newlyRetained).DistinctBy(retained => retained.Index).OrderBy(retained => retained.Index);
+        return ([.. volumes], live.Members.RemoveAll(removedMembers.Contains));
     }
 
     private static bool HasOnlyVolume(MemberLive member) =>

@@ -220,11 +220,12 @@ public sealed record EtcdRecord
     [JsonPropertyName("Reconnects")]
     public int Reconnects { get; init; }
 
-    internal bool IsAlreadyApplied(EtcdClusterDocument document) =>
-        document.Spec.Suspend
-        || (document.Spec.Hibernate && Hibernates)
-        || (Deleted is { IsRecreated: false } && document.Tombstone == Incarnation)
-        || document.Spec == Accepted?.Spec;
+    internal bool IsAlreadyApplied(EtcdClusterDocument document)
+    {
+        var isHibernationApplied = document.Spec.Hibernate && Hibernates;
+        var isDeletionApplied = Deleted is { IsRecreated: false } && document.Tombstone == Incarnation;
+        return document.Spec.Suspend || isHibernationApplied || isDeletionApplied || document.Spec == Accepted?.Spec;
+    }
 }
 
 /// <param name="Indexes">The member indexes in ascending order.</param>

@@ -48,12 +48,7 @@ public static class EtcdRecordJson
         try
         {
             using var document = JsonDocument.Parse(json);
-            if (
-                document.RootElement.ValueKind != JsonValueKind.Object
-                || !document.RootElement.TryGetProperty(VersionKey, out var version)
-                || version.ValueKind != JsonValueKind.Number
-                || !version.TryGetInt32(out var number)
-            )
+            if (ReadFormatVersion(document.RootElement) is not { } number)
             {
                 return (null, "the format version is missing or invalid");
             }
@@ -81,7 +76,10 @@ public static class EtcdRecordJson
     /// Returns an error if the cluster record contains values that the operator never writes, or null if the record is valid. This check is
     /// needed because any user who can edit ConfigMaps can change the record.
     /// </summary>
-    private static string? FindRecordError(EtcdRecord record)
+    private static string? FindRecordError(EtcdRecord record) =>
+        FindScalarError(record) ?? FindStoredSpecError(record) ?? FindMemberReferenceError(record);
+
+    private static string? FindScalarError(EtcdRecord record)
     {
         if (record.OwnerId.Length == 0 || record.Incarnation.Length == 0)
         {
@@ -103,11 +101,13 @@ public static class EtcdRecordJson
             return $"invalid number of failed joins ({record.FailedJoins})";
         }
 
-        if (record.Reconnects is < 0 or > EtcdRecord.MaxReconnects)
-        {
-            return $"invalid number of reconnection attempts ({record.Reconnects})";
-        }
+        return record.Reconnects is < 0 or > EtcdRecord.MaxReconnects
+            ? $"invalid number of reconnection attempts ({record.Reconnects})"
+            : null;
+    }
 
+    private static string? FindStoredSpecError(EtcdRecord record)
+    {
         if (record.Accepted is { Spec.Size: < 1 or > MaxSize })
         {
             return $"the accepted cluster size ({record.Accepted.Spec.Size}) must be between 1 and {MaxSize}";
@@ -118,12 +118,13 @@ public static class EtcdRecordJson
             return "the pod settings in a stored spec are not valid JSON objects";
         }
 
-        if (ListSpecs(record).Select(FindSpecError).FirstOrDefault(error => error is not null) is { } error)
-        {
-            return $"a stored spec contains {error}";
-        }
+        var error = ListSpecs(record).Select(FindSpecError).OfType<string>().FirstOrDefault();
+        return error is null ? null : $"a stored spec contains {error}";
+    }
 
-        if (record.Intent is { } intent && (intent.Index < 0 || intent.Index >= Math.Max(1, record.NextIndex)))
+    private static string? FindMemberReferenceError(EtcdRecord record)
+    {
+        if (record.Intent is { } intent && !IsAssigned(intent.Index, Math.Max(1, record.NextIndex)))
         {
             return $"the pending change refers to unassigned member index {intent.Index} (the next free index is {record.NextIndex})";
         }
@@ -145,30 +146,32 @@ public static class EtcdRecordJson
             return "a list of volumes, snapshots, members or manifests contains a null entry";
         }
 
-        if (
-            record.Successor is { } successor
-            && (
-                successor.Seed < 0
-                || successor.Seed >= record.NextIndex
-                || (successor.From is null && (successor.Survivor is null || successor.IsRestored))
-            )
-        )
+        bool IsValid(SuccessorCluster cluster) => IsAssigned(cluster.Seed, record.NextIndex) && HasDataSource(cluster);
+        if (record.Successor is { } successor && !IsValid(successor))
         {
             return $"the pending replacement cluster has either no data source or an invalid first member index ({successor.Seed})";
         }
 
-        if (
-            new[] { record.Discarded?.Members, record.Retained?.Members, record.Former?.Members }
-                .OfType<IReadOnlyList<MemberVolume>>()
-                .SelectMany(volumes => volumes)
-                .FirstOrDefault(volume => volume.Index < 0 || volume.Index >= record.NextIndex) is
-            { Index: var invalidIndex }
-        )
+        var volumes = new[] { record.Discarded?.Members, record.Retained?.Members, record.Former?.Members }
+            .OfType<IReadOnlyList<MemberVolume>>()
+            .SelectMany(list => list);
+        if (volumes.FirstOrDefault(volume => !IsAssigned(volume.Index, record.NextIndex)) is { Index: var invalidIndex })
         {
             return $"a volume refers to unassigned member index {invalidIndex} (the next free index is {record.NextIndex})";
         }
 
         return null;
+    }
+
+    private static bool IsAssigned(int index, int nextIndex) => index >= 0 && index < nextIndex;
+
+    private static bool HasDataSource(SuccessorCluster successor) =>
+        successor is { From: not null } or { Survivor: not null, IsRestored: false };
+
+    private static int? ReadFormatVersion(JsonElement root)
+    {
+        var version = root.ValueKind == JsonValueKind.Object && root.TryGetProperty(VersionKey, out var property) ? property : default;
+        return version.ValueKind == JsonValueKind.Number && version.TryGetInt32(out var number) ? number : null;
     }
 
     private static bool ContainsNull<T>(IEnumerable<T>? items)
@@ -192,10 +195,10 @@ public static class EtcdRecordJson
     private static bool IsValidAuth(EtcdAuth auth) =>
         auth.Users.All(user => user is not null && user.Roles.All(role => role is not null))
         && auth.Users.All(user => user.Password is null or { Secret.Length: > 0, Key.Length: > 0 })
-        && auth.Roles.All(role =>
-            role is not null
-            && role.Permissions.All(grant => grant is not null && KeyRange.IsEscaped(grant.Keys.Key) && KeyRange.IsEscaped(grant.Keys.End))
-        );
+        && auth.Roles.All(role => role is not null && role.Permissions.All(IsValidPermission));
+
+    private static bool IsValidPermission(EtcdPermission? grant) =>
+        grant is not null && KeyRange.IsEscaped(grant.Keys.Key) && KeyRange.IsEscaped(grant.Keys.End);
 
     private static bool AreValidPeers(string text)
     {

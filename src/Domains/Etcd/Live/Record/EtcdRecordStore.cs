@@ -58,12 +58,8 @@ public sealed class EtcdRecordStore(IKubernetes client, string writer)
                 cancellationToken: cancellationToken
             );
         }
-        catch (HttpOperationException exception)
-            when (exception.Response.StatusCode is HttpStatusCode.Conflict
-                || (version is not null && exception.Response.StatusCode is HttpStatusCode.NotFound)
-            )
+        catch (HttpOperationException exception) when (IsWriteConflict(exception.Response.StatusCode, isUpdate: version is not null))
         {
-            // NotFound indicates a conflict only for an update. For a create request, NotFound means that the namespace does not exist.
             return null;
         }
         catch (HttpOperationException exception)
@@ -100,6 +96,10 @@ public sealed class EtcdRecordStore(IKubernetes client, string writer)
             return exception.Response.StatusCode == HttpStatusCode.NotFound;
         }
     }
+
+    /// <summary>For a create request, NotFound means that the namespace does not exist.</summary>
+    private static bool IsWriteConflict(HttpStatusCode status, bool isUpdate) =>
+        status is HttpStatusCode.Conflict || (isUpdate && status is HttpStatusCode.NotFound);
 
     internal static V1ConfigMap Render(ClusterKey cluster, OwnerId owner, EtcdRecord record, string writer) =>
         new()

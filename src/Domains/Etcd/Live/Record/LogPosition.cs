@@ -14,14 +14,13 @@ public sealed record LogPosition([property: JsonPropertyName("Term")] ulong Term
     /// Returns the Raft log position of the leader, or null if no leader is observed. A leader is ignored if it reports a different etcd
     /// member list than <c>EtcdLive.Membership</c>.
     /// </summary>
-    public static LogPosition? FromCluster(EtcdLive live) =>
-        live
-            .Voters.Where(member => live.OtherLists.All(other => other.Index != member.Index))
-            .Select(MemberHealth.GetStatus)
-            .FirstOrDefault(status => status is { LinearizableRead: true } && status.LeaderId == status.MemberId)
-            is { } leader
-            ? FromStatus(leader)
-            : null;
+    public static LogPosition? FromCluster(EtcdLive live)
+    {
+        var agreeingVoters = live.Voters.Where(member => live.OtherLists.All(other => other.Index != member.Index));
+        var statuses = agreeingVoters.Select(MemberHealth.GetStatus);
+        var leader = statuses.FirstOrDefault(status => status is { LinearizableRead: true } && status.LeaderId == status.MemberId);
+        return leader is null ? null : FromStatus(leader);
+    }
 
     public static LogPosition FromStatus(EndpointStatus status) => new(status.RaftTerm, status.RaftIndex);
 

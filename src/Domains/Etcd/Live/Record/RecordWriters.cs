@@ -44,12 +44,13 @@ internal sealed class RecordWriters(string ownName)
         {
             _version = version;
             _isConflictFlagged = contender is not null;
+            var isContested = _isOwnWrite || _overwrites > 0 || contender == ownName;
             if (writer == ownName)
             {
                 _isOwnWrite = true;
                 _ownWriteAt = time.GetTimestamp();
             }
-            else if (writer is not null && (_isOwnWrite || _overwrites > 0 || contender == ownName))
+            else if (writer is not null && isContested)
             {
                 var overwrites = _isOwnWrite ? _overwrites + 1 : _overwrites;
                 _overwrites = contender == ownName ? OverwriteLimit : overwrites;

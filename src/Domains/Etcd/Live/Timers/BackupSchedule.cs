@@ -44,16 +44,15 @@ internal static class BackupSchedule
         return dueAt is null || dueAt > now ? null : $"{Prefix}{now.UtcDateTime.ToString(Format, CultureInfo.InvariantCulture)}{Suffix}";
     }
 
-    public static DateTimeOffset? ParseStartTime(string file) =>
-        file.StartsWith(Prefix, StringComparison.Ordinal)
-        && file.EndsWith(Suffix, StringComparison.Ordinal)
-        && DateTimeOffset.TryParseExact(
-            file[Prefix.Length..^Suffix.Length],
-            Format,
-            CultureInfo.InvariantCulture,
-            DateTimeStyles.AssumeUniversal | DateTimeStyles.AdjustToUniversal,
-            out var time
-        )
-            ? time
-            : null;
+    public static DateTimeOffset? ParseStartTime(string file)
+    {
+        if (!file.StartsWith(Prefix, StringComparison.Ordinal) || !file.EndsWith(Suffix, StringComparison.Ordinal))
+        {
+            return null;
+        }
+
+        const DateTimeStyles AsUtc = DateTimeStyles.AssumeUniversal | DateTimeStyles.AdjustToUniversal;
+        var timestamp = file[Prefix.Length..^Suffix.Length];
+        return DateTimeOffset.TryParseExact(timestamp, Format, CultureInfo.InvariantCulture, AsUtc, out var time) ? time : null;
+    }
 }

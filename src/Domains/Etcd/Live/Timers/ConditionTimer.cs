@@ -20,7 +20,8 @@ internal sealed class ConditionTimer<TKey>
         var now = time.GetTimestamp();
         if (!_observed.TryGetValue(key, out var entry) || !entry.Condition.Equals(condition))
         {
-            _observed[key] = entry = (condition, now);
+            entry = (condition, now);
+            _observed[key] = entry;
         }
 
         return time.GetElapsedTime(entry.Since, now);

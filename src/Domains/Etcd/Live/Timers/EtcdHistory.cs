@@ -78,12 +78,13 @@ internal sealed class EtcdHistory
     /// </summary>
     public (EtcdRecord? Record, string? Error) ReadRecord(V1ConfigMap configMap)
     {
-        if (_cachedRecord is not var (source, record, error) || source != configMap)
+        if (_cachedRecord is { } cached && cached.From == configMap)
         {
-            (record, error) = EtcdRecordJson.Read(configMap);
-            _cachedRecord = (configMap, record, error);
+            return (cached.Record, cached.Error);
         }
 
+        var (record, error) = EtcdRecordJson.Read(configMap);
+        _cachedRecord = (configMap, record, error);
         return (record, error);
     }
 
@@ -95,12 +96,8 @@ internal sealed class EtcdHistory
             return _lastRecord;
         }
 
-        _lastRecord = new(record.Incarnation, record.NextIndex)
-        {
-            Whole = record is { Hibernates: true } or { Deleted: not null } or { Successor: not null } or { Former: not null }
-                ? record
-                : null,
-        };
+        var cannotBeRebuilt = record is { Hibernates: true } or { Deleted: not null } or { Successor: not null } or { Former: not null };
+        _lastRecord = new(record.Incarnation, record.NextIndex) { Whole = cannotBeRebuilt ? record : null };
         return null;
     }
 
@@ -112,8 +109,9 @@ internal sealed class EtcdHistory
     {
         _databaseBytes = responses.Max(response => (response as EndpointLive.Reachable)?.Status.DbSizeBytes) ?? _databaseBytes;
         var mayHaveData = record is { ClusterId: not null } or { Accepted.Spec.Restore: not null };
-        return _databaseBytes
-            ?? (mayHaveData && record!.Accepted is { Spec: var spec } ? EtcdVolumeSizing.GetQuota(spec, record.FitsQuota) : 0);
+        return _databaseBytes ?? (mayHaveData ? GetQuota() : 0);
+
+        long GetQuota() => record is { Accepted.Spec: var spec } ? EtcdVolumeSizing.GetQuota(spec, record.FitsQuota) : 0;
     }
 
     /// <param name="run">The current run of the member's container, or null if Kubernetes is not running it.</param>
@@ -129,7 +127,8 @@ internal sealed class EtcdHistory
         var now = time.GetTimestamp();
         if (!_unresponsiveTimers.TryGetValue(index, out var timer))
         {
-            _unresponsiveTimers[index] = timer = new(run, now);
+            timer = new(run, now);
+            _unresponsiveTimers[index] = timer;
         }
 
         return timer.RecordUnresponsiveObservation(run, limits, now, time);

@@ -25,12 +25,10 @@ internal sealed class PodHistory
             return false;
         }
 
-        if (!_runsAtSeal.TryGetValue(index, out var runAtSeal))
-        {
-            _runsAtSeal[index] = runAtSeal = (pod?.Uid ?? "", pod?.Restarts ?? 0);
-        }
-
-        return pod is not null && (pod.Uid != runAtSeal.PodUid || pod.Restarts > runAtSeal.Restarts);
+        _runsAtSeal.TryAdd(index, (pod?.Uid ?? "", pod?.Restarts ?? 0));
+        var (uidAtSeal, restartsAtSeal) = _runsAtSeal[index];
+        bool IsLaterRun(PodLive current) => current.Uid != uidAtSeal || current.Restarts > restartsAtSeal;
+        return pod is not null && IsLaterRun(pod);
     }
 
     /// <summary>Returns whether the member's container is running, but has neither responded nor been ready since it started.</summary>
@@ -73,13 +71,13 @@ internal sealed class PodHistory
         }
 
         var waitTime = _waiting.Measure(name, isWaiting ? pod!.Uid : null, time);
-        return waitTime is not null
-            ? pod! with
-            {
-                CannotStart = waitTime >= limits.Grace,
-                IsProvisioning = pod.IsProvisioning && waitTime < WaitLimits.Provisioning,
-            }
-            : pod;
+        if (pod is null || waitTime is null)
+        {
+            return pod;
+        }
+
+        var isProvisioning = pod.IsProvisioning && waitTime < WaitLimits.Provisioning;
+        return pod with { CannotStart = waitTime >= limits.Grace, IsProvisioning = isProvisioning };
     }
 
     public void ForgetAllBut(IReadOnlySet<int> indexes)

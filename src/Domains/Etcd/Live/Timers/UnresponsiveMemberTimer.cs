@@ -40,16 +40,14 @@ internal sealed class UnresponsiveMemberTimer
         else if (run.Value.Restarts != previousRun.Restarts && _freshStarts < MaxFreshStarts)
         {
             _graceStart = now;
-            _freshStarts = _freshStarts + 1;
+            _freshStarts++;
         }
 
         _run = run;
         var limit = run is { IsStarting: true } && _freshStarts < MaxFreshStarts ? limits.Startup : limits.Grace;
         var isBeyondGrace = _graceStart is { } graceStart && time.GetElapsedTime(graceStart, now) >= limit;
-        return new EndpointLive.Unreachable(isBeyondGrace)
-        {
-            CannotStart = !isBeyondGrace && time.GetElapsedTime(_unresponsiveSince, now) >= limit,
-        };
+        var cannotStart = !isBeyondGrace && time.GetElapsedTime(_unresponsiveSince, now) >= limit;
+        return new EndpointLive.Unreachable(isBeyondGrace) { CannotStart = cannotStart };
     }
 }
 
