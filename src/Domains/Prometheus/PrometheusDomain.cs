@@ -14,15 +14,15 @@ using GitOpsOperator.Domains.Prometheus.Reporting;
 using GitOpsOperator.Domains.Prometheus.Spec;
 using GitOpsOperator.Domains.Prometheus.Steps;
 using GitOpsOperator.Drift.Cache;
+using GitOpsOperator.Monitoring;
+using GitOpsOperator.Monitoring.Access;
+using GitOpsOperator.Monitoring.Drifts;
+using GitOpsOperator.Monitoring.Observing;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Modules;
 using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Reconcile.Preview;
 using GitOpsOperator.Reconcile.Reporting;
-using GitOpsOperator.Monitoring.Access;
-using GitOpsOperator.Monitoring;
-using GitOpsOperator.Monitoring.Drifts;
-using GitOpsOperator.Monitoring.Observing;
 using Microsoft.Extensions.Logging;
 
 namespace GitOpsOperator.Domains.Prometheus;
@@ -157,8 +157,8 @@ public sealed class PrometheusDomain : ServerDomain<PrometheusDesired, Prometheu
     )
     {
         // After a scale-down, removed shards may be retained for their data. Such shards need a configuration without scrape jobs.
-        var shards = live.Shards.Select(shard => shard.Index + 1).Append(desired.Shards).Max();
-        return live with { Rendered = await _assembly.RenderAsync(desired.Document, shards, live, cancellationToken) };
+        var shardCount = live.Shards.Select(shard => shard.Index + 1).Append(desired.Shards).Max();
+        return live with { Rendered = await _assembly.RenderAsync(desired.Document, shardCount, live, cancellationToken) };
     }
 
     protected override Task<PrometheusLive> ObserveHealthAsync(

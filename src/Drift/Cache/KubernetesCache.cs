@@ -43,15 +43,12 @@ public sealed class KubernetesCache
         where T : class, IKubernetesObject<V1ObjectMeta>, new()
     {
         _contents[resource.Kind] = _contents.TryGetValue(resource.Kind, out var existing) ? existing.Combine(content) : content;
-        return RegisterKind(
-            resource,
-            onChanged,
-            isAlwaysWatched: true,
-            (collection, publish) =>
-                _contents[resource.Kind] is { AllNames: true } mergedContent
-                    ? new JoinedSource<T>(_reflectors, collection, Owner, mergedContent, publish)
-                    : new CollectionSource<T>(_reflectors, collection.WithOwner(Owner), Pruning.KeepFullObject, publish)
-        );
+        return RegisterKind(resource, onChanged, isAlwaysWatched: true, OpenSource);
+
+        IObjectSource OpenSource(ApiCollection collection, Action<ObjectKey, T?, T> publish) =>
+            _contents[resource.Kind] is { AllNames: true } mergedContent
+                ? new JoinedSource<T>(_reflectors, collection, Owner, mergedContent, publish)
+                : new CollectionSource<T>(_reflectors, collection.WithOwner(Owner), Pruning.KeepFullObject, publish);
     }
 
     /// <summary>
@@ -59,22 +56,13 @@ public sealed class KubernetesCache
     /// this operator owns the object or if the object's owner label was removed.
     /// </summary>
     public CachedKind<T> RequestLabelled<T>(ApiResource resource, string label, Action<T> onChanged)
-        where T : class, IKubernetesObject<V1ObjectMeta>, new() =>
-        RegisterKind(
-            resource,
-            onChanged,
-            isAlwaysWatched: true,
-            (collection, publish) =>
-                new CollectionSource<T>(
-                    _reflectors,
-                    collection with
-                    {
-                        LabelSelector = label,
-                    },
-                    item => Pruning.PruneUnlessOwned(item, Owner),
-                    publish
-                )
-        );
+        where T : class, IKubernetesObject<V1ObjectMeta>, new()
+    {
+        return RegisterKind(resource, onChanged, isAlwaysWatched: true, OpenSource);
+
+        CollectionSource<T> OpenSource(ApiCollection collection, Action<ObjectKey, T?, T> publish) =>
+            new(_reflectors, collection with { LabelSelector = label }, item => Pruning.PruneUnlessOwned(item, Owner), publish);
+    }
 
     /// <summary>Registers a kind whose objects are cached regardless of their owner. The kind is watched only while it is in use.</summary>
     /// <param name="prune">Returns the part of an object to keep in the cache.</param>
@@ -132,7 +120,8 @@ public sealed class KubernetesCache
                 newKind.Watch();
             }
 
-            _kinds.Add(resource.Kind, cachedKind = newKind);
+            _kinds.Add(resource.Kind, newKind);
+            cachedKind = newKind;
         }
 
         var kind = (CachedKind<T>)cachedKind;

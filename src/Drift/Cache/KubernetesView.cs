@@ -62,19 +62,19 @@ public sealed class KubernetesView
         CachedKind<V1PodDisruptionBudget> disruptionBudgets,
         CachedKind<V1Secret>? secrets = null,
         CachedKind<V1NetworkPolicy>? networkPolicies = null
-    ) =>
-        (_owner, _kinds, StatefulSets, Pods, Claims, ConfigMaps, Services, DisruptionBudgets, Secrets, NetworkPolicies) = (
-            owner,
-            kinds,
-            statefulSets,
-            pods,
-            claims,
-            configMaps,
-            services,
-            disruptionBudgets,
-            secrets,
-            networkPolicies
-        );
+    )
+    {
+        _owner = owner;
+        _kinds = kinds;
+        StatefulSets = statefulSets;
+        Pods = pods;
+        Claims = claims;
+        ConfigMaps = configMaps;
+        Services = services;
+        DisruptionBudgets = disruptionBudgets;
+        Secrets = secrets;
+        NetworkPolicies = networkPolicies;
+    }
 
     public CachedKind<V1StatefulSet> StatefulSets { get; }
 
@@ -168,7 +168,7 @@ public sealed class KubernetesView
     private void TrackUnreadable(IKubernetesObject<V1ObjectMeta> item)
     {
         var id = (item.GetType(), ObjectKey.From(item));
-        if (ObjectReading.FindError(item) is not null && Exists(item))
+        if (ObjectReading.FindError(item) is not null && IsCached(item))
         {
             _unreadable[id] = item;
         }
@@ -182,7 +182,7 @@ public sealed class KubernetesView
     /// Returns true if the object still exists in the cache. The lookup is needed because a notification for a deleted object carries the
     /// object's last known state and looks like an update.
     /// </summary>
-    private bool Exists(IKubernetesObject<V1ObjectMeta> item)
+    private bool IsCached(IKubernetesObject<V1ObjectMeta> item)
     {
         var @namespace = item.Metadata.NamespaceProperty;
         var name = item.Metadata.Name;

@@ -31,12 +31,8 @@ public static class ObjectReading
             when (IsUnreadable(error) && item.ValueKind == JsonValueKind.Object && item.TryGetProperty("metadata", out var metadata))
         {
             var metadataOnly = RequireMetadata(KubernetesJson.Deserialize<T>($$"""{"metadata":{{metadata.GetRawText()}}}"""));
-            metadataOnly.Metadata.Annotations = new Dictionary<string, string>(
-                metadataOnly.Metadata.Annotations ?? new Dictionary<string, string>()
-            )
-            {
-                [ErrorAnnotation] = error.Message,
-            };
+            metadataOnly.Metadata.Annotations ??= new Dictionary<string, string>();
+            metadataOnly.Metadata.Annotations[ErrorAnnotation] = error.Message;
             return metadataOnly;
         }
     }

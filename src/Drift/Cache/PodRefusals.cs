@@ -34,22 +34,22 @@ public sealed class PodRefusals(IKubernetes client, TimeProvider time)
             return cachedError.Reason;
         }
 
-        var text = await QueryAsync(@namespace, statefulSetUid, cancellationToken);
+        var error = await QueryLastErrorAsync(@namespace, statefulSetUid, cancellationToken);
         if (_errors.Count >= MaxCachedErrors)
         {
             _errors.KeepOnly(_ => false);
         }
 
-        if (text != _errors.FindLast(statefulSetUid)?.Reason)
+        if (error != _errors.FindLast(statefulSetUid)?.Reason)
         {
             _errors.Reset(statefulSetUid);
         }
 
-        _errors.RecordFailure(statefulSetUid, text);
-        return text;
+        _errors.RecordFailure(statefulSetUid, error);
+        return error;
     }
 
-    private async Task<string?> QueryAsync(string @namespace, string statefulSetUid, CancellationToken cancellationToken)
+    private async Task<string?> QueryLastErrorAsync(string @namespace, string statefulSetUid, CancellationToken cancellationToken)
     {
         try
         {

@@ -45,7 +45,8 @@ public sealed class StringDeduplicator : JsonConverter<string>
 
     private string ReadPooledString(ref Utf8JsonReader reader)
     {
-        if ((reader.HasValueSequence ? reader.ValueSequence.Length : reader.ValueSpan.Length) > MaxLength)
+        var byteCount = reader.HasValueSequence ? reader.ValueSequence.Length : reader.ValueSpan.Length;
+        if (byteCount > MaxLength)
         {
             return reader.GetString()!;
         }

@@ -48,14 +48,16 @@ public sealed class AdmissionChanges
         where T : IKubernetesObject<V1ObjectMeta>
     {
         var owners = new FieldOwners(stored.Metadata);
-        var (git, live) = (GetComparedFields(written), GetComparedFields(stored));
+        var git = GetComparedFields(written);
+        var live = GetComparedFields(stored);
         var digests = Read(stored)._digests.Where(entry => !IsWritten(entry.Key)).ToDictionary();
         foreach (var difference in ObjectComparison.Compare(git, live).Concat(FindAddedItems(git, live)))
         {
             // Writing the whole object overwrites every declared field. Any other field may still hold another field manager's value.
             var isOverwritten = patchedPaths is null && difference.Git is not null;
             var path = difference.Path.ToString();
-            if (IsWritten(path) && (isOverwritten || owners.FindOtherManager(difference.Path) is null))
+            var isFromAdmission = isOverwritten || owners.FindOtherManager(difference.Path) is null;
+            if (IsWritten(path) && isFromAdmission)
             {
                 digests[path] = ComputeDigest(difference);
             }

@@ -33,9 +33,7 @@ public static class ApplyPreparation
         var containers = live?["template"]?["spec"]?[list] as JsonArray ?? [];
         foreach (var (index, container) in containers.Index())
         {
-            var gitContainer = (git?["template"]?["spec"]?[list] as JsonArray)?.FirstOrDefault(item =>
-                GetText(item, "name") == GetText(container, "name")
-            );
+            var gitContainer = FindByName(git?["template"]?["spec"]?[list], GetText(container, "name"));
             foreach (var step in BuildPortSteps($"/spec/template/spec/{list}/{index}/ports", gitContainer?["ports"], container?["ports"]))
             {
                 yield return step;
@@ -48,11 +46,7 @@ public static class ApplyPreparation
     {
         foreach (var (index, port) in (live as JsonArray ?? []).Index())
         {
-            if (
-                GetText(port, "name") is { } name
-                && (git as JsonArray)?.FirstOrDefault(item => GetText(item, "name") == name) is { } gitPort
-                && GetPortKey(gitPort) != GetPortKey(port)
-            )
+            if (GetText(port, "name") is { } name && FindByName(git, name) is { } gitPort && GetPortKey(gitPort) != GetPortKey(port))
             {
                 yield return CreateStep("test", $"{pointer}/{index}/name", name);
                 yield return CreateStep("replace", $"{pointer}/{index}", gitPort.DeepClone());
@@ -82,6 +76,9 @@ public static class ApplyPreparation
 
     private static (string?, string) GetPortKey(JsonNode? port) =>
         (GetText(port, "port") ?? GetText(port, "containerPort"), GetText(port, "protocol") ?? "TCP");
+
+    private static JsonNode? FindByName(JsonNode? list, string? name) =>
+        (list as JsonArray)?.FirstOrDefault(item => GetText(item, "name") == name);
 
     private static string? GetText(JsonNode? item, string field) => item?[field]?.ToString();
 

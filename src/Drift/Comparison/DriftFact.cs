@@ -39,8 +39,10 @@ public sealed record DriftFact(
     /// <summary>Returns whether an earlier difference must stay open, because it was not compared or a pod may still have it.</summary>
     public bool KeepsOpen(DriftFact earlier)
     {
-        var isSkipped = IsNotChecked && (Target == AllTargets || Target == earlier.Target) && earlier.IsWithin(Path);
-        return isSkipped || (Workload == earlier.Target && earlier.IsWithin(PodDrift.TemplatePath));
+        var coversTarget = Target == AllTargets || Target == earlier.Target;
+        var isSkipped = IsNotChecked && coversTarget && earlier.IsWithin(Path);
+        var mayRemainInPod = Workload == earlier.Target && earlier.IsWithin(PodDrift.TemplatePath);
+        return isSkipped || mayRemainInPod;
     }
 
     public bool IsWithin(string parentPath) => parentPath.Length == 0 || $"{Path}.".StartsWith($"{parentPath}.", StringComparison.Ordinal);

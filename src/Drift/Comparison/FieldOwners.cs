@@ -16,18 +16,10 @@ public sealed class FieldOwners
 
     public FieldOwners(V1ObjectMeta metadata) =>
         _entries = [
-            .. (metadata.ManagedFields ?? [])
-                .Where(entry => entry.Subresource != "status" && entry.FieldsV1 is JsonElement { ValueKind: JsonValueKind.Object })
-                .Select(entry =>
-                    (
-                        new FieldActor(
-                            entry.Manager ?? "",
-                            entry.Operation ?? "",
-                            entry.Time is { } time ? new DateTimeOffset(time.ToUniversalTime()) : null
-                        ),
-                        (JsonElement)entry.FieldsV1
-                    )
-                ),
+            .. from entry in metadata.ManagedFields ?? []
+            where entry.Subresource != "status" && entry.FieldsV1 is JsonElement { ValueKind: JsonValueKind.Object }
+            let changedAt = (DateTimeOffset?)entry.Time?.ToUniversalTime()
+            select (new FieldActor(entry.Manager ?? "", entry.Operation ?? "", changedAt), (JsonElement)entry.FieldsV1),
         ];
 
     public bool HasOtherManagers => _entries.Any(entry => entry.Actor.Manager != ObjectLabels.FieldManager);
@@ -73,7 +65,8 @@ public sealed class FieldOwners
     /// </param>
     private static bool Owns(JsonElement node, ImmutableArray<FieldPath.Segment> path, int depth, bool atomicOnly = false)
     {
-        if (node.ValueKind != JsonValueKind.Object || (depth > 0 && !node.EnumerateObject().MoveNext()))
+        var isAtomic = node.ValueKind != JsonValueKind.Object || (depth > 0 && node.GetPropertyCount() == 0);
+        if (isAtomic)
         {
             return true;
         }
@@ -111,17 +104,7 @@ public sealed class FieldOwners
     {
         foreach (var property in fieldSet.EnumerateObject())
         {
-            var (childPath, desired, liveValue) = property.Name switch
-            {
-                ['f', ':', .. var name] => (path.WithField(name), (git as JsonObject)?[name], (live as JsonObject)?[name]),
-                ['k', ':', ..] when live is JsonArray items && items.FirstOrDefault(item => MatchesKey(property.Name, item)) is { } item =>
-                    (
-                        path.WithItem(ListKeys.FindKey(path.Field, item) ?? "?", item),
-                        git is JsonArray gitItems ? ListKeys.Find(path.Field, gitItems, item) : null,
-                        item
-                    ),
-                _ => (path, null, null),
-            };
+            var (childPath, desired, liveValue) = ResolveChild(property.Name, path, git, live);
             if (liveValue is null || childPath.Segments is [{ Name: "metadata" or "status" }])
             {
                 continue;
@@ -140,6 +123,22 @@ public sealed class FieldOwners
         }
     }
 
+    private static (FieldPath Path, JsonNode? Git, JsonNode? Live) ResolveChild(string key, FieldPath path, JsonNode? git, JsonNode? live)
+    {
+        if (key is ['f', ':', .. var name])
+        {
+            return (path.WithField(name), (git as JsonObject)?[name], (live as JsonObject)?[name]);
+        }
+
+        if ((live as JsonArray)?.FirstOrDefault(item => MatchesKey(key, item)) is not { } liveItem)
+        {
+            return (path, null, null);
+        }
+
+        var gitItem = git is JsonArray gitItems ? ListKeys.Find(path.Field, gitItems, liveItem) : null;
+        return (path.WithItem(ListKeys.FindKey(path.Field, liveItem) ?? "?", liveItem), gitItem, liveItem);
+    }
+
     /// <summary>
     /// Returns true if a list item matches every key of a <c>k:</c> entry in <c>managedFields</c>. The entry can include keys that the item
     /// leaves at their default, such as <c>protocol: TCP</c>.
@@ -151,10 +150,10 @@ public sealed class FieldOwners
             return false;
         }
 
+        string? GetValueOrDefault(string name) => fields[name]?.ToString() ?? (name == "protocol" ? "TCP" : null);
         try
         {
-            return JsonNode.Parse(property[2..]) is JsonObject keys
-                && keys.All(key => (fields[key.Key]?.ToString() ?? (key.Key == "protocol" ? "TCP" : null)) == key.Value?.ToString());
+            return JsonNode.Parse(property[2..]) is JsonObject keys && keys.All(key => GetValueOrDefault(key.Key) == key.Value?.ToString());
         }
         catch (JsonException)
         {

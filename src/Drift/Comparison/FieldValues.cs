@@ -103,24 +103,24 @@ public static class FieldValues
             return IsDefault(path.Field, git);
         }
 
-        var left = DefaultedZeros.Contains(path.Field) && git.ToString() == "0" ? Defaults[path.Field] : git.ToString();
-        var right = live.ToString();
-        if (left == right)
+        var gitText = DefaultedZeros.Contains(path.Field) && git.ToString() == "0" ? Defaults[path.Field] : git.ToString();
+        var liveText = live.ToString();
+        if (gitText == liveText)
         {
             return true;
         }
 
         if (QuantityMaps.Contains(path.Parent) || Quantities.Contains(path.Field))
         {
-            return Quantity.TryParse(left, out var gitSize) && Quantity.TryParse(right, out var liveSize) && gitSize == liveSize;
+            return Quantity.TryParse(gitText, out var gitSize) && Quantity.TryParse(liveText, out var liveSize) && gitSize == liveSize;
         }
 
         if (Durations.Contains(path.Field))
         {
-            return KubernetesDuration.Parse(left) is { } duration && KubernetesDuration.Parse(right) == duration;
+            return KubernetesDuration.Parse(gitText) is { } duration && KubernetesDuration.Parse(liveText) == duration;
         }
 
-        return AreNumeric(path, git, live) && ParseNumber(left) is { } number && ParseNumber(right) == number;
+        return AreNumeric(path, git, live) && ParseNumber(gitText) is { } number && ParseNumber(liveText) == number;
     }
 
     private static bool AreNumeric(FieldPath path, JsonValue git, JsonValue live) =>

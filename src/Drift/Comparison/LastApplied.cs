@@ -60,15 +60,11 @@ public static class LastApplied
 
         if (value is JsonArray items)
         {
-            return new JsonArray([
-                .. items.SelectMany(item =>
-                    fields
-                        .EnumerateObject()
-                        .Where(field => IsItem(field.Name, item))
-                        .Take(1)
-                        .Select(field => ExtractOwned(field.Value, item))
-                ),
-            ]);
+            var ownedItems =
+                from item in items
+                from field in fields.EnumerateObject().Where(candidate => IsItem(candidate.Name, item)).Take(1)
+                select ExtractOwned(field.Value, item);
+            return new JsonArray([.. ownedItems]);
         }
 
         var ownedFields = new JsonObject();
@@ -94,48 +90,46 @@ public static class LastApplied
     {
         JsonNode node = root;
         var fieldName = "";
-        foreach (var (index, segment) in path.Segments.Index())
+        foreach (var (segment, next) in path.Segments.Zip(path.Segments.Skip(1)))
         {
-            var isLast = index == path.Segments.Length - 1;
-            if (segment.Item is { } item)
+            if (segment.Item is null)
             {
-                var items = node.AsArray();
-                var existingItem = ListKeys.Find(fieldName, items, item);
-                if (isLast)
-                {
-                    items.Remove(existingItem);
-                    if (value is not null)
-                    {
-                        items.Add(value.DeepClone());
-                    }
-
-                    return true;
-                }
-
-                if (existingItem is null)
-                {
-                    return false;
-                }
-
+                fieldName = segment.Name;
+                node[fieldName] ??= next.Item is null ? new JsonObject() : new JsonArray();
+                node = node[fieldName]!;
+            }
+            else if (ListKeys.Find(fieldName, node.AsArray(), segment.Item) is { } existingItem)
+            {
                 node = existingItem;
-                continue;
-            }
-
-            fieldName = segment.Name;
-            if (isLast && value is null)
-            {
-                node.AsObject().Remove(fieldName);
-            }
-            else if (isLast)
-            {
-                node[fieldName] = value!.DeepClone();
             }
             else
             {
-                node = node[fieldName] ??= path.Segments[index + 1].Item is null ? new JsonObject() : new JsonArray();
+                return false;
             }
         }
 
+        SetChild(node, fieldName, path.Segments[^1], value);
         return true;
+    }
+
+    private static void SetChild(JsonNode parent, string parentField, FieldPath.Segment child, JsonNode? value)
+    {
+        if (child.Item is { } item)
+        {
+            var items = parent.AsArray();
+            items.Remove(ListKeys.Find(parentField, items, item));
+            if (value is not null)
+            {
+                items.Add(value.DeepClone());
+            }
+        }
+        else if (value is null)
+        {
+            parent.AsObject().Remove(child.Name);
+        }
+        else
+        {
+            parent[child.Name] = value.DeepClone();
+        }
     }
 }

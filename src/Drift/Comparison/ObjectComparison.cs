@@ -58,31 +58,37 @@ public sealed class ObjectComparison
 
     private void CompareNode(FieldPath path, JsonNode? git, JsonNode? live)
     {
-        switch (git)
+        var isOmittedEmptyValue =
+            live is null && git is JsonObject { Count: 0 } or JsonArray { Count: 0 } && !IsEmptyValueSignificant(path.Field);
+        if (git is null || isOmittedEmptyValue)
         {
-            case null:
-                break;
-            case JsonObject { Count: 0 } or JsonArray { Count: 0 } when live is null && !IsEmptyValueSignificant(path.Field):
-                break;
-            case JsonObject fields when live is null or JsonObject:
-                CompareFields(path, fields, live as JsonObject);
-                break;
-            case JsonArray items when live is JsonArray liveItems && HasItemKeys(path.Field, items):
-                foreach (var item in items)
-                {
-                    CompareItem(path, item!, liveItems);
-                }
+            return;
+        }
 
-                break;
-            case JsonArray when live is JsonArray && AreEquivalent(path, git, live) && !HasForeignAdditions(path, git, live):
-                break;
-            case JsonValue value when live is null or JsonValue && FieldValues.AreEquivalent(path, value, live as JsonValue):
-                break;
-            default:
-                _differences.Add(new(path, git, live));
-                break;
+        if (git is JsonObject fields && live is null or JsonObject)
+        {
+            CompareFields(path, fields, live as JsonObject);
+        }
+        else if (git is JsonArray items && live is JsonArray liveItems && HasItemKeys(path.Field, items))
+        {
+            foreach (var item in items)
+            {
+                CompareItem(path, item!, liveItems);
+            }
+        }
+        else if (!MatchesAsWhole(path, git, live))
+        {
+            _differences.Add(new(path, git, live));
         }
     }
+
+    private bool MatchesAsWhole(FieldPath path, JsonNode git, JsonNode? live) =>
+        (git, live) switch
+        {
+            (JsonArray, JsonArray) => AreEquivalent(path, git, live) && !HasForeignAdditions(path, git, live),
+            (JsonValue value, null or JsonValue) => FieldValues.AreEquivalent(path, value, live as JsonValue),
+            _ => false,
+        };
 
     private static bool HasItemKeys(string field, JsonArray items) =>
         ListKeys.IsKeyed(field) && items.All(item => ListKeys.FindKey(field, item) is not null);
@@ -108,11 +114,12 @@ public sealed class ObjectComparison
             return;
         }
 
-        var isSelector = IsSelector(path.Field);
         var isForeign = _isForeignAtomic(path);
         foreach (var (name, value) in live.Where(pair => !git.ContainsKey(pair.Key)))
         {
-            if ((isSelector && value is JsonValue) || (isForeign && !FieldValues.IsDefault(path.WithField(name), value)))
+            var isAddedSelectorLabel = IsSelector(path.Field) && value is JsonValue;
+            var isForeignAddition = isForeign && !FieldValues.IsDefault(path.WithField(name), value);
+            if (isAddedSelectorLabel || isForeignAddition)
             {
                 _differences.Add(new(path.WithField(name), null, value));
             }

@@ -103,14 +103,13 @@ public static class ObjectDrift
                 .Where(pair => !IsPendingHashUpdate(pair.Fact))
                 .Select(pair => pair.Fact.Class == DriftClass.Drift ? PlanRevert(pair, canApplyAll) : pair.Fact),
             .. admission.FindInjectedItems(git, liveJson).Select(item => DescribeAdmission(target, item)),
-            .. owners
-                .ListForeignFields(git, liveJson)
-                .Select(foreign =>
-                    AddedSettings.ChangesBehavior(rendered.Kind, foreign.Path, foreign.Live)
-                        ? AddedSettings.CreateFact(rendered, foreign.Path, foreign.Actor)
-                        : DescribeForeign(target, foreign.Path.ToString(), foreign.Actor)
-                ),
+            .. owners.ListForeignFields(git, liveJson).Select(DescribeAddition),
         ];
+
+        DriftFact DescribeAddition((FieldPath Path, JsonNode Live, FieldActor Actor) foreign) =>
+            AddedSettings.ChangesBehavior(rendered.Kind, foreign.Path, foreign.Live)
+                ? AddedSettings.CreateFact(rendered, foreign.Path, foreign.Actor)
+                : DescribeForeign(target, foreign.Path.ToString(), foreign.Actor);
     }
 
     private static DriftFact MarkIfOlderRendering(DriftFact fact) =>
@@ -136,21 +135,18 @@ public static class ObjectDrift
         var owners = new FieldOwners(live.Metadata);
         var admission = AdmissionChanges.Read(live);
         var target = $"{rendered.Kind}/{rendered.Metadata.Name}";
-        bool? isOutdated = owners.IsOwned(HashPath)
-            ? live.GetAnnotation(ObjectLabels.SpecHashAnnotation) != rendered.GetAnnotation(ObjectLabels.SpecHashAnnotation)
-                || (owners.IsOwned(TemplateHashPath) && GetTemplateHash(git) != GetTemplateHash(liveJson))
-            : null;
+        var hasOtherHash = live.GetAnnotation(ObjectLabels.SpecHashAnnotation) != rendered.GetAnnotation(ObjectLabels.SpecHashAnnotation);
+        bool HasOtherTemplate() => owners.IsOwned(TemplateHashPath) && GetTemplateHash(git) != GetTemplateHash(liveJson);
+        bool? isOutdated = owners.IsOwned(HashPath) ? hasOtherHash || HasOtherTemplate() : null;
         return ObjectComparison
             .Compare(git, liveJson, owners.HasOtherManagers ? owners.IsForeignAtomic : null)
             .Where(difference => !IsDeferred(difference, owners))
-            .Select(difference =>
-                (
-                    difference,
-                    admission.Includes(difference)
-                        ? DescribeAdmission(target, difference)
-                        : Classify(target, rendered.Kind, difference, owners, isOutdated)
-                )
-            );
+            .Select(difference => (difference, DescribeDifference(difference)));
+
+        DriftFact DescribeDifference(FieldDifference difference) =>
+            admission.Includes(difference)
+                ? DescribeAdmission(target, difference)
+                : Classify(target, rendered.Kind, difference, owners, isOutdated);
     }
 
     /// <param name="whenMissing">The action to report if the object does not exist.</param>
@@ -197,24 +193,19 @@ public static class ObjectDrift
 
         // A removed field has no owner, even if a manager owns its parent or siblings.
         var actor = difference.Live is null ? null : owners.FindOtherManager(difference.Path);
-        var isFromGit = actor is null && (isOutdated ?? (difference.Live is not null && owners.IsOwned(difference.Path)));
+        var isOwnValue = difference.Live is not null && owners.IsOwned(difference.Path);
+        var isFromGit = actor is null && (isOutdated ?? isOwnValue);
         var mutableClass = isFromGit ? DriftClass.Intent : DriftClass.Drift;
         var @class = IsImmutable(kind, difference.Path) ? DriftClass.Immutable : mutableClass;
-        return new(
-            target,
-            path,
-            @class,
-            ValueDisplay.Format(difference.Git, difference.Live),
-            ValueDisplay.Format(difference.Live, difference.Git),
-            actor,
-            Reverts: false,
-            @class switch
-            {
-                DriftClass.Immutable => "not corrected: the field is immutable",
-                DriftClass.Intent => "applied as part of the pending change from Git",
-                _ => "reverted",
-            }
-        );
+        var action = @class switch
+        {
+            DriftClass.Immutable => "not corrected: the field is immutable",
+            DriftClass.Intent => "applied as part of the pending change from Git",
+            _ => "reverted",
+        };
+        var gitText = ValueDisplay.Format(difference.Git, difference.Live);
+        var liveText = ValueDisplay.Format(difference.Live, difference.Git);
+        return new(target, path, @class, gitText, liveText, actor, Reverts: false, action);
     }
 
     internal static bool IsImmutable(string kind, FieldPath path) =>

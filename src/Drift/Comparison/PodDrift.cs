@@ -57,12 +57,15 @@ public sealed class PodDrift(
         && pod.GetLabel("pod-template-generation") != workload.GetAnnotation("deprecated.daemonset.template.generation");
 
     /// <summary>Returns whether the pod was created, its image was edited or its template was applied since the given time.</summary>
-    private bool HasChangedSince(DateTimeOffset time) =>
-        pod.CreationTimestamp() >= time.UtcDateTime
-        || FindEditedImages().Any(image => _owners.FindOtherManager(image.Path)?.Time >= time)
-        || workload.Metadata.ManagedFields?.Any(entry =>
-            entry is { Manager: ObjectLabels.FieldManager, Operation: "Apply" } && entry.Time >= time.UtcDateTime
-        ) == true;
+    private bool HasChangedSince(DateTimeOffset time)
+    {
+        var ownApplies = (workload.Metadata.ManagedFields ?? []).Where(entry =>
+            entry is { Manager: ObjectLabels.FieldManager, Operation: "Apply" }
+        );
+        return pod.CreationTimestamp() >= time.UtcDateTime
+            || FindEditedImages().Any(image => _owners.FindOtherManager(image.Path)?.Time >= time)
+            || ownApplies.Any(entry => entry.Time >= time.UtcDateTime);
+    }
 
     /// <param name="startedAt">Edits from before this time are only reported.</param>
     /// <param name="mayRestart">False if a restart would delete data.</param>
@@ -76,39 +79,39 @@ public sealed class PodDrift(
     }
 
     /// <summary>Lets a plan show the restart that follows the revert of the template.</summary>
-    private IEnumerable<DriftFact> FindEditBeforeRevert(bool mayRestart) =>
-        IsFromOtherTemplate == false
-        && pod.GetLabel(RevisionLabel) is not null
-        && workloadFacts.Any(fact => fact.Reverts && fact.IsWithin(TemplatePath))
-            ? [CreateFact(new(Spec, "the template from Git", "the edited template"), null, mayRestart) with { AwaitsRevert = true }]
-            : [];
+    private IEnumerable<DriftFact> FindEditBeforeRevert(bool mayRestart)
+    {
+        var runsLiveTemplate = IsFromOtherTemplate == false && pod.GetLabel(RevisionLabel) is not null;
+        var isTemplateEdited = workloadFacts.Any(fact => fact.Reverts && fact.IsWithin(TemplatePath));
+        var edit = new FieldDifference(Spec, "the template from Git", "the edited template");
+        return runsLiveTemplate && isTemplateEdited ? [CreateFact(edit, null, mayRestart) with { AwaitsRevert = true }] : [];
+    }
 
     private IEnumerable<DriftFact> FindEdits(bool mayRestart)
     {
-        var awaitsRestart =
-            pod.GetAnnotation(ObjectLabels.SpecHashAnnotation) is { } hash
-            && Template.Metadata.Annotations?.Contains(new(ObjectLabels.SpecHashAnnotation, hash)) != true;
-        if (awaitsRestart)
+        bool IsTemplateHash(string hash) => Template.Metadata.Annotations?.Contains(new(ObjectLabels.SpecHashAnnotation, hash)) == true;
+        if (pod.GetAnnotation(ObjectLabels.SpecHashAnnotation) is { } podHash && !IsTemplateHash(podHash))
         {
             return [DriftFact.CreateNotChecked(Target, "spec", "the pod is waiting for its restart with a new template")];
         }
 
-        var images = FindEditedImages().Select(image => CreateFact(image, _owners.FindOtherManager(image.Path), mayRestart));
+        var imageEdits = FindEditedImages().Select(image => CreateFact(image, _owners.FindOtherManager(image.Path), mayRestart));
         if (IsFromOtherTemplate == false || WasPromoted)
         {
-            return images;
+            return imageEdits;
         }
 
         // A value that equals the live template is reported for the workload.
-        var differences = FindDifferences(rendered)
-            .IntersectBy(FindDifferences(Template.Spec).Select(field => $"{field.Path}"), field => $"{field.Path}")
-            .ToList();
+        var pathsUnlikeTemplate = FindDifferences(Template.Spec).Select(field => $"{field.Path}");
+        var differences = FindDifferences(rendered).IntersectBy(pathsUnlikeTemplate, field => $"{field.Path}").ToList();
         var edits = differences.FindAll(IsCertainEdit).ConvertAll(field => CreateFact(field, null, mayRestart));
-        return edits.Count > 0 || differences.Count == 0
-            ? images.Concat(edits)
-            : images.Append(
-                DriftFact.CreateNotChecked(Target, "spec", "the template has changed, so edits cannot be distinguished from admission")
-            );
+        if (differences.Count > 0 && edits.Count == 0)
+        {
+            const string Reason = "the template has changed, so edits cannot be distinguished from admission";
+            return imageEdits.Append(DriftFact.CreateNotChecked(Target, "spec", Reason));
+        }
+
+        return imageEdits.Concat(edits);
     }
 
     /// <summary>
@@ -128,16 +131,13 @@ public sealed class PodDrift(
 
     private IEnumerable<FieldDifference> FindDifferences(V1PodSpec template)
     {
-        var (expected, actual) = (ObjectDrift.ToJson(new V1Pod { Spec = template }), ObjectDrift.ToJson(new V1Pod { Spec = pod.Spec }));
+        var expected = ObjectDrift.ToJson(new V1Pod { Spec = template });
+        var actual = ObjectDrift.ToJson(new V1Pod { Spec = pod.Spec });
         var additions =
             from field in _owners.ListForeignFields(expected, actual)
             where !field.Path.Segments.Any(segment => DerivedFields.Contains(segment.Name))
-            where
-                AddedSettings.ChangesBehavior(
-                    V1StatefulSet.KubeKind,
-                    new([.. Spec.WithField("template").Segments, .. field.Path.Segments]),
-                    field.Live
-                )
+            let templatePath = new FieldPath([.. Spec.WithField("template").Segments, .. field.Path.Segments])
+            where AddedSettings.ChangesBehavior(V1StatefulSet.KubeKind, templatePath, field.Live)
             select new FieldDifference(field.Path, null, "set");
         return ObjectComparison.Compare(expected, actual).Concat(additions).Where(field => !IsGenerated(field));
     }

@@ -53,11 +53,13 @@ internal static class TypedComparison
             (byte[] left, byte[] right) => left.AsSpan().SequenceEqual(right),
             (IDictionary left, IDictionary right) => HasAllEntries(field, left, right),
             (IList left, IList right) => HasSameItems(field, left, right),
-            _ => git.GetType() is var type
-                && type == live.GetType()
-                && type.Namespace == typeof(V1Pod).Namespace
-                && Array.TrueForAll(GetProperties(type), property => HasSameProperty(property, git, live)),
+            _ => IsSameKubernetesModel(git, live),
         };
+
+    private static bool IsSameKubernetesModel(object git, object live) =>
+        git.GetType() == live.GetType()
+        && git.GetType().Namespace == typeof(V1Pod).Namespace
+        && Array.TrueForAll(GetProperties(git.GetType()), property => HasSameProperty(property, git, live));
 
     private static bool HasAllEntries(string field, IDictionary git, IDictionary live)
     {

@@ -9,7 +9,8 @@ public static class ValueDisplay
 
     public static string? Format(JsonNode? value, JsonNode? other)
     {
-        var (text, otherText) = (Serialize(value), Serialize(other) ?? "");
+        var text = Serialize(value);
+        var otherText = Serialize(other) ?? "";
         if (text is null || Math.Max(text.Length, otherText.Length) <= DriftFact.MaxValueLength)
         {
             return text;
@@ -18,7 +19,8 @@ public static class ValueDisplay
         if (value is JsonArray items && other is JsonArray otherItems)
         {
             // Lists that differ only in their order have no distinct items.
-            var (distinct, otherDistinct) = (SerializeDistinctItems(items, otherItems), SerializeDistinctItems(otherItems, items));
+            var distinct = SerializeDistinctItems(items, otherItems);
+            var otherDistinct = SerializeDistinctItems(otherItems, items);
             if (distinct != otherDistinct)
             {
                 (text, otherText) = (distinct, otherDistinct);

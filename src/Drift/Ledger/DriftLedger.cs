@@ -44,7 +44,7 @@ public sealed class DriftLedger(DriftOptions options, TimeProvider time)
 
         _attempts.Observe([.. facts.Where(fact => fact.IsDrift), .. unverified.Select(entry => entry.Fact)]);
         var openEntries = facts.Select(EvaluateFact).ToImmutableArray();
-        _entries = new([.. openEntries, .. unverified, .. ListResolved(currentKeys, now)]);
+        _entries = new([.. openEntries, .. unverified, .. RetainRecentlyResolved(currentKeys, now)]);
         return [.. openEntries.Select(entry => entry.Fact)];
     }
 
@@ -94,7 +94,7 @@ public sealed class DriftLedger(DriftOptions options, TimeProvider time)
     /// Returns the entries for recently resolved drift. Differences that came from a change in Git are excluded, so they disappear from the
     /// drift report as soon as the change is applied.
     /// </summary>
-    private IEnumerable<DriftEntry> ListResolved(HashSet<EntryKey> currentKeys, DateTimeOffset now) =>
+    private IEnumerable<DriftEntry> RetainRecentlyResolved(HashSet<EntryKey> currentKeys, DateTimeOffset now) =>
         Entries
             .Where(entry => entry.Fact.IsDrift && !currentKeys.Contains(EntryKey.From(entry.Fact)))
             .Select(entry =>
@@ -109,12 +109,8 @@ public sealed class DriftLedger(DriftOptions options, TimeProvider time)
 
     private bool TryRetainResolved(EntryKey key)
     {
-        if (!_resolvedSince.TryGetValue(key, out var resolvedAt))
-        {
-            _resolvedSince[key] = resolvedAt = time.GetTimestamp();
-        }
-
-        if (time.GetElapsedTime(resolvedAt) < options.ResolvedRetention)
+        _resolvedSince.TryAdd(key, time.GetTimestamp());
+        if (time.GetElapsedTime(_resolvedSince[key]) < options.ResolvedRetention)
         {
             return true;
         }

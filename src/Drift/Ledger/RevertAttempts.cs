@@ -65,12 +65,8 @@ internal sealed class RevertAttempts(DriftOptions options, TimeProvider time)
         var now = time.GetTimestamp();
         foreach (var field in fields)
         {
-            if (!_reverts.TryGetValue(field, out var times))
-            {
-                _reverts[field] = times = [];
-            }
-
-            times.Add(now);
+            _reverts.TryAdd(field, []);
+            _reverts[field].Add(now);
         }
     }
 

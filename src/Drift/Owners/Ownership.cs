@@ -18,12 +18,12 @@ public static class Ownership
     /// Returns true if the operator created the object, but the object's owner label was removed. Such an object still has the operator's
     /// <c>managedFields</c> entry or the <c>gitops-operator.dev/member</c> label.
     /// </summary>
-    public static bool HasLostOwnerLabel(V1ObjectMeta metadata) =>
-        FindOwnerLabel(metadata) is null
-        && (
-            metadata.ManagedFields?.Any(entry => entry.Manager == ObjectLabels.FieldManager) is true
-            || metadata.Labels?.ContainsKey(ObjectLabels.Member) is true
-        );
+    public static bool HasLostOwnerLabel(V1ObjectMeta metadata)
+    {
+        bool HasOperatorFields() => metadata.ManagedFields?.Any(entry => entry.Manager == ObjectLabels.FieldManager) is true;
+        var hasMemberLabel = metadata.Labels?.ContainsKey(ObjectLabels.Member) is true;
+        return FindOwnerLabel(metadata) is null && (HasOperatorFields() || hasMemberLabel);
+    }
 
     private static string? FindOwnerLabel(V1ObjectMeta metadata) =>
         metadata.Labels is { } labels && labels.TryGetValue(ObjectLabels.Owner, out var label) ? label : null;

@@ -48,7 +48,8 @@ public static class PruneProtection
         {
             var value = annotations is not null && annotations.TryGetValue(key, out var existing) ? existing : "";
             var currentOptions = value.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
-            if (required.ExceptBy(currentOptions.Select(GetName), GetName).ToArray() is { Length: > 0 } newOptions)
+            var newOptions = required.ExceptBy(currentOptions.Select(GetName), GetName).ToArray();
+            if (newOptions.Length > 0)
             {
                 missing[key] = string.Join(',', currentOptions.Concat(newOptions));
             }

@@ -11,10 +11,8 @@ public sealed partial record MetricSeries(IReadOnlyDictionary<string, string> La
     internal static MetricSeries? Parse(string text)
     {
         var match = LabelsAndValueRegex().Match(text);
-        if (
-            !double.TryParse(match.Groups["number"].ValueSpan, NumberStyles.Float, CultureInfo.InvariantCulture, out var value)
-            || !double.IsFinite(value)
-        )
+        var isNumber = double.TryParse(match.Groups["number"].ValueSpan, NumberStyles.Float, CultureInfo.InvariantCulture, out var value);
+        if (!isNumber || !double.IsFinite(value))
         {
             return null;
         }

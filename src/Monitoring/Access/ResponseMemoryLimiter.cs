@@ -90,7 +90,8 @@ internal sealed class ResponseMemoryLimiter(TimeProvider time)
         lock (_gate)
         {
             retrySignal = _changed.Task;
-            if (_overQuota == reservation || TryReserveInQuota(reservation, bytes) || TryExceedQuota(reservation))
+            var isGranted = _overQuota == reservation || TryReserveInQuota(reservation, bytes) || TryExceedQuota(reservation);
+            if (isGranted)
             {
                 _lastReadAt = _overQuota == reservation ? time.GetTimestamp() : _lastReadAt;
                 StopWaiting(reservation);
@@ -138,7 +139,8 @@ internal sealed class ResponseMemoryLimiter(TimeProvider time)
             _waiting.Add(reservation);
         }
 
-        if (_overQuota is not null || _waiting.MinBy(waiter => _lastGrants.GetValueOrDefault(waiter.Account)) != reservation)
+        var nextInLine = _waiting.MinBy(waiter => _lastGrants.GetValueOrDefault(waiter.Account));
+        if (_overQuota is not null || nextInLine != reservation)
         {
             return false;
         }

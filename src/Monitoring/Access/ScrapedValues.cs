@@ -44,7 +44,7 @@ public sealed class ScrapedValues
             var bytesRead = await text.ReadAsync(buffer.AsMemory(bufferedBytes), cancellationToken);
             if (bytesRead == 0)
             {
-                metrics.ParseLine(isTooLong ? [] : buffer.AsSpan(0, bufferedBytes), names);
+                FinishLine(buffer.AsSpan(0, bufferedBytes));
                 break;
             }
 
@@ -53,8 +53,7 @@ public sealed class ScrapedValues
             var start = 0;
             while (buffer.AsSpan(start, bufferedBytes - start).IndexOf((byte)'\n') is >= 0 and var length)
             {
-                metrics.ParseLine(isTooLong ? [] : buffer.AsSpan(start, length), names);
-                isTooLong = false;
+                FinishLine(buffer.AsSpan(start, length));
                 start += length + 1;
             }
 
@@ -69,9 +68,19 @@ public sealed class ScrapedValues
         }
 
         return metrics;
+
+        void FinishLine(ReadOnlySpan<byte> line)
+        {
+            if (!isTooLong)
+            {
+                metrics.StoreIfRequested(line, names);
+            }
+
+            isTooLong = false;
+        }
     }
 
-    private void ParseLine(ReadOnlySpan<byte> line, IReadOnlyCollection<string> names)
+    private void StoreIfRequested(ReadOnlySpan<byte> line, IReadOnlyCollection<string> names)
     {
         var nameEnd = line.IndexOfAny((byte)' ', (byte)'{');
         if (nameEnd <= 0 || line[0] == (byte)'#')

@@ -25,14 +25,12 @@ public sealed class ServerCertificates(ReadEntry readEntry)
         }
 
         // A pod keeps its mounted files after the Secret is deleted, so continue to trust the previously read certificates.
-        var previous = _trustByEntry.GetValueOrDefault((@namespace, entry), ServerTrust.None);
-        var trust = await readEntry(@namespace, entry, cancellationToken) is { } pem
-            ? _trustByEntry.AddOrUpdate(
-                (@namespace, entry),
-                _ => previous.WithCertificate(pem),
-                (_, current) => current.WithCertificate(pem)
-            )
-            : previous;
+        var key = (@namespace, entry);
+        var previous = _trustByEntry.GetValueOrDefault(key, ServerTrust.None);
+        var pem = await readEntry(@namespace, entry, cancellationToken);
+        var trust = pem is null
+            ? previous
+            : _trustByEntry.AddOrUpdate(key, _ => previous.WithCertificate(pem), (_, current) => current.WithCertificate(pem));
         return address with { Trust = trust, UnreadCertificate = trust == ServerTrust.None ? entry.Describe(@namespace) : null };
     }
 }

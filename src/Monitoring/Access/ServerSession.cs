@@ -88,9 +88,12 @@ public sealed class ServerSession
     private Task ReserveBytesAsync(long addedBytes, CancellationToken cancellationToken)
     {
         _bytes += addedBytes;
-        return _bytes <= MaxBytes
-            ? _memory.ReserveAsync(_reservation, _bytes, cancellationToken)
-            : throw new IOException($"{_root} returned more than {MaxBytes >> 20} MiB");
+        if (_bytes > MaxBytes)
+        {
+            throw new IOException($"{_root} returned more than {MaxBytes >> 20} MiB");
+        }
+
+        return _memory.ReserveAsync(_reservation, _bytes, cancellationToken);
     }
 
     private static long CountTokens(ReadOnlySpan<byte> json)

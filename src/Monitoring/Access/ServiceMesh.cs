@@ -23,11 +23,10 @@ public sealed record ServiceMesh(string Name)
     };
 
     /// <summary>Returns the mesh of a pod, or null if the pod shows no sign of a known mesh.</summary>
-    public static ServiceMesh? Find(V1Pod pod) =>
-        pod.GetAnnotation(AmbientAnnotation) == "enabled"
-            ? Istio
-            : (pod.Spec?.Containers ?? [])
-                .Concat(pod.Spec?.InitContainers ?? [])
-                .Select(container => ByProxyContainer.GetValueOrDefault(container.Name))
-                .FirstOrDefault(mesh => mesh is not null);
+    public static ServiceMesh? Find(V1Pod pod)
+    {
+        var containers = (pod.Spec?.Containers ?? []).Concat(pod.Spec?.InitContainers ?? []);
+        var sidecarMeshes = containers.Select(container => ByProxyContainer.GetValueOrDefault(container.Name)).OfType<ServiceMesh>();
+        return pod.GetAnnotation(AmbientAnnotation) == "enabled" ? Istio : sidecarMeshes.FirstOrDefault();
+    }
 }

@@ -107,31 +107,22 @@ public sealed partial class ArgoAnnotator(DomainServices services, KubernetesVie
         var metadata = new { resourceVersion = item.Metadata.ResourceVersion, annotations };
         try
         {
-            await kind.PatchAsync(
-                ObjectKey.From(item),
-                new(new { metadata }, V1Patch.PatchType.MergePatch),
-                force: null,
-                cancellationToken
-            );
+            var patch = new V1Patch(new { metadata }, V1Patch.PatchType.MergePatch);
+            await kind.PatchAsync(ObjectKey.From(item), patch, force: null, cancellationToken);
         }
         catch (HttpOperationException exception) when (exception.Response.StatusCode is HttpStatusCode.NotFound or HttpStatusCode.Conflict)
         {
             // The object has changed. The change triggers a reconcile pass, which queues the cluster again.
         }
         catch (Exception exception)
-            when (exception is HttpOperationException or HttpRequestException or IOException
-                || (exception is OperationCanceledException && !cancellationToken.IsCancellationRequested)
-            )
+            when (exception is HttpOperationException or HttpRequestException or IOException || IsTimeout(exception))
         {
             _failureTimes[item.Metadata.Uid] = services.Time.GetTimestamp();
-            LogNotAnnotated(
-                cluster,
-                kind.Kind,
-                item.Metadata.Name,
-                (exception as HttpOperationException)?.Response.Content ?? exception.Message,
-                RetryDelay
-            );
+            var reason = (exception as HttpOperationException)?.Response.Content ?? exception.Message;
+            LogNotAnnotated(cluster, kind.Kind, item.Metadata.Name, reason, RetryDelay);
         }
+
+        bool IsTimeout(Exception exception) => exception is OperationCanceledException && !cancellationToken.IsCancellationRequested;
     }
 
     [LoggerMessage(

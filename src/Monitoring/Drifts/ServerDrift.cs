@@ -31,9 +31,9 @@ public abstract class ServerDrift(ServerComparison context, ServerRendering rend
     /// <param name="startedAt">Pods with manual edits from before this time are not restarted.</param>
     public ImmutableArray<DriftFact> Detect(DateTimeOffset startedAt = default)
     {
-        if (context is not { FilePlan.Desired: not null, Live: { Confirmed: not null, ForeignObjects.IsEmpty: true, OtherOperator: null } })
+        var isOwned = context.Live is { ForeignObjects.IsEmpty: true, OtherOperator: null };
+        if (context.FilePlan.Desired is null || context.Live.Confirmed is null || !isOwned)
         {
-            var isOwned = context.Live is { ForeignObjects.IsEmpty: true, OtherOperator: null };
             var reason = isOwned ? "the operator has no working configuration to compare with" : "some objects have another owner";
             return [DriftFact.CreateNotChecked(DriftFact.AllTargets, "", reason)];
         }
@@ -49,18 +49,19 @@ public abstract class ServerDrift(ServerComparison context, ServerRendering rend
                 .Where(fact => fact.IsAddition),
             .. context.Pods.Active.SelectMany(CompareBudget),
             .. ListFiles().SelectMany(CompareFiles),
-            .. from shard in context.Pods.RunningShards
-            from replica in shard.Replicas
-            from fact in replica.Server is null or { IsAssumed: true }
-                ? [CreateNotCheckedFact(shard, replica, "cannot query the replica")]
-                : CompareProcess(shard, replica)
-            select fact,
+            .. context.Pods.RunningShards.SelectMany(shard => shard.Replicas.SelectMany(replica => CompareReplica(shard, replica))),
         ];
+
+        IEnumerable<DriftFact> CompareReplica(ShardLive shard, ReplicaLive replica) =>
+            replica.Server is null or { IsAssumed: true }
+                ? [CreateNotCheckedFact(shard, replica, "cannot query the replica")]
+                : CompareProcess(shard, replica);
     }
 
     protected virtual IEnumerable<MountedFiles> ListFiles() =>
         from shard in ListShards()
-        let isRequired = shard.Set is not null || (IsExpected(shard) && (context.Pods.IsRolledOut || !shard.Replicas.IsEmpty))
+        let wasDeployed = context.Pods.IsRolledOut || !shard.Replicas.IsEmpty
+        let isRequired = shard.Set is not null || (IsExpected(shard) && wasDeployed)
         select new MountedFiles(V1Secret.KubeKind, context.Names.GetSecretName(shard.Index), shard.ConfigurationDigest, isRequired);
 
     /// <summary>Returns the identifiers of the published configuration and of the configuration that a replica runs instead.</summary>
@@ -74,10 +75,8 @@ public abstract class ServerDrift(ServerComparison context, ServerRendering rend
     {
         if (IsRollingOut || !replica.Server!.Ready)
         {
-            return
-            [
-                CreateNotCheckedFact(shard, replica, IsRollingOut ? "a new configuration is being loaded" : "the replica is not ready"),
-            ];
+            var reason = IsRollingOut ? "a new configuration is being loaded" : "the replica is not ready";
+            return [CreateNotCheckedFact(shard, replica, reason)];
         }
 
         if (context.Processes.RunsPublished(shard, replica))
@@ -91,15 +90,8 @@ public abstract class ServerDrift(ServerComparison context, ServerRendering rend
         }
 
         var (published, loaded) = DescribeUnloaded(shard, replica);
-        return
-        [
-            CreateProcessFact(
-                $"{context.GetPodName(shard, replica)}.configuration",
-                published,
-                loaded,
-                "reloaded with the published configuration"
-            ),
-        ];
+        var path = $"{context.GetPodName(shard, replica)}.configuration";
+        return [CreateProcessFact(path, published, loaded, "reloaded with the published configuration")];
     }
 
     protected DriftFact CreateProcessFact(string path, string? desired, string actual, string action) =>
@@ -152,9 +144,9 @@ public abstract class ServerDrift(ServerComparison context, ServerRendering rend
             context.Desired.OnEachNode && view.DaemonSets is { } daemonSets
                 ? ObjectDrift.DetectDrift(NodeSet.ToDaemonSet(set), daemonSets, "recreated", _ => pods.IsRolledOut)
                 : ObjectDrift.DetectDrift(set, view.StatefulSets, "recreated with the existing volumes", _ => pods.IsRolledOut);
-        var count = Math.Min(context.Desired.Replicas, shard.Set?.Replicas ?? 0);
+        var expectedPodCount = Math.Min(context.Desired.Replicas, shard.Set?.Replicas ?? 0);
         return facts
-            .Concat(Enumerable.Range(0, count).SelectMany(ordinal => ComparePod(set, shard, ordinal)))
+            .Concat(Enumerable.Range(0, expectedPodCount).SelectMany(ordinal => ComparePod(set, shard, ordinal)))
             .Select(fact => pods.IsRolledOut ? fact : AttributeToRollout(fact))
             .Concat(shard.Replicas.SelectMany(replica => CompareRunningPod(set, facts, shard, replica, startedAt)));
     }
@@ -184,20 +176,15 @@ public abstract class ServerDrift(ServerComparison context, ServerRendering rend
         IKubernetesObject<V1ObjectMeta>? workload = context.Desired.OnEachNode
             ? view.DaemonSets?.Find(Namespace, set.Name())
             : view.StatefulSets.Find(Namespace, set.Name());
-        var pod = view.Pods.Find(Namespace, context.GetPodName(shard, replica));
-        if (
-            workload is not (V1StatefulSet { Spec: not null } or V1DaemonSet { Spec: not null })
-            || pod?.Spec is null
-            || pod.Uid() != replica.PodUid
-        )
+        var podName = context.GetPodName(shard, replica);
+        var pod = view.Pods.Find(Namespace, podName);
+        var hasWorkloadSpec = workload is V1StatefulSet { Spec: not null } or V1DaemonSet { Spec: not null };
+        if (!hasWorkloadSpec || pod?.Spec is null || pod.Uid() != replica.PodUid)
         {
-            return
-            [
-                DriftFact.CreateNotChecked($"Pod/{context.GetPodName(shard, replica)}", "", "the pod or its workload is being replaced"),
-            ];
+            return [DriftFact.CreateNotChecked($"Pod/{podName}", "", "the pod or its workload is being replaced")];
         }
 
-        var drift = new PodDrift(set.Spec.Template.Spec, workload, workloadFacts, pod);
+        var drift = new PodDrift(set.Spec.Template.Spec, workload!, workloadFacts, pod);
         return drift.Compare(startedAt, mayRestart: !replica.HoldsData).Concat(FindDeletedClaims(pod));
     }
 
@@ -229,11 +216,14 @@ public abstract class ServerDrift(ServerComparison context, ServerRendering rend
 
         // The labels of a pod from another template differ until it restarts.
         var isCurrent = replica.TemplateHash == set.Spec.Template.Metadata.Annotations[ObjectLabels.SpecHashAnnotation];
-        return isCurrent && view.Pods.Find(Namespace, name) is { } pod && pod.Metadata.Uid == replica.PodUid
-            ? ObjectDrift
-                .Compare(ObjectDrift.CreateExpectedPod(set, name), pod)
-                .Where(fact => fact is not { Class: DriftClass.Foreign, Path: "spec" })
-            : [];
+        var pod = view.Pods.Find(Namespace, name);
+        if (!isCurrent || pod is null || pod.Metadata.Uid != replica.PodUid)
+        {
+            return [];
+        }
+
+        var facts = ObjectDrift.Compare(ObjectDrift.CreateExpectedPod(set, name), pod);
+        return facts.Where(fact => fact is not { Class: DriftClass.Foreign, Path: "spec" });
     }
 
     private IEnumerable<DriftFact> CompareBudget(ShardLive shard) =>
@@ -271,7 +261,8 @@ public abstract class ServerDrift(ServerComparison context, ServerRendering rend
         var facts = ObjectDrift
             .Compare(withoutData(written), withoutData(live))
             .Where(fact => fact is not { Class: DriftClass.Foreign, Path: "data" });
-        var (expected, actual) = (Flatten(written), Flatten(live));
+        var expected = Flatten(written);
+        var actual = Flatten(live);
         if (expected.SequenceEqual(actual))
         {
             return facts;
@@ -279,8 +270,9 @@ public abstract class ServerDrift(ServerComparison context, ServerRendering rend
 
         var editor = new FieldOwners(live.Metadata).FindOtherManager(FieldPath.Root.WithField("data"));
         var target = $"{written.Kind}/{written.Metadata.Name}";
-        var (before, after) = (ContentDigest.Compute(expected), ContentDigest.Compute(actual));
-        return facts.Append(new(target, "data", DriftClass.Drift, before, after, editor, Reverts: true, "reverted"));
+        var expectedDigest = ContentDigest.Compute(expected);
+        var actualDigest = ContentDigest.Compute(actual);
+        return facts.Append(new(target, "data", DriftClass.Drift, expectedDigest, actualDigest, editor, Reverts: true, "reverted"));
 
         List<string> Flatten(T item) =>
             [

@@ -29,14 +29,14 @@ internal sealed class CheckTracker(HealthCheck check)
                 : new(check, []) { IsObserved = false, IsSettling = now - loadedAt < MaxEvidenceWait };
         }
 
-        var problems = MergeProblems(
-            TrackProblems(sample, now, loadedAt).Concat(TrackDeliveries(sample, now, hasReloaded: _sampledAt < loadedAt))
-        );
+        var hasReloaded = _sampledAt < loadedAt;
+        var problems = MergeProblems(TrackProblems(sample, now, loadedAt).Concat(TrackDeliveries(sample, now, hasReloaded)));
         _sampledAt = now;
         var awaitsEvidence = sample.AwaitsEvidence && now - loadedAt < MaxEvidenceWait;
         var result = new HealthResult(check, problems) { Working = sample.Working, IsSettling = awaitsEvidence };
         _hasVerdict |= !result.IsPending || result.Confirmed.Any();
-        return _lastResult = result with { HasVerdict = _hasVerdict, IsSettling = awaitsEvidence || now - loadedAt < settleTime };
+        _lastResult = result with { HasVerdict = _hasVerdict, IsSettling = awaitsEvidence || now - loadedAt < settleTime };
+        return _lastResult;
     }
 
     public static ImmutableArray<HealthProblem> MergeProblems(IEnumerable<HealthProblem> problems) =>
@@ -53,7 +53,8 @@ internal sealed class CheckTracker(HealthCheck check)
         foreach (var problem in sample.Problems)
         {
             // A problem in the first sample is assumed to be as old as the configuration, so an operator restart does not hide it.
-            var since = _sightings.GetValueOrDefault(problem.Key)?.Since ?? (_sampledAt is null ? loadedAt : now);
+            var assumedStart = _sampledAt is null ? loadedAt : now;
+            var since = _sightings.GetValueOrDefault(problem.Key)?.Since ?? assumedStart;
             var state = now - since >= check.Grace ? ProblemState.Confirmed : ProblemState.Suspected;
             sightings.TryAdd(problem.Key, new(problem with { State = state }, since, now));
         }
@@ -96,7 +97,8 @@ internal sealed class CheckTracker(HealthCheck check)
         }
 
         _deliveries = deliveries;
-        if (sample.TotalFailure is not { } totalFailure || problems.Count == 0 || problems.Count < deliveries.Count)
+        var areAllFailing = problems.Count > 0 && problems.Count >= deliveries.Count;
+        if (!areAllFailing || sample.TotalFailure is not { } totalFailure)
         {
             return problems;
         }

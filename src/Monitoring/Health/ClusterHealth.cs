@@ -16,10 +16,8 @@ public sealed class ClusterHealth
     public ClusterHealth(ServersDesired desired, ServersLive live, IEnumerable<HealthCheck> checks)
     {
         _desired = desired;
-        _groups =
-        [
-            .. Enumerable.Range(0, desired.Shards).Select(index => (live.FindShard(index)?.Replicas ?? []).Where(IsRunning).ToList()),
-        ];
+        List<ReplicaLive> ListRunningReplicas(int shard) => [.. (live.FindShard(shard)?.Replicas ?? []).Where(IsRunning)];
+        _groups = [.. Enumerable.Range(0, desired.Shards).Select(ListRunningReplicas)];
         if (desired.OnEachNode && _groups.Exists(group => group.Count > 0))
         {
             _groups = [.. _groups.SelectMany(group => group).Select(agent => new List<ReplicaLive> { agent })];
@@ -57,15 +55,13 @@ public sealed class ClusterHealth
         var results = groups.SelectMany(group => group).ToList();
         var observed = groups.ConvertAll(group => group.FindAll(result => result.IsObserved));
         var problems = check.IsAdvisory ? FindCommonProblems(observed) : results.SelectMany(result => result.Problems);
+        var canQueryAll = _groups.TrueForAll(group => group.Count > 0 && group.TrueForAll(CanBeQueried));
+        var undecidedGroups = observed.FindAll(group => !group.Exists(result => result.HasVerdict));
         return new(check, CheckTracker.MergeProblems(problems))
         {
-            IsObserved =
-                _groups.TrueForAll(group => group.Count > 0 && group.TrueForAll(CanBeQueried))
-                && results.TrueForAll(result => result.IsObserved),
-            HasVerdict = observed.TrueForAll(group => group.Exists(result => result.HasVerdict)),
-            IsSettling =
-                results.Exists(result => result.IsSettling)
-                || observed.Exists(group => group.Count > 0 && !group.Exists(result => result.HasVerdict)),
+            IsObserved = canQueryAll && results.TrueForAll(result => result.IsObserved),
+            HasVerdict = undecidedGroups.Count == 0,
+            IsSettling = results.Exists(result => result.IsSettling) || undecidedGroups.Exists(group => group.Count > 0),
             Working = [.. results.SelectMany(result => result.Working)],
         };
     }
@@ -80,11 +76,11 @@ public sealed class ClusterHealth
         groups
             .SelectMany(FindGroupProblems)
             .GroupBy(problem => problem.Key)
-            .Where(matches =>
-                matches.Count()
-                == groups.Count(group => group.Count == 0 || group.Exists(result => CanDetectProblem(result, matches.First())))
-            )
+            .Where(matches => matches.Count() == groups.Count(group => MustConfirmProblem(group, matches.First())))
             .Select(matches => matches.MinBy(problem => problem.State)!);
+
+    private static bool MustConfirmProblem(List<HealthResult> group, HealthProblem problem) =>
+        group.Count == 0 || group.Exists(result => CanDetectProblem(result, problem));
 
     private static IEnumerable<HealthProblem> FindGroupProblems(List<HealthResult> group) =>
         group

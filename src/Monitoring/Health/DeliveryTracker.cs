@@ -38,12 +38,15 @@ internal sealed class DeliveryTracker(TimeSpan grace)
             return;
         }
 
-        (State, _expiresAt, _defersSuccess) = (ProblemState.Dormant, now + Expiry, totals.IsShared);
+        State = ProblemState.Dormant;
+        _expiresAt = now + Expiry;
+        _defersSuccess = totals.IsShared;
     }
 
     public void Update(DeliveryCounters increase, TimeSpan now, bool hasReloaded)
     {
-        if (increase.Lost > 0 || (increase.Failures > 0 && increase.Failures >= increase.Attempts))
+        var hasOnlyFailures = increase.Failures > 0 && increase.Failures >= increase.Attempts;
+        if (increase.Lost > 0 || hasOnlyFailures)
         {
             // A reload cancels the notifications in flight, so a loss at that moment proves nothing.
             RecordFailure(increase, now, isCertain: increase.Lost > 0 && !hasReloaded);
@@ -54,7 +57,9 @@ internal sealed class DeliveryTracker(TimeSpan grace)
         var isExpired = now >= _expiresAt;
         _hasSucceeded |= succeeds;
         _defersSuccess &= !hasReloaded;
-        if ((succeeds && !_defersSuccess) || (_hasSucceeded && isExpired))
+        var isCertainSuccess = succeeds && !_defersSuccess;
+        var isLastingSuccess = _hasSucceeded && isExpired;
+        if (isCertainSuccess || isLastingSuccess)
         {
             State = null;
         }

@@ -21,13 +21,18 @@ internal sealed class GroupCounters
         foreach (var pod in pods)
         {
             var previous = _lastSamples.GetValueOrDefault(pod);
-            if ((samples.GetValueOrDefault(pod) ?? previous) is not { } current)
+            var current = samples.GetValueOrDefault(pod) ?? previous;
+            if (current is null)
             {
                 continue;
             }
 
             // An old pod that responds late may have counted failures long ago.
-            previous ??= _initialPods?.Contains(pod) == true ? current : null;
+            if (_initialPods?.Contains(pod) == true)
+            {
+                previous ??= current;
+            }
+
             latestSamples[pod] = current;
             hasReloaded |= previous?.LoadedAt != current.LoadedAt;
             increases.AddRange(ListIncreases(previous, current));

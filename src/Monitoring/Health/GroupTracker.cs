@@ -1,5 +1,5 @@
-using GitOpsOperator.Reconcile.Health;
 using GitOpsOperator.Monitoring.Live;
+using GitOpsOperator.Reconcile.Health;
 
 namespace GitOpsOperator.Monitoring.Health;
 
@@ -60,14 +60,13 @@ internal sealed class GroupTracker(IHealthProbe probe, TimeProvider time)
     {
         var serving = replicas.FindAll(CanSample);
         var configurations = serving.Select(replica => probe.IdentifyConfiguration(replica.Server!)).Distinct();
-        if (BeginRequest(string.Join('\n', configurations.Order(StringComparer.Ordinal)), serving) is { } request)
+        var requestNumber = BeginRequest(string.Join('\n', configurations.Order(StringComparer.Ordinal)), serving);
+        if (requestNumber is not null)
         {
             var samples = await Task.WhenAll(serving.Select(pod => probe.SampleAsync(pod.Address!, pod.Server!, cancellationToken)));
-            RecordSamples(
-                request,
-                replicas.ConvertAll(replica => replica.PodUid),
-                serving.Zip(samples).Where(pair => pair.Second is not null).ToDictionary(pair => pair.First.PodUid, pair => pair.Second!)
-            );
+            var responses = serving.Zip(samples).Where(pair => pair.Second is not null);
+            var samplesByPod = responses.ToDictionary(pair => pair.First.PodUid, pair => pair.Second!);
+            RecordSamples(requestNumber.Value, replicas.ConvertAll(replica => replica.PodUid), samplesByPod);
         }
 
         return serving.ToDictionary(replica => replica.PodUid, replica => ListResults(replica.PodUid));
@@ -79,10 +78,12 @@ internal sealed class GroupTracker(IHealthProbe probe, TimeProvider time)
         lock (_gate)
         {
             var now = Now;
-            var isRecent = now - _requestedAt < (_results.Any(result => result.IsPending) ? PendingInterval : Interval);
+            var interval = _results.Any(result => result.IsPending) ? PendingInterval : Interval;
+            var isRecent = now - _requestedAt < interval;
             if (configuration != _configuration)
             {
-                (_configuration, _loadedAt) = (configuration, now);
+                _configuration = configuration;
+                _loadedAt = now;
             }
             else if (isRecent && serving.TrueForAll(replica => _sampledAt.ContainsKey(replica.PodUid)))
             {

@@ -31,16 +31,13 @@ public static class HealthCanary
             return null;
         }
 
-        var replicas = shard
-            .RetainedReplicas.Where(replica => !replica.Terminating)
-            .ToLookup(replica => replica.TemplateHash == shard.Set!.TemplateHash);
-        var (canaries, previous) = (replicas[true].ToList(), replicas[false].ToList());
+        var replicas = shard.RetainedReplicas.Where(replica => !replica.Terminating).ToList();
+        var canaries = replicas.FindAll(replica => replica.TemplateHash == shard.Set!.TemplateHash);
+        var previous = replicas.FindAll(replica => replica.TemplateHash != shard.Set!.TemplateHash);
 
         // Restarting a replica that is down loses nothing, and may be its fix.
-        if (
-            IsRollback(context, canaries, previous)
-            || previous.Exists(replica => ProcessComparison.GetAvailability(replica) == Availability.Down)
-        )
+        var isOutdatedReplicaDown = previous.Exists(replica => ProcessComparison.GetAvailability(replica) == Availability.Down);
+        if (IsRollback(context, canaries, previous) || isOutdatedReplicaDown)
         {
             return null;
         }
@@ -58,11 +55,12 @@ public static class HealthCanary
             );
         }
 
-        if (!comparisons.Exists(HoldsRollout) || HealthApproval.IsApproved(context.Desired.Source))
-        {
-            return null;
-        }
+        var mustHold = comparisons.Exists(HoldsRollout) && !HealthApproval.IsApproved(context.Desired.Source);
+        return mustHold ? BlockOrWait(context, comparisons) : null;
+    }
 
+    private static Decision<ServerStep> BlockOrWait(ServerComparison context, List<CanaryComparison> comparisons)
+    {
         if (comparisons.Find(comparison => comparison.Result.Blocking.Any()) is { Name: var name, Result: var worseResult })
         {
             return new Blocked(
@@ -73,9 +71,8 @@ public static class HealthCanary
             );
         }
 
-        return new Progress(
-            $"the health checks of {comparisons.First(comparison => comparison.Result.IsPending).Name} before restarting more replicas"
-        );
+        var pendingCanary = comparisons.First(comparison => comparison.Result.IsPending);
+        return new Progress($"the health checks of {pendingCanary.Name} before restarting more replicas");
     }
 
     private static IEnumerable<CanaryComparison> CompareCanaries(
@@ -89,14 +86,11 @@ public static class HealthCanary
         where !(result.Check.IsAdvisory && context.Desired.OnEachNode)
         let before = previous.Select(peer => peer.FindHealth(result.Check)).OfType<HealthResult>().Where(peer => peer.IsObserved).ToList()
         where before.Count > 0
-        select new CanaryComparison(
-            context.GetPodName(shard, canary),
-            result with
-            {
-                Problems = [.. ListNewProblems(result, before)],
-            },
-            before
-        );
+        let newProblems = result with
+        {
+            Problems = [.. ListNewProblems(result, before)],
+        }
+        select new CanaryComparison(context.GetPodName(shard, canary), newProblems, before);
 
     private static bool HoldsRollout(CanaryComparison comparison) => comparison.Result.IsPending || comparison.Result.Blocking.Any();
 
@@ -104,15 +98,15 @@ public static class HealthCanary
     /// A pod that is older than an outdated pod has kept the template to which the cluster returns. The pods of a withdrawn change must
     /// not block that return, even if they are better in some respect.
     /// </summary>
-    private static bool IsRollback(ServerComparison context, List<ReplicaLive> current, List<ReplicaLive> outdated) =>
-        current.Exists(replica => outdated.Exists(other => replica.CreatedAt < other.CreatedAt))
-        || (
-            context.Pods.ConfirmedVersion == context.Pods.DesiredVersion
-            && current.Exists(replica =>
-                replica.Server is { } server
-                && outdated.Exists(other => other.Server is { } oldServer && oldServer.Version != server.Version)
-            )
-        );
+    private static bool IsRollback(ServerComparison context, List<ReplicaLive> current, List<ReplicaLive> outdated)
+    {
+        var hasOlderPod = current.Exists(replica => outdated.Exists(other => replica.CreatedAt < other.CreatedAt));
+        var wantsConfirmedVersion = context.Pods.ConfirmedVersion == context.Pods.DesiredVersion;
+        return hasOlderPod || (wantsConfirmedVersion && current.Exists(RunsOtherVersion));
+
+        bool RunsOtherVersion(ReplicaLive replica) =>
+            replica.Server is { } server && outdated.Exists(other => other.Server is { } oldServer && oldServer.Version != server.Version);
+    }
 
     /// <summary>Agents on different nodes have different work. A canary lacks a verdict only while it confirms a known problem.</summary>
     private static HealthResult AddStoppedWork(HealthResult result, List<HealthResult> before, ServersDesired desired)
@@ -126,10 +120,9 @@ public static class HealthCanary
     {
         var knownKeys = before.SelectMany(baseline => baseline.Problems).Select(problem => problem.Key).ToHashSet();
 
-        return result.Problems.Where(problem =>
-            !problem.IsKnown(knownKeys.Contains)
-            && (!result.Check.IsAdvisory || before.Exists(baseline => problem.HasWorked(baseline.Working.Contains)))
-        );
+        bool HasWorkedBefore(HealthProblem problem) => before.Exists(baseline => problem.HasWorked(baseline.Working.Contains));
+        var newProblems = result.Problems.Where(problem => !problem.IsKnown(knownKeys.Contains));
+        return result.Check.IsAdvisory ? newProblems.Where(HasWorkedBefore) : newProblems;
     }
 
     private sealed record CanaryComparison(string Name, HealthResult Result, List<HealthResult> Before);

@@ -22,13 +22,13 @@ public sealed class HealthObserver(IHealthProbe probe, TimeProvider time)
             _groups.TryRemove(groupKey, out _);
         }
 
-        var groups = await Task.WhenAll(
+        var groupResults = await Task.WhenAll(
             from replica in replicas
             group replica by probe.SendsAsCluster ? cluster : replica.PodUid into members
             where members.Any(GroupTracker.CanSample)
             select GetOrAddTracker(members.Key).ObserveAsync([.. members], cancellationToken)
         );
-        var results = groups.SelectMany(pods => pods).ToDictionary();
+        var results = groupResults.SelectMany(pods => pods).ToDictionary();
         return live with { Shards = [.. live.Shards.Select(shard => shard with { Replicas = [.. shard.Replicas.Select(AddHealth)] })] };
 
         ReplicaLive AddHealth(ReplicaLive replica) =>

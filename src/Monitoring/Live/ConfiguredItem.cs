@@ -49,9 +49,8 @@ public sealed partial record ConfiguredItem(ConfiguredKind Kind, string Name)
         var rawValue = field[(key.Length + 1)..].Trim();
         try
         {
-            return ConfigParser.Parse($"- {field}\n") is ConfigSequence items && (items.First() as ConfigMapping)?[key] is ConfigScalar name
-                ? name.Text
-                : rawValue;
+            var item = (ConfigParser.Parse($"- {field}\n") as ConfigSequence)?.First() as ConfigMapping;
+            return item?[key] is ConfigScalar name ? name.Text : rawValue;
         }
         catch (InvalidDataException)
         {

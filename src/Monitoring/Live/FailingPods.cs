@@ -71,9 +71,8 @@ public static class FailingPods
         }
 
         // A running init container is making progress. A native sidecar runs all the time, so it shows nothing about the server.
-        return initStatuses.Any(status => status.State?.Running is not null && !PodContainers.IsNativeSidecar(pod, status))
-            ? null
-            : CreationLimit;
+        var isInitializing = initStatuses.Any(status => status.State?.Running is not null && !PodContainers.IsNativeSidecar(pod, status));
+        return isInitializing ? null : CreationLimit;
     }
 
     private static V1ContainerStateTerminated? GetLastExit(V1ContainerStatus? status) =>

@@ -32,21 +32,19 @@ public static class NodeSet
     /// The DaemonSet in Kubernetes. Some nodes, such as unresponsive nodes, keep their pod but would not get a new pod. The DaemonSet's
     /// status counts those nodes separately. If the DaemonSet has another owner, only its metadata may be available.
     /// </param>
-    public static V1StatefulSet AsStatefulSet(V1DaemonSet live) =>
-        new()
-        {
-            Metadata = live.Metadata,
-            Spec = live.Spec is not { } spec
-                ? null
-                : new V1StatefulSetSpec
-                {
-                    Replicas = live.Status?.ObservedGeneration is > 0
-                        ? live.Status.DesiredNumberScheduled + live.Status.NumberMisscheduled
-                        : 1,
-                    Selector = spec.Selector,
-                    Template = spec.Template,
-                },
-        };
+    public static V1StatefulSet AsStatefulSet(V1DaemonSet live)
+    {
+        var nodeCount = live.Status?.ObservedGeneration is > 0 ? live.Status.DesiredNumberScheduled + live.Status.NumberMisscheduled : 1;
+        var spec = live.Spec is null
+            ? null
+            : new V1StatefulSetSpec
+            {
+                Replicas = nodeCount,
+                Selector = live.Spec.Selector,
+                Template = live.Spec.Template,
+            };
+        return new() { Metadata = live.Metadata, Spec = spec };
+    }
 
     /// <summary>
     /// Returns true if a DaemonSet created the pod. The method checks that the pod lacks the pod-name label, which only the StatefulSet

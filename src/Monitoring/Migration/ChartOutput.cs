@@ -22,7 +22,8 @@ public sealed class ChartOutput
             return new([manifest], []);
         }
 
-        var (key, kind) = (manifest.Key, _kinds.First(kind => kind.Domain == manifest.Key.Domain));
+        var key = manifest.Key;
+        var kind = _kinds.First(candidate => candidate.Domain == key.Domain);
         var identity = (kind.Name, key.Namespace, key.Name);
         if (_objects.FirstOrDefault(item => item.IsServer && (item.Kind, item.Namespace, item.Name) == identity) is { } server)
         {

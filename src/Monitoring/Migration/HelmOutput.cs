@@ -38,11 +38,7 @@ internal static partial class HelmOutput
             return [];
         }
 
-        var root = new SpecNode();
-        if (document.Root is YamlMapping mapping)
-        {
-            root = SpecNode.Parse(ToJson(mapping)!.ToJsonString());
-        }
+        var root = document.Root is YamlMapping mapping ? SpecNode.Parse(ToJson(mapping)!.ToJsonString()) : new SpecNode();
 
         ReleaseObject[] objects =
         [
@@ -52,7 +48,8 @@ internal static partial class HelmOutput
         ];
 
         // Helm accepts duplicate keys. They matter only in the servers, because no other object is copied.
-        if (document.Findings.HasErrors && (!document.IsComplete || objects.Any(item => item.IsServer)))
+        var errorsMatter = !document.IsComplete || objects.Any(item => item.IsServer);
+        if (document.Findings.HasErrors && errorsMatter)
         {
             var errors = document.Findings.ListFindings(null, 10).Where(finding => finding.Severity == FindingSeverity.Error);
             throw new CommandException(string.Join('\n', errors));
@@ -85,15 +82,18 @@ internal static partial class HelmOutput
         {
             "true" or "True" or "TRUE" or "y" or "Y" or "yes" or "Yes" or "YES" or "on" or "On" or "ON" => true,
             "false" or "False" or "FALSE" or "n" or "N" or "no" or "No" or "NO" or "off" or "Off" or "OFF" => false,
-            _ when scalar.Type == ScalarType.Null => null,
-            var text when scalar.Type == ScalarType.Integer => JsonNode.Parse(
+            _ => ConvertByType(scalar.Type, scalar.Text),
+        };
+
+    private static JsonNode? ConvertByType(ScalarType type, string text) =>
+        type switch
+        {
+            ScalarType.Null => null,
+            ScalarType.Integer => JsonNode.Parse(
                 CoreSchema.ParseInteger(OctalRegex().IsMatch(text) ? $"0o{text}" : text).ToString(CultureInfo.InvariantCulture)
             ),
-            var text
-                when scalar.Type == ScalarType.Number
-                    && double.TryParse(text, CultureInfo.InvariantCulture, out var number)
-                    && double.IsFinite(number) => number,
-            var text => text,
+            ScalarType.Number when double.TryParse(text, CultureInfo.InvariantCulture, out var number) && double.IsFinite(number) => number,
+            _ => text,
         };
 
     [GeneratedRegex(@"\A0[0-7]+\z")]

@@ -29,12 +29,10 @@ internal static class MigrationWarnings
             .. release
                 .Servers.Where(server => release.FollowsChart && release.FindDefaultThanosImage(server) is not null)
                 .Select(server => $"{stackValues} pins the Thanos image of {server}. Update that value when you upgrade the chart"),
-            .. release
-                .Servers.Where(_ => !release.FollowsChart)
-                .SelectMany(server =>
-                    FindCredentials(server.Spec, "spec", "")
-                        .Select(field => $"{server} may have a credential in {field}. Move the credential to a Secret before you commit")
-                ),
+            .. from server in release.Servers
+            where !release.FollowsChart
+            from field in FindCredentials(server.Spec, "spec", "")
+            select $"{server} may have a credential in {field}. Move the credential to a Secret before you commit",
         ];
 
     public static IEnumerable<string> FindRepositoryWarnings(OperatorValues values, TargetRepository? repository, string manifests)
@@ -125,11 +123,10 @@ internal static class MigrationWarnings
         }
 
         // An environment variable or an additional argument has its name in a sibling field.
-        return node
-            .Fields.SelectMany(field =>
-                FindCredentials(field.Value, $"{path}.{field.Key}", field.Key == "value" ? node["name"].Text ?? "" : field.Key)
-            )
-            .Concat(node.Items.SelectMany((item, index) => FindCredentials(item, $"{path}[{index}]", "")));
+        string GetName(string key) => key == "value" ? node["name"].Text ?? "" : key;
+        var inFields = node.Fields.SelectMany(field => FindCredentials(field.Value, $"{path}.{field.Key}", GetName(field.Key)));
+        var inItems = node.Items.SelectMany((item, index) => FindCredentials(item, $"{path}[{index}]", ""));
+        return inFields.Concat(inItems);
     }
 
     private static bool IsCredentialName(string name) =>

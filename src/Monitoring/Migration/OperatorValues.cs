@@ -27,8 +27,8 @@ internal sealed class OperatorValues(StackRelease release)
         // The kubelet Service has no owner, so it outlives prometheus-operator. Using another name would scrape each kubelet twice.
         if (release.RemovesOperator && release.FindFlag("kubelet-service") is { Length: > 0 } service)
         {
-            var prometheus = config["prometheus"] ??= new JsonObject { ["enabled"] = true };
-            prometheus["kubeletService"] = service;
+            config["prometheus"] ??= new JsonObject { ["enabled"] = true };
+            config["prometheus"]!["kubeletService"] = service;
         }
 
         if (repository is not null)
@@ -61,8 +61,8 @@ internal sealed class OperatorValues(StackRelease release)
         (string Setting, ImmutableArray<string> Names)[] allowLists = [("namespaces", Namespaces), ("privileges", Privileges)];
         foreach (var (setting, names) in allowLists.Where(allowList => !allowList.Names.IsEmpty))
         {
-            var allow = entry["allow"] ??= new JsonObject();
-            allow[setting] = new JsonArray([.. names.Select(name => JsonValue.Create(name))]);
+            entry["allow"] ??= new JsonObject();
+            entry["allow"]![setting] = new JsonArray([.. names.Select(name => JsonValue.Create(name))]);
         }
 
         return entry;

@@ -54,8 +54,9 @@ internal sealed class SelfMonitoring(StackRelease release, string operatorNamesp
             yield return $"spec.{prefix}Selector";
         }
 
-        var namespaces = spec[$"{prefix}NamespaceSelector"];
-        if (namespaces.Exists ? !namespaces.IsBlank : _prometheus.Namespace != operatorNamespace)
+        var namespaceSelector = spec[$"{prefix}NamespaceSelector"];
+        var selectsOperatorNamespace = namespaceSelector.Exists ? namespaceSelector.IsBlank : _prometheus.Namespace == operatorNamespace;
+        if (!selectsOperatorNamespace)
         {
             yield return $"spec.{prefix}NamespaceSelector";
         }

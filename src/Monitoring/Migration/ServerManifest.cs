@@ -52,7 +52,8 @@ internal static class ServerManifest
             annotations[TakeoverComparison.RemoveJobsAnnotation] = $"serviceMonitor/{deployment.Namespace}/{deployment.Name}/0";
         }
 
-        foreach (var (field, pairs) in new[] { ("labels", labels), ("annotations", annotations) }.Where(entry => entry.Item2.Count > 0))
+        (string Field, JsonObject Pairs)[] sections = [("labels", labels), ("annotations", annotations)];
+        foreach (var (field, pairs) in sections.Where(section => section.Pairs.Count > 0))
         {
             metadata[field] = pairs;
         }
@@ -90,10 +91,9 @@ internal static class ServerManifest
 
     private static JsonObject CopyPairs(SpecNode pairs, string[] excludedKeys) =>
         new(
-            pairs
-                .Fields.Where(pair =>
-                    !excludedKeys.Contains(pair.Key) && !ToolPrefixes.Any(prefix => pair.Key.StartsWith(prefix, StringComparison.Ordinal))
-                )
-                .Select(pair => KeyValuePair.Create(pair.Key, (JsonNode?)(pair.Value.ScalarText ?? "")))
+            from pair in pairs.Fields
+            let isFromTool = ToolPrefixes.Any(prefix => pair.Key.StartsWith(prefix, StringComparison.Ordinal))
+            where !excludedKeys.Contains(pair.Key) && !isFromTool
+            select KeyValuePair.Create(pair.Key, (JsonNode?)(pair.Value.ScalarText ?? ""))
         );
 }

@@ -41,65 +41,40 @@ public sealed class StackConverter(ImmutableArray<DocumentKind> kinds, ISilenceA
 
         var operatorNamespace = parseResult.GetRequiredValue(_options.OperatorNamespace);
         var valuesFolder = parseResult.GetRequiredValue(_options.ValuesDirectory);
-        var settings = new OperatorValues(release);
-        var monitoring = new SelfMonitoring(release, operatorNamespace);
-        var stackValues = new OutputFile(
-            Path.Combine(valuesFolder, "stack-values.yaml"),
-            StackValues.RenderYaml(release, operatorNamespace)
-        );
-        var operatorValues = new OutputFile(
-            Path.Combine(valuesFolder, "operator-values.yaml"),
-            settings.RenderYaml(repository, monitoring)
-        );
-        OutputFile[] files = [.. manifests.Select(manifest => manifest.File), stackValues, operatorValues];
+        var migration = new ConvertedRelease(release, manifests, folder, repository, operatorNamespace, valuesFolder);
+        var files = migration.RenderFiles();
         await OutputFiles.WriteAsync(files, parseResult.GetValue(_options.Force), cancellationToken);
-
-        var findings = manifests.SelectMany(manifest => manifest.State.Findings).ToList();
-        var hasErrors = findings.Exists(finding => finding.Severity == FindingSeverity.Error);
-        string[] warnings =
-        [
-            .. manifests.Select(manifest => manifest.Warning).OfType<string>(),
-            .. MigrationWarnings.Find(release, stackValues.Path),
-            .. monitoring.ListWarnings(settings.Namespaces),
-            .. MigrationWarnings.FindRepositoryWarnings(settings, repository, folder),
-        ];
-        var commands = new MigrationCommands(release, request, operatorNamespace);
         request.Terminal.Print(files.Select(file => $"Wrote {file.Path}"));
-        request.Terminal.Warn([.. findings.Select(finding => finding.ToString()), .. warnings.Select(warning => $"warning: {warning}")]);
-        var specSource = release.FollowsChart ? "chart's values" : "manifests";
-        request.Terminal.Print(
-            "",
-            hasErrors ? $"Correct the errors in the {specSource} first. Then run:" : "To complete the migration, run:"
-        );
-        request.Terminal.Print(commands.Describe(manifests.Select(manifest => manifest.File.Path), stackValues.Path, operatorValues.Path));
-        return hasErrors ? Verdict.Blocked : Verdict.Done;
+        migration.PrintWarnings(request);
+        migration.PrintNextSteps(request);
+        return migration.HasErrors ? Verdict.Blocked : Verdict.Done;
     }
 
     private async Task<StackRelease?> ReadReleaseAsync(ConversionRequest request, CancellationToken cancellationToken)
     {
-        var name = ReleaseName.Parse(request.Parsed.GetValue(_options.Release));
+        var releaseName = ReleaseName.Parse(request.Parsed.GetValue(_options.Release));
         if (request.File is { } file)
         {
             var text = HelmOutput.Decode(file);
-            if (name is null && !HelmOutput.IsStack(text))
+            if (releaseName is null && !HelmOutput.IsStack(text))
             {
                 return null;
             }
 
-            return StackRelease.Find(HelmOutput.Parse(file.Path, text), name, isLive: false) with
+            return StackRelease.Find(HelmOutput.Parse(file.Path, text), releaseName, isLive: false) with
             {
                 ChartPath = HelmOutput.FindChartPath(text),
             };
         }
 
-        if (name is null)
+        if (releaseName is null)
         {
             return null;
         }
 
         using var connection = request.Connect();
-        var live = new LiveRelease(connection.Client, name);
-        var release = StackRelease.Find(await live.ListObjectsAsync(cancellationToken), name, isLive: true);
+        var live = new LiveRelease(connection.Client, releaseName);
+        var release = StackRelease.Find(await live.ListObjectsAsync(cancellationToken), releaseName, isLive: true);
         var manifest = await live.ReadManifestAsync(cancellationToken);
         return manifest is null ? release : release with { ChartPath = HelmOutput.FindChartPath(manifest) };
     }
@@ -156,5 +131,58 @@ public sealed class StackConverter(ImmutableArray<DocumentKind> kinds, ISilenceA
     private sealed record ConvertedServer(OutputFile File, DesiredState State)
     {
         public string? Warning { get; init; }
+    }
+
+    private sealed class ConvertedRelease(
+        StackRelease release,
+        List<ConvertedServer> manifests,
+        string manifestFolder,
+        TargetRepository? repository,
+        string operatorNamespace,
+        string valuesFolder
+    )
+    {
+        private readonly string _stackValuesPath = Path.Combine(valuesFolder, "stack-values.yaml");
+        private readonly string _operatorValuesPath = Path.Combine(valuesFolder, "operator-values.yaml");
+
+        public bool HasErrors => Findings.Any(finding => finding.Severity == FindingSeverity.Error);
+
+        private IEnumerable<Finding> Findings => manifests.SelectMany(manifest => manifest.State.Findings);
+
+        private OperatorValues Settings => field ??= new(release);
+
+        private SelfMonitoring SelfMonitoring => field ??= new(release, operatorNamespace);
+
+        public OutputFile[] RenderFiles() =>
+            [
+                .. manifests.Select(manifest => manifest.File),
+                new(_stackValuesPath, StackValues.RenderYaml(release, operatorNamespace)),
+                new(_operatorValuesPath, Settings.RenderYaml(repository, SelfMonitoring)),
+            ];
+
+        public void PrintWarnings(ConversionRequest request)
+        {
+            string[] warnings =
+            [
+                .. manifests.Select(manifest => manifest.Warning).OfType<string>(),
+                .. MigrationWarnings.Find(release, _stackValuesPath),
+                .. SelfMonitoring.ListWarnings(Settings.Namespaces),
+                .. MigrationWarnings.FindRepositoryWarnings(Settings, repository, manifestFolder),
+            ];
+            request.Terminal.Warn([
+                .. Findings.Select(finding => finding.ToString()),
+                .. warnings.Select(warning => $"warning: {warning}"),
+            ]);
+        }
+
+        public void PrintNextSteps(ConversionRequest request)
+        {
+            var specSource = release.FollowsChart ? "chart's values" : "manifests";
+            var heading = HasErrors ? $"Correct the errors in the {specSource} first. Then run:" : "To complete the migration, run:";
+            var commands = new MigrationCommands(release, request, operatorNamespace);
+            var manifestPaths = manifests.Select(manifest => manifest.File.Path);
+            request.Terminal.Print("", heading);
+            request.Terminal.Print(commands.Describe(manifestPaths, _stackValuesPath, _operatorValuesPath));
+        }
     }
 }

@@ -82,16 +82,17 @@ internal sealed partial record StackRelease(
         return release;
 
         // A cluster can have releases with the same name in several namespaces. Helm's output has only one release.
-        bool IsMember(ReleaseObject item) =>
-            item.Release == name.Name && (item.ReleaseNamespace ?? (isLive ? item.Namespace : name.Namespace)) == name.Namespace;
+        bool IsMember(ReleaseObject item) => item.Release == name.Name && GetReleaseNamespace(item) == name.Namespace;
+        string GetReleaseNamespace(ReleaseObject item) => item.ReleaseNamespace ?? (isLive ? item.Namespace : name.Namespace);
     }
 
     /// <summary>Returns the value of a prometheus-operator flag, or null if the flag is not set.</summary>
-    public string? FindFlag(string flag) =>
-        Operator is not null
-        && ListArguments(Operator).LastOrDefault(text => text.StartsWith($"--{flag}=", StringComparison.Ordinal)) is { } argument
-            ? argument[(flag.Length + 3)..]
-            : null;
+    public string? FindFlag(string flag)
+    {
+        var prefix = $"--{flag}=";
+        var arguments = Operator is null ? [] : ListArguments(Operator);
+        return arguments.LastOrDefault(argument => argument.StartsWith(prefix, StringComparison.Ordinal))?[prefix.Length..];
+    }
 
     /// <summary>Returns the chart's NetworkPolicy for a server, or null if the policy is disabled.</summary>
     public ReleaseObject? FindNetworkPolicy(ReleaseObject server) =>
@@ -102,10 +103,9 @@ internal sealed partial record StackRelease(
     private static ReleaseName GetReleaseName(ReleaseObject server, ImmutableArray<ReleaseObject> objects)
     {
         // The chart can move Alertmanager to another namespace than the rest of the release.
-        var anchor = objects.FirstOrDefault(item =>
-            item.Release == server.Release && (IsOperator(item) || item.Kind is ReleaseObject.Prometheus or ReleaseObject.PrometheusAgent)
-        );
-        return new(server.ReleaseNamespace ?? (anchor ?? server).Namespace, server.Release!);
+        var mainObjects = objects.Where(item => IsOperator(item) || item.Kind is ReleaseObject.Prometheus or ReleaseObject.PrometheusAgent);
+        var mainObject = mainObjects.FirstOrDefault(item => item.Release == server.Release) ?? server;
+        return new(server.ReleaseNamespace ?? mainObject.Namespace, server.Release!);
     }
 
     private static ReleaseName GetSingleRelease(ReleaseName[] releases) =>

@@ -63,13 +63,9 @@ internal static class StackValues
         var port = new JsonObject { ["port"] = isAlertmanager ? AlertmanagerPort : PrometheusPort, ["protocol"] = "TCP" };
         var rule = new JsonObject { ["from"] = new JsonArray(peer), ["ports"] = new JsonArray(port) };
         var existingRules = policy.Spec["ingress"].Items.Where(item => item.Exists).Select(item => JsonNode.Parse(item.ToString()));
-        return new()
-        {
-            [isAlertmanager ? "additionalIngress" : "ingress"] = new JsonArray([
-                .. existingRules.Where(item => !JsonNode.DeepEquals(item, rule)),
-                rule,
-            ]),
-        };
+        var otherRules = existingRules.Where(item => !JsonNode.DeepEquals(item, rule));
+        var valuesKey = isAlertmanager ? "additionalIngress" : "ingress";
+        return new() { [valuesKey] = new JsonArray([.. otherRules, rule]) };
     }
 
     private static JsonObject CreateSelector(string label, string value) => new() { ["matchLabels"] = new JsonObject { [label] = value } };

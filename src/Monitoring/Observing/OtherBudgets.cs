@@ -1,8 +1,8 @@
 using System.Collections.Concurrent;
 using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Drift.Owners;
-using GitOpsOperator.Reconcile.Writing;
 using GitOpsOperator.Monitoring.Live;
+using GitOpsOperator.Reconcile.Writing;
 using GitOpsOperator.Specs.Kubernetes;
 using k8s;
 using k8s.Autorest;
@@ -52,7 +52,8 @@ public sealed class OtherBudgets(IKubernetes client, KubernetesView view)
         var versions = string.Join(' ', foreignBudgets.Select(budget => $"{budget.Metadata.Uid}/{budget.Metadata.ResourceVersion}"));
         if (!_cache.TryGetValue(@namespace, out var cacheEntry) || cacheEntry.Versions != versions)
         {
-            _cache[@namespace] = cacheEntry = (versions, await ListBudgetsAsync(@namespace, cancellationToken));
+            cacheEntry = (versions, await ListBudgetsAsync(@namespace, cancellationToken));
+            _cache[@namespace] = cacheEntry;
         }
 
         return cacheEntry.Budgets.Where(IsForeign).Any(budget => pods.Any(pod => SelectsPod(budget.Spec?.Selector, pod)));

@@ -68,15 +68,9 @@ public abstract class ReplicaReader(
         CancellationToken cancellationToken
     ) =>
         Task.WhenAll(
-            pods.Select(entry =>
-                AddStatusAsync(
-                    desired,
-                    entry.Pod,
-                    ReadPodStatus(desired, entry.Pod, entry.Ordinal, filesWrittenAt),
-                    inferStatus,
-                    cancellationToken
-                )
-            )
+            from entry in pods
+            let replica = ReadPodStatus(desired, entry.Pod, entry.Ordinal, filesWrittenAt)
+            select AddStatusAsync(desired, entry.Pod, replica, inferStatus, cancellationToken)
         );
 
     /// <summary>Queries a server for an observation, which can need more details than <see cref="GetStatusAsync"/> returns.</summary>
@@ -158,20 +152,20 @@ public abstract class ReplicaReader(
                 : DescribeUnready(pod, unreadyContainer),
             StartError = ready ? null : PodMessages.FindConfigurationError(status),
             CreatedAfterFiles = pod.Metadata.CreationTimestamp > filesWrittenAt,
-            Refusal =
-                _refusals.TryGetValue(pod.Metadata.Uid, out var refusal) && time.GetElapsedTime(refusal.At) < RefusalLifetime
-                    ? refusal.Error
-                    : null,
+            Refusal = FindRecentRefusal(pod.Metadata.Uid),
         };
     }
 
+    private ReloadError? FindRecentRefusal(string podUid) =>
+        _refusals.TryGetValue(podUid, out var refusal) && time.GetElapsedTime(refusal.At) < RefusalLifetime ? refusal.Error : null;
+
     /// <summary>The kubelet reports a waiting container of a deleted pod as terminated with an unknown status.</summary>
-    private static bool HasNeverStarted(V1ContainerStatus? status) =>
-        status is null
-        || (
-            status is { RestartCount: 0, LastState: null or { Terminated: null } }
-            && status.State is { Waiting: not null } or { Terminated.Reason: "ContainerStatusUnknown" }
-        );
+    private static bool HasNeverStarted(V1ContainerStatus? status)
+    {
+        var isFirstAttempt = status is { RestartCount: 0, LastState: null or { Terminated: null } };
+        var isWaiting = status?.State is { Waiting: not null } or { Terminated.Reason: "ContainerStatusUnknown" };
+        return status is null || (isFirstAttempt && isWaiting);
+    }
 
     /// <summary>Returns a container that keeps the pod from being ready. Native sidecars count toward a pod's readiness.</summary>
     private static V1ContainerStatus? FindUnreadyContainer(V1Pod pod) =>
@@ -186,18 +180,18 @@ public abstract class ReplicaReader(
     private ReplicaLive WithTimeReady(ServersDesired desired, ReplicaLive replica) =>
         replica with
         {
-            HasBeenReady = (replica.Ready || replica.Server is { Ready: true }) && HasBeenReady(desired, replica.PodUid),
+            HasBeenReady = (replica.Ready || replica.Server is { Ready: true }) && RecordReadyAndCheckMinTime(desired, replica.PodUid),
         };
 
-    private bool HasBeenReady(ServersDesired desired, string podUid)
+    private bool RecordReadyAndCheckMinTime(ServersDesired desired, string podUid)
     {
         if (!_readySince.ContainsKey(podUid))
         {
             RemoveDeletedPods();
         }
 
-        return time.GetElapsedTime(_readySince.GetOrAdd(podUid, _ => time.GetTimestamp()))
-            >= TimeSpan.FromSeconds(desired.Spec["minReadySeconds"].WholeNumber ?? 0);
+        var readySince = _readySince.GetOrAdd(podUid, _ => time.GetTimestamp());
+        return time.GetElapsedTime(readySince) >= TimeSpan.FromSeconds(desired.Spec["minReadySeconds"].WholeNumber ?? 0);
     }
 
     private void RemoveDeletedPods()

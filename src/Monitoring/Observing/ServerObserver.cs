@@ -44,6 +44,8 @@ public sealed class ServerObserver<TLive>(
         };
         var live = ReadStoredState(objects, names);
         var shards = FindShards(desired, objects, names, sets);
+        var budgetNames = shards.Select(shard => shard.Index).Union(Enumerable.Range(0, desired.Shards)).Select(names.GetBudgetName);
+        var pods = shards.SelectMany(shard => shard.Pods).Select(entry => entry.Pod).ToList();
         return live with
         {
             ForeignObjects =
@@ -54,29 +56,23 @@ public sealed class ServerObserver<TLive>(
             OtherOperator = sets.Concat(otherMode).Max(set => set.Upstream?.Hold),
             OtherMode =
             [
-                .. otherMode
-                    .Where(set => !set.IsForeign)
-                    .Select(set => new OtherModeLive(otherKind, set.Set.Metadata.Name, set.Set.Metadata.Uid)
-                    {
-                        IsUpstream = set.Upstream is not null,
-                    }),
+                .. from set in otherMode
+                where !set.IsForeign
+                select new OtherModeLive(otherKind, set.Set.Metadata.Name, set.Set.Metadata.Uid) { IsUpstream = set.Upstream is not null },
             ],
             IsServiceUpstream = isServiceUpstream,
             ServiceHash = service?.GetAnnotation(ObjectLabels.SpecHashAnnotation),
             ServesDisruptionBudgets = view.DisruptionBudgets.Served,
-            HasOtherBudget = await _budgets.HasConflictAsync(
-                desired,
-                shards.Select(shard => shard.Index).Union(Enumerable.Range(0, desired.Shards)).Select(names.GetBudgetName),
-                [.. shards.SelectMany(shard => shard.Pods, (_, entry) => entry.Pod)],
-                cancellationToken
-            ),
+            HasOtherBudget = await _budgets.HasConflictAsync(desired, budgetNames, pods, cancellationToken),
             Shards = [.. await Task.WhenAll(shards.Select(shard => ReadShardAsync(desired, objects, live, shard, cancellationToken)))],
         };
     }
 
     private TLive ReadStoredState(OwnObjects objects, ServerNames names)
     {
-        var (live, secret, now) = (codec.ReadState(objects, names), objects.ConfirmedSecret, time.GetUtcNow());
+        var live = codec.ReadState(objects, names);
+        var secret = objects.ConfirmedSecret;
+        var now = time.GetUtcNow();
         return live with
         {
             UsesSeparateFileNames = names.UsesSeparateFileNames,
@@ -121,12 +117,9 @@ public sealed class ServerObserver<TLive>(
         var defaultNames = desired.Names with { UsesSeparateFileNames = false };
         var separateNames = desired.Names with { UsesSeparateFileNames = true };
         var mountedSecrets = sets.SelectMany(set => set.Set.Spec?.Template.Spec?.Volumes ?? []).Select(volume => volume.Secret?.SecretName);
-        if (
-            sets.Any(set => set.Upstream is not null)
-            || objects
-                .Secrets.Keys.Concat(mountedSecrets.OfType<string>())
-                .Any(secret => separateNames.ParseSecretIndex(secret) is not null)
-        )
+        var secretNames = objects.Secrets.Keys.Concat(mountedSecrets.OfType<string>());
+        var usesSeparateNames = secretNames.Any(secret => separateNames.ParseSecretIndex(secret) is not null);
+        if (usesSeparateNames || sets.Any(set => set.Upstream is not null))
         {
             return true;
         }
@@ -176,7 +169,9 @@ public sealed class ServerObserver<TLive>(
         CancellationToken cancellationToken
     )
     {
-        var (index, namespaceName, names) = (foundShard.Index, desired.Cluster.Namespace, live.Names);
+        var index = foundShard.Index;
+        var namespaceName = desired.Cluster.Namespace;
+        var names = live.Names;
         var shard = codec.ReadShard(objects, live, desired, index);
         var writtenAt = SetReader.GetLastApplyTime(objects.Secrets.GetValueOrDefault(names.GetSecretName(index)));
         var liveReplicas = await replicas.ReadAsync(desired, foundShard.Pods, writtenAt, InferStatus, cancellationToken);

@@ -22,7 +22,8 @@ public static class ShardSets
         var names = desired.Names;
         return sets.Where(set => set.Metadata.NamespaceProperty == desired.Cluster.Namespace)
             .Select(set => (Set: set, Index: names.ParseShardIndex(set.Metadata.Name)))
-            .Where(entry => entry.Index < desired.Shards || (entry.Index is not null && !BelongsToOtherCluster(desired, entry.Set)))
+            .Where(entry => entry.Index is not null)
+            .Where(entry => entry.Index < desired.Shards || !BelongsToOtherCluster(desired, entry.Set))
             .ToDictionary(entry => entry.Index!.Value, entry => entry.Set);
     }
 

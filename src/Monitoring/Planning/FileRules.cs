@@ -41,7 +41,8 @@ internal static class FileRules
             return null;
         }
 
-        if (context.FilePlan.IsRejected && context.FilePlan.ToPublish is { } fallback && fallback.Digest != confirmed.Digest)
+        var usesFallback = context.FilePlan.IsRejected && context.FilePlan.ToPublish is { } fallback && fallback.Digest != confirmed.Digest;
+        if (usesFallback)
         {
             return null;
         }
@@ -52,11 +53,8 @@ internal static class FileRules
 
     public static Act? RecordRejection(ServerComparison context)
     {
-        if (
-            context.Live.Confirmed is not { } confirmed
-            || FindRejection(context) is not { Record: var rejected }
-            || rejected.Digest == confirmed.Digest
-        )
+        var confirmed = context.Live.Confirmed;
+        if (confirmed is null || FindRejection(context)?.Record is not { } rejected || rejected.Digest == confirmed.Digest)
         {
             return null;
         }
@@ -108,9 +106,8 @@ internal static class FileRules
         var servingShards = context
             .Live.Shards.Where(shard => !context.Desired.IsLeaving(shard) && shard.Replicas.Any(ProcessComparison.IsServing))
             .ToList();
-        return
-            servingShards.Exists(shard => shard.Index < context.Desired.Shards)
-            && servingShards.TrueForAll(shard => HasLoaded(context, shard))
+        var isDesiredShardServing = servingShards.Exists(shard => shard.Index < context.Desired.Shards);
+        return isDesiredShardServing && servingShards.TrueForAll(shard => HasLoaded(context, shard))
             ? new(new ServerStep.Confirm(files) { IsFullyRolledOut = false })
             : null;
     }
@@ -180,16 +177,17 @@ internal static class FileRules
             return refusal.Digest == files.Digest ? refusal.Error : null;
         }
 
-        return replica.CreatedAfterFiles && (!replica.Running || context.Live.Confirmed is null) ? replica.StartError : null;
+        var startErrorCounts = !replica.Running || context.Live.Confirmed is null;
+        return replica.CreatedAfterFiles && startErrorCounts ? replica.StartError : null;
     }
 
     private static bool HasLoaded(ServerComparison context, ShardLive shard)
     {
-        var staleReplicas = shard.Replicas.Where(replica =>
-            ProcessComparison.IsServing(replica) && !replica.IsNodeUnresponsive && !context.Processes.RunsPublished(shard, replica)
-        );
-        return shard.Replicas.Any(replica => context.Processes.RunsPublished(shard, replica))
-            && staleReplicas.All(replica => replica.TemplateHash != shard.Set?.TemplateHash && !context.FilePlan.CanLoad(shard, replica));
+        bool RunsPublished(ReplicaLive replica) => context.Processes.RunsPublished(shard, replica);
+        bool NeedsRestartToLoad(ReplicaLive replica) =>
+            replica.TemplateHash != shard.Set?.TemplateHash && !context.FilePlan.CanLoad(shard, replica);
+        var servingReplicas = shard.Replicas.Where(replica => ProcessComparison.IsServing(replica) && !replica.IsNodeUnresponsive);
+        return shard.Replicas.Any(RunsPublished) && servingReplicas.All(replica => RunsPublished(replica) || NeedsRestartToLoad(replica));
     }
 
     private static Act CreatePublishAction(ServerComparison context, ServerFiles files, PublishReason reason) =>

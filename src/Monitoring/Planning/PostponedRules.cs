@@ -1,5 +1,6 @@
-using GitOpsOperator.Reconcile.Deciding;
+using GitOpsOperator.Monitoring.Live;
 using GitOpsOperator.Monitoring.Steps;
+using GitOpsOperator.Reconcile.Deciding;
 using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Monitoring.Steps.ServerStep>;
 
 namespace GitOpsOperator.Monitoring.Planning;
@@ -25,12 +26,13 @@ internal static class PostponedRules
         var decision = postponedStep switch
         {
             { Purpose: StepPurpose.Repair } => new Act(postponedStep with { IsUrgent = true }),
-            ServerStep.ApplySet or ServerStep.OrphanStatefulSet or ServerStep.TakeOver => (
-                RecreateSet(context) ?? FinishUpgrade(context, postponedStep, restartOutdated)
-            ) ?? RepairRules.BlockVersionChange(context),
+            ServerStep.ApplySet or ServerStep.OrphanStatefulSet or ServerStep.TakeOver => RepairWorkloads(),
             _ => null,
         };
         return decision is Act { Step: var step } && !mayRun(step) ? null : decision;
+
+        Decision<ServerStep>? RepairWorkloads() =>
+            (RecreateSet(context) ?? FinishUpgrade(context, postponedStep, restartOutdated)) ?? RepairRules.BlockVersionChange(context);
     }
 
     private static Decision<ServerStep>? RecreateSet(ServerComparison context) =>
@@ -44,10 +46,8 @@ internal static class PostponedRules
     /// </summary>
     private static Act? FinishUpgrade(ServerComparison context, ServerStep postponedStep, Func<Decision<ServerStep>?> restartOutdated)
     {
-        if (
-            postponedStep.Purpose != StepPurpose.NewRollout
-            || context.Pods.Active.Any(shard => shard.Set!.IsUpstream || shard.Set.Version != context.Pods.DesiredVersion)
-        )
+        bool IsUpgraded(ShardLive shard) => !shard.Set!.IsUpstream && shard.Set.Version == context.Pods.DesiredVersion;
+        if (postponedStep.Purpose != StepPurpose.NewRollout || !context.Pods.Active.All(IsUpgraded))
         {
             return null;
         }

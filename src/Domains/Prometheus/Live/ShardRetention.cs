@@ -23,15 +23,17 @@ public sealed record ShardRetention(TimeSpan? Period)
 
     public static ShardRetention FromSpec(SpecNode spec)
     {
+        if (!KeptVolumes.SurviveScaleDown(spec))
+        {
+            return Forever;
+        }
+
         var policy = spec["shardRetentionPolicy"];
+        var hasPeriod = PrometheusDuration.TryParse(policy["retain"]["retentionPeriod"].Text, out var period) && period > TimeSpan.Zero;
         return policy["whenScaled"].Text switch
         {
-            _ when !KeptVolumes.SurviveScaleDown(spec) => Forever,
             "Delete" => new(TimeSpan.Zero),
-            "Retain" when policy["retain"].Exists => PrometheusDuration.TryParse(policy["retain"]["retentionPeriod"].Text, out var period)
-            && period > TimeSpan.Zero
-                ? new(period)
-                : Forever,
+            "Retain" when policy["retain"].Exists => hasPeriod ? new(period) : Forever,
             "Retain" => new(Retention.FromSpec(spec).Time),
             _ => Forever,
         };

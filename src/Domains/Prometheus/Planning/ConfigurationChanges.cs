@@ -16,21 +16,19 @@ public static partial class ConfigurationChanges
         var jobsAfter = ListJobNames(desired);
         var rulesBefore = GetRuleFiles(previous);
         var rulesAfter = GetRuleFiles(desired);
+        var changedRules = rulesAfter.Where(file => rulesBefore.TryGetValue(file.Key, out var text) && text != file.Value);
+        var hasChangedSettings = previous.Shards[0].Digest != desired.Shards[0].Digest && jobsBefore.SetEquals(jobsAfter);
         return
         [
             .. jobsAfter.Except(jobsBefore).Order(StringComparer.Ordinal).Select(job => $"job added: {job}"),
             .. jobsBefore.Except(jobsAfter).Order(StringComparer.Ordinal).Select(job => $"job removed: {job}"),
             .. rulesAfter.Keys.Except(rulesBefore.Keys).Order(StringComparer.Ordinal).Select(file => $"rules added: {file}"),
             .. rulesBefore.Keys.Except(rulesAfter.Keys).Order(StringComparer.Ordinal).Select(file => $"rules removed: {file}"),
-            .. rulesAfter
-                .Where(file => rulesBefore.TryGetValue(file.Key, out var text) && text != file.Value)
-                .Select(file => $"rules changed: {file.Key}"),
+            .. changedRules.Select(file => $"rules changed: {file.Key}"),
             .. previous.Shards.Length != desired.Shards.Length
                 ? new[] { $"shards {previous.Shards.Length} -> {desired.Shards.Length}" }
                 : [],
-            .. previous.Shards[0].Digest != desired.Shards[0].Digest && jobsBefore.SetEquals(jobsAfter)
-                ? new[] { "job settings or global settings changed" }
-                : [],
+            .. hasChangedSettings ? new[] { "job settings or global settings changed" } : [],
         ];
     }
 

@@ -17,7 +17,8 @@ internal static class RestartAdvice
 
         var delays = ListFiringDelays(desired, files, hasVolumes: !replicas.Exists(replica => replica.DataInPod));
         var seconds = (long)Math.Ceiling(delays.DefaultIfEmpty().Max().TotalSeconds);
-        if (seconds > 0 && (desired.Replicas < 2 || (desired.Spec["minReadySeconds"].WholeNumber ?? 0) < seconds))
+        var keepsFiring = desired.Replicas >= 2 && (desired.Spec["minReadySeconds"].WholeNumber ?? 0) >= seconds;
+        if (seconds > 0 && !keepsFiring)
         {
             yield return $"the restart can resolve firing alerts, because a restarted replica needs up to {seconds} seconds to fire them "
                 + $"again. To keep them firing, {(desired.Replicas < 2 ? "run two replicas and " : "")}set spec.minReadySeconds to "

@@ -33,19 +33,18 @@ internal static class ShardRules
             from replica in liveShard.Replicas
             where ProcessComparison.IsServing(replica) && !replica.Server!.HasSettled
             select context.GetPodName(liveShard, replica);
-        if (settlingReplicas.FirstOrDefault() is { } name)
+        if (settlingReplicas.FirstOrDefault() is { } podName)
         {
-            return new Progress($"{name} to discover its targets before {context.Names.GetShardName(shard.Index)} drops them");
+            return new Progress($"{podName} to discover its targets before {context.Names.GetShardName(shard.Index)} drops them");
         }
 
-        var isAnyStarting = Enumerable
+        bool IsShardServing(int index) =>
+            context.Live.FindShard(index) is { Set: not null } otherShard && otherShard.RetainedReplicas.Any(ProcessComparison.IsServing);
+        var areAllServing = Enumerable
             .Range(0, files.ShardCount)
             .Where(index => context.Desired.Replicas > 0 && files.Shards[index].ScrapingShards > 0)
-            .Any(index =>
-                context.Live.FindShard(index) is not { Set: not null } otherShard
-                || !otherShard.RetainedReplicas.Any(ProcessComparison.IsServing)
-            );
-        return isAnyStarting ? null : new Act(context.FilePlan.CreateReloadStep(shard, nextReplica));
+            .All(IsShardServing);
+        return areAllServing ? new Act(context.FilePlan.CreateReloadStep(shard, nextReplica)) : null;
     }
 
     /// <summary>

@@ -131,9 +131,9 @@ internal static partial class UpgradeAdvice
 
     private static IEnumerable<string> ListRuleWarnings(MonitoringDocument rule)
     {
-        foreach (var (group, groupIndex) in rule.Spec["groups"].Items.Select((group, index) => (group, index)))
+        foreach (var (groupIndex, group) in rule.Spec["groups"].Items.Index())
         {
-            foreach (var (groupRule, index) in group["rules"].Items.Select((groupRule, index) => (groupRule, index)))
+            foreach (var (index, groupRule) in group["rules"].Items.Index())
             {
                 var expression = groupRule["expr"].ScalarText ?? "";
                 var field = $"spec.groups[{groupIndex}].rules[{index}].expr";

@@ -104,7 +104,8 @@ internal sealed class ExpressionAnalysis
         var isOn = _tokens.Keyword == "on";
         var matchLabels = _tokens.TryTake("on", "ignoring") ? ReadLabelNames() : [];
         var grouping = _tokens.Keyword;
-        var groupLabels = _tokens.TryTake("group_left", "group_right") && _tokens.Next == "(" ? ReadLabelNames() : [];
+        var isGrouped = _tokens.TryTake("group_left", "group_right");
+        var groupLabels = isGrouped && _tokens.Next == "(" ? ReadLabelNames() : [];
         var right = ReadExpression(minPrecedence);
         if (left.IsScalar || right.IsScalar)
         {
@@ -171,7 +172,8 @@ internal sealed class ExpressionAnalysis
             return Scalar with { Text = GetValue(token) };
         }
 
-        if (char.IsAsciiDigit(token[0]) || token is ['.', _, ..] || keyword is "inf" or "nan")
+        var isNumber = char.IsAsciiDigit(token[0]) || token is ['.', _, ..] || keyword is "inf" or "nan";
+        if (isNumber)
         {
             return Scalar;
         }
@@ -231,7 +233,7 @@ internal sealed class ExpressionAnalysis
     {
         var grouping = ReadGrouping();
         var arguments = _tokens.TakeList("(", ")", ReadExpression);
-        var (isWithout, names) = grouping ?? ReadGrouping() ?? (false, []);
+        var (isWithout, names) = grouping ?? ReadGrouping() ?? (IsWithout: false, Names: []);
         var input = arguments is [.., var last] ? last.Labels : throw new FormatException("Expected an argument");
         if (operation is "topk" or "bottomk" or "limitk" or "limit_ratio")
         {
@@ -242,8 +244,11 @@ internal sealed class ExpressionAnalysis
         return new(operation == "count_values" ? WithComputedLabel(labels, arguments[0]) : labels);
     }
 
-    private (bool IsWithout, List<string> Names)? ReadGrouping() =>
-        _tokens.Keyword is var keyword && _tokens.TryTake("by", "without") ? (keyword == "without", ReadLabelNames()) : null;
+    private (bool IsWithout, List<string> Names)? ReadGrouping()
+    {
+        var isWithout = _tokens.Keyword == "without";
+        return _tokens.TryTake("by", "without") ? (isWithout, ReadLabelNames()) : null;
+    }
 
     private Operand ReadCall(string function)
     {
@@ -255,7 +260,7 @@ internal sealed class ExpressionAnalysis
         return function switch
         {
             "scalar" or "time" or "pi" => Scalar,
-            _ when isAbsent => new(input.IsSelector ? input.Labels.KeepOnly(input.Labels.Known.Keys) : AlertLabels.None),
+            "absent" or "absent_over_time" => new(input.IsSelector ? input.Labels.KeepOnly(input.Labels.Known.Keys) : AlertLabels.None),
             "label_replace" or "label_join" when arguments.Count > 1 => new(WithComputedLabel(input.Labels, arguments[1])),
             "histogram_quantile" or "histogram_fraction" => new(input.Labels.Without(["le"])),
             "info" => new(AlertLabels.Any),

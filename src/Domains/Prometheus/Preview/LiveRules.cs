@@ -1,8 +1,8 @@
 using GitOpsOperator.Domains.Prometheus.Live;
 using GitOpsOperator.Domains.Prometheus.Spec;
+using GitOpsOperator.Monitoring.Access;
 using GitOpsOperator.Reconcile.Connecting;
 using GitOpsOperator.Reconcile.Preview;
-using GitOpsOperator.Monitoring.Access;
 
 namespace GitOpsOperator.Domains.Prometheus.Preview;
 
@@ -19,13 +19,10 @@ internal sealed class LiveRules(TimeProvider time, PodConnections? connections) 
     public AlertSourceState Read(PrometheusDocument document, PrometheusLive live)
     {
         var spec = document.Prometheus.Spec;
-        return new(
-            live.Rendered.Files is { } files ? new RuleSetReader(document, spec).Read(files) : null,
-            live.Confirmed is { } confirmed
-                ? new RuleSetReader(document, confirmed.Settings?.Spec ?? spec).Read(confirmed)
-                : AlertRuleSet.Empty,
-            CreateCounter(document, live)
-        );
+        var proposedRules = live.Rendered.Files is { } files ? new RuleSetReader(document, spec).Read(files) : null;
+        var activeSpec = live.Confirmed?.Settings?.Spec ?? spec;
+        var activeRules = live.Confirmed is { } confirmed ? new RuleSetReader(document, activeSpec).Read(confirmed) : AlertRuleSet.Empty;
+        return new(proposedRules, activeRules, CreateCounter(document, live));
     }
 
     public void Dispose() => _client.Dispose();
@@ -45,7 +42,7 @@ internal sealed class LiveRules(TimeProvider time, PodConnections? connections) 
         }
 
         // A shard that is retained after a scale-down has a higher index and scrapes nothing.
-        var shards = Enumerable
+        var shardAddresses = Enumerable
             .Range(0, (int)Math.Clamp(activeSpec["shards"].WholeNumber ?? 1, 1, 1000))
             .Select(index =>
                 (live.FindShard(index)?.Replicas ?? [])
@@ -53,6 +50,6 @@ internal sealed class LiveRules(TimeProvider time, PodConnections? connections) 
                     .Select(replica => replica.Address)
                     .OfType<ServerAddress>()
             );
-        return new SeriesCounter(document.Key, activeSpec, document.Prometheus.Spec, new(document.Key, [.. shards], _client, time));
+        return new SeriesCounter(document.Key, activeSpec, document.Prometheus.Spec, new(document.Key, [.. shardAddresses], _client, time));
     }
 }

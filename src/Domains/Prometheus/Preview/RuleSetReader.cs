@@ -65,22 +65,16 @@ internal sealed class RuleSetReader(PrometheusDocument document, SpecNode spec)
             }
         }
 
-        ImmutableArray<AlertDestination> destinations =
-        [
-            .. spec["alerting"]
-                ["alertmanagers"]
-                .Items.Select(entry => new AlertDestination(
-                    entry["namespace"].NonEmptyText ?? document.Key.Namespace,
-                    entry["name"].Text ?? ""
-                ))
-                .Distinct(),
-        ];
+        ImmutableArray<AlertDestination> destinations = [.. spec["alerting"]["alertmanagers"].Items.Select(ReadDestination).Distinct()];
         return new(alerts.ToImmutable(), recordings.ToImmutable(), destinations)
         {
             DeliverySettings = $"{string.Join(',', destinations)} {string.Join(',', _externalLabels)}",
             Caveats = [.. ListCaveats()],
         };
     }
+
+    private AlertDestination ReadDestination(SpecNode endpoint) =>
+        new(endpoint["namespace"].NonEmptyText ?? document.Key.Namespace, endpoint["name"].Text ?? "");
 
     /// <summary>Applies the rule's labels to the labels of the series. External labels fill in only the labels that are not set.</summary>
     private AlertLabels PredictLabels(string alert, string expression, SortedDictionary<string, string> ruleLabels)
@@ -96,7 +90,8 @@ internal sealed class RuleSetReader(PrometheusDocument document, SpecNode spec)
         foreach (var (name, value) in _externalLabels)
         {
             var isSeriesLabel = labels.IsUnknown(name) && facts?.NamedLabels.Contains(name) == true;
-            if (!isSeriesLabel && !labels.Known.ContainsKey(name) && string.IsNullOrEmpty(ruleLabels.GetValueOrDefault(name)))
+            var isSet = labels.Known.ContainsKey(name) || !string.IsNullOrEmpty(ruleLabels.GetValueOrDefault(name));
+            if (!isSeriesLabel && !isSet)
             {
                 labels = value.Contains('$', StringComparison.Ordinal) ? labels.WithUnknown(name) : labels.With(name, value);
             }

@@ -34,10 +34,8 @@ internal sealed class SeriesCounter(ClusterKey cluster, SpecNode activeSpec, Spe
         }
 
         var (missing, metricsFailure) = await FindMissingMetricsAsync(rule, facts, budget, cancellationToken);
-        var pending = facts.Metrics.Where(metric =>
-            recordedMetrics.Contains(metric) && (metricsFailure is not null || missing.Contains(metric))
-        );
-        var count = pending.FirstOrDefault() is { } unrecorded
+        bool MayBeMissing(string metric) => metricsFailure is not null || missing.Contains(metric);
+        var count = facts.Metrics.Where(recordedMetrics.Contains).FirstOrDefault(MayBeMissing) is { } unrecorded
             ? QueryResult<long>.FromFailure(metricsFailure ?? $"{unrecorded} is not recorded until this change is applied")
             : await QueryAsync(rule, budget, cancellationToken);
         var formerCount = formerRule switch

@@ -1,7 +1,7 @@
 using System.Net;
 using System.Text.Json;
-using GitOpsOperator.Reconcile.Preview;
 using GitOpsOperator.Monitoring.Access;
+using GitOpsOperator.Reconcile.Preview;
 
 namespace GitOpsOperator.Domains.Prometheus.Preview;
 
@@ -66,9 +66,10 @@ internal sealed class ShardQueries(
         CancellationToken cancellationToken
     )
     {
-        if (_replicas.FindIndex(replicas => replicas.Count == 0) is >= 0 and var unreachable)
+        var unreachableShard = _replicas.FindIndex(replicas => replicas.Count == 0);
+        if (unreachableShard >= 0)
         {
-            return QueryResult<T>.FromFailure(DescribeUnreachable(unreachable));
+            return QueryResult<T>.FromFailure(DescribeUnreachable(unreachableShard));
         }
 
         if (budget.Refusal is { } refusal)

@@ -39,10 +39,23 @@ internal static class PrometheusArguments
 
     public static IEnumerable<string> Render(PrometheusDesired desired, string configuration, string dataFolder)
     {
-        var spec = desired.Spec;
         var version = PrometheusRendering.GetVersion(desired);
-        yield return $"--config.file={configuration}";
-        yield return "--web.enable-lifecycle";
+        return
+        [
+            $"--config.file={configuration}",
+            "--web.enable-lifecycle",
+            .. RenderReceiverFlags(desired.Spec, version),
+            .. RenderProcessFlags(desired, version),
+            .. RenderStorageFlags(desired, version, dataFolder),
+            .. RenderFlags(desired.Spec["query"], QueryFlags),
+            .. RenderFlags(desired.Spec["web"], WebFlags),
+            .. RenderFlags(desired.Spec["rules"]["alert"], AlertFlags),
+            .. RenderWebConfigAndAdditionalArgs(desired.Spec),
+        ];
+    }
+
+    private static IEnumerable<string> RenderReceiverFlags(SpecNode spec, PrometheusVersion version)
+    {
         if (spec["enableRemoteWriteReceiver"].Boolean == true)
         {
             yield return "--web.enable-remote-write-receiver";
@@ -62,7 +75,11 @@ internal static class PrometheusArguments
         {
             yield return version.Major >= 3 ? "--web.enable-otlp-receiver" : "--enable-feature=otlp-write-receiver";
         }
+    }
 
+    private static IEnumerable<string> RenderProcessFlags(PrometheusDesired desired, PrometheusVersion version)
+    {
+        var spec = desired.Spec;
         var features = spec["enableFeatures"]
             .Texts.Concat(ListRequiredFeatures(spec, version))
             .Concat(version.Major < 3 ? [ShardConfiguration.ExpandFeature] : [])
@@ -99,7 +116,11 @@ internal static class PrometheusArguments
         {
             yield return "--agent";
         }
+    }
 
+    private static IEnumerable<string> RenderStorageFlags(PrometheusDesired desired, PrometheusVersion version, string dataFolder)
+    {
+        var spec = desired.Spec;
         if (!desired.IsAgent && (version.Major, version.Minor).CompareTo((3, 11)) < 0)
         {
             var time = spec["retention"].NonEmptyText;
@@ -131,16 +152,10 @@ internal static class PrometheusArguments
         {
             yield return $"--{(compressed ? "" : "no-")}{storage}.wal-compression";
         }
+    }
 
-        foreach (
-            var flag in RenderFlags(spec["query"], QueryFlags)
-                .Concat(RenderFlags(spec["web"], WebFlags))
-                .Concat(RenderFlags(spec["rules"]["alert"], AlertFlags))
-        )
-        {
-            yield return flag;
-        }
-
+    private static IEnumerable<string> RenderWebConfigAndAdditionalArgs(SpecNode spec)
+    {
         if (PrometheusServer.RenderWebConfig(spec) is { } web)
         {
             yield return $"--web.config.file={web.Path}";
@@ -155,11 +170,8 @@ internal static class PrometheusArguments
     private static IEnumerable<string> ListRequiredFeatures(SpecNode spec, PrometheusVersion version)
     {
         var release = (version.Major, version.Minor);
-        if (
-            spec["remoteWrite"].Items.Any(target => target["messageVersion"].Text == "V2.0")
-            && release.CompareTo((2, 54)) >= 0
-            && release.CompareTo((3, 3)) < 0
-        )
+        var usesRemoteWriteV2 = spec["remoteWrite"].Items.Any(target => target["messageVersion"].Text == "V2.0");
+        if (usesRemoteWriteV2 && release.CompareTo((2, 54)) >= 0 && release.CompareTo((3, 3)) < 0)
         {
             yield return "metadata-wal-records";
         }
@@ -186,12 +198,9 @@ internal static class PrometheusArguments
             yield return $"--storage.tsdb.delay-compact-file.path={dataFolder}/{ThanosBlocks.UploadsFile}";
         }
 
+        var uploadsOutOfOrderSamples = ThanosBlocks.AreUploaded(spec) && spec["tsdb"]["outOfOrderTimeWindow"].Exists;
         // Disable overlapping compaction. Otherwise, blocks with out-of-order samples would be compacted before they are uploaded.
-        if (
-            ThanosBlocks.AreUploaded(spec)
-            && spec["tsdb"]["outOfOrderTimeWindow"].Exists
-            && (version.Major, version.Minor).CompareTo((2, 55)) >= 0
-        )
+        if (uploadsOutOfOrderSamples && (version.Major, version.Minor).CompareTo((2, 55)) >= 0)
         {
             yield return "--no-storage.tsdb.allow-overlapping-compaction";
         }
@@ -204,11 +213,8 @@ internal static class PrometheusArguments
     private static bool IsNoLimit(string field, string value) => field == "maxSamples" && value == "0";
 
     private static IEnumerable<string> RenderFlags(SpecNode section, (string Field, string Flag)[] flags) =>
-        flags
-            .Select(entry =>
-                section[entry.Field].ScalarText is { Length: > 0 } value && !IsNoLimit(entry.Field, value)
-                    ? $"--{entry.Flag}={value}"
-                    : null
-            )
-            .OfType<string>();
+        from entry in flags
+        let value = section[entry.Field].ScalarText ?? ""
+        where value.Length > 0 && !IsNoLimit(entry.Field, value)
+        select $"--{entry.Flag}={value}";
 }

@@ -135,21 +135,13 @@ internal sealed class PrometheusPod(PrometheusDesired desired, int shard, Dictio
 
         if (desired.Layout.JobSecrets > 0)
         {
+            var jobSecrets = Enumerable
+                .Range(0, desired.Layout.JobSecrets)
+                .Select(index => new V1SecretProjection { Name = names.GetJobSecret(shard, index), Optional = true });
             yield return new()
             {
                 Name = PrometheusLayout.JobVolume,
-                Projected = new V1ProjectedVolumeSource
-                {
-                    Sources =
-                    [
-                        .. Enumerable
-                            .Range(0, desired.Layout.JobSecrets)
-                            .Select(index => new V1VolumeProjection
-                            {
-                                Secret = new V1SecretProjection { Name = names.GetJobSecret(shard, index), Optional = true },
-                            }),
-                    ],
-                },
+                Projected = new() { Sources = [.. jobSecrets.Select(secret => new V1VolumeProjection { Secret = secret })] },
             };
         }
 

@@ -63,7 +63,8 @@ public static class PrometheusRendering
     private static (bool ByNumber, bool HasSidecars)? FindServiceVariant(PrometheusDesired desired, string hash)
     {
         var portNames = WebPortNames.From(hash, portName: null, ThanosSidecar.GrpcPortName);
-        foreach (var variant in ((bool ByNumber, bool HasSidecars)[])[(false, false), (false, true), (true, false), (true, true)])
+        (bool ByNumber, bool HasSidecars)[] variants = [(false, false), (false, true), (true, false), (true, true)];
+        foreach (var variant in variants)
         {
             var service = RenderGoverningService(desired, portNames, variant.ByNumber, variant.HasSidecars);
             if (service.GetAnnotation(ObjectLabels.SpecHashAnnotation) == hash)
@@ -126,22 +127,19 @@ public static class PrometheusRendering
     }
 
     /// <param name="generation">The generation marker, or null for the first write.</param>
-    public static V1ConfigMap RenderRules(PrometheusDesired desired, PrometheusFiles files, int index, string? generation = null) =>
-        new()
+    public static V1ConfigMap RenderRules(PrometheusDesired desired, PrometheusFiles files, int index, string? generation = null)
+    {
+        var rules = files.Rules[index];
+        string RenderFile(string name, string text) =>
+            name == RuleFile.MarkerFile ? PrometheusMarkers.WithGeneration(text, rules.Digest, generation) : text;
+        return new()
         {
             ApiVersion = "v1",
             Kind = "ConfigMap",
-            Metadata = CreateMetadata(desired, desired.Names.GetRuleMap(index), files.Rules[index].Digest, generation),
-            Data = files
-                .Rules[index]
-                .Files.ToDictionary(
-                    file => file.Key,
-                    file =>
-                        file.Key == RuleFile.MarkerFile
-                            ? PrometheusMarkers.WithGeneration(file.Value, files.Rules[index].Digest, generation)
-                            : file.Value
-                ),
+            Metadata = CreateMetadata(desired, desired.Names.GetRuleMap(index), rules.Digest, generation),
+            Data = rules.Files.ToDictionary(file => file.Key, file => RenderFile(file.Key, file.Value)),
         };
+    }
 
     public static V1Secret RenderConfirmed(PrometheusDesired desired, PrometheusLive live)
     {

@@ -34,10 +34,10 @@ internal static class RevertedObject
             return RenderJobs(desired, live, jobSecret.Shard, jobSecret.Index, generation);
         }
 
-        var map = Enumerable
+        var ruleMapIndex = Enumerable
             .Range(0, live.RuleDigests.Length)
             .FirstOrDefault(index => target == $"ConfigMap/{names.GetRuleMap(index)}", -1);
-        return map < 0 ? null : RenderRules(desired, live, map, generation);
+        return ruleMapIndex < 0 ? null : RenderRules(desired, live, ruleMapIndex, generation);
     }
 
     /// <summary>
@@ -79,14 +79,11 @@ internal static class RevertedObject
         return live with
         {
             Shards = [.. live.Shards.Select(UpdateShard)],
-            RuleGenerations =
-            [
-                .. live.RuleDigests.Select(
-                    (_, index) =>
-                        target == $"ConfigMap/{names.GetRuleMap(index)}" ? generation : live.RuleGenerations.ElementAtOrDefault(index)
-                ),
-            ],
+            RuleGenerations = [.. Enumerable.Range(0, live.RuleDigests.Length).Select(GetRuleGeneration)],
         };
+
+        string? GetRuleGeneration(int index) =>
+            target == $"ConfigMap/{names.GetRuleMap(index)}" ? generation : live.RuleGenerations.ElementAtOrDefault(index);
 
         ShardLive UpdateShard(ShardLive shard)
         {

@@ -36,7 +36,7 @@ internal static class ThanosSidecar
         var mounts = (ReadAs<List<V1VolumeMount>>(thanos["volumeMounts"]) ?? [])
             .Concat(ThanosBlocks.AreUploaded(desired.Spec) ? [dataMount] : [])
             .ToList();
-        var isLocal = IsLocal(thanos, "httpListenLocal");
+        var canProbe = !IsLocal(thanos, "httpListenLocal") && !HasExtraFlag(thanos, "http.config");
         return new()
         {
             Name = ContainerName,
@@ -56,7 +56,7 @@ internal static class ThanosSidecar
                 ReadOnlyRootFilesystem = true,
                 Capabilities = new V1Capabilities { Drop = ["ALL"] },
             },
-            ReadinessProbe = isLocal || HasExtraFlag(thanos, "http.config") ? null : Probe,
+            ReadinessProbe = canProbe ? Probe : null,
             TerminationMessagePolicy = "FallbackToLogsOnError",
             VolumeMounts = ToNullIfEmpty(mounts),
         };
@@ -112,12 +112,9 @@ internal static class ThanosSidecar
             // for that name.
             ("prometheus.http-client", isEncrypted ? "{tls_config: {insecure_skip_verify: true}}" : null),
         ];
-        foreach (var (flag, value) in optionalFlags)
+        foreach (var (flag, value) in optionalFlags.Where(entry => entry.Value is not null))
         {
-            if (value is not null)
-            {
-                yield return $"--{flag}={value}";
-            }
+            yield return $"--{flag}={value}";
         }
 
         foreach (var argument in thanos["additionalArgs"].Items)

@@ -17,19 +17,17 @@ internal static partial class SelectedResourceReports
         var files = live.Rendered.Files;
         var isAllActive = activeFiles is not null && activeFiles.Digest == files?.Digest;
         var isFallbackActive = activeFiles is not null && activeFiles.Digest == live.Rendered.Fallback?.Digest;
-        var before = activeFiles is null || isAllActive ? null : IndexTexts(activeFiles);
-        var after = before is null || files is null ? null : IndexTexts(files);
+        var activeTexts = activeFiles is null || isAllActive ? null : IndexTexts(activeFiles);
+        var desiredTexts = activeTexts is null || files is null ? null : IndexTexts(files);
         foreach (var item in live.Rendered.Selection)
         {
-            var isLoaded =
-                isAllActive || (FindText(before, item) is { Length: > 0 } text && (isFallbackActive || text == FindText(after, item)));
-            yield return new(
-                item.Name,
-                item.Location,
-                item is { IsIncluded: true, Error: null } && isLoaded,
-                DescribeState(desired, item, isLoaded)
-            );
+            var isLoaded = isAllActive || HasCurrentText(item);
+            var isActive = isLoaded && item is { IsIncluded: true, Error: null };
+            yield return new(item.Name, item.Location, isActive, DescribeState(desired, item, isLoaded));
         }
+
+        bool HasCurrentText(SelectedObject item) =>
+            FindText(activeTexts, item) is { Length: > 0 } text && (isFallbackActive || text == FindText(desiredTexts, item));
     }
 
     private static string DescribeState(PrometheusDesired desired, SelectedObject item, bool isLoaded)
@@ -76,7 +74,8 @@ internal static partial class SelectedResourceReports
         var jobTexts = files.Jobs.Select(jobs => jobs.Text).Prepend(files.Shards[0].Text);
         foreach (var job in jobTexts.SelectMany(text => JobStart().Split(text).Skip(1)))
         {
-            if (RenderingWithValues.FindMonitor(job[..Math.Max(0, job.IndexOf('\n', StringComparison.Ordinal))]) is { } monitor)
+            var jobName = job[..Math.Max(0, job.IndexOf('\n', StringComparison.Ordinal))];
+            if (RenderingWithValues.FindMonitor(jobName) is { } monitor)
             {
                 texts[monitor] = texts.GetValueOrDefault(monitor) + NextSection().Split(job)[0].TrimEnd('\n');
             }

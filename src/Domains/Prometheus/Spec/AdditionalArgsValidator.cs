@@ -118,7 +118,8 @@ internal static class AdditionalArgsValidator
     /// <param name="parsedSpec">The spec with the API server's defaults applied.</param>
     public static void Check(Fields spec, SpecNode parsedSpec, bool isAgent)
     {
-        (isAgent ? AgentArguments : ServerArguments).Check(
+        var validator = isAgent ? AgentArguments : ServerArguments;
+        validator.Check(
             spec.Findings,
             spec.Mapping["additionalArgs"],
             "spec.additionalArgs",
@@ -156,11 +157,12 @@ internal static class AdditionalArgsValidator
     /// Returns true if Prometheus compacts blocks after the sidecar has uploaded them. This requires at least Prometheus 3.9 and Thanos
     /// 0.41. If the manifest specifies no Prometheus version, a version before 3.9 is assumed.
     /// </summary>
-    private static bool CompactsAfterUpload(SpecNode spec) =>
-        UploadsBlocks(spec)
-        && spec["disableCompaction"].Boolean != true
-        && ParseRelease(spec["version"])?.CompareTo((3, 9)) >= 0
-        && (ParseRelease(spec["thanos"]["version"]) ?? PrometheusFlags.Sidecar.Newest).CompareTo((0, 41)) >= 0;
+    private static bool CompactsAfterUpload(SpecNode spec)
+    {
+        var sidecarRelease = ParseRelease(spec["thanos"]["version"]) ?? PrometheusFlags.Sidecar.Newest;
+        var isSupported = ParseRelease(spec["version"])?.CompareTo((3, 9)) >= 0 && sidecarRelease.CompareTo((0, 41)) >= 0;
+        return isSupported && UploadsBlocks(spec) && spec["disableCompaction"].Boolean != true;
+    }
 
     private static bool HasFixedBlockSize(SpecNode spec) => spec["disableCompaction"].Boolean == true || UploadsBlocks(spec);
 

@@ -23,16 +23,16 @@ internal static class LimitFlagValidator
         var arguments = (spec.Mapping["additionalArgs"] as YamlSequence)?.Items ?? [];
         foreach (var (section, field, flag, blockedRequests, defaultLimit) in Limits)
         {
-            Check((spec.Mapping[section] as YamlMapping)?[field], $"spec.{section}.{field}");
+            CheckLimit((spec.Mapping[section] as YamlMapping)?[field], $"spec.{section}.{field}");
             foreach (var (index, item) in arguments.Index())
             {
                 if (item is YamlMapping argument && GetText(argument["name"]) == flag)
                 {
-                    Check(argument["value"], $"spec.additionalArgs[{index}].value");
+                    CheckLimit(argument["value"], $"spec.additionalArgs[{index}].value");
                 }
             }
 
-            void Check(YamlNode? limit, string path)
+            void CheckLimit(YamlNode? limit, string path)
             {
                 var problem = GetText(limit) switch
                 {

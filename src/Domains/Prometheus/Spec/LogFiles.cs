@@ -67,14 +67,11 @@ internal static class LogFiles
 
         string[] writableFolders = [.. Devices, DataFolder, .. MayNeedVolume(parsedSpec) ? [Folder] : Array.Empty<string>()];
         var release = PrometheusVersion.TryParse(parsedSpec["version"].Text, out var version) ? version : (PrometheusVersion?)null;
-        foreach (var (field, _) in Files.Where(file => !(release < file.Since)))
+        bool IsWritable(string path) =>
+            !HasFolder(path) || writableFolders.Any(folder => IsBelow(path, folder)) || IsMounted(parsedSpec, path);
+        foreach (var (field, _) in Files.Where(file => release is null || release >= file.Since))
         {
-            if (
-                parsedSpec[field].NonEmptyText is not { } file
-                || !HasFolder(file)
-                || writableFolders.Any(folder => IsBelow(file, folder))
-                || IsMounted(parsedSpec, file)
-            )
+            if (parsedSpec[field].NonEmptyText is not { } file || IsWritable(file))
             {
                 continue;
             }

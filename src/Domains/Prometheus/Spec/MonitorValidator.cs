@@ -43,21 +43,7 @@ internal sealed class MonitorValidator(FindingList findings)
                 CheckTimeout(mapping, path);
                 foreach (var (key, value) in mapping.Entries)
                 {
-                    var childPath = FindingList.JoinPath(path, key.Text);
-                    if (NamedEndpoints.Contains(key.Text) && value is YamlSequence endpoints)
-                    {
-                        CheckEndpoints(endpoints, childPath);
-                    }
-
-                    if (RelabelFields.Contains(key.Text) && value is YamlSequence rules)
-                    {
-                        foreach (var (index, rule) in rules.Items.Index())
-                        {
-                            CheckRelabeling(rule as YamlMapping, $"{childPath}[{index}]");
-                        }
-                    }
-
-                    Check(value, childPath);
+                    CheckField(key.Text, value, FindingList.JoinPath(path, key.Text));
                 }
 
                 break;
@@ -82,6 +68,24 @@ internal sealed class MonitorValidator(FindingList findings)
                     + $"to http or https"
             );
         }
+    }
+
+    private void CheckField(string name, YamlNode value, string path)
+    {
+        if (NamedEndpoints.Contains(name) && value is YamlSequence endpoints)
+        {
+            CheckEndpoints(endpoints, path);
+        }
+
+        if (RelabelFields.Contains(name) && value is YamlSequence rules)
+        {
+            foreach (var (index, rule) in rules.Items.Index())
+            {
+                CheckRelabeling(rule as YamlMapping, $"{path}[{index}]");
+            }
+        }
+
+        Check(value, path);
     }
 
     private void CheckEndpoints(YamlSequence endpoints, string path)
@@ -168,7 +172,8 @@ internal sealed class MonitorValidator(FindingList findings)
             AddError(rule, $"{path}.targetLabel", $"the {action} action requires a target label");
         }
 
-        if (action == "hashmod" && rule["modulus"] is not YamlScalar { Text: not "0" })
+        var hasModulus = rule["modulus"] is YamlScalar { Text: not "0" };
+        if (action == "hashmod" && !hasModulus)
         {
             AddError(rule["modulus"] ?? rule, $"{path}.modulus", "the hashmod action requires a modulus greater than zero");
         }

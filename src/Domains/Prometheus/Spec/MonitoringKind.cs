@@ -150,12 +150,8 @@ public sealed class MonitoringKind : DocumentKind
 
     public override ClusterDocument? Read(Metadata? metadata, Fields spec)
     {
-        var parsedSpec = new SpecReader(
-            spec.Findings,
-            MonitoringFieldTable.Table,
-            _unsupported.FindAdvice,
-            DefinesCluster ? FindingSeverity.Warning : UnknownFields
-        )
+        var unknownFieldSeverity = DefinesCluster ? FindingSeverity.Warning : UnknownFields;
+        var parsedSpec = new SpecReader(spec.Findings, MonitoringFieldTable.Table, _unsupported.FindAdvice, unknownFieldSeverity)
         {
             Schema = UpstreamKinds.Release,
             FindFieldHint = this == PrometheusAgent ? AgentValidator.GetServerOnlyFieldError : null,
@@ -221,7 +217,7 @@ public sealed class MonitoringKind : DocumentKind
     {
         if (
             document is not MonitoringDocument { ScrapeClassLocation: { } location } monitor
-            || monitor.Spec["scrapeClass"].Text is not { } name
+            || monitor.Spec["scrapeClass"].Text is not { } className
         )
         {
             yield break;
@@ -229,17 +225,15 @@ public sealed class MonitoringKind : DocumentKind
 
         foreach (var prometheus in documents.OfType<MonitoringDocument>().Where(other => other.DefinesCluster))
         {
-            if (
-                prometheus.Spec["scrapeClasses"].Items.All(scrapeClass => scrapeClass["name"].Text != name)
-                && MonitorSelection.Evaluate(prometheus, monitor, NamespaceLabels.GetBuiltIn(monitor.Key.Namespace)).IsSelected
-            )
+            var lacksClass = prometheus.Spec["scrapeClasses"].Items.All(scrapeClass => scrapeClass["name"].Text != className);
+            if (lacksClass && MonitorSelection.Evaluate(prometheus, monitor, NamespaceLabels.GetBuiltIn(monitor.Key.Namespace)).IsSelected)
             {
                 yield return new(
                     FindingSeverity.Warning,
                     location,
                     "spec.scrapeClass",
                     $"{prometheus.Kind} {prometheus.Key.Namespace}/{prometheus.Key.Name} does not define scrape class "
-                        + $"{DisplayText.Quote(name)}, so it will skip this monitor. Add the class to spec.scrapeClasses or "
+                        + $"{DisplayText.Quote(className)}, so it will skip this monitor. Add the class to spec.scrapeClasses or "
                         + $"use another class",
                     PrometheusValidationRules.RefusedByPrometheus.Id,
                     monitor.Key

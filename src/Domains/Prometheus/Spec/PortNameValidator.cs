@@ -43,10 +43,8 @@ internal static class PortNameValidator
             }
 
             // Prometheus ignores targetPort if the endpoint also has a port or a portNumber.
-            var (field, fix) =
-                endpoint["port"] is YamlScalar { Text.Length: > 0 } || endpoint["portNumber"] is not null
-                    ? ("port", portFix)
-                    : ("targetPort", Unquote);
+            var hasPort = endpoint["port"] is YamlScalar { Text.Length: > 0 } || endpoint["portNumber"] is not null;
+            var (field, fix) = hasPort ? ("port", portFix) : ("targetPort", Unquote);
             if (
                 endpoint[field] is YamlScalar { Type: ScalarType.Text } port
                 && ushort.TryParse(port.Text, NumberStyles.None, CultureInfo.InvariantCulture, out _)

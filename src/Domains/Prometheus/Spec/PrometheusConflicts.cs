@@ -15,11 +15,8 @@ internal static class PrometheusConflicts
         ServerConflicts.Check(spec, parsedSpec, "prometheus", SelectorPrefixes);
         CheckListenAddress(spec, parsedSpec);
         var volumeSize = parsedSpec["storage"]["volumeClaimTemplate"]["spec"]["resources"]["requests"]["storage"];
-        if (
-            PrometheusSize.TryParse(parsedSpec["retentionSize"].Text, out var limit)
-            && volumeSize.Quantity is > 0 and var size
-            && limit >= size
-        )
+        var hasLimit = PrometheusSize.TryParse(parsedSpec["retentionSize"].Text, out var limit);
+        if (hasLimit && volumeSize.Quantity is { } size && size > 0 && limit >= size)
         {
             spec.Warn(
                 "retentionSize",

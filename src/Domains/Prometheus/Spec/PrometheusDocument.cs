@@ -110,15 +110,13 @@ public sealed record PrometheusDocument(
             .Where(document => MonitorSelection.IsCandidate(prometheus, document))
             .OrderBy(document => document.Key)
             .ToImmutableArray();
+        var selectableDomains = MonitoringKind.All.Where(kind => !kind.DefinesCluster).Select(kind => kind.Domain);
         return new(prometheus.Key, prometheus.Location, prometheus.BlobId, prometheus.Labels, prometheus.Annotations, prometheus, objects)
         {
             _fields = new(() => CollectFields(prometheus, objects)),
             UnknownFields = prometheus.UnknownFields,
             AwaitsSpec = prometheus.AwaitsSpec,
-            BrokenObjects =
-            [
-                .. invalidKeys.Where(key => MonitoringKind.All.Any(kind => !kind.DefinesCluster && kind.Domain == key.Domain)).Order(),
-            ],
+            BrokenObjects = [.. invalidKeys.Where(key => selectableDomains.Contains(key.Domain)).Order()],
         };
     }
 

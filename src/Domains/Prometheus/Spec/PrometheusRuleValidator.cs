@@ -42,15 +42,15 @@ internal sealed class PrometheusRuleValidator(FindingList findings)
             );
         }
 
-        switch (rule["record"], rule["alert"])
+        switch (Record: rule["record"], Alert: rule["alert"])
         {
-            case (null, null):
+            case (Record: null, Alert: null):
                 AddError(rule, $"{path}.alert", "missing rule name. Set alert for an alerting rule, or record for a recording rule");
                 break;
-            case ({ } record, not null):
+            case (Record: { } record, Alert: not null):
                 AddError(record, $"{path}.record", "a rule cannot set both record and alert. Split it into two rules");
                 break;
-            case (not null, null):
+            case (Record: not null, Alert: null):
                 foreach (var field in AlertOnlyFields.Where(field => rule[field] is not (null or YamlMapping { Entries.Count: 0 })))
                 {
                     AddError(rule[field]!, $"{path}.{field}", "this field is not allowed in a recording rule. Remove the field");

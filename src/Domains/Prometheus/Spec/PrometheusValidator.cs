@@ -19,7 +19,7 @@ internal static partial class PrometheusValidator
 
     public static void Check(Metadata? metadata, Fields spec, SpecNode parsedSpec, bool isAgent)
     {
-        CheckVersion(spec, parsedSpec);
+        CheckVersionsAndLabelNames(spec, parsedSpec);
         AdditionalArgsValidator.Check(spec, parsedSpec, isAgent);
         LimitFlagValidator.Check(spec);
         FlagFieldValidator.Check(spec, parsedSpec);
@@ -43,9 +43,8 @@ internal static partial class PrometheusValidator
 
         if (!spec.Findings.HasErrors)
         {
-            new MountValidator(spec.Findings, parsedSpec, containers, name => IsReservedVolume(name, parsedSpec, metadata?.Key)).Check(
-                spec.Mapping
-            );
+            bool IsReserved(string volume) => IsReservedVolume(volume, parsedSpec, metadata?.Key);
+            new MountValidator(spec.Findings, parsedSpec, containers, IsReserved).Check(spec.Mapping);
         }
 
         CheckServiceAccount(spec, parsedSpec);
@@ -174,7 +173,7 @@ internal static partial class PrometheusValidator
         }
     }
 
-    private static void CheckVersion(Fields spec, SpecNode parsedSpec)
+    private static void CheckVersionsAndLabelNames(Fields spec, SpecNode parsedSpec)
     {
         var isSupported = PrometheusVersion.TryParse(parsedSpec["version"].Text, out var release) && release.Major is 2 or 3;
         if (!isSupported && parsedSpec["version"].NonEmptyText is { } text)

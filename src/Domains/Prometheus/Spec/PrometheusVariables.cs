@@ -35,7 +35,8 @@ internal static class PrometheusVariables
     /// <param name="server">The kind and name of the Prometheus, as they appear in the message.</param>
     public static string? FindProblem(ReloaderVariables variables, SpecNode spec, string name, string server, bool allowSecrets)
     {
-        if (ShardVariables.Contains(name) || (name == "NODE_NAME" && spec["mode"].Text == "DaemonSet"))
+        var isNodeVariable = name == "NODE_NAME" && spec["mode"].Text == "DaemonSet";
+        if (isNodeVariable || ShardVariables.Contains(name))
         {
             return null;
         }
@@ -52,9 +53,7 @@ internal static class PrometheusVariables
         {
             foreach (var reference in ReloaderVariables.FindReferences(spec.Mapping[field], spec.GetPath(field)))
             {
-                var name = reference.Text;
-                var problem =
-                    field == "externalLabels" ? FindLabelProblem(name) : FindProblem(variables, parsedSpec, name, "this manifest", true);
+                var problem = field == "externalLabels" ? FindLabelProblem(reference.Text) : FindFieldProblem(reference.Text);
                 if (problem is not null)
                 {
                     spec.Findings.Add(ReloaderVariables.CreateWarning(reference, problem));
@@ -62,10 +61,12 @@ internal static class PrometheusVariables
             }
         }
 
+        string? FindFieldProblem(string name) => FindProblem(variables, parsedSpec, name, "this manifest", allowSecrets: true);
+
         // Prometheus itself expands ${NAME} in external labels, so these labels can differ between replicas.
         string? FindLabelProblem(string name)
         {
-            if (name == PodName || FindProblem(variables, parsedSpec, name, "this manifest", allowSecrets: true) is not { } problem)
+            if (name == PodName || FindFieldProblem(name) is not { } problem)
             {
                 return null;
             }
@@ -100,7 +101,7 @@ internal static class PrometheusVariables
             .OfType<MonitoringDocument>()
             .Where(server => server.DefinesCluster && MonitorSelection.MaySelect(server, monitor))
             .Select(server => (server.Spec, server.Key.Namespace, Name: $"{server.Kind} {server.Key.Namespace}/{server.Key.Name}"))
-            .DefaultIfEmpty((default, "", "this set of manifests"));
+            .DefaultIfEmpty((Spec: default, Namespace: "", Name: "this set of manifests"));
         return from server in servers
             let variables = Read(server.Spec, server.Namespace)
             from reference in monitor.VariableReferences

@@ -85,7 +85,9 @@ public readonly partial record struct PrometheusVersion : IComparable<Prometheus
         var rightParts = right.Split('.');
         for (var i = 0; i < Math.Min(leftParts.Length, rightParts.Length); i++)
         {
-            var order = (int.TryParse(leftParts[i], out var leftNumber), int.TryParse(rightParts[i], out var rightNumber)) switch
+            var isLeftNumeric = int.TryParse(leftParts[i], out var leftNumber);
+            var isRightNumeric = int.TryParse(rightParts[i], out var rightNumber);
+            var order = (isLeftNumeric, isRightNumeric) switch
             {
                 (true, true) => leftNumber.CompareTo(rightNumber),
                 (true, false) => -1,

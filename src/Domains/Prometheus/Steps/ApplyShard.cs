@@ -28,9 +28,8 @@ public static partial class PrometheusStep
             }
 
             // A shard that has run before may have left its volumes behind.
-            return isAgent || Shard < before.Confirmed?.ShardCount
-                ? ClientImpact.None
-                : ClientImpact.NoneBecause("the new replicas start without historical data");
+            var hasRunBefore = Shard < before.Confirmed?.ShardCount;
+            return isAgent || hasRunBefore ? ClientImpact.None : ClientImpact.NoneBecause("the new replicas start without historical data");
         }
 
         private string DescribeStop(ShardLive shard)

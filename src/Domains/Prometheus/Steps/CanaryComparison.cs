@@ -19,14 +19,10 @@ internal static class CanaryComparison
     /// <summary>Returns a decision that pauses or blocks the upgrade, or null if the remaining replicas can be restarted.</summary>
     public static Decision<ServerStep>? Evaluate(PrometheusComparison context, ShardLive shard)
     {
-        var oldReplica = shard.Replicas.FirstOrDefault(replica =>
-            HasReportedTargets(replica) && replica.TemplateHash != shard.Set!.TemplateHash
-        );
-        var canary = shard.Replicas.FirstOrDefault(replica =>
-            HasReportedTargets(replica)
-            && replica.TemplateHash == shard.Set!.TemplateHash
-            && replica.Server!.Version != oldReplica?.Server!.Version
-        );
+        bool IsUpdated(ReplicaLive replica) => replica.TemplateHash == shard.Set!.TemplateHash;
+        var reportingReplicas = shard.Replicas.Where(HasReportedTargets).ToList();
+        var oldReplica = reportingReplicas.Find(replica => !IsUpdated(replica));
+        var canary = reportingReplicas.Find(replica => IsUpdated(replica) && replica.Server!.Version != oldReplica?.Server!.Version);
         if (
             oldReplica?.GetProcess() is not { Targets: { } oldTargets } oldProcess
             || canary?.GetProcess() is not { Targets: { } newTargets } newProcess
@@ -41,15 +37,15 @@ internal static class CanaryComparison
             return null;
         }
 
-        var name = $"{context.GetPodName(shard, canary)} (version {newProcess.Version})";
+        var newName = $"{context.GetPodName(shard, canary)} (version {newProcess.Version})";
         var oldName = $"{context.GetPodName(shard, oldReplica)} (version {oldProcess.Version})";
         if (IsStillDiscovering(newTargets, oldTargets))
         {
-            return new Progress($"{name} to scrape as many targets as {oldName}: {newTargets.Known} of {oldTargets.Known} so far");
+            return new Progress($"{newName} to scrape as many targets as {oldName}: {newTargets.Known} of {oldTargets.Known} so far");
         }
 
         return newTargets.Up < oldTargets.Up * MinShare
-            ? BlockRollout($"{name} has fewer healthy targets than {oldName}: {newTargets.Up} compared with {oldTargets.Up}")
+            ? BlockRollout($"{newName} has fewer healthy targets than {oldName}: {newTargets.Up} compared with {oldTargets.Up}")
             : null;
     }
 

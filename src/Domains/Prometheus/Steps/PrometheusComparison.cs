@@ -42,14 +42,17 @@ public sealed class PrometheusComparison(PrometheusDesired desired, PrometheusLi
         {
             ReportedDigests = Processes.ReportedDigests,
         };
-        return !isFullyRolledOut
-            ? updatedLive
-            : updatedLive with
-            {
-                KeptHistory = new(PrometheusRendering.GetVersion(Desired), Desired.Retention),
-                Removed = Pods
-                    .RunningShards.Where(shard => shard.Index >= Desired.Shards)
-                    .ToImmutableSortedDictionary(shard => shard.Index, shard => live.Removed.GetValueOrDefault(shard.Index, now)),
-            };
+        if (!isFullyRolledOut)
+        {
+            return updatedLive;
+        }
+
+        return updatedLive with
+        {
+            KeptHistory = new(PrometheusRendering.GetVersion(Desired), Desired.Retention),
+            Removed = Pods
+                .RunningShards.Where(shard => shard.Index >= Desired.Shards)
+                .ToImmutableSortedDictionary(shard => shard.Index, shard => live.Removed.GetValueOrDefault(shard.Index, now)),
+        };
     }
 }

@@ -29,8 +29,8 @@ public sealed class PrometheusFileComparison(PrometheusComparison context) : Fil
     {
         var rules = ((PrometheusFiles)files).Rules;
         var publishedShards = Live.Shards.Where(shard => shard.ConfigurationDigest is not null).Select(shard => shard.Index);
-        return !ListChangedShards(files, publishedShards).IsEmpty
-            || Live.RuleDigests.Where((digest, index) => digest is not null && digest != rules.ElementAtOrDefault(index)?.Digest).Any();
+        bool IsOtherRuleMap(string? digest, int index) => digest is not null && digest != rules.ElementAtOrDefault(index)?.Digest;
+        return !ListChangedShards(files, publishedShards).IsEmpty || Live.RuleDigests.Where(IsOtherRuleMap).Any();
     }
 
     /// <summary>
@@ -38,18 +38,16 @@ public sealed class PrometheusFileComparison(PrometheusComparison context) : Fil
     /// and the files set no retention. Such a pod would apply the default retention and delete all data older than 15 days.
     /// </summary>
     public override bool CanStartWith(ServerFiles files) =>
-        context.Desired.IsAgent
-        || ((PrometheusFiles)files).SetsRetention
-        || !context.Pods.RetainedShards.Any(shard =>
-            !shard.Set!.IsUpstream
-            && PrometheusVersion.TryParse(shard.Set.Version, out var version)
-            && PrometheusLive.ReadsRetention(version)
-        );
+        context.Desired.IsAgent || ((PrometheusFiles)files).SetsRetention || !context.Pods.RetainedShards.Any(ReadsRetentionFromFiles);
+
+    private static bool ReadsRetentionFromFiles(ShardLive shard) =>
+        !shard.Set!.IsUpstream && PrometheusVersion.TryParse(shard.Set.Version, out var version) && PrometheusLive.ReadsRetention(version);
 
     public override ImmutableArray<int> ListChangedShards(ServerFiles files, IEnumerable<int> shards)
     {
-        var texts = ((PrometheusFiles)files).Shards;
-        return [.. shards.Where(shard => shard < texts.Length && Live.FindShard(shard)?.ConfigurationDigest != texts[shard].Digest)];
+        var shardFiles = ((PrometheusFiles)files).Shards;
+        bool HasChanged(int shard) => Live.FindShard(shard)?.ConfigurationDigest != shardFiles[shard].Digest;
+        return [.. shards.Where(shard => shard < shardFiles.Length && HasChanged(shard))];
     }
 
     public override ImmutableSortedDictionary<string, string> GetResourceDigests(ServerFiles files) =>
@@ -64,11 +62,8 @@ public sealed class PrometheusFileComparison(PrometheusComparison context) : Fil
     private PrometheusFiles? ChooseVariant()
     {
         var keepsHistory = KeepsHistory;
-        if (
-            keepsHistory
-            && Live.Rendered.ForRunningPods is null
-            && VersionGates.Storage.Retention.Supports(PrometheusRendering.GetVersion(context.Desired))
-        )
+        var readsRetention = VersionGates.Storage.Retention.Supports(PrometheusRendering.GetVersion(context.Desired));
+        if (keepsHistory && readsRetention && Live.Rendered.ForRunningPods is null)
         {
             // The files from Git contain the shorter retention, so they must not be published yet.
             return null;
@@ -79,7 +74,9 @@ public sealed class PrometheusFileComparison(PrometheusComparison context) : Fil
             || keepsHistory
             || Live.VersionStillServing is not null
             || !context.Pods.Active.All(context.Pods.IsTemplateAsDesired);
-        var files = mustWait || Live.Rendered.Files is null ? Live.Rendered.ForRunningPods ?? Live.Rendered.Files : Live.Rendered.Files;
-        return files is null || context.Pods.Active.All(shard => shard.Set!.IsUpstream || files.FitsInto(shard.Set.Layout)) ? files : null;
+        var files = mustWait ? Live.Rendered.ForRunningPods ?? Live.Rendered.Files : Live.Rendered.Files ?? Live.Rendered.ForRunningPods;
+        var fitsAllShards =
+            files is not null && context.Pods.Active.All(shard => shard.Set!.IsUpstream || files.FitsInto(shard.Set.Layout));
+        return fitsAllShards ? files : null;
     }
 }

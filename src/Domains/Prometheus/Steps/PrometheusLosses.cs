@@ -50,12 +50,10 @@ internal static class PrometheusLosses
             .Select(entry => DescribeHistory(entry.Name, entry.History!, desired))
             .Distinct()
             .ToArray();
-        yield return new(
-            desired.Effect,
-            before.Text,
-            $"{(before == Live.Retention.Unknown ? "changing" : "reducing")} the retention from {before.Text} to {desired.Text} "
-                + $"deletes all data beyond the new limit{(estimates.Length > 0 ? $" ({string.Join("; ", estimates)})" : "")}"
-        );
+        var verb = before == Live.Retention.Unknown ? "changing" : "reducing";
+        var details = estimates.Length > 0 ? $" ({string.Join("; ", estimates)})" : "";
+        var message = $"{verb} the retention from {before.Text} to {desired.Text} deletes all data beyond the new limit{details}";
+        yield return new(desired.Effect, before.Text, message);
     }
 
     /// <summary>
@@ -65,10 +63,9 @@ internal static class PrometheusLosses
     private static string DescribeHistory(string replica, HistoryLive history, Retention desired)
     {
         var excessAge = desired.Time is { } time && history.Age > time ? history.Age - time : TimeSpan.Zero;
-        var bytes = Math.Max(
-            (long)(history.Bytes * (excessAge / history.Age)),
-            desired.Bytes is { } maxBytes ? history.Bytes - maxBytes : 0
-        );
+        var expiredBytes = (long)(history.Bytes * (excessAge / history.Age));
+        var excessBytes = desired.Bytes is { } maxBytes ? history.Bytes - maxBytes : 0;
+        var bytes = Math.Max(expiredBytes, excessBytes);
         return $"{replica} stores {FormatAge(history.Age)} of data ({FormatSize(history.Bytes)}) and {DescribeLoss(excessAge, bytes)}";
     }
 
@@ -101,12 +98,12 @@ internal static class PrometheusLosses
     }
 
     /// <summary>A takeover needs no approval for a replica that is merely unreachable, because it waits for that replica.</summary>
-    private static bool HasUnknownHistory(ShardLive shard) =>
-        shard.Replicas.Any(replica => replica.Server is { Ready: true, IsAssumed: false })
-        || (
-            shard.Set is { IsUpstream: true }
-            && shard.Replicas.All(replica => ProcessComparison.GetAvailability(replica) != Availability.Unresponsive)
-        );
+    private static bool HasUnknownHistory(ShardLive shard)
+    {
+        var isAnyReady = shard.Replicas.Any(replica => replica.Server is { Ready: true, IsAssumed: false });
+        var isAnyUnresponsive = shard.Replicas.Any(replica => ProcessComparison.GetAvailability(replica) == Availability.Unresponsive);
+        return isAnyReady || (shard.Set is { IsUpstream: true } && !isAnyUnresponsive);
+    }
 
     /// <summary>Returns the recorded version and retention of a shard's data, or null if the shard has no data.</summary>
     private static KeptHistory? FindRecordedHistory(PrometheusComparison context, ShardLive shard) =>
@@ -117,15 +114,20 @@ internal static class PrometheusLosses
         shard.Set?.Claim is not null || shard.Replicas.Any(replica => !replica.HasNeverStarted || !replica.DataInPod);
 
     /// <summary>Returns the recorded version and retention for shards that have no pod or StatefulSet but may still have volumes.</summary>
-    private static IEnumerable<(string Name, KeptHistory Kept)> ListOrphanedHistory(PrometheusComparison context) =>
-        context.Live is { KeptHistory: { } history, Confirmed: { } confirmed }
-        && ServerObjects.GetClaimTemplate(context.Desired) is not null
-            ? context
-                .Pods.ActiveShards.Where(shard =>
-                    shard < confirmed.Shards.Length && context.Live.FindShard(shard) is null or { Set: null, Replicas.IsEmpty: true }
-                )
-                .Select(shard => (context.Names.GetShardName(shard), history))
-            : [];
+    private static IEnumerable<(string Name, KeptHistory Kept)> ListOrphanedHistory(PrometheusComparison context)
+    {
+        if (
+            context.Live is not { KeptHistory: { } history, Confirmed: { } confirmed }
+            || ServerObjects.GetClaimTemplate(context.Desired) is null
+        )
+        {
+            return [];
+        }
+
+        bool IsDeleted(int shard) => context.Live.FindShard(shard) is null or { Set: null, Replicas.IsEmpty: true };
+        var deletedShards = context.Pods.ActiveShards.Where(shard => shard < confirmed.Shards.Length && IsDeleted(shard));
+        return deletedShards.Select(shard => (context.Names.GetShardName(shard), history));
+    }
 
     /// <summary>
     /// Reports the data loss from moving to persistent volumes. The loss is reported until the last replica has a volume, so that the
@@ -138,13 +140,12 @@ internal static class PrometheusLosses
             yield break;
         }
 
-        var ephemeralReplicas = context
-            .Live.Shards.SelectMany(shard =>
-                shard
-                    .Replicas.Where(replica => replica is { HoldsData: true, Terminating: false })
-                    .Select(replica => context.GetPodName(shard, replica))
-            )
-            .ToArray();
+        var ephemeralReplicas = (
+            from shard in context.Live.Shards
+            from replica in shard.Replicas
+            where replica is { HoldsData: true, Terminating: false }
+            select context.GetPodName(shard, replica)
+        ).ToArray();
         if (ephemeralReplicas.Length > 0)
         {
             yield return new(
@@ -213,7 +214,8 @@ internal static class PrometheusLosses
     private static bool MayHaveData(ShardLive shard, int ordinal)
     {
         var pod = shard.Replicas.FirstOrDefault(replica => replica.Ordinal == ordinal);
-        return shard.Set!.Claim is not null || (pod is null ? ordinal < shard.Set.Replicas : !pod.HasNeverStarted);
+        var mayHaveStarted = pod is null ? ordinal < shard.Set!.Replicas : !pod.HasNeverStarted;
+        return shard.Set!.Claim is not null || mayHaveStarted;
     }
 
     private static IEnumerable<DataEffect> FindDowngradeLosses(PrometheusComparison context)

@@ -20,24 +20,17 @@ public sealed class PrometheusModel(PrometheusDesired desired, PrometheusHashes 
             return after;
         }
 
+        var ruleMapCount = Math.Max(files.Rules.Length, PrometheusLayout.GetSmallest(live.Cluster).RuleMaps);
         return after with
         {
-            RuleDigests =
-            [
-                .. Enumerable
-                    .Range(0, Math.Max(files.Rules.Length, PrometheusLayout.GetSmallest(live.Cluster).RuleMaps))
-                    .Select(index => index < files.Rules.Length ? files.Rules[index].Digest : null),
-            ],
-            RuleGenerations =
-            [
-                .. files.Rules.Select(
-                    (rules, index) =>
-                        step.NeedsWrite(before.RuleDigests.ElementAtOrDefault(index), rules.Digest)
-                            ? GetNextGeneration(before)
-                            : before.RuleGenerations.ElementAtOrDefault(index)
-                ),
-            ],
+            RuleDigests = [.. Enumerable.Range(0, ruleMapCount).Select(index => files.Rules.ElementAtOrDefault(index)?.Digest)],
+            RuleGenerations = [.. Enumerable.Range(0, files.Rules.Length).Select(PredictRuleGeneration)],
         };
+
+        string? PredictRuleGeneration(int index) =>
+            step.NeedsWrite(before.RuleDigests.ElementAtOrDefault(index), files.Rules[index].Digest)
+                ? GetNextGeneration(before)
+                : before.RuleGenerations.ElementAtOrDefault(index);
     }
 
     public override PrometheusLive WithNextGeneration(ServersLive live, string target) =>
@@ -82,14 +75,15 @@ public sealed class PrometheusModel(PrometheusDesired desired, PrometheusHashes 
     protected override IEnumerable<ReplicaLive> SimulatePeers(ImmutableArray<ReplicaLive> replicas)
     {
         var maxTargets = replicas.Select(replica => replica.GetProcess()?.Targets).OfType<ScrapedTargets>().MaxBy(targets => targets.Known);
-        return replicas.Select(replica =>
+        return replicas.Select(FinishDiscovery);
+
+        ReplicaLive FinishDiscovery(ReplicaLive replica) =>
             replica.GetProcess() is { Targets: { } targets } server && CanaryComparison.IsStillDiscovering(targets, maxTargets!)
                 ? replica with
                 {
                     Server = server with { Targets = maxTargets },
                 }
-                : replica
-        );
+                : replica;
     }
 
     private static PrometheusLive WithShardFiles(PrometheusLive live, int index, PrometheusFiles files, ServerStep.Publish step) =>
@@ -127,7 +121,7 @@ public sealed class PrometheusModel(PrometheusDesired desired, PrometheusHashes 
 
     private static int CountScrapingShards(PrometheusLive live, ShardLive shard) =>
         live.KnownFiles.Select(files => files.Shards.ElementAtOrDefault(shard.Index))
-            .FirstOrDefault(text => text?.Digest == shard.ConfigurationDigest)
+            .FirstOrDefault(shardFile => shardFile?.Digest == shard.ConfigurationDigest)
             ?.ScrapingShards
         ?? 0;
 }

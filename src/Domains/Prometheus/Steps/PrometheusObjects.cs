@@ -51,12 +51,8 @@ internal sealed class PrometheusObjects(PrometheusDesired desired, PrometheusLiv
     /// </summary>
     public override async Task PublishAsync(ServerExecution execution, ServerStep.Publish step, CancellationToken cancellationToken)
     {
-        var request = new PublishRequest(
-            execution,
-            (PrometheusFiles)step.Files,
-            step,
-            live.Confirmed is null ? null : execution.Generation
-        );
+        var generation = live.Confirmed is null ? null : execution.Generation;
+        var request = new PublishRequest(execution, (PrometheusFiles)step.Files, step, generation);
         if (step.Reason != PublishReason.NewShards)
         {
             await PublishRulesAsync(request, cancellationToken);
@@ -77,11 +73,8 @@ internal sealed class PrometheusObjects(PrometheusDesired desired, PrometheusLiv
             var liveDigest = live.RuleDigests.ElementAtOrDefault(index);
             if (index < files.Rules.Length && request.Step.NeedsWrite(liveDigest, files.Rules[index].Digest))
             {
-                await request.Execution.ApplyAsync(
-                    objects.Kinds.ConfigMaps,
-                    PrometheusRendering.RenderRules(desired, files, index, request.Generation),
-                    cancellationToken
-                );
+                var ruleMap = PrometheusRendering.RenderRules(desired, files, index, request.Generation);
+                await request.Execution.ApplyAsync(objects.Kinds.ConfigMaps, ruleMap, cancellationToken);
             }
             else if (index >= files.Rules.Length && liveDigest is not null)
             {
@@ -101,19 +94,13 @@ internal sealed class PrometheusObjects(PrometheusDesired desired, PrometheusLiv
         {
             if (request.Step.NeedsWrite(liveJobs.ElementAtOrDefault(index)?.Digest, jobs[index].Digest))
             {
-                await request.Execution.ApplyAsync(
-                    objects.Kinds.Secrets,
-                    PrometheusRendering.RenderJobs(desired, files, shard, index, request.Generation),
-                    cancellationToken
-                );
+                var jobSecret = PrometheusRendering.RenderJobs(desired, files, shard, index, request.Generation);
+                await request.Execution.ApplyAsync(objects.Kinds.Secrets, jobSecret, cancellationToken);
             }
         }
 
-        await request.Execution.ApplyAsync(
-            objects.Kinds.Secrets,
-            PrometheusRendering.RenderConfiguration(desired, files, shard, request.Generation),
-            cancellationToken
-        );
+        var configuration = PrometheusRendering.RenderConfiguration(desired, files, shard, request.Generation);
+        await request.Execution.ApplyAsync(objects.Kinds.Secrets, configuration, cancellationToken);
     }
 
     /// <param name="Generation">The generation marker, or null for the first files of a Prometheus.</param>

@@ -30,11 +30,10 @@ internal static class TargetShares
 
         Share[] otherShares =
         [
-            .. context.Live.Shards.SelectMany(liveShard =>
-                liveShard
-                    .RetainedReplicas.Where(peer => peer.PodUid != replica.PodUid && context.Processes.HasCaughtUp(peer))
-                    .Select(peer => GetShare(liveShard, peer))
-            ),
+            .. from liveShard in context.Live.Shards
+            from peer in liveShard.RetainedReplicas
+            where peer.PodUid != replica.PodUid && context.Processes.HasCaughtUp(peer)
+            select GetShare(liveShard, peer),
         ];
         var modulus = otherShares
             .Append(currentShare)
@@ -43,7 +42,8 @@ internal static class TargetShares
             .Aggregate(1L, (multiple, share) => ComputeLeastCommonMultiple(multiple, share.Count));
         for (var remainder = 0L; remainder < modulus && modulus <= MaxModulus; remainder++)
         {
-            if (currentShare.Contains(remainder) && !nextShare.Contains(remainder) && !otherShares.Any(share => share.Contains(remainder)))
+            var isDropped = currentShare.Contains(remainder) && !nextShare.Contains(remainder);
+            if (isDropped && !otherShares.Any(share => share.Contains(remainder)))
             {
                 return false;
             }

@@ -43,13 +43,15 @@ public sealed class ApiConnection : IDisposable
         var liveness = new ApiLiveness(time);
         var limitHandler = new BoundedCalls(time, liveness);
         var client = new Kubernetes(configuration, [.. handlers, limitHandler, .. innerHandlers]);
-        if ((innerHandlers.LastOrDefault() ?? limitHandler).InnerHandler is SocketsHttpHandler sockets)
+        var innermostHandler = innerHandlers.LastOrDefault() ?? limitHandler;
+        if (innermostHandler.InnerHandler is SocketsHttpHandler sockets)
         {
             // An idle connection is pinged after a third of the maximum cache age, and the ping times out after another third. The watches
             // on a dead connection are therefore closed before the cache becomes stale.
             var pingDelay = maxAge / 3;
             sockets.KeepAlivePingPolicy = HttpKeepAlivePingPolicy.WithActiveRequests;
-            sockets.KeepAlivePingDelay = sockets.KeepAlivePingTimeout = pingDelay > MinPingDelay ? pingDelay : MinPingDelay;
+            sockets.KeepAlivePingDelay = pingDelay > MinPingDelay ? pingDelay : MinPingDelay;
+            sockets.KeepAlivePingTimeout = sockets.KeepAlivePingDelay;
             sockets.ConnectTimeout = maxAge > MinPingDelay ? maxAge : MinPingDelay;
 
             // Like kubectl, ignore the system's CAs if the client configuration has its own.

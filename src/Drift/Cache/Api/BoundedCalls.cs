@@ -28,6 +28,7 @@ public sealed class BoundedCalls(TimeProvider time, ApiLiveness liveness) : Dele
 
         using var deadline = new CancellationTokenSource(Limit, time);
         using var cancellation = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, deadline.Token);
+        bool HasTimedOut() => deadline.IsCancellationRequested && !cancellationToken.IsCancellationRequested;
         HttpResponseMessage? response = null;
         try
         {
@@ -36,8 +37,7 @@ public sealed class BoundedCalls(TimeProvider time, ApiLiveness liveness) : Dele
             liveness.RecordResponse(response.StatusCode);
             return response;
         }
-        catch (Exception error)
-            when (error is not HttpRequestException && deadline.IsCancellationRequested && !cancellationToken.IsCancellationRequested)
+        catch (Exception error) when (error is not HttpRequestException && HasTimedOut())
         {
             response?.Dispose();
             throw new HttpRequestException(

@@ -53,7 +53,8 @@ public sealed partial class BodyReader<T>(ReflectorFactory reflectors, ApiResour
                 return body.Item;
             }
 
-            _requests[key] = (version, _requests.TryGetValue(key, out var pending) ? pending.Since : reflectors.Time.GetTimestamp());
+            var requestedAt = _requests.TryGetValue(key, out var pending) ? pending.Since : reflectors.Time.GetTimestamp();
+            _requests[key] = (version, requestedAt);
         }
 
         _changed.Notify();
@@ -172,10 +173,9 @@ public sealed partial class BodyReader<T>(ReflectorFactory reflectors, ApiResour
         // Mark the object as fetched only after the callback has published it.
         lock (_lock)
         {
-            if (
-                _requests.TryGetValue(key, out var request)
-                && (request.Version == version || (_bodies.TryGetValue(key, out var body) && body.CoversVersion(request.Version)))
-            )
+            bool IsFetched(string requestedVersion) =>
+                requestedVersion == version || _bodies.GetValueOrDefault(key)?.CoversVersion(requestedVersion) == true;
+            if (_requests.TryGetValue(key, out var request) && IsFetched(request.Version))
             {
                 _requests.Remove(key);
             }

@@ -38,14 +38,9 @@ public sealed class JoinedSource<T> : IObjectSource
         _content = content;
         _publish = publish;
         var metadataCollection = collection with { MetadataOnly = true };
-        _names = reflectors.Create<T>(metadataCollection, Pruning.KeepNameAndOwner, item => PublishIfChanged(ObjectKey.From(item), item));
-        _owned = content.OwnedObjects
-            ? reflectors.Create<T>(
-                collection.WithOwner(owner),
-                Pruning.KeepFullObject,
-                item => PublishIfChanged(ObjectKey.From(item), item)
-            )
-            : null;
+        void OnChanged(T item) => PublishIfChanged(ObjectKey.From(item), item);
+        _names = reflectors.Create<T>(metadataCollection, Pruning.KeepNameAndOwner, OnChanged);
+        _owned = content.OwnedObjects ? reflectors.Create<T>(collection.WithOwner(owner), Pruning.KeepFullObject, OnChanged) : null;
         _bodies = new(reflectors, collection.Resource, (key, item) => PublishIfChanged(key, item));
         Synced = WaitSyncedAsync();
     }
@@ -108,19 +103,18 @@ public sealed class JoinedSource<T> : IObjectSource
         var owned = _owned?.Snapshot;
         var stub = names.Objects.GetValueOrDefault(key);
         var fullObject = owned?.Objects.GetValueOrDefault(key);
+        bool IsFullObjectNewerThan(string? version) => ObjectVersion.IsNewer(fullObject?.Metadata.ResourceVersion, version);
         if (stub is null)
         {
             // The metadata watch does not have the object, but the full watch might. If the full watch's copy is newer than the metadata
             // watch's resource version, the object was just created. Otherwise, the object was deleted.
             _bodies.Forget(key);
-            return fullObject is not null && ObjectVersion.IsNewer(fullObject.Metadata.ResourceVersion, names.Version) ? fullObject : null;
+            return IsFullObjectNewerThan(names.Version) ? fullObject : null;
         }
 
         var isOwned = stub.GetLabel(ObjectLabels.Owner) == _ownerLabel;
-        if (
-            fullObject is not null
-            && (isOwned || ObjectVersion.IsNewer(fullObject.Metadata.ResourceVersion, stub.Metadata.ResourceVersion))
-        )
+        var prefersFullObject = isOwned || IsFullObjectNewerThan(stub.Metadata.ResourceVersion);
+        if (prefersFullObject && fullObject is not null)
         {
             _bodies.Forget(key);
             return fullObject;
@@ -132,7 +126,8 @@ public sealed class JoinedSource<T> : IObjectSource
             return before;
         }
 
-        if (_content.Desired?.Invoke(stub.Metadata) == true || (owned is not null && Ownership.HasLostOwnerLabel(stub.Metadata)))
+        bool HasLeftFullWatch() => owned is not null && Ownership.HasLostOwnerLabel(stub.Metadata);
+        if (_content.Desired?.Invoke(stub.Metadata) == true || HasLeftFullWatch())
         {
             return _bodies.FindOrRequest(key, stub.Metadata.ResourceVersion) ?? before;
         }

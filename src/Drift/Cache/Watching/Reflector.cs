@@ -104,7 +104,8 @@ public sealed partial class Reflector<T>(
                 LogExpired(collection, _resumeVersion);
                 _freshness.RecordClosed("the watch expired");
                 _resumeVersion = null;
-                await PauseAsync(++failures - 1, cancellationToken);
+                await PauseAsync(failures, cancellationToken);
+                failures++;
             }
             catch (Exception exception) when (ApiErrors.IsTransient(exception))
             {
