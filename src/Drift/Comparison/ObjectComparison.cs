@@ -76,13 +76,13 @@ public sealed class ObjectComparison
                 CompareItem(path, item!, liveItems);
             }
         }
-        else if (!MatchesAsWhole(path, git, live))
+        else if (!IsSameAtomicValue(path, git, live))
         {
             _differences.Add(new(path, git, live));
         }
     }
 
-    private bool MatchesAsWhole(FieldPath path, JsonNode git, JsonNode? live) =>
+    private bool IsSameAtomicValue(FieldPath path, JsonNode git, JsonNode? live) =>
         (git, live) switch
         {
             (JsonArray, JsonArray) => AreEquivalent(path, git, live) && !HasForeignAdditions(path, git, live),
