@@ -177,9 +177,10 @@ internal sealed class EtcdIoClusterKind : OtherClusterKind
             }
 
             var parts = text.TrimStart('-').Split('=', 2);
-            var flag = new ForeignFlag(parts[0], parts.Length > 1 ? parts[1] : "true", item.Location, path);
-            pendingFlag = parts.Length == 1 ? flag : null;
-            if (pendingFlag is null)
+            var hasValue = parts.Length > 1;
+            var flag = new ForeignFlag(parts[0], hasValue ? parts[1] : "true", item.Location, path);
+            pendingFlag = hasValue ? null : flag;
+            if (hasValue)
             {
                 yield return flag;
             }

@@ -12,26 +12,18 @@ internal sealed class MemberSelectors(params IReadOnlyCollection<(string Key, st
     public YamlNode Translate(YamlNode node) =>
         node switch
         {
-            YamlMapping mapping => WithEntries(
-                mapping,
-                mapping.Entries.Select(entry =>
-                    entry with
-                    {
-                        Value = (entry.Key.Text, entry.Value) switch
-                        {
-                            ("nodeAffinity", var nodeAffinity) => nodeAffinity,
-                            ("matchLabels", YamlMapping pairs) => TranslateLabels(pairs),
-                            ("matchExpressions", YamlSequence expressions) => TranslatedSpec.CreateList(
-                                expressions.Location,
-                                expressions.Items.Select(TranslateExpression)
-                            ),
-                            var (_, other) => Translate(other),
-                        },
-                    }
-                )
-            ),
+            YamlMapping mapping => WithEntries(mapping, mapping.Entries.Select(entry => entry with { Value = TranslateValue(entry) })),
             YamlSequence list => TranslatedSpec.CreateList(list.Location, list.Items.Select(Translate)),
             _ => node,
+        };
+
+    private YamlNode TranslateValue(YamlEntry entry) =>
+        (entry.Key.Text, entry.Value) switch
+        {
+            ("nodeAffinity", _) => entry.Value,
+            ("matchLabels", YamlMapping pairs) => TranslateLabels(pairs),
+            ("matchExpressions", YamlSequence list) => TranslatedSpec.CreateList(list.Location, list.Items.Select(TranslateExpression)),
+            _ => Translate(entry.Value),
         };
 
     private YamlMapping TranslateLabels(YamlMapping pairs) =>
@@ -57,13 +49,12 @@ internal sealed class MemberSelectors(params IReadOnlyCollection<(string Key, st
         );
     }
 
-    private YamlScalar TranslateKey(YamlScalar key, List<YamlNode> values) =>
-        labels.FirstOrDefault(label =>
-            label.Key == key.Text && values.Count > 0 && values.All(value => value is YamlScalar text && text.Text == label.Value)
-        )
-            is { NativeKey: { } nativeKey }
-            ? TranslatedSpec.CreateText(key.Location, nativeKey)
-            : key;
+    private YamlScalar TranslateKey(YamlScalar key, List<YamlNode> values)
+    {
+        bool SelectsOnly(string text) => values.Count > 0 && values.All(value => value is YamlScalar scalar && scalar.Text == text);
+        var nativeKey = labels.FirstOrDefault(label => label.Key == key.Text && SelectsOnly(label.Value)).NativeKey;
+        return nativeKey is null ? key : TranslatedSpec.CreateText(key.Location, nativeKey);
+    }
 
     private static YamlMapping WithEntries(YamlMapping mapping, IEnumerable<YamlEntry> entries)
     {

@@ -83,7 +83,8 @@ internal static class CommonDecisions
         RecordPurpose purpose = default
     )
     {
-        if (context.CertainPosition is { } position && (record.LastLogPosition is not { } recorded || !position.IsBehind(recorded)))
+        bool IsBehindRecord(LogPosition current) => record.LastLogPosition is { } recorded && current.IsBehind(recorded);
+        if (context.CertainPosition is { } position && !IsBehindRecord(position))
         {
             record = record with { LastLogPosition = position };
         }

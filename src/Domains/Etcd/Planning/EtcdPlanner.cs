@@ -35,14 +35,16 @@ public static class EtcdPlanner
     )
     {
         var context = new EtcdPlanningContext(desired, live, hashes, gate);
-        if (SelectionMode.Normal.Select(context, PlannerRules.All) is not ({ } decision, { } rule, _))
+        var (decision, rule, _) = SelectionMode.Normal.Select(context, PlannerRules.All);
+        if (decision is null || rule is null)
         {
             return (new Decision<EtcdStep>.Converged(), RuleTable<EtcdPlanningContext, EtcdStep>.Converged);
         }
 
         // A cluster can be blocked for months, and members and clients reject expired certificates.
-        var isBlocked = decision is Decision<EtcdStep>.Blocked or Decision<EtcdStep>.Refused && !rule.HasAny(RuleTraits.StopsRenewal);
-        return isBlocked && CertificateRules.RenewExpiring(context) is { } renewal
+        var isBlocked = decision is Decision<EtcdStep>.Blocked or Decision<EtcdStep>.Refused;
+        var mayRenew = isBlocked && !rule.HasAny(RuleTraits.StopsRenewal);
+        return mayRenew && CertificateRules.RenewExpiring(context) is { } renewal
             ? (renewal, PlannerRules.Certificates)
             : (decision, rule.Id);
     }

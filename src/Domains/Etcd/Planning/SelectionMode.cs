@@ -19,8 +19,8 @@ internal sealed record SelectionMode(
     /// <param name="isRestarting">Whether a rolling restart may run.</param>
     public static SelectionMode ForReportMode(bool isRestarting) =>
         new(
-            (rule, _) => rule.HasAny(RuleTraits.Routine) || (isRestarting && rule.HasAny(RuleTraits.Restarts)),
-            (mode, rule) => rule.HasAny(RuleTraits.RevertsDrift) ? mode : null
+            Allows: (rule, _) => rule.HasAny(RuleTraits.Routine) || (isRestarting && rule.HasAny(RuleTraits.Restarts)),
+            AfterWithholding: (mode, rule) => rule.HasAny(RuleTraits.RevertsDrift) ? mode : null
         );
 
     /// <summary>
@@ -34,7 +34,7 @@ internal sealed record SelectionMode(
         var mayGrow = record.FailedJoins == 0 || context.Voters.Length < record.Voters;
         var allowedTraits = mayGrow ? RuleTraits.Routine | RuleTraits.Grows : RuleTraits.Routine;
         var fallbackMode = record is { Intent: null, Successor: null }
-            ? new SelectionMode((rule, step) => rule.HasAny(allowedTraits) && mayRun(step), (mode, _) => mode)
+            ? new SelectionMode(Allows: (rule, step) => rule.HasAny(allowedTraits) && mayRun(step), AfterWithholding: (mode, _) => mode)
             : null;
         return new((_, step) => mayRun(step), (mode, rule) => rule.HasAny(RuleTraits.StopsCluster) ? mode : fallbackMode);
     }

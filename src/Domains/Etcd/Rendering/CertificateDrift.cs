@@ -15,12 +15,9 @@ internal static class CertificateDrift
     public static IEnumerable<DriftFact> Detect(KubernetesView view, EtcdTarget target, EtcdLive live)
     {
         // Certificates are issued before any member uses TLS and before a user is created, so these Secrets must have existed.
-        var members = live
-            .Members.Where(member =>
-                (member.StatefulSet?.Trusted ?? member.Pod?.Trusted) is not null
-                || (member.Claim is not null && live.Record!.Encrypted?.Indexes.Contains(member.Index) == true)
-            )
-            .ToArray();
+        static bool UsesTls(MemberLive member) => (member.StatefulSet?.Trusted ?? member.Pod?.Trusted) is not null;
+        bool UsedPeerTls(MemberLive member) => member.Claim is not null && live.Record!.Encrypted?.Indexes.Contains(member.Index) == true;
+        var members = live.Members.Where(member => UsesTls(member) || UsedPeerTls(member)).ToArray();
         if (target.Spec.Tls is not { } tls || members.Length == 0 || live.Certificates is not { Authority: { } authority } certificates)
         {
             return [];
@@ -30,17 +27,11 @@ internal static class CertificateDrift
         var users = (target.Spec.Auth?.Users ?? [])
             .Select(user => user.Name)
             .Where(name => name != EtcdAuth.Client && live.Auth?.FindUser(name) is not null);
+        var isOwnCaBroken = tls.ExternalSecret is null && authority.Error is not null;
+        var missingCa = ObjectDrift.DescribeMissing($"Secret/{names.Authority}", "restore the Secret, or change spec.tls.rotate");
         return
         [
-            .. tls.ExternalSecret is null && authority.Error is not null
-                ?
-                [
-                    ObjectDrift.DescribeMissing($"Secret/{names.Authority}", "restore the Secret, or change spec.tls.rotate") with
-                    {
-                        Live = "missing or unusable",
-                    },
-                ]
-                : Array.Empty<DriftFact>(),
+            .. isOwnCaBroken ? [missingCa with { Live = "missing or unusable" }] : Array.Empty<DriftFact>(),
             .. CompareSecret(names.OperatorCertificate, certificates.Operator, isClient: true),
             .. CompareSecret(names.ClientCertificate, certificates.Clients, isClient: true),
             .. users.SelectMany(user =>

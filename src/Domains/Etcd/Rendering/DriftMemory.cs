@@ -50,17 +50,16 @@ internal sealed class DriftMemory
     /// <summary>Adds the variables that were removed from a boot ConfigMap after the running etcd process had loaded them.</summary>
     public IEnumerable<DriftFact> AddLoadedSettings(int index, V1Pod? pod, ImmutableArray<DriftFact> bootFacts)
     {
-        if (pod?.Status?.ContainerStatuses?.FirstOrDefault(status => status.Name == "etcd")?.State?.Running?.StartedAt is not { } startedAt)
+        var container = pod?.Status?.ContainerStatuses?.FirstOrDefault(status => status.Name == "etcd");
+        if (pod is null || container?.State?.Running?.StartedAt is not { } startedAt)
         {
             return bootFacts;
         }
 
         if (!_loaded.TryGetValue(index, out var loaded) || loaded.ContainerStart != startedAt)
         {
-            _loaded[index] = loaded = (
-                startedAt,
-                [.. bootFacts.Where(fact => fact.IsAddition && fact.Actor?.Time?.UtcDateTime <= startedAt)]
-            );
+            loaded = (startedAt, [.. bootFacts.Where(fact => fact.IsAddition && fact.Actor?.Time?.UtcDateTime <= startedAt)]);
+            _loaded[index] = loaded;
         }
 
         var removed = loaded.Additions.ExceptBy(bootFacts.Select(fact => fact.Path), fact => fact.Path);

@@ -35,14 +35,25 @@ internal sealed class EtcdDriftDetection(KubernetesView view, DateTimeOffset sta
             return [DriftFact.CreateNotChecked(DriftFact.AllTargets, "", reason)];
         }
 
+        // An import knows the cluster's ID before the operator has created any object.
+        var isImportStarting = record.Import is not null && live.Members.All(member => member.StatefulSet is null);
+        var facts = EtcdDesiredChanges
+            .Find(desired, accepted)
+            .Concat(CompareLiveState(desired, live, record, memory))
+            .Where(fact => !PruneProtection.IsProtectionPath(fact.Path));
+        return [.. isImportStarting ? facts.Select(MemberDrift.MarkMissingAsUnchecked) : facts];
+    }
+
+    private DriftFact[] CompareLiveState(EtcdDesired desired, EtcdLive live, EtcdRecord record, DriftMemory memory)
+    {
         var target = desired.GetEffectiveTarget(live);
         var names = new EtcdNames(live.Cluster);
         var cache = RenderCache.For(desired);
-        DriftFact[] facts =
+        var isImportUnrequested = record.Import is { } import && !desired.RequestsImport(import);
+        return
         [
-            .. EtcdDesiredChanges.Find(desired, accepted),
             .. CompareShared(target, live, names, cache),
-            .. record.Import is { } import && !desired.RequestsImport(import)
+            .. isImportUnrequested
                 ? [DriftFact.CreateNotChecked($"NetworkPolicy/{names.NetworkPolicy}", "", "Git does not request the current import")]
                 : CompareNetworkPolicy(target, names, cache),
             .. live.Members.SelectMany(member =>
@@ -54,14 +65,6 @@ internal sealed class EtcdDriftDetection(KubernetesView view, DateTimeOffset sta
             .. record.Hibernates
                 ? []
                 : memory.AttributeAuthChanges(target.Spec.Auth, live, [.. EtcdStateDrift.CompareAuthentication(target, live)]),
-        ];
-        // An import knows the cluster's ID before the operator has created any object.
-        var isImportStarting = record.Import is not null && live.Members.All(member => member.StatefulSet is null);
-        return
-        [
-            .. from fact in facts
-            where !PruneProtection.IsProtectionPath(fact.Path)
-            select isImportStarting ? MemberDrift.MarkMissingAsUnchecked(fact) : fact,
         ];
     }
 

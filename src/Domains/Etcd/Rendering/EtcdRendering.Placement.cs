@@ -52,7 +52,8 @@ public static partial class EtcdRendering
             .Concat(antiAffinityTerms)
             .Select(term => term.TopologyKey)
             .Concat((pod.TopologySpreadConstraints ?? []).Select(spread => spread.TopologyKey));
-        if (antiAffinityTerms.Length == 0 || topologyKeys.Any(key => key?.EndsWith("/zone", StringComparison.Ordinal) == true))
+        var hasZoneRule = topologyKeys.Any(key => key?.EndsWith("/zone", StringComparison.Ordinal) == true);
+        if (antiAffinityTerms.Length == 0 || hasZoneRule)
         {
             return;
         }
@@ -110,15 +111,13 @@ public static partial class EtcdRendering
     }
 
     /// <summary>Returns true if the manifest has a rule because of which the snapshot pod may lack the cluster label.</summary>
-    private static bool MayOmitClusterLabel(EtcdTarget desired) =>
-        !EtcdLabels
-            .AvoidSelectors(
-                GetToolPodLabels(desired, new EtcdNames(desired.Cluster).SnapshotPod),
-                desired
-                    .Spec.Pods.ListPartialPods()
-                    .SelectMany(part => EtcdLabels.ListAntiAffinitySelectors(part.Pod, desired.Cluster.Namespace))
-            )
-            .ContainsKey(ObjectLabels.Cluster);
+    private static bool MayOmitClusterLabel(EtcdTarget desired)
+    {
+        var toolLabels = GetToolPodLabels(desired, new EtcdNames(desired.Cluster).SnapshotPod);
+        var partialPods = desired.Spec.Pods.ListPartialPods();
+        var selectors = partialPods.SelectMany(part => EtcdLabels.ListAntiAffinitySelectors(part.Pod, desired.Cluster.Namespace));
+        return !EtcdLabels.AvoidSelectors(toolLabels, selectors).ContainsKey(ObjectLabels.Cluster);
+    }
 
     internal static IEnumerable<V1PodAffinityTerm> ListAntiAffinityTerms(V1PodSpec pod) =>
         ListTerms(

@@ -48,13 +48,13 @@ public static partial class EtcdRendering
             spec.Affinity = affinity;
         }
 
-        return desired.Spec.Pods.Template is not { } template
-            ? spec
-            : KubernetesJson.Deserialize<V1PodSpec>(
-                StrategicMerge
-                    .Apply(JsonNode.Parse(KubernetesJson.Serialize(spec))!.AsObject(), JsonNode.Parse(template)!.AsObject())
-                    .ToJsonString()
-            );
+        return desired.Spec.Pods.Template is { } template ? ApplyPodTemplate(spec, template) : spec;
+    }
+
+    private static V1PodSpec ApplyPodTemplate(V1PodSpec spec, string template)
+    {
+        var merged = StrategicMerge.Apply(JsonNode.Parse(KubernetesJson.Serialize(spec))!.AsObject(), JsonNode.Parse(template)!.AsObject());
+        return KubernetesJson.Deserialize<V1PodSpec>(merged.ToJsonString());
     }
 
     private static V1PodSpec RenderBarePodSpec(EtcdTarget desired, EtcdNames names, int index) =>

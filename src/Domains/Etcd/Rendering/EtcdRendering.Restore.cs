@@ -64,66 +64,40 @@ public static partial class EtcdRendering
         var disablesAuth = operatorImage is not null && desired.Spec.Tls is not { Clients: TlsMode.Required };
         var isOnClaim = store is null && source.Etcd is null;
         var path = $"{SnapshotsMount}/{(isOnClaim ? source.File : "fetched.db")}";
-        var image = desired.Spec.Image;
-        var tool = GetSnapshotToolPath(desired, desired.Spec.Image, desired.Spec.Version);
-        var snapshotMount = MountSnapshotsReadOnly();
-        string[] checkArguments = ["check-snapshot", path, $"{desired.Spec.Version}"];
-        V1Container[] versionCheck = operatorImage is null
-            ? []
-            : [RenderOperatorTool("check", operatorImage, null, checkArguments, snapshotMount)];
-        var pod = RenderToolPod(
-            desired,
-            names.RestorePod,
-            index,
-            [
-                .. store is null
-                    ? Array.Empty<V1Container>()
-                    : [RenderOperatorTool("fetch", operatorImage!, store, ["fetch-snapshot", source.File, path], MountSnapshots())],
-                .. source.Etcd is { } external ? [RenderCopyContainer(desired, external, path)] : Array.Empty<V1Container>(),
-                RenderTool("status", image, [tool, "snapshot", "status", path], snapshotMount),
-                .. versionCheck,
-                RenderTool(
-                    "restore",
-                    image,
-                    [
-                        tool,
-                        "snapshot",
-                        "restore",
-                        path,
-                        $"--data-dir={DataMount}/data",
-                        $"--name={names.GetMemberName(index)}",
-                        $"--initial-cluster={EtcdBoot.FormatSingleMember(names, index, IsSeedEncrypted(desired))}",
-                        $"--initial-cluster-token={incarnation}",
-                        $"--initial-advertise-peer-urls={names.GetPeerUrl(index, IsSeedEncrypted(desired))}",
-                        .. CanBumpRevision(desired.Spec.Version) ? BumpRevisionFlags : [],
-                    ],
-                    snapshotMount,
-                    MountData()
-                ),
-                .. disablesAuth
-                    ? [RenderOperatorTool("keys", operatorImage!, null, ["make-loopback-keys", LoopbackKeysMount], MountKeys())]
-                    : Array.Empty<V1Container>(),
-            ],
-            finalContainers: disablesAuth ? [RenderRestoredServer(desired, index), RenderDisableAuth(operatorImage!)] : [],
-            [
-                isOnClaim
-                    ? RenderClaimVolume("snapshots", source.Claim ?? names.SnapshotClaim)
-                    : new V1Volume { Name = "snapshots", EmptyDir = new V1EmptyDirVolumeSource() },
-                RenderClaimVolume(DataVolume, names.GetClaimName(index)),
-                .. source.Etcd is { Secret: { } secret } ? [RenderSecretVolume(secret)] : Array.Empty<V1Volume>(),
-                .. disablesAuth
-                    ?
-                    [
-                        new V1Volume
-                        {
-                            Name = LoopbackKeysVolume,
-                            EmptyDir = new V1EmptyDirVolumeSource { Medium = "Memory" },
-                        },
-                    ]
-                    : Array.Empty<V1Volume>(),
-            ],
-            context
-        );
+        List<V1Container> steps = [];
+        List<V1Volume> volumes =
+        [
+            isOnClaim
+                ? RenderClaimVolume("snapshots", source.Claim ?? names.SnapshotClaim)
+                : new V1Volume { Name = "snapshots", EmptyDir = new() },
+            RenderClaimVolume(DataVolume, names.GetClaimName(index)),
+            .. source.Etcd is { Secret: { } secret } ? [RenderSecretVolume(secret)] : Array.Empty<V1Volume>(),
+        ];
+        if (store is not null)
+        {
+            steps.Add(RenderOperatorTool("fetch", operatorImage!, store, ["fetch-snapshot", source.File, path], MountSnapshots()));
+        }
+
+        if (source.Etcd is { } external)
+        {
+            steps.Add(RenderCopyContainer(desired, external, path));
+        }
+
+        steps.AddRange(RenderRestoreSteps(desired, index, incarnation, path, operatorImage));
+        if (disablesAuth)
+        {
+            steps.Add(RenderOperatorTool("keys", operatorImage!, null, ["make-loopback-keys", LoopbackKeysMount], MountKeys()));
+            volumes.Add(
+                new()
+                {
+                    Name = LoopbackKeysVolume,
+                    EmptyDir = new() { Medium = "Memory" },
+                }
+            );
+        }
+
+        V1Container[] finalContainers = disablesAuth ? [RenderRestoredServer(desired, index), RenderDisableAuth(operatorImage!)] : [];
+        var pod = RenderToolPod(desired, names.RestorePod, index, [.. steps], finalContainers, volumes, context);
 
         // A request in the manifest takes precedence, because the user may know the size of the snapshot.
         var hasRequest = pod.Spec.Containers[0].Resources?.Requests?.ContainsKey(EphemeralStorage) == true;
@@ -134,9 +108,36 @@ public static partial class EtcdRendering
         }
 
         pod.Metadata.Annotations[SnapshotLive.FileAnnotation] = GetRestoreKey(desired.Cluster, index, source);
-        pod.Metadata.Annotations[SnapshotLive.ImageAnnotation] = image;
+        pod.Metadata.Annotations[SnapshotLive.ImageAnnotation] = desired.Spec.Image;
         pod.Metadata.Annotations[SnapshotLive.CommitAnnotation] = desired.Source.Commit;
         return pod;
+    }
+
+    private static V1Container[] RenderRestoreSteps(EtcdTarget desired, int index, string incarnation, string path, string? operatorImage)
+    {
+        var names = new EtcdNames(desired.Cluster);
+        var image = desired.Spec.Image;
+        var tool = GetSnapshotToolPath(desired, image, desired.Spec.Version);
+        var snapshotMount = MountSnapshotsReadOnly();
+        string[] checkArguments = ["check-snapshot", path, $"{desired.Spec.Version}"];
+        V1Container[] versionCheck = operatorImage is null
+            ? []
+            : [RenderOperatorTool("check", operatorImage, null, checkArguments, snapshotMount)];
+        string[] restoreCommand =
+        [
+            tool,
+            "snapshot",
+            "restore",
+            path,
+            $"--data-dir={DataMount}/data",
+            $"--name={names.GetMemberName(index)}",
+            $"--initial-cluster={EtcdBoot.FormatSingleMember(names, index, IsSeedEncrypted(desired))}",
+            $"--initial-cluster-token={incarnation}",
+            $"--initial-advertise-peer-urls={names.GetPeerUrl(index, IsSeedEncrypted(desired))}",
+            .. CanBumpRevision(desired.Spec.Version) ? BumpRevisionFlags : [],
+        ];
+        var status = RenderTool("status", image, [tool, "snapshot", "status", path], snapshotMount);
+        return [status, .. versionCheck, RenderTool("restore", image, restoreCommand, snapshotMount, MountData())];
     }
 
     private static V1VolumeMount MountData() => new() { Name = DataVolume, MountPath = DataMount };

@@ -30,9 +30,8 @@ public static partial class EtcdRendering
 
     private static Quantity ComputeSnapshotCapacity(EtcdTarget desired, EtcdStorage.Persistent storage)
     {
-        var minSize = Quantity.FromMebibytes(
-            ((desired.Spec.KeptSnapshots + 1) * desired.Quota + EtcdVolumeSizing.Mebibyte - 1) / EtcdVolumeSizing.Mebibyte
-        );
+        var requiredBytes = (desired.Spec.KeptSnapshots + 1) * desired.Quota;
+        var minSize = Quantity.FromMebibytes((requiredBytes + EtcdVolumeSizing.Mebibyte - 1) / EtcdVolumeSizing.Mebibyte);
         return storage.Size < minSize ? minSize : storage.Size;
     }
 
@@ -71,46 +70,33 @@ public static partial class EtcdRendering
         var tool = GetSnapshotToolPath(desired, toolImage, version);
         var scratch = new V1VolumeMount { Name = "scratch", MountPath = ScratchMount };
         V1VolumeMount[] mounts = [MountSnapshots(), scratch];
+        string[] saveCommand =
+        [
+            $"{GetBinaryFolder(desired)}/etcdctl",
+            $"--endpoints={names.GetClientUrl(index, encrypted)}",
+            .. encrypted ? ClientFlags : [],
+            GetSaveTimeoutFlag(desired),
+            "snapshot",
+            "save",
+            path,
+        ];
+        string[] restoreCommand = [tool, "snapshot", "restore", path, $"--data-dir={RestoredFolder}"];
         V1Container[] steps =
         [
-            RenderTool(
-                "save",
-                image,
-                [
-                    $"{GetBinaryFolder(desired)}/etcdctl",
-                    $"--endpoints={names.GetClientUrl(index, encrypted)}",
-                    .. encrypted ? ClientFlags : [],
-                    GetSaveTimeoutFlag(desired),
-                    "snapshot",
-                    "save",
-                    path,
-                ],
-                [.. mounts, .. encrypted ? [MountCertificates()] : Array.Empty<V1VolumeMount>()]
-            ),
+            RenderTool("save", image, saveCommand, encrypted ? [.. mounts, MountCertificates()] : mounts),
             RenderTool("status", toolImage, [tool, "snapshot", "status", path], mounts),
-            RenderTool(
-                SnapshotLive.RestoringContainer,
-                toolImage,
-                [tool, "snapshot", "restore", path, $"--data-dir={RestoredFolder}"],
-                mounts
-            ),
+            RenderTool(SnapshotLive.RestoringContainer, toolImage, restoreCommand, mounts),
         ];
         V1Container[] finalContainers = verifier is null
             ? []
             : [RenderTestServer(desired, verifier, scratch), RenderVerifyContainer(desired, verifier, path, file)];
-        var pod = RenderToolPod(
-            desired,
-            names.SnapshotPod,
-            index,
-            steps,
-            finalContainers,
-            [
-                RenderClaimVolume("snapshots", names.SnapshotClaim),
-                new V1Volume { Name = "scratch", EmptyDir = new V1EmptyDirVolumeSource() },
-                .. encrypted ? [RenderOperatorTlsVolume(names)] : Array.Empty<V1Volume>(),
-            ],
-            context
-        );
+        List<V1Volume> volumes =
+        [
+            RenderClaimVolume("snapshots", names.SnapshotClaim),
+            new V1Volume { Name = "scratch", EmptyDir = new V1EmptyDirVolumeSource() },
+            .. encrypted ? [RenderOperatorTlsVolume(names)] : Array.Empty<V1Volume>(),
+        ];
+        var pod = RenderToolPod(desired, names.SnapshotPod, index, steps, finalContainers, volumes, context);
         if (context.DatabaseBytes is { } databaseBytes)
         {
             // The database can grow until the pod starts.

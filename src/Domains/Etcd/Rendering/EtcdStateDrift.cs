@@ -43,16 +43,7 @@ internal static class EtcdStateDrift
 
         if (MemberHealth.IsWiped(member))
         {
-            yield return new(
-                Members,
-                $"{names.GetMemberName(member.Index)}.data",
-                DriftClass.Domain,
-                "present",
-                "missing",
-                null,
-                false,
-                "the member is replaced"
-            );
+            yield return CreateMemberFact($"{names.GetMemberName(member.Index)}.data", "present", "missing", "the member is replaced");
         }
     }
 
@@ -66,39 +57,24 @@ internal static class EtcdStateDrift
 
         foreach (var unknownEntry in live.UnknownEntries)
         {
-            yield return new(
-                Members,
-                $"{unknownEntry.Id:x}",
-                DriftClass.Domain,
-                null,
-                $"{(unknownEntry.IsLearner ? "learner" : "voter")} at {unknownEntry.PeerUrl}",
-                null,
-                false,
-                unknownEntry.Started
-                    ? "not removed automatically, because the member has started"
-                    : "removed, because the member never started"
-            );
+            var description = $"{(unknownEntry.IsLearner ? "learner" : "voter")} at {unknownEntry.PeerUrl}";
+            var action = unknownEntry.Started
+                ? "not removed automatically, because the member has started"
+                : "removed, because the member never started";
+            yield return CreateMemberFact($"{unknownEntry.Id:x}", git: null, description, action);
         }
 
-        foreach (
-            var member in live.Members.Where(member =>
-                !MemberExpectation.IsStopped(record, member)
-                && !IsJoiningOrLeaving(record.Intent, member)
-                && !IsRestarting(record.Intent, member)
-                && MemberHealth.IsUnlisted(member)
-            )
-        )
+        var departed = live.Members.Where(member =>
+            !MemberExpectation.IsStopped(record, member)
+            && !IsJoiningOrLeaving(record.Intent, member)
+            && !IsRestarting(record.Intent, member)
+            && MemberHealth.IsUnlisted(member)
+        );
+        foreach (var member in departed)
         {
-            yield return new(
-                Members,
-                names.GetMemberName(member.Index),
-                DriftClass.Domain,
-                "listed",
-                null,
-                null,
-                false,
-                "once a quorum confirms that the member was removed, the operator deletes its Kubernetes objects and adds a " + "new member"
-            );
+            const string Repair =
+                "once a quorum confirms that the member was removed, the operator deletes its Kubernetes objects and adds a new member";
+            yield return CreateMemberFact(names.GetMemberName(member.Index), "listed", etcd: null, Repair);
         }
 
         var voters =
@@ -107,18 +83,13 @@ internal static class EtcdStateDrift
             - live.ForeignVoters.Length;
         if (voters != effective.Spec.Size && record.Intent is null or EtcdIntent.Add or EtcdIntent.Remove)
         {
-            yield return new(
-                Members,
-                "voters",
-                DriftClass.Intent,
-                $"{effective.Spec.Size}",
-                $"{voters}",
-                null,
-                false,
-                "members are added or removed one at a time"
-            );
+            const string Scaling = "members are added or removed one at a time";
+            yield return new(Members, "voters", DriftClass.Intent, $"{effective.Spec.Size}", $"{voters}", null, Reverts: false, Scaling);
         }
     }
+
+    private static DriftFact CreateMemberFact(string path, string? git, string? etcd, string action) =>
+        new(Members, path, DriftClass.Domain, git, etcd, null, Reverts: false, action);
 
     public static IEnumerable<DriftFact> CompareAuthentication(EtcdTarget effective, EtcdLive live)
     {
@@ -161,25 +132,13 @@ internal static class EtcdStateDrift
             Func<T, string> getName,
             Func<T, string> describe
         ) =>
-            git.Concat(etcd)
-                .Select(getName)
-                .Distinct()
-                .Select(key =>
-                    (
-                        Name: key,
-                        Git: git.FirstOrDefault(item => getName(item) == key),
-                        Etcd: etcd.FirstOrDefault(item => getName(item) == key)
-                    )
-                )
-                .Where(pair => !Equals(pair.Git, pair.Etcd))
-                .Select(pair =>
-                    CreateFact(
-                        $"{kind} {pair.Name}",
-                        pair.Git is { } gitItem ? describe(gitItem) : null,
-                        pair.Etcd is { } liveItem ? describe(liveItem) : null,
-                        pair.Git is null ? "deleted" : "updated to match Git"
-                    )
-                );
+            from name in git.Concat(etcd).Select(getName).Distinct()
+            let gitItem = git.FirstOrDefault(item => getName(item) == name)
+            let liveItem = etcd.FirstOrDefault(item => getName(item) == name)
+            where !Equals(gitItem, liveItem)
+            let gitText = gitItem is { } declared ? describe(declared) : null
+            let liveText = liveItem is { } stored ? describe(stored) : null
+            select CreateFact($"{kind} {name}", gitText, liveText, gitItem is null ? "deleted" : "updated to match Git");
 
         static DriftFact CreateFact(string path, string? git, string? etcd, string action) =>
             new(Users, path, DriftClass.Domain, git, etcd, null, Reverts: false, action);

@@ -59,30 +59,28 @@ internal sealed class MemberDrift(KubernetesView view, MemberTarget target, Memb
     private bool IsExpectedToRun()
     {
         // Without a member list, a joining or leaving member may be a voter that quorum depends on.
-        var isMoving =
-            EtcdStateDrift.IsJoiningOrLeaving(_record.Intent, member)
-            && (target.Live.Membership is not null || _record.Intent is EtcdIntent.Bootstrap);
+        var isRoleKnown = target.Live.Membership is not null || _record.Intent is EtcdIntent.Bootstrap;
+        var isMoving = isRoleKnown && EtcdStateDrift.IsJoiningOrLeaving(_record.Intent, member);
         var isDiscarded = _record.Discarded?.Members.Any(volume => volume.BelongsTo(member)) == true;
         return !isMoving && !isDiscarded && MemberExpectation.ShouldRun(target, member);
     }
 
-    private ImmutableArray<DriftFact> CompareStatefulSet(V1StatefulSet? set) =>
-        IsRecreatedForExpansion(target.Accepted, member, _record)
-            ?
-            [
-                DriftFact.CreateNotChecked(
-                    $"StatefulSet/{_names.GetMemberName(member.Index)}",
-                    "",
-                    "it is being recreated for a larger volume"
-                ),
-            ]
-            : cache.Compare(
-                nameof(CompareStatefulSet),
-                member.Index,
-                _current,
-                (set, _isVoter),
-                () => CompareStatefulSet(PlacementHint.CopyFromLive(Rendered, set), set)
-            );
+    private ImmutableArray<DriftFact> CompareStatefulSet(V1StatefulSet? set)
+    {
+        if (IsRecreatedForExpansion(target.Accepted, member, _record))
+        {
+            var name = $"StatefulSet/{_names.GetMemberName(member.Index)}";
+            return [DriftFact.CreateNotChecked(name, "", "it is being recreated for a larger volume")];
+        }
+
+        return cache.Compare(
+            nameof(CompareStatefulSet),
+            member.Index,
+            _current,
+            (set, _isVoter),
+            () => CompareStatefulSet(PlacementHint.CopyFromLive(Rendered, set), set)
+        );
+    }
 
     private ImmutableArray<DriftFact> CompareBoot()
     {
@@ -191,8 +189,8 @@ internal sealed class MemberDrift(KubernetesView view, MemberTarget target, Memb
     private static IEnumerable<DriftFact> CompareVolume(EtcdTarget current, EtcdTarget accepted, MemberLive member, EtcdNames names)
     {
         if (
-            (current.Spec.Storage, accepted.Spec.Storage)
-                is (EtcdStorage.Persistent { Size: var templateSize }, EtcdStorage.Persistent { Size: var acceptedSize })
+            current.Spec.Storage is EtcdStorage.Persistent { Size: var templateSize }
+            && accepted.Spec.Storage is EtcdStorage.Persistent { Size: var acceptedSize }
             && member.Claim is { Size: { } claimSize }
             && templateSize < claimSize
             && acceptedSize < claimSize
@@ -243,16 +241,11 @@ internal sealed class MemberDrift(KubernetesView view, MemberTarget target, Memb
             .Compare(ObjectDrift.CreateExpectedPod(set, name), pod)
             .Where(fact => fact is not { Class: DriftClass.Foreign, Path: "spec" })
             .ToArray();
+        const string RoleAction = "the label is restored once the member can serve clients";
         return ExcludePendingChanges(facts, liveSet, pod)
-            .Select(fact =>
-                fact.Path.Contains(ObjectLabels.Role, StringComparison.Ordinal)
-                    ? fact with
-                    {
-                        Reverts = false,
-                        Action = "the label is restored once the member can serve clients",
-                    }
-                    : fact
-            );
+            .Select(fact => IsRoleLabel(fact) ? fact with { Reverts = false, Action = RoleAction } : fact);
+
+        static bool IsRoleLabel(DriftFact fact) => fact.Path.Contains(ObjectLabels.Role, StringComparison.Ordinal);
     }
 
     /// <summary>

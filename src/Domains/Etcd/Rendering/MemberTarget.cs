@@ -25,7 +25,8 @@ internal readonly record struct MemberTarget(EtcdTarget Accepted, EtcdLive Live,
             }
 
             // Volume claim templates are immutable, so a difference in them is never drift.
-            var manifest = (Waiting is null ? null : FindSetManifest(set, trust: null)) ?? Accepted.WithStorageFrom(set);
+            var knownManifest = Waiting is null ? null : FindSetManifest(set, trust: null);
+            var manifest = knownManifest ?? Accepted.WithStorageFrom(set);
             return MemberDefaults.Find(manifest, Index, set.SpecHash, Hashes) ?? manifest;
         }
     }
@@ -66,10 +67,13 @@ internal readonly record struct MemberTarget(EtcdTarget Accepted, EtcdLive Live,
     public bool IsRepairable =>
         Member.StatefulSet is { } set
         && OutdatedMember.NeedsRestart(Accepted, Member, Hashes)
-        && (Member.Pod?.Image is not { } image || image == set.Image || GetImageVersion(image) == LastVersion)
+        && PodRunsLastVersion(set)
         && Repaired is var repaired
         && repaired.Spec.Version == LastVersion
         && OutdatedMember.NeedsRestart(repaired.WithStorageFrom(set), Member, Hashes);
+
+    private bool PodRunsLastVersion(StatefulSetLive set) =>
+        Member.Pod?.Image is not { } image || image == set.Image || GetImageVersion(image) == LastVersion;
 
     /// <summary>The etcd version that the member reports, or else the version of its image. Null if both are unknown.</summary>
     public EtcdVersion? LastVersion =>
@@ -218,7 +222,8 @@ internal readonly record struct MemberTarget(EtcdTarget Accepted, EtcdLive Live,
         // A member with unknown settings may depend on the pod settings of an intermediate commit, such as a node selector.
         var isUnknown = knownManifest is null && Member.StatefulSet is not null;
         var isJoining = IsNew(waiting) && Member.Entry is not { IsLearner: false };
-        var podRepair = isUnknown || (isJoining && Live.Record!.FailedJoins > 0) ? RepairSettings.Pod : RepairSettings.None;
+        var isRetryingJoin = isJoining && Live.Record!.FailedJoins > 0;
+        var podRepair = isUnknown || isRetryingJoin ? RepairSettings.Pod : RepairSettings.None;
         var repairs = podRepair | PendingRepairs.FindNeeded(Member) | GetQuotaRepair(source);
         var repaired = WithRepairs(source, repairs);
         return isJoining && repairs.HasFlag(RepairSettings.Pod) ? repaired.WithStorage(Accepted.Spec.Storage) : repaired;
@@ -244,7 +249,8 @@ internal readonly record struct MemberTarget(EtcdTarget Accepted, EtcdLive Live,
     /// <summary>Lists the previous manifest, first with its own quota and then with the quota of each intermediate manifest.</summary>
     private List<AcceptedSpec> ListPrevious(WaitingMembers waiting)
     {
-        var (accepted, previousSpec) = (Accepted, Accepted.PreviousSpec);
+        var accepted = Accepted;
+        var previousSpec = Accepted.PreviousSpec;
         var quotaVariants = (waiting.Intermediate ?? [])
             .Select(other => PendingRepairs.Apply(previousSpec, other.Spec, RepairSettings.Quota))
             .Where(spec => accepted.ComputeQuota(spec) <= accepted.Quota);
@@ -262,10 +268,12 @@ internal readonly record struct MemberTarget(EtcdTarget Accepted, EtcdLive Live,
     /// </summary>
     private bool IsUpgradePending()
     {
-        var (spec, previous) = (Accepted.Spec, Accepted.PreviousSpec.Version);
+        var spec = Accepted.Spec;
+        var previous = Accepted.PreviousSpec.Version;
         var versions = Live.Voters.Select(MemberHealth.GetVersion).ToArray();
         var isGrowing = spec.Storage is EtcdStorage.Persistent && versions.Length < spec.Size && !versions.Contains(spec.Version);
-        return (Live.Record!.SnapshotDue || isGrowing) && !versions.Any(version => version?.HasNewerMinorThan(previous) == true);
+        var isAnyUpgraded = versions.Any(version => version?.HasNewerMinorThan(previous) == true);
+        return (Live.Record!.SnapshotDue || isGrowing) && !isAnyUpgraded;
     }
 
     private EtcdTarget WithPreviousRelease() =>

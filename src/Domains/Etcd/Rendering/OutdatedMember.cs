@@ -34,9 +34,11 @@ internal static class OutdatedMember
         }
 
         // A member without a pod has no process to restart, and the new defaults may be what Kubernetes requires.
-        var takesNewDefaults = effective.Spec.RolloutPolicy == RolloutPolicy.Always || (member.Pod is null && set.PodRefusal is not null);
-        return HashesDiffer(set.SpecHash, set.DesiredHash)
-            || (member.Pod is { Terminating: false, SpecHash: not null } pod && HashesDiffer(pod.SpecHash, pod.DesiredHash));
+        var isPodRefused = member.Pod is null && set.PodRefusal is not null;
+        var takesNewDefaults = effective.Spec.RolloutPolicy == RolloutPolicy.Always || isPodRefused;
+        return HashesDiffer(set.SpecHash, set.DesiredHash) || IsPodOutdated();
+
+        bool IsPodOutdated() => member.Pod is { Terminating: false, SpecHash: not null } pod && HashesDiffer(pod.SpecHash, pod.DesiredHash);
 
         // Compare the hash of the manifest settings first, because a match makes rendering unnecessary. If the object lacks that hash,
         // compare only the hash of the rendered spec.

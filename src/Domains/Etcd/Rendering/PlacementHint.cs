@@ -59,11 +59,12 @@ internal static class PlacementHint
     }
 
     /// <summary>Adds the hint of the live StatefulSet, so that the hint does not count as drift.</summary>
-    public static V1StatefulSet CopyFromLive(V1StatefulSet rendered, V1StatefulSet? live) =>
-        ListPreferences(live).ElementAtOrDefault(ListPreferences(rendered).Count)?.PodAffinityTerm.LabelSelector?.MatchExpressions
-            is [{ Key: ObjectLabels.Member, Values: { } stayingMembers }]
-            ? Add(rendered, stayingMembers)
-            : rendered;
+    public static V1StatefulSet CopyFromLive(V1StatefulSet rendered, V1StatefulSet? live)
+    {
+        var firstExtraTerm = ListPreferences(live).ElementAtOrDefault(ListPreferences(rendered).Count);
+        var expressions = firstExtraTerm?.PodAffinityTerm.LabelSelector?.MatchExpressions;
+        return expressions is [{ Key: ObjectLabels.Member, Values: { } stayingMembers }] ? Add(rendered, stayingMembers) : rendered;
+    }
 
     private static IList<V1WeightedPodAffinityTerm> ListPreferences(V1StatefulSet? set) =>
         set?.Spec?.Template.Spec.Affinity?.PodAntiAffinity?.PreferredDuringSchedulingIgnoredDuringExecution ?? [];

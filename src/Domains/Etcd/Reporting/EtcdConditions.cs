@@ -12,12 +12,7 @@ internal static class EtcdConditions
     public static ImmutableArray<Condition> Create(EtcdPlanningContext context, ClusterPhase phase, Decision<EtcdStep> decision) =>
         [
             HealthConditions.ReportReady(context),
-            .. Condition.ReportOutage(
-                HealthConditions.ReportReady(context),
-                shouldServe: context.Live.Record
-                    is { ClusterId: not null, Hibernates: false, Deleted: null }
-                        or { Intent: EtcdIntent.Bootstrap { IsSuccessor: true }, Deleted: null }
-            ),
+            .. Condition.ReportOutage(HealthConditions.ReportReady(context), ShouldServe(context.Live.Record)),
             new(
                 "Progressing",
                 phase == ClusterPhase.Progressing,
@@ -40,6 +35,11 @@ internal static class EtcdConditions
             .. ReportDeletion(context),
         ];
 
+    private static bool ShouldServe(EtcdRecord? record) =>
+        record
+            is { ClusterId: not null, Hibernates: false, Deleted: null }
+                or { Intent: EtcdIntent.Bootstrap { IsSuccessor: true }, Deleted: null };
+
     /// <summary>
     /// Returns the reason why the operator rejects the latest manifest or defers it during hibernation, or else null. A rejection is
     /// reported even while the planner is handling a more urgent problem.
@@ -51,18 +51,15 @@ internal static class EtcdConditions
             return refusal.Cause;
         }
 
-        if (
-            context.Live.Record is not { ClusterId: not null, Accepted: { } accepted } record
-            || !context.Desired.IsFromGit
-            || accepted == context.Desired.Source
-        )
+        var hasNewManifest = context.Desired.IsFromGit && context.Live.Record?.Accepted != context.Desired.Source;
+        if (!hasNewManifest || context.Live.Record is not { ClusterId: not null, Accepted: { } accepted } record)
         {
             return null;
         }
 
         var isHibernating = decision is Decision<EtcdStep>.Converged && record is { Hibernates: true, Deleted: null };
-        return VersionChangeRules.FindRefusal(context)?.Cause
-            ?? (isHibernating && accepted.Spec != context.Desired.Spec ? HibernationRules.ChangeDeferred : null);
+        var deferral = isHibernating && accepted.Spec != context.Desired.Spec ? HibernationRules.ChangeDeferred : null;
+        return VersionChangeRules.FindRefusal(context)?.Cause ?? deferral;
     }
 
     /// <summary>

@@ -17,13 +17,12 @@ public static class EtcdReport
         var context = EtcdPlanner.CreateContext(desired, live);
         var phase = DecisionReport.GetPhase(decision, desired.Spec.Suspend);
         var certificates = ReportCertificates(context);
+        var nextIndex = live.Record?.NextIndex ?? live.DeletedRecord?.NextIndex ?? desired.KnownNextIndex;
         return new()
         {
             Cluster = live.Cluster,
             Uid = live.Record?.Incarnation ?? live.DeletedRecord?.Incarnation ?? desired.KnownUid,
-            NextMember = (live.Record?.NextIndex ?? live.DeletedRecord?.NextIndex ?? desired.KnownNextIndex) is { } nextIndex
-                ? context.GetName(nextIndex)
-                : null,
+            NextMember = nextIndex is { } index ? context.GetName(index) : null,
             Revision = desired.Source.Commit,
             Path = desired.Source.Path,
             Desired = desired.Tombstone is not null
@@ -45,13 +44,15 @@ public static class EtcdReport
             Certificates = certificates,
             Backup = ReportBackup(context),
             CurrentStep = DecisionReport.DescribeCurrentStep(decision, step => step.Describe(live).Sentence, note),
-            // Report a postponed change even if the operator is currently busy with a repair, or skips one in report mode.
-            Blocker =
-                decision.Blocker is { } blocker && blocker.Kind != ReconcileBlockers.ReportOnly
-                    ? blocker
-                    : ReviewRules.BlockIfRiskier(context)?.Cause ?? decision.Blocker,
+            Blocker = ChooseBlocker(context, decision),
         };
     }
+
+    // Report a postponed change even if the operator is currently busy with a repair, or skips one in report mode.
+    private static Blocker? ChooseBlocker(EtcdPlanningContext context, Decision<EtcdStep> decision) =>
+        decision.Blocker is { } blocker && blocker.Kind != ReconcileBlockers.ReportOnly
+            ? blocker
+            : ReviewRules.BlockIfRiskier(context)?.Cause ?? decision.Blocker;
 
     public static ImmutableArray<DriftEntry> ExplainDrift(EtcdDesired desired, ImmutableArray<DriftEntry> entries) =>
         ClusterReport.ExplainDrift(entries, desired.Mode, desired.Spec.Suspend ? "not reverted while spec.suspend is true" : null);
@@ -73,9 +74,7 @@ public static class EtcdReport
 
     private static string Summarize(EtcdPlanningContext context, ClusterPhase phase)
     {
-        var voters = context.VoterCount;
         var health = DescribeHealth(context);
-        var size = context.Desired.Spec.Size;
         return phase switch
         {
             ClusterPhase.Converged when context.Desired.Tombstone is not null => HibernationRules.CountIntactVolumes(context) > 0
@@ -90,22 +89,37 @@ public static class EtcdReport
                 "starting the first member",
             ClusterPhase.Progressing when context.Live.Membership is null => $"{health}, waiting",
             ClusterPhase.Progressing when context.Live.Record is { Rescue: not null } => $"{health}, moving members to new PVCs",
-            ClusterPhase.Progressing when ImportRules.DescribeProgress(context) is { } import => $"{health}, {import}",
-            ClusterPhase.Progressing when context.Live.Record is { Voters: var recorded } && recorded == size && voters < recorded =>
-                $"{health}, replacing {(recorded - voters == 1 ? "a lost member" : $"{recorded - voters} lost members")}",
-            ClusterPhase.Progressing when voters != size => $"{health}, scaling {voters}→{size}",
-            ClusterPhase.Progressing
-                when context.Live.Record is not null && context.Voters.Count(context.IsOutdated) is > 0 and var remaining =>
-                $"{health}, restarting members, {remaining} of {voters} remaining",
-            ClusterPhase.Progressing
-                when context.Voters.Where(member => !MemberHealth.IsHealthyVoter(member)).ToArray() is { Length: > 0 } unhealthy =>
-                $"{health}, {context.JoinNames(unhealthy)} {(unhealthy.Length == 1 ? "is" : "are")} unhealthy",
-            ClusterPhase.Progressing => $"{health}, stabilizing",
+            ClusterPhase.Progressing => $"{health}, {ImportRules.DescribeProgress(context) ?? DescribeMemberChange(context)}",
             ClusterPhase.Blocked => $"{health}, blocked",
             ClusterPhase.Refused => $"{health}, refused",
             ClusterPhase.Suspended => $"{health}, suspended",
             _ => health,
         };
+    }
+
+    private static string DescribeMemberChange(EtcdPlanningContext context)
+    {
+        var voters = context.VoterCount;
+        var size = context.Desired.Spec.Size;
+        if (voters < size && context.Live.Record?.Voters == size)
+        {
+            return size - voters == 1 ? "replacing a lost member" : $"replacing {size - voters} lost members";
+        }
+
+        if (voters != size)
+        {
+            return $"scaling {voters}→{size}";
+        }
+
+        var remaining = context.Live.Record is null ? 0 : context.Voters.Count(context.IsOutdated);
+        if (remaining > 0)
+        {
+            return $"restarting members, {remaining} of {voters} remaining";
+        }
+
+        var unhealthy = context.UnhealthyVoters;
+        var verb = unhealthy.Length == 1 ? "is" : "are";
+        return unhealthy.Length == 0 ? "stabilizing" : $"{context.JoinNames(unhealthy)} {verb} unhealthy";
     }
 
     private static bool IsStopped(EtcdPlanningContext context) => context.Live.Record is { Hibernates: true } or { Deleted: not null };
@@ -130,11 +144,8 @@ public static class EtcdReport
 
     private static ImmutableArray<CertificateReport> ReportCertificates(EtcdPlanningContext context)
     {
-        if (
-            context.Accepted.Transport.Trust is null
-            || IsStopped(context)
-            || context.Live.Certificates is not { Authority: { } authority } certificates
-        )
+        var usesCertificates = context.Accepted.Transport.Trust is not null && !IsStopped(context);
+        if (!usesCertificates || context.Live.Certificates is not { Authority: { } authority } certificates)
         {
             return [];
         }
@@ -147,17 +158,11 @@ public static class EtcdReport
             .. certificates.Clients is { } clients
                 ? [new(context.Names.ClientCertificate, clients.Expires, clients.Renews)]
                 : ImmutableArray<CertificateReport>.Empty,
-            .. certificates.Users.Select(user => new CertificateReport(
-                context.Names.GetUserSecretName(user.Key),
-                user.Value.Expires,
-                user.Value.Renews
-            )),
-            .. certificates.Members.Select(member => new CertificateReport(
-                context.Names.GetMemberSecretName(member.Key),
-                member.Value.Expires,
-                member.Value.Renews
-            )),
+            .. certificates.Users.Select(user => Report(context.Names.GetUserSecretName(user.Key), user.Value)),
+            .. certificates.Members.Select(member => Report(context.Names.GetMemberSecretName(member.Key), member.Value)),
         ];
+
+        static CertificateReport Report(string secret, CertificateLive certificate) => new(secret, certificate.Expires, certificate.Renews);
     }
 
     internal static bool HasWorkload(MemberLive member) => member.StatefulSet is not null || member.Pod is not null;
@@ -175,7 +180,8 @@ public static class EtcdReport
             _ => "voter",
         };
         var leaderStatus = status is not null && context.Leader is { } leader ? MemberHealth.GetStatus(leader) : null;
-        var healthy = MemberHealth.IsHealthyVoter(member) || (member.Entry is { IsLearner: true } && status is not null);
+        var isRespondingLearner = member.Entry is { IsLearner: true } && status is not null;
+        var healthy = MemberHealth.IsHealthyVoter(member) || isRespondingLearner;
         return new(context.GetName(member.Index), role, status?.Version ?? "unknown", healthy, DescribeMember(context, member, status))
         {
             IsResponsive = status is not null,
@@ -205,12 +211,17 @@ public static class EtcdReport
             _ when MemberDiagnostics.DescribeStartProblem(member) is { } problem => problem,
             _ when status is null && MemberHealth.GetNotRunningReason(member) is { } reason => reason,
             { Pod.Terminating: true } => "pod is terminating",
-            _ when status is { Alarms.IsEmpty: false } => $"alarms: {string.Join(", ", status.Alarms)}",
-            _ when status is null && MemberHealth.IsUnresponsiveForLong(member) => "unresponsive for longer than the grace period",
-            _ when status is null => "does not respond",
+            _ when status is not null => DescribeResponding(context, member, status),
+            _ => MemberHealth.IsUnresponsiveForLong(member) ? "unresponsive for longer than the grace period" : "does not respond",
+        };
+
+    private static string DescribeResponding(EtcdPlanningContext context, MemberLive member, EndpointStatus status) =>
+        member switch
+        {
+            _ when !status.Alarms.IsEmpty => $"alarms: {string.Join(", ", status.Alarms)}",
             { Entry.IsLearner: true } => "catching up",
             _ when VolumeHealth.FindProblem(member) is { } error => $"responds, but its PVC {VolumeHealth.Describe(error)}",
-            _ when status is { LinearizableRead: false } => "responds but cannot serve linearizable reads",
+            _ when !status.LinearizableRead => "responds but cannot serve linearizable reads",
             _ when context.Live.Settled && MemberHealth.IsUnready(member) => "responds, but its pod is not ready",
             { Pod.WasOomKilled: true } => $"healthy after a restart ({MemberDiagnostics.OomKilled})",
             _ => "healthy",

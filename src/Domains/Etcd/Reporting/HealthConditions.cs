@@ -16,6 +16,8 @@ internal static class HealthConditions
         var healthy = context.HealthyCount;
         var lockedEndpoints = live.Members.Select(member => member.Endpoint).OfType<EndpointLive.Closed>().ToArray();
         var hasLockedQuorum = lockedEndpoints.Any(endpoint => endpoint.HasQuorum);
+        var hasQuorum = voters > 0 && healthy >= Quorum.GetMajority(voters);
+        var readyPods = live.Members.Count(member => member.Pod is { Ready: true, Terminating: false });
         var (status, reason, message) = live switch
         {
             { Record: null or { ClusterId: null } } => (false, "NotFounded", "No member has started yet"),
@@ -31,9 +33,11 @@ internal static class HealthConditions
                 "NoQuorum",
                 "The responding members cannot form a quorum"
             ),
-            { Membership: null, Record.Import: null }
-                when live.Members.Count(member => member.Pod is { Ready: true, Terminating: false })
-                    < Quorum.GetMajority(live.Record.Voters) => (false, "NoQuorum", "Too few pods are ready to form a quorum"),
+            { Membership: null, Record.Import: null } when readyPods < Quorum.GetMajority(live.Record.Voters) => (
+                false,
+                "NoQuorum",
+                "Too few pods are ready to form a quorum"
+            ),
             { Membership: null } => ((bool?)null, "MembersSilent", "No members are responding to the operator"),
             _ when live.Alarms.FirstOrDefault() is { } alarm => (
                 false,
@@ -41,8 +45,8 @@ internal static class HealthConditions
                 $"etcd is rejecting writes: {DescribeAlarms(context)}"
             ),
             _ => (
-                voters > 0 && healthy >= Quorum.GetMajority(voters),
-                voters > 0 && healthy >= Quorum.GetMajority(voters) ? "Quorum" : "NoQuorum",
+                hasQuorum,
+                hasQuorum ? "Quorum" : "NoQuorum",
                 $"{healthy} of {voters} voting members are healthy. Quorum requires {Quorum.GetMajority(voters)}"
             ),
         };
@@ -58,6 +62,8 @@ internal static class HealthConditions
         var voters = context.VoterCount;
         var healthy = context.HealthyCount;
         var tolerance = DescribeTolerance(Quorum.GetFaultTolerance(voters, healthy));
+        // Members briefly disagree about the leader during an election. A lasting disagreement means that their data has diverged.
+        var isLeaderUnclear = context is { Live.Settled: true, Leader: null, ForeignLeader: null } && context.Statuses.Skip(1).Any();
         var (status, reason, message) = live switch
         {
             { Record: null or { ClusterId: null } } => (false, "NotFounded", "No member has started yet"),
@@ -75,13 +81,7 @@ internal static class HealthConditions
                 "VotersMissing",
                 $"The cluster has only {voters} of {live.Record.Voters} voting members. {tolerance}"
             ),
-
-            // Members briefly disagree about the leader during an election. A lasting disagreement means that their data has diverged.
-            _ when context is { Live.Settled: true, Leader: null, ForeignLeader: null } && context.Statuses.Skip(1).Any() => (
-                true,
-                "LeaderUnclear",
-                "The responding members do not agree on a leader"
-            ),
+            _ when isLeaderUnclear => (true, "LeaderUnclear", "The responding members do not agree on a leader"),
             _ when live.Settled && context.Voters.Where(MemberHealth.IsUnready).ToArray() is { Length: > 0 } unready => (
                 true,
                 "PodsNotReady",

@@ -12,20 +12,23 @@ internal static class PlacementConditions
     /// <summary>
     /// Returns no condition for fewer than three voters, or while the membership changes. An extra voter always crowds one of three zones.
     /// </summary>
-    public static ImmutableArray<Condition> ReportSpread(EtcdPlanningContext context) =>
-        context is { Voters.Length: >= 3, ForeignVoters.IsEmpty: true, Live.Record: { Hibernates: false, Deleted: null } }
-        && context.Voters.Length == context.Size
-        && !RescueRules.IsInProgress(context)
-            ? [FindCrowded(context) ?? ConfirmSpread(context)]
-            : [];
+    public static ImmutableArray<Condition> ReportSpread(EtcdPlanningContext context)
+    {
+        var canTolerateFailure =
+            context is { Voters.Length: >= 3, ForeignVoters.IsEmpty: true, Live.Record: { Hibernates: false, Deleted: null } };
+        bool IsMembershipStable() => context.Voters.Length == context.Size && !RescueRules.IsInProgress(context);
+        return canTolerateFailure && IsMembershipStable() ? [ReportCrowding(context) ?? ConfirmSpread(context)] : [];
+    }
 
-    private static Condition? FindCrowded(EtcdPlanningContext context)
+    private static Condition? ReportCrowding(EtcdPlanningContext context)
     {
         var voters = context.Voters.Length;
-        if (MemberPlacement.FindCrowded(context.Voters) is not var (kind, name, crowded))
+        if (MemberPlacement.FindCrowded(context.Voters) is not { } location)
         {
             return null;
         }
+
+        var (kind, name, crowded) = location;
 
         return new(
             Type,

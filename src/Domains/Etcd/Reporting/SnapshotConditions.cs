@@ -65,26 +65,20 @@ internal static class SnapshotConditions
 
     private static string DescribeSnapshot(KeptSnapshot snapshot)
     {
-        string[] details =
-        [
-            .. new[]
-            {
-                snapshot.Object is { } name ? $"object {name}" : snapshot.Purpose,
-                snapshot.TakenAt is { } takenAt ? RestoreRequest.FormatTime(takenAt) : null,
-            }.OfType<string>(),
-        ];
+        var origin = snapshot.Object is { } name ? $"object {name}" : snapshot.Purpose;
+        var time = snapshot.TakenAt is { } takenAt ? RestoreRequest.FormatTime(takenAt) : null;
+        var details = new[] { origin, time }.OfType<string>().ToArray();
         return $"{snapshot.File} from etcd {snapshot.Version}{(details.Length > 0 ? $" ({string.Join(", ", details)})" : "")}";
     }
 
     public static ImmutableArray<Condition> ReportBackup(EtcdPlanningContext context)
     {
-        if (
-            context.Live.Record is not { Scheduled: var attempt, Incarnation: var incarnation }
-            || context.Accepted.Spec.Backup is not { } backup
-        )
+        if (context.Live.Record is not { } record || context.Accepted.Spec.Backup is not { } backup)
         {
             return [];
         }
+
+        var attempt = record.Scheduled;
 
         var summary = attempt?.LastSuccess is { } time
             ? $"The latest backup was taken at {RestoreRequest.FormatTime(time)}"
@@ -102,28 +96,20 @@ internal static class SnapshotConditions
             return [new("BackedUp", false, "Failed", message)];
         }
 
-        var nextBackup = attempt is null ? null : backup.GetNextStart(attempt.AttemptedAt, incarnation);
-        return
-        [
-            attempt switch
-            {
-                null => new("BackedUp", null, "NotYet", "The first backup will be taken when a member is healthy"),
-                { Error: { } error } => new(
-                    "BackedUp",
-                    false,
-                    "Failed",
-                    $"{summary}. The backup attempt at {RestoreRequest.FormatTime(attempt.AttemptedAt)} failed: {error}"
-                        + KeptSnapshots.SuggestNewClaim(context, error, attempt.WasVolumeUnreachable).ToString()
-                ),
-                _ => new(
-                    "BackedUp",
-                    true,
-                    "Verified",
-                    nextBackup is { } dueAt
-                        ? $"{summary}. The next backup is due at {RestoreRequest.FormatTime(dueAt)}"
-                        : $"{summary}. No backup is scheduled"
-                ),
-            },
-        ];
+        if (attempt is null)
+        {
+            return [new("BackedUp", null, "NotYet", "The first backup will be taken when a member is healthy")];
+        }
+
+        if (attempt.Error is { } error)
+        {
+            var failure = $"{summary}. The backup attempt at {RestoreRequest.FormatTime(attempt.AttemptedAt)} failed: {error}";
+            var suggestion = KeptSnapshots.SuggestNewClaim(context, error, attempt.WasVolumeUnreachable).ToString();
+            return [new("BackedUp", false, "Failed", failure + suggestion)];
+        }
+
+        var nextBackup = backup.GetNextStart(attempt.AttemptedAt, record.Incarnation);
+        var outlook = nextBackup is { } dueAt ? $"The next backup is due at {RestoreRequest.FormatTime(dueAt)}" : "No backup is scheduled";
+        return [new("BackedUp", true, "Verified", $"{summary}. {outlook}")];
     }
 }

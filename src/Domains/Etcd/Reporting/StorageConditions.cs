@@ -9,17 +9,16 @@ internal static class StorageConditions
     /// <summary>Returns the condition for members whose PVCs were deleted or lost, or null if all PVCs are intact.</summary>
     public static Condition? ReportDataAtRisk(EtcdPlanningContext context)
     {
-        if (context.Live.Record is not { ClusterId: not null, Deleted: null, Successor: not { IsRestored: true } } record)
+        if (context.Live.Record is not { ClusterId: not null, Deleted: null } record || record.Successor is { IsRestored: true })
         {
             return null;
         }
 
         // The operator itself deletes the PVCs of members that have left the etcd member list.
+        bool IsVoter(MemberLive member) =>
+            context.Live.Membership is null ? !context.IsLeaving(member) : member.Entry is { IsLearner: false };
         var affected = context
-            .Live.Members.Where(member =>
-                context.Live.Membership is null ? !context.IsLeaving(member) : member.Entry is { IsLearner: false }
-            )
-            .Where(member => !context.IsDiscarded(member) && VolumeHealth.FindProblem(member) is not null)
+            .Live.Members.Where(member => IsVoter(member) && !context.IsDiscarded(member) && VolumeHealth.FindProblem(member) is not null)
             .ToArray();
         if (affected is [var first, ..])
         {

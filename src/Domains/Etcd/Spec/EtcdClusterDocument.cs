@@ -32,11 +32,12 @@ public sealed record EtcdClusterDocument(
     /// Returns a match if one of the cluster's StatefulSets or certificate Secrets is named <c>NAME-SUFFIX</c>, where <c>NAME</c> is the
     /// cluster name. Returns null otherwise.
     /// </summary>
-    public override OwnObject? FindObject(string suffix) =>
-        EtcdSecretSuffixes.IsIndex(suffix)
-        || (Spec.Tls is not null && ($"-{suffix}" == EtcdSecretSuffixes.Authority || EtcdSecretSuffixes.IsCertificateSuffix($"-{suffix}")))
-            ? new(FindingSeverity.Error)
-            : null;
+    public override OwnObject? FindObject(string suffix)
+    {
+        bool IsSecretSuffix() => $"-{suffix}" == EtcdSecretSuffixes.Authority || EtcdSecretSuffixes.IsCertificateSuffix($"-{suffix}");
+        var isTlsSecret = Spec.Tls is not null && IsSecretSuffix();
+        return EtcdSecretSuffixes.IsIndex(suffix) || isTlsSecret ? new(FindingSeverity.Error) : null;
+    }
 
     public override IEnumerable<(string Field, string Image)> Images =>
         [

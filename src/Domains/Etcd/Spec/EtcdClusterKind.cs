@@ -63,29 +63,11 @@ public sealed class EtcdClusterKind : DocumentKind
         var import = EtcdImportReader.Read(spec);
         var grace = spec.GetDuration("grace");
         var suspend = spec["suspend"].Boolean;
-        var hibernate = spec["hibernate"].Boolean ?? false;
-        if (hibernate && storage is EtcdStorage.Ephemeral)
-        {
-            spec.AddError(
-                "hibernate",
-                "cannot hibernate a cluster with ephemeral storage, because all data would be lost",
-                EtcdValidationRules.Hibernate
-            );
-        }
-
+        var hibernate = ReadHibernate(spec, storage);
         var mode = ReadMode(spec);
         var rollout = spec.GetChoice<RolloutPolicy>("rolloutPolicy") ?? RolloutPolicy.OnChange;
-        var mayBeDeleted = ReadDeletionPolicy(spec, metadata);
-        var deleteVolumes = spec["deleteVolumes"].Boolean ?? false;
-        if (deleteVolumes && !mayBeDeleted)
-        {
-            spec.Warn(
-                "deleteVolumes",
-                $"this setting has no effect unless deletionPolicy is {DeletePolicy}",
-                EtcdValidationRules.DeletionPolicy
-            );
-        }
-
+        var mayBeDeleted = ReadMayBeDeleted(spec, metadata);
+        var deleteVolumes = ReadDeleteVolumes(spec, mayBeDeleted);
         reader.ValidateRemaining(spec);
         if (metadata is null || size is null || version is null || storage is null)
         {
@@ -125,6 +107,30 @@ public sealed class EtcdClusterKind : DocumentKind
         }
 
         return new EtcdClusterDocument(metadata.Key, metadata.Location, metadata.BlobId, metadata.Labels, metadata.Annotations, etcdSpec);
+    }
+
+    private static bool ReadHibernate(SpecSection spec, EtcdStorage? storage)
+    {
+        var hibernate = spec["hibernate"].Boolean ?? false;
+        if (hibernate && storage is EtcdStorage.Ephemeral)
+        {
+            const string Message = "cannot hibernate a cluster with ephemeral storage, because all data would be lost";
+            spec.AddError("hibernate", Message, EtcdValidationRules.Hibernate);
+        }
+
+        return hibernate;
+    }
+
+    private static bool ReadDeleteVolumes(SpecSection spec, bool mayBeDeleted)
+    {
+        var deleteVolumes = spec["deleteVolumes"].Boolean ?? false;
+        if (deleteVolumes && !mayBeDeleted)
+        {
+            const string Message = $"this setting has no effect unless deletionPolicy is {DeletePolicy}";
+            spec.Warn("deleteVolumes", Message, EtcdValidationRules.DeletionPolicy);
+        }
+
+        return deleteVolumes;
     }
 
     private static RelatedKind CreateUnsupportedKind(string group, string project, params ImmutableArray<string> kinds) =>
@@ -177,7 +183,7 @@ public sealed class EtcdClusterKind : DocumentKind
             _ => null,
         };
 
-    private static bool ReadDeletionPolicy(SpecSection spec, Metadata? metadata)
+    private static bool ReadMayBeDeleted(SpecSection spec, Metadata? metadata)
     {
         var policy = spec["deletionPolicy"].Text;
         if (policy != DeletePolicy && metadata?.Annotations.ContainsKey(ClusterDocument.TombstoneAnnotation) == true)

@@ -45,8 +45,8 @@ internal static class EtcdJsonOptions
 }
 
 /// <summary>
-/// Marks a property that <see cref="EtcdJsonOptions"/> writes even if it has its type's default value. A property needs this attribute if it is
-/// initialized to another value, or if earlier releases always wrote it.
+/// Marks a property that <see cref="EtcdJsonOptions"/> writes even if it has its type's default value. A property needs this attribute
+/// if it is initialized to another value, or if earlier releases always wrote it.
 /// </summary>
 [AttributeUsage(AttributeTargets.Property)]
 internal sealed class AlwaysStoredAttribute : Attribute;

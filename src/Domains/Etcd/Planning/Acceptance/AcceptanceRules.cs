@@ -18,22 +18,22 @@ internal static class AcceptanceRules
 {
     public static Decision<EtcdStep>? AcceptDesired(EtcdPlanningContext context)
     {
-        if (
-            context.Record is { ClusterId: null } or { Hibernates: true }
-            || context.Record.Accepted == context.Desired.Source
-            || !context.Desired.IsFromGit
-            || IsQuorumAwaited(context)
-            || IsHistoryInDoubt(context)
-            // Reject the whole manifest if any field is rejected. Otherwise a commit could be half applied, such as a new size without the
-            // new version.
-            || VersionChangeRules.FindRefusal(context) is not null
-        )
+        var isRunning = context.Record is { ClusterId: not null, Hibernates: false };
+        var hasNewManifest = context.Record.Accepted != context.Desired.Source && context.Desired.IsFromGit;
+        if (!isRunning || !hasNewManifest || IsQuorumAwaited(context) || IsHistoryInDoubt(context))
+        {
+            return null;
+        }
+
+        // Reject the whole manifest. Otherwise a commit could be half applied, such as a new size without the new version.
+        if (VersionChangeRules.FindRefusal(context) is not null)
         {
             return null;
         }
 
         var acceptable = GetAcceptableSpec(context);
-        if (acceptable.Spec == context.Accepted.Spec && acceptable != context.Desired.Source)
+        var isComplete = acceptable == context.Desired.Source;
+        if (acceptable.Spec == context.Accepted.Spec && !isComplete)
         {
             return null;
         }
@@ -41,7 +41,7 @@ internal static class AcceptanceRules
         var acceptableDesired = context.Desired with { Source = acceptable };
         return context.AddedRisk is { } addedRisk
             ? ReviewRules.PostponeChange(context, addedRisk)
-            : AcceptManifest(context with { Desired = acceptableDesired }, isComplete: acceptable == context.Desired.Source);
+            : AcceptManifest(context with { Desired = acceptableDesired }, isComplete);
     }
 
     public static string DescribeDeferredFields(EtcdPlanningContext context)
@@ -66,23 +66,30 @@ internal static class AcceptanceRules
     /// with their previous configuration, and the operator makes no other change at the same time. The operator does not wait if the
     /// previous configuration is rejected or cannot be applied. In that case, only a newer manifest can recover the members.
     /// </summary>
-    private static bool IsQuorumAwaited(EtcdPlanningContext context) =>
-        (context.Live.Membership is null || !context.HasHealthyQuorum)
-        && !context.Live.Members.Any(member => member.IsSetRefused)
-        && ObjectRules.ApplyNetworkPolicy(context) is not Decision<EtcdStep>.Blocked
-        && CertificateRules.IssueCertificates(context) is not Decision<EtcdStep>.Blocked
-        && (!context.Live.Members.Any(MemberHealth.IsUnresponsiveForLong) || ObjectRules.RestoreMember(context) is not null);
+    private static bool IsQuorumAwaited(EtcdPlanningContext context)
+    {
+        var hasQuorum = context.Live.Membership is not null && context.HasHealthyQuorum;
+        return !hasQuorum && !IsConfigurationRejected(context) && !HasStuckMember(context);
+    }
+
+    private static bool IsConfigurationRejected(EtcdPlanningContext context) =>
+        context.Live.Members.Any(member => member.IsSetRefused)
+        || ObjectRules.ApplyNetworkPolicy(context) is Decision<EtcdStep>.Blocked
+        || CertificateRules.IssueCertificates(context) is Decision<EtcdStep>.Blocked;
+
+    private static bool HasStuckMember(EtcdPlanningContext context) =>
+        context.Live.Members.Any(MemberHealth.IsUnresponsiveForLong) && ObjectRules.RestoreMember(context) is null;
 
     /// <summary>
     /// Returns true if the members report conflicting etcd member lists. Also returns true if their Raft log is behind the position stored
     /// in the cluster record. In both cases, a user must first decide which data to keep.
     /// </summary>
-    private static bool IsHistoryInDoubt(EtcdPlanningContext context) =>
-        context.Live.Membership is not null
-        && (
-            context.Live.OtherLists.Any(other => other.List is not null)
-            || (context.Record.LastLogPosition is { } recordedPosition && context.Position?.IsBehind(recordedPosition) == true)
-        );
+    private static bool IsHistoryInDoubt(EtcdPlanningContext context)
+    {
+        bool HasConflictingLists() => context.Live.OtherLists.Any(other => other.List is not null);
+        bool IsLogBehind() => context.Record.LastLogPosition is { } recorded && context.Position?.IsBehind(recorded) == true;
+        return context.Live.Membership is not null && (HasConflictingLists() || IsLogBehind());
+    }
 
     /// <summary>Returns the newest manifest, without the changes that must be deferred.</summary>
     public static AcceptedSpec GetAcceptableSpec(EtcdPlanningContext context)
@@ -115,18 +122,16 @@ internal static class AcceptanceRules
     private static bool CanAcceptVersion(EtcdPlanningContext context)
     {
         var requested = context.Desired.Spec.Version;
-        return requested == GetInterimVersion(context)
-            || (
-                context.Intent is EtcdIntent.Update { From: var before }
-                && (requested == before || requested == context.Accepted.Spec.Version)
-            )
-            || (
-                HasNoMemberChange(context)
-                && context is { Record.Import: null, Live.Membership: not null }
-                && context.Live.Members.All(member => member.Entry is not null)
-                && context.Voters.All(voter => context.GetTarget(voter).DataVersion is not null)
-            );
+        bool IsVersionOfRestart() =>
+            context.Intent is EtcdIntent.Update update && (requested == update.From || requested == context.Accepted.Spec.Version);
+        return requested == GetInterimVersion(context) || IsVersionOfRestart() || CanValidateNewVersion(context);
     }
+
+    private static bool CanValidateNewVersion(EtcdPlanningContext context) =>
+        HasNoMemberChange(context)
+        && context is { Record.Import: null, Live.Membership: not null }
+        && context.Live.Members.All(member => member.Entry is not null)
+        && context.Voters.All(voter => context.GetTarget(voter).DataVersion is not null);
 
     /// <summary>
     /// Returns the etcd version to restart members with while a version change is deferred. Normally, this is the version in the accepted
@@ -141,11 +146,8 @@ internal static class AcceptanceRules
             return MemberHealth.IsUnresponsiveForLong(restarted) ? context.GetTarget(restarted).DataVersion ?? accepted : accepted;
         }
 
-        return
-            context.StoppedVoters.Any()
-            && context.Live.Members.Select(member => context.GetTarget(member).LastVersion).Distinct().ToArray() is [{ } commonVersion]
-            ? commonVersion
-            : accepted;
+        var lastVersions = context.Live.Members.Select(member => context.GetTarget(member).LastVersion).Distinct();
+        return context.StoppedVoters.Any() && lastVersions.ToArray() is [{ } commonVersion] ? commonVersion : accepted;
     }
 
     public static EtcdSpec WithVersion(EtcdPlanningContext context, EtcdVersion version)
@@ -177,17 +179,14 @@ internal static class AcceptanceRules
     {
         var previous = GetInterimStorage(context);
         var requested = context.Desired.Spec.Storage;
-        return previous == requested
-            || (
-                previous is EtcdStorage.Persistent oldVolume
-                && requested is EtcdStorage.Persistent newVolume
-                && IsExpansion(oldVolume, newVolume)
-            )
-            || (context.Live.Membership is not null && HasNoMemberChange(context) && !context.StoppedVoters.Any());
+        bool CanReplaceMembers() => context.Live.Membership is not null && HasNoMemberChange(context) && !context.StoppedVoters.Any();
+        return previous == requested || IsExpansion(previous, requested) || CanReplaceMembers();
     }
 
-    private static bool IsExpansion(EtcdStorage.Persistent previous, EtcdStorage.Persistent requested) =>
-        previous.StorageClassName == requested.StorageClassName && previous.Size < requested.Size;
+    private static bool IsExpansion(EtcdStorage previous, EtcdStorage requested) =>
+        (previous, requested) is (EtcdStorage.Persistent oldVolume, EtcdStorage.Persistent newVolume)
+        && oldVolume.StorageClassName == newVolume.StorageClassName
+        && oldVolume.Size < newVolume.Size;
 
     /// <summary>
     /// Returns the storage settings to restart members with while a storage change is deferred. Stopped members keep their current
@@ -250,7 +249,8 @@ internal static class AcceptanceRules
         var updatedCount = context.Voters.Count(voter =>
             voter.StatefulSet is not null && !OutdatedMember.NeedsRestart(newTarget, voter, context.Hashes)
         );
-        return updatedCount > 0 && (updatedCount < context.Voters.Length || context.Voters.Length > newTarget.Spec.Size);
+        var hasWorkLeft = updatedCount < context.Voters.Length || context.Voters.Length > newTarget.Spec.Size;
+        return updatedCount > 0 && hasWorkLeft;
     }
 
     /// <summary>
@@ -260,13 +260,15 @@ internal static class AcceptanceRules
     /// </summary>
     private static bool IsSnapshotDue(EtcdPlanningContext context, EtcdIntent? intent)
     {
-        var previous = context.Accepted.Spec;
         var desired = context.Desired.Spec;
-        return previous.Version == desired.Version
-            ? context.Record.SnapshotDue
-            : desired.Storage is EtcdStorage.Persistent
-                && intent is not EtcdIntent.Update
-                && context.Live.Members.Any(member => context.GetTarget(member).LastVersion != desired.Version);
+        if (context.Accepted.Spec.Version == desired.Version)
+        {
+            return context.Record.SnapshotDue;
+        }
+
+        return desired.Storage is EtcdStorage.Persistent
+            && intent is not EtcdIntent.Update
+            && context.Live.Members.Any(member => context.GetTarget(member).LastVersion != desired.Version);
     }
 
     private static string DescribeChanges(EtcdPlanningContext context)

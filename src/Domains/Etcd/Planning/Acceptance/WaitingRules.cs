@@ -31,8 +31,8 @@ internal static class WaitingRules
 
         // Record the oldest manifest that is still in use. A member whose own manifest is unknown reverts to it.
         var oldestInUse = indexes.Any(index => RunsPreviousManifest(context, index)) ? FindOldestInUse(context, record.Waiting!) : before;
-        var isSame = before == accepted && (oldestInUse == before || oldestInUse == record.Waiting!.Previous);
-        var intermediate = isSame ? record.Waiting!.Intermediate : ListIntermediate(context, indexes, oldestInUse);
+        var areManifestsUnchanged = before == accepted && (oldestInUse == before || oldestInUse == record.Waiting!.Previous);
+        var intermediate = areManifestsUnchanged ? record.Waiting!.Intermediate : ListIntermediate(context, indexes, oldestInUse);
         var waiting = new WaitingMembers(oldestInUse, [.. indexes]) { Intermediate = intermediate };
         return waiting == record.Waiting ? newRecord : newRecord with { Waiting = waiting };
     }
@@ -49,7 +49,8 @@ internal static class WaitingRules
             .Select(member => context.GetTarget(member).KnownManifest)
             .ToArray();
         var isSuperseded = sources.All(source => source is not null && source.Commit != waiting.Previous.Commit);
-        if (versions.Any(version => version is null || (version == waiting.Previous.Spec.Version && !isSuperseded)))
+        var isPreviousInUse = !isSuperseded && versions.Contains(waiting.Previous.Spec.Version);
+        if (isPreviousInUse || versions.Any(version => version is null))
         {
             return waiting.Previous;
         }

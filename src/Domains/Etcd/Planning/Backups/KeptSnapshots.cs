@@ -30,7 +30,9 @@ internal static class KeptSnapshots
     )
     {
         const string Note = ". The members are not affected";
-        var (pod, live, claim) = (ToolPod.ForSnapshot(context), context.Live.Snapshot, context.Names.SnapshotClaim);
+        var pod = ToolPod.ForSnapshot(context);
+        var live = context.Live.Snapshot;
+        var claim = context.Names.SnapshotClaim;
         if (pod.State == ToolPodState.Terminating || context.Live.SnapshotClaim is { Terminating: true })
         {
             return ForceDeleteStuckPod(live) ?? pod.DeleteAndWait() ?? new Progress($"PVC {claim} to be deleted");
@@ -96,16 +98,16 @@ internal static class KeptSnapshots
 
     /// <summary>Returns the step that takes a snapshot of the member, or null if the member's version or image is unknown.</summary>
     /// <param name="file">The snapshot's logical file name, which identifies its purpose.</param>
-    public static EtcdStep.TakeSnapshot? CreateSnapshotStep(EtcdPlanningContext context, string file, MemberLive? member) =>
-        member is { Pod.Image: { } image } && MemberHealth.GetVersion(member) is { } version
-            ? new(
-                file,
-                KeptSnapshot.GetNextFileName(context.Record.Snapshot, context.Accepted.Spec.KeptSnapshots),
-                member.Index,
-                version,
-                image
-            )
-            : null;
+    public static EtcdStep.TakeSnapshot? CreateSnapshotStep(EtcdPlanningContext context, string file, MemberLive? member)
+    {
+        if (member is not { Pod.Image: { } image } || MemberHealth.GetVersion(member) is not { } version)
+        {
+            return null;
+        }
+
+        var location = KeptSnapshot.GetNextFileName(context.Record.Snapshot, context.Accepted.Spec.KeptSnapshots);
+        return new(file, location, member.Index, version, image);
+    }
 
     /// <summary>
     /// Starts a snapshot. If the new snapshot will overwrite an older one, the older snapshot is first removed from the cluster record. The
@@ -152,11 +154,10 @@ internal static class KeptSnapshots
         }
 
         var claim = context.Live.SnapshotClaim;
-        return KeptSnapshot
-            .ListAll(context.Record)
-            .FirstOrDefault(snapshot =>
-                source.Store is null ? snapshot.File == source.File && snapshot.IsStoredOn(claim) : snapshot.Object == source.File
-            );
+        var snapshots = KeptSnapshot.ListAll(context.Record);
+        return source.Store is null
+            ? snapshots.FirstOrDefault(snapshot => snapshot.File == source.File && snapshot.IsStoredOn(claim))
+            : snapshots.FirstOrDefault(snapshot => snapshot.Object == source.File);
     }
 
     private static EarlierSnapshots? ExcludeFile(IEnumerable<KeptSnapshot> files, string excludedFile)
@@ -177,7 +178,8 @@ internal static class KeptSnapshots
     /// </summary>
     public static Remedy SuggestNewClaim(EtcdPlanningContext context, string? error, bool isVolumeUnreachable)
     {
-        if (context.Live.SnapshotClaim is not { } claim || error is null || !(isVolumeUnreachable || IsVolumeError(error)))
+        var isVolumeAtFault = error is not null && (isVolumeUnreachable || IsVolumeError(error));
+        if (context.Live.SnapshotClaim is not { } claim || !isVolumeAtFault)
         {
             return Remedy.None;
         }

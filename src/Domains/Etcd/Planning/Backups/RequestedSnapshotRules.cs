@@ -44,14 +44,14 @@ internal static class RequestedSnapshotRules
             return RecordResult(context, context.Record, file, Ephemeral);
         }
 
+        bool IsClaimLost() => context.Live.SnapshotClaim is { Terminating: true } || KeptSnapshots.HasLostClaim(context);
         return context.Live.Snapshot switch
         {
             null when context.Live.RequestedSnapshotError is { } error => RecordResult(context, context.Record, file, error),
             null => StartSnapshot(context, file),
             { Terminating: true } pod => KeptSnapshots.ForceDeleteStuckPod(pod),
-            _ when context.Live.SnapshotClaim is { Terminating: true } => ToolPod.ForSnapshot(context).Delete(),
-            _ when KeptSnapshots.HasLostClaim(context) => ToolPod.ForSnapshot(context).Delete(),
-            { File: var otherFile } pod when otherFile != file => DeleteOtherSnapshotPod(context, pod),
+            _ when IsClaimLost() => ToolPod.ForSnapshot(context).Delete(),
+            { } pod when pod.File != file => DeleteOtherSnapshotPod(context, pod),
             var pod => HandleSnapshotPod(context, file, pod),
         };
     }
@@ -80,10 +80,9 @@ internal static class RequestedSnapshotRules
             .OrderBy(voter => voter.Index == context.Leader?.Index)
             .ThenBy(context.IsOutdated)
             .FirstOrDefault();
-        return
-            KeptSnapshots.CreateSnapshotStep(context, file, member) is { } step && context.Live.SnapshotClaim is not { Terminating: true }
-            ? KeptSnapshots.StartSnapshot(context, step)
-            : null;
+        var step = KeptSnapshots.CreateSnapshotStep(context, file, member);
+        var isClaimTerminating = context.Live.SnapshotClaim is { Terminating: true };
+        return step is not null && !isClaimTerminating ? KeptSnapshots.StartSnapshot(context, step) : null;
     }
 
     /// <summary>
@@ -125,10 +124,11 @@ internal static class RequestedSnapshotRules
     private static ScheduledSnapshot DescribeFailedBackup(EtcdPlanningContext context, DateTimeOffset startedAt, string error)
     {
         var previous = context.Record.Scheduled;
+        var firstAttempt = previous?.FirstAttempt ?? previous?.AttemptedAt ?? startedAt;
         return new(startedAt, previous?.LastSuccess, error)
         {
             WasVolumeUnreachable = ToolPod.ForSnapshot(context).IsVolumeUnreachable,
-            FirstAttempt = previous?.LastSuccess is null ? previous?.FirstAttempt ?? previous?.AttemptedAt ?? startedAt : null,
+            FirstAttempt = previous?.LastSuccess is null ? firstAttempt : null,
         };
     }
 

@@ -21,9 +21,8 @@ internal static class SnapshotRules
             return RequestedSnapshotRules.OwnsPod(context) ? null : ToolPod.ForSnapshot(context).Delete();
         }
 
-        return context.Intent is null && (!context.Voters.Any(context.IsOutdated) || IsVersionReverted(context))
-            ? WriteRecord(context, ClearSnapshotDue(context.Record), "the pending snapshot is no longer needed")
-            : null;
+        var isObsolete = context.Intent is null && (!context.Voters.Any(context.IsOutdated) || IsVersionReverted(context));
+        return isObsolete ? WriteRecord(context, ClearSnapshotDue(context.Record), "the pending snapshot is no longer needed") : null;
     }
 
     public static EtcdRecord ClearSnapshotDue(EtcdRecord record) => record with { SnapshotDue = false };
@@ -47,11 +46,13 @@ internal static class SnapshotRules
             return null;
         }
 
-        var isTested = spec.Version >= step.Version;
-        step = step with { ServedBy = isTested ? spec.Image : null };
+        var testsNewImage = spec.Version >= step.Version;
+        step = step with { ServedBy = testsNewImage ? spec.Image : null };
         var description = $"the snapshot required before switching to etcd {spec.Version}";
         var blocker =
-            isTested && context.Live.Snapshot is { Terminating: false } pod && pod.File == file ? CheckImageTest(context, spec, pod) : null;
+            testsNewImage && context.Live.Snapshot is { Terminating: false } pod && pod.File == file
+                ? CheckImageTest(context, spec, pod)
+                : null;
         return blocker ?? KeptSnapshots.TakeAndRecord(context, step, description, "or revert spec.version", ClearSnapshotDue);
     }
 
@@ -91,7 +92,8 @@ internal static class SnapshotRules
     /// </summary>
     private static Blocked? CheckImageTest(EtcdPlanningContext context, EtcdSpec spec, SnapshotLive pod)
     {
-        if (pod is { IsNotServed: true } && (pod.State == SnapshotState.Failed || pod.CannotStart))
+        var hasFailed = pod.State == SnapshotState.Failed || pod.CannotStart;
+        if (pod.IsNotServed && hasFailed)
         {
             return new(
                 EtcdBlockers.VersionDoesNotStart,

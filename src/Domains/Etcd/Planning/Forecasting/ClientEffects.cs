@@ -119,10 +119,11 @@ internal static class ClientEffects
             return "after this step, clients can no longer connect with TLS";
         }
 
-        var names = ListCertificateNames(previous).Except(ListCertificateNames(desired)).ToArray();
-        return before == TlsMode.Disabled || after == TlsMode.Disabled || names.Length == 0
-            ? ""
-            : $"after this step, certificate verification fails for clients that connect to {string.Join(", ", names)}";
+        var lostNames = ListCertificateNames(previous).Except(ListCertificateNames(desired)).ToArray();
+        var keepsTls = before != TlsMode.Disabled && after != TlsMode.Disabled;
+        return keepsTls && lostNames.Length > 0
+            ? $"after this step, certificate verification fails for clients that connect to {string.Join(", ", lostNames)}"
+            : "";
     }
 
     private static IEnumerable<string> ListCertificateNames(EtcdTls? tls) =>

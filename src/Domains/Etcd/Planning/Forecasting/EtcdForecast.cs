@@ -70,9 +70,9 @@ public static class EtcdForecast
             ],
             Outline = EtcdOutline.Summarize(steps, forecast.Actions),
         };
-        return start.Import is { IsQueriedAfterMerge: true } && forecast.Actions.IsEmpty && forecast.Stop?.Kind == ReconcileBlockers.Waiting
-            ? ProposedImport.CompletePlan(plan, desired, desired.Spec.ImportFrom!.Endpoint)
-            : plan;
+        var importAwaitsMerge =
+            start.Import is { IsQueriedAfterMerge: true } && forecast.Actions.IsEmpty && forecast.Stop?.Kind == ReconcileBlockers.Waiting;
+        return importAwaitsMerge ? ProposedImport.CompletePlan(plan, desired, desired.Spec.ImportFrom!.Endpoint) : plan;
     }
 
     private static IEnumerable<string> WarnAboutRunningOverlap(EtcdDesired desired, EtcdLive start, EtcdLive end) =>
@@ -107,10 +107,8 @@ public static class EtcdForecast
     private static EtcdLive SimulateWait(EtcdDesired desired, EtcdModel model, EtcdLive live, EtcdAuth? initialAuth)
     {
         var stuckState = EtcdModel.MarkStuckPods(live);
-        if (
-            !ReferenceEquals(stuckState, live)
-            && EtcdPlanner.Decide(desired, stuckState, model.Hashes).Decision is Decision<EtcdStep>.Blocked
-        )
+        var hasStuckPods = !ReferenceEquals(stuckState, live);
+        if (hasStuckPods && EtcdPlanner.Decide(desired, stuckState, model.Hashes).Decision is Decision<EtcdStep>.Blocked)
         {
             return stuckState;
         }
@@ -119,7 +117,8 @@ public static class EtcdForecast
 
         // An election ends before the settle time does. A settled cluster without a leader would count as having lost its quorum.
         var isIdle = ReferenceEquals(nextState, live) || (nextState.Settled && !live.Settled);
-        if (isIdle && live.Record?.Discarded is null && model.RegainQuorum(live, initialAuth) is { } electedState && !IsRecoveryApproved())
+        var electedState = isIdle && live.Record?.Discarded is null ? model.RegainQuorum(live, initialAuth) : null;
+        if (electedState is not null && !IsRecoveryApproved())
         {
             return electedState;
         }
@@ -172,12 +171,7 @@ public static class EtcdForecast
                     + "node, or a majority can end up on one node or in one zone"
             ),
             .. AssumeIf(
-                step =>
-                    step is EtcdStep.RestoreSnapshot restore
-                    && KeptSnapshots
-                        .Find(EtcdPlanner.CreateContext(desired, start with { Record = start.Record ?? forecast.End.Record }), restore.From)
-                        ?.Bytes
-                        is null,
+                step => step is EtcdStep.RestoreSnapshot restore && FindSnapshot(restore.From)?.Bytes is null,
                 "the snapshot fits the quota. Its size is unknown until the restore pod has read it"
             ),
             .. AssumeIf(
@@ -191,37 +185,44 @@ public static class EtcdForecast
                 "each password Secret exists and is valid (a plan does not read new Secrets). Otherwise, the operator does not set the "
                     + "password, and does not enable authentication on a cluster that has data"
             ),
-            .. IsAuthorityReplaced(desired, start, actions)
-            && (start.Certificates?.OverlapSigner, forecast.End.Certificates?.OverlapSigner) is (null, not null)
-            && desired.Spec.Tls!.EffectiveOverlap is { Ticks: > 0 } overlap
-                ? new[]
-                {
-                    $"clients switch to the new CA within {AgeText.Format(overlap)}. After that, the members present certificates "
-                        + "from the new CA, and restart again to stop trusting the previous CA",
-                }
-                : [],
+            .. ListOverlapAssumptions(desired, start, forecast),
             .. ListVersionAssumptions(start, actions),
             .. unresponsive.Length > 0 ? new[] { $"{string.Join(", ", unresponsive)} will respond again within the grace period" } : [],
         ];
 
         string[] AssumeIf(Func<EtcdStep, bool> isPlanned, params string[] assumptions) => actions.Any(isPlanned) ? assumptions : [];
+        KeptSnapshot? FindSnapshot(EtcdRestore source) =>
+            KeptSnapshots.Find(EtcdPlanner.CreateContext(desired, start with { Record = start.Record ?? forecast.End.Record }), source);
     }
 
-    private static bool IsAuthorityReplaced(EtcdDesired desired, EtcdLive start, ImmutableArray<EtcdStep> actions) =>
-        actions.Any(action => action is EtcdStep.RotateAuthority or EtcdStep.CreateAuthority { Anew: true })
-        || (
+    private static IEnumerable<string> ListOverlapAssumptions(EtcdDesired desired, EtcdLive start, Forecast<EtcdLive, EtcdStep> forecast)
+    {
+        var startsOverlap =
+            IsAuthorityReplaced(desired, start, forecast.Actions)
+            && start.Certificates?.OverlapSigner is null
+            && forecast.End.Certificates?.OverlapSigner is not null;
+        if (startsOverlap && desired.Spec.Tls!.EffectiveOverlap is { Ticks: > 0 } overlap)
+        {
+            yield return $"clients switch to the new CA within {AgeText.Format(overlap)}. After that, the members present certificates "
+                + "from the new CA, and restart again to stop trusting the previous CA";
+        }
+    }
+
+    private static bool IsAuthorityReplaced(EtcdDesired desired, EtcdLive start, ImmutableArray<EtcdStep> actions)
+    {
+        var changesExternalSecret =
             desired.Spec.Tls is { } tls
             && start.Record?.Accepted?.Spec.Tls is { } previous
             && previous.ExternalSecret != tls.ExternalSecret
-            && start.Certificates?.Authority is not null
-        );
+            && start.Certificates?.Authority is not null;
+        return changesExternalSecret
+            || actions.Any(action => action is EtcdStep.RotateAuthority or EtcdStep.CreateAuthority { Anew: true });
+    }
 
     private static IEnumerable<string> ListVersionAssumptions(EtcdLive start, ImmutableArray<EtcdStep> actions)
     {
-        if (
-            actions.OfType<EtcdStep.UpdateMember>().FirstOrDefault(update => update.From is { } from && from != update.To)
-            is not { From: { } from, To: var to }
-        )
+        var versionChange = actions.OfType<EtcdStep.UpdateMember>().FirstOrDefault(update => update.From is { } from && from != update.To);
+        if (versionChange is not { From: { } from, To: var to })
         {
             yield break;
         }

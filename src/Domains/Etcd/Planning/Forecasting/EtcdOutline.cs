@@ -62,18 +62,16 @@ internal static class EtcdOutline
         var members = steps.Select(step => step.Step).OfType<EtcdStep.UpdateMember>().DistinctBy(update => update.Index).Count();
         var additions = steps.Count(step => step.Step is EtcdStep.AddLearner);
         var removals = steps.Count(step => step.Step is EtcdStep.RemoveMember);
+        var irreversibleSteps = steps.Select(step => step.Planned).Where(step => !step.Reversible);
+        var irreversibleNote = irreversibleSteps.FirstOrDefault() is { } first ? $". One step cannot be undone: {first.Sentence}" : "";
         return kind switch
         {
             StepKind.Restart when members > 1 => $"restart {members} members one at a time"
                 + (restarts > members ? $" ({restarts} restarts)" : "")
                 + (steps.Any(step => step.Step is EtcdStep.MoveLeader) ? ", ending with the leader" : "")
-                + (
-                    steps.FirstOrDefault(step => !step.Planned.Reversible).Planned is { } irreversible
-                        ? $". One step cannot be undone: {irreversible.Sentence}"
-                        : ""
-                ),
+                + irreversibleNote,
             StepKind.Replace when additions > 1 && additions == removals => $"replace {additions} members one at a time, and keep all keys",
-            StepKind.Add when additions > 1 => $"add {additions} members one at a time" + ", each as a learner until it has caught up",
+            StepKind.Add when additions > 1 => $"add {additions} members one at a time, each as a learner until it has caught up",
             StepKind.Remove when removals > 1 => $"remove {removals} members one at a time"
                 + (steps.Any(step => step.Step is EtcdStep.DeleteClaim) ? " and delete their volumes" : ""),
             _ => string.Join(", then ", steps.Select(step => step.Planned.Sentence)),

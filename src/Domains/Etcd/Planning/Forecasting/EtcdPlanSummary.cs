@@ -45,9 +45,8 @@ internal static class EtcdPlanSummary
         }
 
         var isDeletion = actions.Any(step => step is EtcdStep.DeleteShared);
-        var removed = actions.Count(step =>
-            step is EtcdStep.RemoveMember or EtcdStep.RemoveForeignMember || (isDeletion && step is EtcdStep.DeleteMember)
-        );
+        var deleted = isDeletion ? actions.Count(step => step is EtcdStep.DeleteMember) : 0;
+        var removed = deleted + actions.Count(step => step is EtcdStep.RemoveMember or EtcdStep.RemoveForeignMember);
         return CountReplacements(added, removed, replaceable: actions.Count(step => step is EtcdStep.RemoveMember), restarted);
     }
 
@@ -69,18 +68,21 @@ internal static class EtcdPlanSummary
             .. previous.ImageRepository == desired.ImageRepository && previous.ImageDetails != desired.ImageDetails
                 ? DescribeChange("image", previous.Image, desired.Image)
                 : DescribeChange("image.repository", previous.ImageRepository, desired.ImageRepository),
-            .. previous.Storage.Equals(desired.Storage) ? Array.Empty<string>() : ["storage changes"],
-            .. previous.Resources.Equals(desired.Resources) ? Array.Empty<string>() : ["resources change"],
-            .. previous.Options.Equals(desired.Options) ? Array.Empty<string>() : ["options change"],
+            .. MentionIf(!previous.Storage.Equals(desired.Storage), "storage changes"),
+            .. MentionIf(!previous.Resources.Equals(desired.Resources), "resources change"),
+            .. MentionIf(!previous.Options.Equals(desired.Options), "options change"),
             .. PodChanges.Describe(previous.Pods, desired.Pods),
-            .. previous.Tls == desired.Tls ? Array.Empty<string>() : ["TLS settings change"],
-            .. previous.Clients == desired.Clients ? Array.Empty<string>() : ["network policy changes"],
-            .. previous.ClientService == desired.ClientService ? Array.Empty<string>() : ["client Service changes"],
-            .. previous.Auth == desired.Auth ? Array.Empty<string>() : ["users and roles change"],
-            .. previous.Size == desired.Size || !RequiresRestart(previous, desired)
-                ? Array.Empty<string>()
-                : ["the operator repairs any failed members and performs the rolling restart before resizing the cluster"],
+            .. MentionIf(previous.Tls != desired.Tls, "TLS settings change"),
+            .. MentionIf(previous.Clients != desired.Clients, "network policy changes"),
+            .. MentionIf(previous.ClientService != desired.ClientService, "client Service changes"),
+            .. MentionIf(previous.Auth != desired.Auth, "users and roles change"),
+            .. MentionIf(
+                previous.Size != desired.Size && RequiresRestart(previous, desired),
+                "the operator repairs any failed members and performs the rolling restart before resizing the cluster"
+            ),
         ];
+
+    private static string[] MentionIf(bool applies, string change) => applies ? [change] : [];
 
     private static bool RequiresRestart(EtcdSpec previous, EtcdSpec desired) =>
         previous.Version != desired.Version

@@ -13,8 +13,9 @@ internal static class UnappliedManifest
     public static Forecast<EtcdLive, EtcdStep> CorrectVerdict(EtcdDesired desired, Forecast<EtcdLive, EtcdStep> forecast)
     {
         var isHibernating = forecast is { Stop: null, End.Record: { Hibernates: true, Deleted: null } };
-        var isUnapplied = desired.IsFromGit && forecast.End.Record?.Accepted is { } accepted && accepted.Spec != desired.Spec;
-        if (!isUnapplied || !(isHibernating || forecast.Verdict == PlanVerdict.ReportOnly))
+        var hasPendingChange = desired.IsFromGit && forecast.End.Record?.Accepted is { } accepted && accepted.Spec != desired.Spec;
+        var stoppedEarly = isHibernating || forecast.Verdict == PlanVerdict.ReportOnly;
+        if (!hasPendingChange || !stoppedEarly)
         {
             return forecast;
         }

@@ -40,7 +40,8 @@ internal static class ForeignMemberRules
             .. newMembers.Select(member => context.GetName(member.Index)),
             .. originalMembers.Select(member => member.Member.Name),
         ];
-        if (!context.Live.Settled || (unresponsive.Length > 0 && !isPastGrace))
+        var isWithinGrace = unresponsive.Length > 0 && !isPastGrace;
+        if (!context.Live.Settled || isWithinGrace)
         {
             return new Progress("a linearizable read of the member list");
         }
@@ -117,13 +118,11 @@ internal static class ForeignMemberRules
             return null;
         }
 
-        var nextMember =
-            context.ForeignVoters.FirstOrDefault(member => member.Id == import.Leaving)
-            ?? context
-                .ForeignVoters.OrderBy(member => member.IsHealthy)
-                .ThenBy(member => member.Id == context.ForeignLeader?.Id)
-                .ThenBy(member => member.Member.Name)
-                .First();
+        var removalOrder = context
+            .ForeignVoters.OrderBy(member => member.IsHealthy)
+            .ThenBy(member => member.Id == context.ForeignLeader?.Id)
+            .ThenBy(member => member.Member.Name);
+        var nextMember = context.ForeignVoters.FirstOrDefault(member => member.Id == import.Leaving) ?? removalOrder.First();
         var removal = new EtcdStep.RemoveForeignMember(nextMember.Member);
         if (import.Leaving != nextMember.Id)
         {
@@ -132,7 +131,8 @@ internal static class ForeignMemberRules
             return RunIfSafe(context, removal, new EtcdStep.WriteRecord(record, reason));
         }
 
-        return nextMember.Id == context.ForeignLeader?.Id && context.ChooseNextLeader(context.Voters) is { Entry: { } entry } nextLeader
+        var isLeader = nextMember.Id == context.ForeignLeader?.Id;
+        return isLeader && context.ChooseNextLeader(context.Voters) is { Entry: { } entry } nextLeader
             ? RunIfSafe(context, removal, new EtcdStep.TakeLeadership(nextMember.Member, nextMember.Url, nextLeader.Index, entry.Id))
             : RunIfSafe(context, removal);
     }

@@ -37,15 +37,7 @@ internal static class ImportRules
         var unresponsive = import.Members.Where(member => member.Endpoint is EndpointLive.Unreachable).ToArray();
         if (unresponsive.Length > 0 || context.Live.Membership is null)
         {
-            return unresponsive.Any(member => member.IsUnresponsiveForLong)
-                ? new Blocked(
-                    EtcdBlockers.ImportUnreachable,
-                    $"cannot import the cluster at {source.Endpoint}: no response from {JoinNames(unresponsive)} at "
-                        + string.Join(", ", unresponsive.Select(member => member.Member.ClientUrls)),
-                    "Make sure that every source member is running and advertises a client URL that the operator can reach "
-                        + "(--advertise-client-urls)"
-                )
-                : new Progress($"all members of the source cluster at {source.Endpoint} to respond");
+            return AwaitSourceMembers(source, unresponsive);
         }
 
         if (CheckSourceCluster(context, import, context.Live.Membership) is var (reason, remediation))
@@ -72,6 +64,17 @@ internal static class ImportRules
         var members = JoinNames(import.Members);
         return new Act(new EtcdStep.WriteRecord(importRecord, $"importing cluster {importRecord.ClusterId:x} (members: {members})"));
     }
+
+    private static Decision<EtcdStep> AwaitSourceMembers(ExternalEtcd source, ForeignMemberLive[] unresponsive) =>
+        unresponsive.Any(member => member.IsUnresponsiveForLong)
+            ? new Blocked(
+                EtcdBlockers.ImportUnreachable,
+                $"cannot import the cluster at {source.Endpoint}: no response from {JoinNames(unresponsive)} at "
+                    + string.Join(", ", unresponsive.Select(member => member.Member.ClientUrls)),
+                "Make sure that every source member is running and advertises a client URL that the operator can reach "
+                    + "(--advertise-client-urls)"
+            )
+            : new Progress($"all members of the source cluster at {source.Endpoint} to respond");
 
     /// <summary>
     /// Returns the first member index after all indexes that the source cluster's member names already use. Names must be unique, because
@@ -156,20 +159,18 @@ internal static class ImportRules
             return ForeignMemberRules.RecordDepartures(context) is Act action ? action : BlockUnrequestedImport(context, import.From);
         }
 
-        if (
-            IsReverting(context)
-            || context.Live.Membership is not { } membership
-            || CheckIfManaged(context, membership) is not var (reason, remediation)
-        )
+        if (IsReverting(context) || context.Live.Membership is not { } membership)
         {
             return null;
         }
 
-        return new Blocked(
-            EtcdBlockers.ImportUnsuitable,
-            $"cannot continue importing the cluster at {import.From.Endpoint}: {reason}",
-            remediation
-        );
+        return CheckIfManaged(context, membership) is var (reason, remediation)
+            ? new Blocked(
+                EtcdBlockers.ImportUnsuitable,
+                $"cannot continue importing the cluster at {import.From.Endpoint}: {reason}",
+                remediation
+            )
+            : null;
     }
 
     private static Blocked BlockUnrequestedImport(EtcdPlanningContext context, ExternalEtcd source)
@@ -187,17 +188,17 @@ internal static class ImportRules
     public static bool IsUnrequested(EtcdDesired desired, EtcdRecord record) =>
         record.Import is { } import && !desired.RequestsImport(import);
 
-    private static (string Reason, string Remediation)? CheckIfManaged(EtcdPlanningContext context, MembershipLive membership) =>
-        membership
-            .Entries.Select(entry => EtcdNames.ParsePeerCluster(entry.PeerUrl))
-            .FirstOrDefault(cluster => cluster is not null && cluster != context.Live.Cluster)
-            is { } managedCluster
+    private static (string Reason, string Remediation)? CheckIfManaged(EtcdPlanningContext context, MembershipLive membership)
+    {
+        var peerClusters = membership.Entries.Select(entry => EtcdNames.ParsePeerCluster(entry.PeerUrl));
+        return peerClusters.FirstOrDefault(cluster => cluster is not null && cluster != context.Live.Cluster) is { } managedCluster
             ? (
                 $"GitOps Operator already manages the source cluster as {managedCluster} and would replace each member that "
                     + $"the import removes",
                 "To change the source cluster, edit that cluster's manifest instead"
             )
             : null;
+    }
 
     /// <summary>
     /// Rejects a manifest that adds <c>importFrom</c> to an existing cluster, because the user may have intended a new cluster. A cluster
@@ -227,17 +228,18 @@ internal static class ImportRules
     /// </summary>
     /// <returns>An update of the cluster record that prepares the revert, or null if no update is needed.</returns>
     public static Decision<EtcdStep>? RevertImport(EtcdPlanningContext context) =>
-        SetDirection(context, isReverting: true, "reverting the import because a tombstone was added")
-        ?? (
-            context is { Live.Membership: not null, Intent: EtcdIntent.Add { Index: var index }, CanCancelIntent: true }
-                ? ClearIntent(context, $"{context.GetName(index)} will not join: the import is being reverted")
-                : null
-        );
+        RecordImportDirection(context, isReverting: true, "reverting the import because a tombstone was added")
+        ?? CancelPendingJoin(context);
+
+    private static Decision<EtcdStep>? CancelPendingJoin(EtcdPlanningContext context) =>
+        context is { Live.Membership: not null, Intent: EtcdIntent.Add { Index: var index }, CanCancelIntent: true }
+            ? ClearIntent(context, $"{context.GetName(index)} will not join: the import is being reverted")
+            : null;
 
     public static Decision<EtcdStep>? ResumeImport(EtcdPlanningContext context) =>
-        SetDirection(context, isReverting: false, "resuming the import because the tombstone was removed");
+        RecordImportDirection(context, isReverting: false, "resuming the import because the tombstone was removed");
 
-    private static Decision<EtcdStep>? SetDirection(EtcdPlanningContext context, bool isReverting, string reason) =>
+    private static Decision<EtcdStep>? RecordImportDirection(EtcdPlanningContext context, bool isReverting, string reason) =>
         context.Record is { Import: { } import, Intent: not EtcdIntent.Remove } && import.IsCanceled != isReverting
             ? WriteRecord(context, context.Record with { Import = import with { IsCanceled = isReverting } }, reason)
             : null;

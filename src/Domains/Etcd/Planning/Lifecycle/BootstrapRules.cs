@@ -93,8 +93,9 @@ internal static class BootstrapRules
         }
 
         var seed = GetSeed(context, bootstrap);
+        var seedUpdate = HasStarted(seed, bootstrap) ? RestartSeed(context, seed) : DeleteOutdatedSeed(context, seed, bootstrap);
         var decision =
-            (HasStarted(seed, bootstrap) ? RestartSeed(context, seed) : DeleteOutdatedSeed(context, seed, bootstrap))
+            seedUpdate
             ?? RestoreSeed(context, seed, bootstrap)
             ?? ToolPod.ForRestore(context).DeleteAndWait()
             ?? StartSeed(context, seed, bootstrap);
@@ -108,7 +109,8 @@ internal static class BootstrapRules
     private static Decision<EtcdStep>? RestoreSeed(EtcdPlanningContext context, MemberLive seed, EtcdIntent.Bootstrap bootstrap)
     {
         // Never restore over a running member. A stale cluster record may show a pending restore although the member serves clients.
-        if (bootstrap is not { From: { } source, IsRestored: false } || (seed.Claim is not null && HasStarted(seed, bootstrap)))
+        bool MayHoldData() => seed.Claim is not null && HasStarted(seed, bootstrap);
+        if (bootstrap is not { From: { } source, IsRestored: false } || MayHoldData())
         {
             return null;
         }
@@ -143,46 +145,49 @@ internal static class BootstrapRules
             { StatefulSet: null } or { Boot: null } => new Act(
                 new EtcdStep.StartSeed(seed.Index) { IsRestored = bootstrap.From is not null }
             ),
-            { Pod: not { IsAwaitingNode: true } } when MemberHealth.IsUnresponsiveForLong(seed) => new Blocked(
-                EtcdBlockers.SeedDoesNotStart,
-                $"{context.GetName(seed.Index)} did not respond within the grace period{MemberDiagnostics.DescribeCauses([seed])}",
-                HasStarted(seed, bootstrap)
-                    ? "Allow the operator to reach the member (check network policies and routes). If labels or settings in the manifest "
-                        + "block access, correct them in Git. The operator then restarts the member and keeps its volume"
-                    : $"{MemberDiagnostics.SuggestFix(seed)}. The cluster has no data yet, so the operator recreates the member as soon as "
-                        + "you commit a corrected manifest"
-            ),
-            _ when MemberHealth.GetStatus(seed) is { LinearizableRead: true, ClusterId: not 0 } status
-                    && context.Live.Membership is { Entries.Length: 1 } => WriteRecord(
-                context,
-                context.Record with
-                {
-                    ClusterId = status.ClusterId,
-                    Intent = null,
-                    Voters = 1,
-                    HasAuth = AuthenticationRules.MayBeEnabled(context, bootstrap),
-                },
-                $"{context.GetName(seed.Index)} has bootstrapped cluster {status.ClusterId:x}"
-            ),
-            { Endpoint: EndpointLive.Closed } => SafetyRules.BlockIfLockedOut(context)!,
-            _ => new Progress(
-                $"the first member, {context.GetName(seed.Index)}, to respond{MemberDiagnostics.FormatStartProblemSuffix(seed)}"
-            ),
+            { Pod: not { IsAwaitingNode: true } } when MemberHealth.IsUnresponsiveForLong(seed) => BlockSeed(context, seed, bootstrap),
+            _ => FinishBootstrap(context, seed, bootstrap),
         };
+
+    private static Blocked BlockSeed(EtcdPlanningContext context, MemberLive seed, EtcdIntent.Bootstrap bootstrap) =>
+        new(
+            EtcdBlockers.SeedDoesNotStart,
+            $"{context.GetName(seed.Index)} did not respond within the grace period{MemberDiagnostics.DescribeCauses([seed])}",
+            HasStarted(seed, bootstrap)
+                ? "Allow the operator to reach the member (check network policies and routes). If labels or settings in the manifest "
+                    + "block access, correct them in Git. The operator then restarts the member and keeps its volume"
+                : $"{MemberDiagnostics.SuggestFix(seed)}. The cluster has no data yet, so the operator recreates the member as soon as "
+                    + "you commit a corrected manifest"
+        );
+
+    private static Decision<EtcdStep> FinishBootstrap(EtcdPlanningContext context, MemberLive seed, EtcdIntent.Bootstrap bootstrap)
+    {
+        var hasOneMember = context.Live.Membership is { Entries.Length: 1 };
+        if (MemberHealth.GetStatus(seed) is { LinearizableRead: true, ClusterId: not 0 } status && hasOneMember)
+        {
+            var hasAuth = AuthenticationRules.MayBeEnabled(context, bootstrap);
+            var record = context.Record with { ClusterId = status.ClusterId, Intent = null, Voters = 1, HasAuth = hasAuth };
+            return WriteRecord(context, record, $"{context.GetName(seed.Index)} has bootstrapped cluster {status.ClusterId:x}");
+        }
+
+        return seed.Endpoint is EndpointLive.Closed
+            ? SafetyRules.BlockIfLockedOut(context)!
+            : new Progress(
+                $"the first member, {context.GetName(seed.Index)}, to respond{MemberDiagnostics.FormatStartProblemSuffix(seed)}"
+            );
+    }
 
     /// <summary>
     /// Returns whether the cluster's first member may hold data, even if a stale cluster record indicates otherwise. The member may hold
     /// data if it responds, its pod is ready, or its boot ConfigMap is sealed. A sealed ConfigMap allows a start only from existing data.
     /// The operator seals the ConfigMap only after the member has formed its cluster or received a snapshot.
     /// </summary>
-    private static bool HasStarted(MemberLive seed, EtcdIntent.Bootstrap bootstrap) =>
-        !NeedsNewRestore(seed, bootstrap)
-        && (
-            bootstrap.HasRun
-            || !MemberHealth.IsUnresponsive(seed)
-            || seed.Pod is { Ready: true }
-            || (seed.Boot is { Sealed: true } && bootstrap.From is null)
-        );
+    private static bool HasStarted(MemberLive seed, EtcdIntent.Bootstrap bootstrap)
+    {
+        var isRunning = !MemberHealth.IsUnresponsive(seed) || seed.Pod is { Ready: true };
+        var hasFormedCluster = seed.Boot is { Sealed: true } && bootstrap.From is null;
+        return !NeedsNewRestore(seed, bootstrap) && (bootstrap.HasRun || isRunning || hasFormedCluster);
+    }
 
     /// <summary>
     /// Returns whether the first member's volume holds only a snapshot that was restored for an older manifest. Clients cannot reach the
@@ -198,13 +203,8 @@ internal static class BootstrapRules
     /// </summary>
     public static Decision<EtcdStep>? AcceptDuringBootstrap(EtcdPlanningContext context)
     {
-        if (
-            context.Record is not { ClusterId: null, Intent: EtcdIntent.Bootstrap bootstrap }
-            || !context.Desired.IsFromGit
-            || context.Record.Accepted?.Spec == context.Desired.Spec
-            || ImportRules.RejectExistingCluster(context) is not null
-            || (bootstrap.IsSuccessor && VersionChangeRules.FindRefusal(context) is not null)
-        )
+        var hasNewSpec = context.Desired.IsFromGit && context.Record.Accepted?.Spec != context.Desired.Spec;
+        if (context.Record is not { ClusterId: null, Intent: EtcdIntent.Bootstrap bootstrap } || !hasNewSpec || IsRejected())
         {
             return null;
         }
@@ -213,11 +213,8 @@ internal static class BootstrapRules
         var manifest = $"the manifest from commit {PlanText.ShortenCommit(context.Desired.Source.Commit)}";
         if (HasStarted(seed, bootstrap))
         {
-            if (
-                !IsUnsealedAndUnresponsive(seed)
-                || AcceptanceRules.GetAcceptableSpec(context) is not { } acceptable
-                || acceptable.Spec == context.Accepted.Spec
-            )
+            var acceptable = IsUnsealedAndUnresponsive(seed) ? AcceptanceRules.GetAcceptableSpec(context) : null;
+            if (acceptable is null || acceptable.Spec == context.Accepted.Spec)
             {
                 return null;
             }
@@ -227,17 +224,19 @@ internal static class BootstrapRules
         }
 
         return WriteRecord(context, WithNewestManifest(context, seed, bootstrap), $"{manifest} will be used to bootstrap the cluster");
+
+        bool IsRejected() =>
+            ImportRules.RejectExistingCluster(context) is not null
+            || (bootstrap.IsSuccessor && VersionChangeRules.FindRefusal(context) is not null);
     }
 
     private static EtcdRecord WithNewestManifest(EtcdPlanningContext context, MemberLive seed, EtcdIntent.Bootstrap bootstrap)
     {
         // Continue with the current snapshot unless spec.restore names a new one. The current snapshot does not necessarily come from
         // spec.restore.
-        var source =
-            context.Desired.Spec.Restore is { } requested
-            && (requested.IsSameDataAs(bootstrap.From) || !requested.IsSameDataAs(context.Record.Accepted?.Spec.Restore))
-                ? requested
-                : bootstrap.From;
+        bool IsCurrentOrNew(EtcdRestore restore) =>
+            restore.IsSameDataAs(bootstrap.From) || !restore.IsSameDataAs(context.Record.Accepted?.Spec.Restore);
+        var source = context.Desired.Spec.Restore is { } requested && IsCurrentOrNew(requested) ? requested : bootstrap.From;
         var newTarget = context.Desired.CreateTarget(context.Desired.Source, context.Live);
         var isOutdated = OutdatedMember.NeedsRestart(newTarget, seed, context.Hashes);
         var keepsRestoredData =
@@ -247,8 +246,8 @@ internal static class BootstrapRules
             && (!isOutdated || CanReuseRestoredVolume(context));
 
         // If the first member has already started on the restored data, it may keep responding until the operator stops it.
-        var mustRecreate =
-            !keepsRestoredData && (isOutdated || (bootstrap.IsRestored && seed is { StatefulSet: not null } or { Pod: not null }));
+        var runsOnRestoredData = bootstrap.IsRestored && seed is { StatefulSet: not null } or { Pod: not null };
+        var mustRecreate = !keepsRestoredData && (isOutdated || runsOnRestoredData);
         return context.Record with
         {
             Accepted = context.Desired.Source,

@@ -40,8 +40,14 @@ internal static class DeletionRules
             );
         }
 
+        return DeleteCluster(context);
+    }
+
+    private static Decision<EtcdStep>? DeleteCluster(EtcdPlanningContext context)
+    {
         var members = ListExistingMembers(context);
-        if (ImportRules.IsReverting(context) && context is not { Live: { Membership: not null, Members.IsEmpty: true }, Intent: null })
+        var haveAllMembersLeft = context is { Live: { Membership: not null, Members.IsEmpty: true }, Intent: null };
+        if (ImportRules.IsReverting(context) && !haveAllMembersLeft)
         {
             return ImportRules.RevertImport(context);
         }
@@ -57,15 +63,15 @@ internal static class DeletionRules
         }
 
         var volumes = context.Desired.Spec.DeleteVolumes ? members.Where(member => member.Claim is not null).ToArray() : [];
-        if (
-            context.Record.Deleted is not { } deletion
-            || volumes.Any(member => !deletion.Volumes.Contains(context.Names.GetClaimName(member.Index)))
-        )
+        var isRecorded =
+            context.Record.Deleted is { } deletion
+            && volumes.All(member => deletion.Volumes.Contains(context.Names.GetClaimName(member.Index)));
+        if (!isRecorded)
         {
             return RecordDeletion(context, members, volumes);
         }
 
-        return DeleteAll(context, members, context.Desired.Spec.DeleteVolumes) ?? new Converged();
+        return DeleteAllObjects(context, members, context.Desired.Spec.DeleteVolumes) ?? new Converged();
     }
 
     private static Decision<EtcdStep> RecordDeletion(EtcdPlanningContext context, MemberLive[] members, MemberLive[] volumes)
@@ -105,23 +111,18 @@ internal static class DeletionRules
             return WriteRecord(context, context.Record with { Deleted = null }, "the approval to recreate the cluster is no longer in Git");
         }
 
-        return DeleteAll(context, ListExistingMembers(context), withVolumes: true)
+        return DeleteAllObjects(context, ListExistingMembers(context), withVolumes: true)
             ?? BootstrapRules.StartBootstrap(context, "creating a new cluster because the previous cluster lost its data");
     }
 
-    private static MemberLive[] ListExistingMembers(EtcdPlanningContext context) =>
-        [
-            .. context
-                .Live.Members.Where(MemberHealth.HasObjects)
-                .Concat(
-                    context
-                        .Live.RetainedVolumes.Concat(context.Desired.Tombstone is null ? [] : context.Live.FormerVolumes)
-                        .Select(volume => new MemberLive(volume.Index) { Claim = volume.Claim })
-                )
-                .OrderByDescending(member => member.Index),
-        ];
+    private static MemberLive[] ListExistingMembers(EtcdPlanningContext context)
+    {
+        var volumes = context.Live.RetainedVolumes.Concat(context.Desired.Tombstone is null ? [] : context.Live.FormerVolumes);
+        var volumeOwners = volumes.Select(volume => new MemberLive(volume.Index) { Claim = volume.Claim });
+        return [.. context.Live.Members.Where(MemberHealth.HasObjects).Concat(volumeOwners).OrderByDescending(member => member.Index)];
+    }
 
-    private static Decision<EtcdStep>? DeleteAll(EtcdPlanningContext context, MemberLive[] members, bool withVolumes)
+    private static Decision<EtcdStep>? DeleteAllObjects(EtcdPlanningContext context, MemberLive[] members, bool withVolumes)
     {
         if (context.Live.Shared is { ClientServiceHash: not null } or { DisruptionBudgetHash: not null })
         {
@@ -144,7 +145,8 @@ internal static class DeletionRules
     /// </summary>
     private static Decision<EtcdStep> UndoDeletion(EtcdPlanningContext context)
     {
-        if (!context.Live.Members.Any(MemberHealth.HasObjects) || context.Record is { ClusterId: null, Intent: null, Former: null })
+        var wasNeverBootstrapped = context.Record is { ClusterId: null, Intent: null, Former: null };
+        if (!context.Live.Members.Any(MemberHealth.HasObjects) || wasNeverBootstrapped)
         {
             return BootstrapRules.StartBootstrap(context, "creating a new cluster because the previous cluster was deleted");
         }

@@ -16,22 +16,23 @@ internal static class HibernationRules
     public static Blocker ChangeDeferred =>
         new(EtcdBlockers.Hibernating, "changes are not applied while the cluster hibernates", "Set spec.hibernate to false");
 
-    public static Decision<EtcdStep>? HandleHibernation(EtcdPlanningContext context) =>
-        (context.Desired.Spec.Hibernate, context.Record.Hibernates) switch
+    public static Decision<EtcdStep>? HandleHibernation(EtcdPlanningContext context)
+    {
+        if (!context.Record.Hibernates)
         {
-            (false, false) => null,
-            (false, true) => EndHibernation(context),
-            (true, true) when context.Live.Members.Any(VolumeHealth.IsEndangered) => WriteRecord(
-                context,
-                context.Record with
-                {
-                    Hibernates = false,
-                },
-                "hibernation is interrupted, because stopping a member whose PVC is not intact would destroy its data"
-            ),
-            (true, true) => StopMembers(context),
-            _ => CanHibernate(context) ? StartHibernation(context) : null,
-        };
+            return context.Desired.Spec.Hibernate && CanHibernate(context) ? StartHibernation(context) : null;
+        }
+
+        if (!context.Desired.Spec.Hibernate)
+        {
+            return EndHibernation(context);
+        }
+
+        const string Reason = "hibernation is interrupted, because stopping a member whose PVC is not intact would destroy its data";
+        return context.Live.Members.Any(VolumeHealth.IsEndangered)
+            ? WriteRecord(context, context.Record with { Hibernates = false }, Reason)
+            : StopMembers(context);
+    }
 
     private static Decision<EtcdStep> StopMembers(EtcdPlanningContext context) =>
         ToolPod.ForSnapshot(context).Delete()
@@ -99,11 +100,11 @@ internal static class HibernationRules
     private static Decision<EtcdStep>? StartHibernation(EtcdPlanningContext context)
     {
         var purpose = $"{PlanText.ShortenCommit(context.Desired.Source.Commit)}-before-hibernation";
-        if (
+        var hasSnapshot =
             context.Record is { SnapshotDue: false, Snapshot: { } snapshot }
             && snapshot.Purpose == purpose
-            && snapshot.IsStoredOn(context.Live.SnapshotClaim)
-        )
+            && snapshot.IsStoredOn(context.Live.SnapshotClaim);
+        if (hasSnapshot)
         {
             const string Reason = "the members will be stopped for hibernation, and their volumes will be kept";
             var record = context.Record with { Hibernates = true };

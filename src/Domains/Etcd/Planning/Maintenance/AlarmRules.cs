@@ -23,14 +23,12 @@ internal static class AlarmRules
     /// </summary>
     private const double MaxUsageToDefragment = 0.75;
 
-    public static Act? DisarmOrphanedAlarm(EtcdPlanningContext context) =>
-        context.Live.Membership is { } membership
-        && context.Live.Alarms.FirstOrDefault(alarm =>
-            alarm != MemberAlarm.CorruptSomewhere && membership.Entries.All(entry => entry.Id != alarm.MemberId)
-        )
-            is { } orphanedAlarm
-            ? new(new EtcdStep.DisarmAlarm(orphanedAlarm, null))
-            : null;
+    public static Act? DisarmOrphanedAlarm(EtcdPlanningContext context)
+    {
+        bool HasLeft(ulong memberId) => context.Live.Membership is { } membership && membership.Entries.All(entry => entry.Id != memberId);
+        var orphanedAlarms = context.Live.Alarms.Where(alarm => alarm != MemberAlarm.CorruptSomewhere && HasLeft(alarm.MemberId));
+        return orphanedAlarms.FirstOrDefault() is { } orphanedAlarm ? new(new EtcdStep.DisarmAlarm(orphanedAlarm, null)) : null;
+    }
 
     /// <summary>
     /// Replaces a corrupt member, using the same procedure as for a member that has lost its data. The other members must form a quorum and
@@ -51,7 +49,8 @@ internal static class AlarmRules
 
         var intactVoters = context.Voters.Except(corrupt).ToArray();
         var quorum = Quorum.GetMajority(context.Voters.Length);
-        if (corrupt.Length > 1 || (corrupt.Length == 1 && intactVoters.Length < quorum))
+        var areTooFewIntact = corrupt.Length > 1 || (corrupt.Length == 1 && intactVoters.Length < quorum);
+        if (areTooFewIntact)
         {
             return RequireManualRepair(
                 context,
@@ -65,29 +64,37 @@ internal static class AlarmRules
             return wait;
         }
 
-        if (corrupt is not [var corruptMember])
-        {
-            return HandleUnattributedCorruption(context, intactVoters, quorum);
-        }
+        return corrupt is [var corruptMember]
+            ? ReplaceIfOthersAgree(context, corruptMember, intactVoters, quorum)
+            : HandleUnattributedCorruption(context, intactVoters, quorum);
+    }
 
+    private static Decision<EtcdStep>? ReplaceIfOthersAgree(
+        EtcdPlanningContext context,
+        MemberLive corrupt,
+        MemberLive[] intactVoters,
+        int quorum
+    )
+    {
         var hashGroups = intactVoters
             .Where(HasReportedHash(context))
             .GroupBy(member => context.Live.Hashes!.ByIndex[member.Index])
             .ToArray();
         if (hashGroups.Length > 1)
         {
-            return RequireManualRepair(context, corrupt, "The other members' data hashes also differ from each other");
+            return RequireManualRepair(context, [corrupt], "The other members' data hashes also differ from each other");
         }
 
-        return hashGroups.Length == 1 && hashGroups[0].Count() >= quorum
+        var quorumAgrees = hashGroups.Length == 1 && hashGroups[0].Count() >= quorum;
+        return quorumAgrees
             ? RepairRules.ReplaceMember(
                 context,
-                corruptMember,
+                corrupt,
                 RemovalReason.Corrupt,
                 "has corrupt data (the other members have matching data hashes)"
             )
-            : BlockRefusedHash(context, intactVoters, corrupt)
-                ?? RequireManualRepair(context, corrupt, "Too few members responded to show which data is correct");
+            : BlockRefusedHash(context, intactVoters, [corrupt])
+                ?? RequireManualRepair(context, [corrupt], "Too few members responded to show which data is correct");
     }
 
     /// <summary>
@@ -122,7 +129,7 @@ internal static class AlarmRules
 
         var unresponsive = voters
             .Where(member =>
-                !HasReportedHash(context)(member)
+                !hashes.ByIndex.ContainsKey(member.Index)
                 && !hashes.Refusals.ContainsKey(member.Index)
                 && !MemberHealth.IsUnresponsiveBeyondGrace(member)
             )
@@ -196,11 +203,11 @@ internal static class AlarmRules
         }
 
         var largest = context.Live.Members.MaxBy(member => MemberHealth.GetStatus(member)?.DbSizeBytes);
-        if (
-            largest is null
-            || MemberHealth.GetStatus(largest) is not { } status
-            || QuotaCheck.CheckSize(context.GetName(largest.Index), status.DbSizeBytes, quota, MaxUsageToDisarm) is not { } blocker
-        )
+        var blocker =
+            largest is not null && MemberHealth.GetStatus(largest) is { } status
+                ? QuotaCheck.CheckSize(context.GetName(largest.Index), status.DbSizeBytes, quota, MaxUsageToDisarm)
+                : null;
+        if (blocker is null)
         {
             return null;
         }
@@ -238,7 +245,8 @@ internal static class AlarmRules
     /// <summary>Returns the effective quota in bytes. A larger quota takes effect only after all members have restarted.</summary>
     private static long GetQuota(EtcdPlanningContext context)
     {
-        var (quota, previous) = (context.Accepted.Quota, context.PreviousSpec);
+        var quota = context.Accepted.Quota;
+        var previous = context.PreviousSpec;
         var runningSpecs = context.Voters.Select(voter => context.GetTarget(voter).RunningSpec ?? previous).DefaultIfEmpty(previous);
         return context.Record.Waiting is null ? quota : Math.Min(quota, runningSpecs.Min(context.Accepted.ComputeQuota));
     }

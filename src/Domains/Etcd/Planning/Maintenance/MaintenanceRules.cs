@@ -84,10 +84,8 @@ internal static class MaintenanceRules
     /// </summary>
     public static Decision<EtcdStep>? DefragmentOnSchedule(EtcdPlanningContext context)
     {
-        if (
-            context.Record.Defragmenting is { } index
-            && (context.FindMember(index) is not { } lastMember || !MemberHealth.IsUnresponsive(lastMember))
-        )
+        bool IsUnresponsive(int memberIndex) => context.FindMember(memberIndex) is { } member && MemberHealth.IsUnresponsive(member);
+        if (context.Record.Defragmenting is { } index && !IsUnresponsive(index))
         {
             var reason = $"defragmentation of {context.GetName(index)} has ended";
             return WriteRecord(context, context.Record with { Defragmenting = null }, reason);
@@ -104,10 +102,8 @@ internal static class MaintenanceRules
             return WriteRecord(context, record, "no more members need defragmentation in this maintenance run");
         }
 
-        return
-            target.Index == context.Leader?.Index
-            && context.Voters.FirstOrDefault(member => member.Index != target.Index && MemberHealth.IsHealthyVoter(member))
-                is { } nextLeader
+        var otherHealthyVoters = context.Voters.Where(member => member.Index != target.Index && MemberHealth.IsHealthyVoter(member));
+        return target.Index == context.Leader?.Index && otherHealthyVoters.FirstOrDefault() is { } nextLeader
             ? RunIfSafe(
                 context,
                 new EtcdStep.MoveLeader(target.Index, target.Entry!.Id, nextLeader.Index, nextLeader.Entry!.Id) { IsMaintenance = true }
@@ -138,7 +134,5 @@ internal static class MaintenanceRules
 
     private static bool IsFragmented(MemberLive member) =>
         MemberHealth.GetStatus(member) is { } status
-        && status.DbSizeBytes - status.DbSizeInUseBytes is var unusedBytes
-        && unusedBytes >= MinUnusedBytes
-        && unusedBytes >= status.DbSizeBytes / 4;
+        && status.DbSizeBytes - status.DbSizeInUseBytes >= Math.Max(MinUnusedBytes, status.DbSizeBytes / 4);
 }

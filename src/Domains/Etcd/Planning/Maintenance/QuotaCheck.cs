@@ -20,14 +20,12 @@ internal static class QuotaCheck
     /// <summary>
     /// Returns null if the snapshot fits, or if its size is still unknown. The restore pod reports the size in that case.
     /// </summary>
-    public static Blocker? CheckRestore(EtcdPlanningContext context, EtcdRestore source, EtcdSpec spec, long? measuredBytes = null) =>
-        (measuredBytes ?? KeptSnapshots.Find(context, source)?.Bytes) is { } bytes
-            ? CheckSize(
-                source.Describe(context.Names.SnapshotClaim),
-                bytes,
-                EtcdVolumeSizing.GetQuota(spec, HasFittedQuota(context, source))
-            )
-            : null;
+    public static Blocker? CheckRestore(EtcdPlanningContext context, EtcdRestore source, EtcdSpec spec, long? measuredBytes = null)
+    {
+        var knownBytes = measuredBytes ?? KeptSnapshots.Find(context, source)?.Bytes;
+        long GetQuota() => EtcdVolumeSizing.GetQuota(spec, HasFittedQuota(context, source));
+        return knownBytes is { } bytes ? CheckSize(source.Describe(context.Names.SnapshotClaim), bytes, GetQuota()) : null;
+    }
 
     /// <summary>
     /// Returns whether a restored cluster gets the lower automatic quota, which only the cluster's own snapshots are known to fit.

@@ -65,7 +65,8 @@ internal static class AdditionRules
             return AwaitRecreation(context, learner);
         }
 
-        if (!entry.Started && (learner.StatefulSet is null || learner.Boot is null))
+        var lacksObjects = learner.StatefulSet is null || learner.Boot is null;
+        if (!entry.Started && lacksObjects)
         {
             var replaced = context.Voters.Length >= RescueRules.GetTargetSize(context) ? MemberPlacement.ChooseReplaced(context) : null;
             return new Act(new EtcdStep.StartMember(learner.Index, context.Live.Membership?.Entries ?? []) { Replaces = replaced?.Index });
@@ -76,8 +77,8 @@ internal static class AdditionRules
             return new Progress($"the kubelet to detect the new boot ConfigMap and start {context.GetName(learner.Index)}");
         }
 
-        var isAwaitingNode = learner.Pod is { IsAwaitingNode: true };
-        if (MemberHealth.GetNotRunningReason(learner) is { } reason && (!isAwaitingNode || MustAbortJoin(context, learner)))
+        bool CanAwaitNode() => learner.Pod is { IsAwaitingNode: true } && !MustAbortJoin(context, learner);
+        if (MemberHealth.GetNotRunningReason(learner) is { } reason && !CanAwaitNode())
         {
             return HandleUnstartableLearner(context, learner, reason);
         }
@@ -140,10 +141,12 @@ internal static class AdditionRules
             : RescueRules.IsRemovalDue(context);
 
     /// <summary>Returns true if only the ongoing member addition prevents the operator from accepting the newest manifest.</summary>
-    private static bool IsNewerManifestWaiting(EtcdPlanningContext context) =>
-        AcceptanceRules.AcceptDesired(context with { Live = context.Live with { Record = context.Record with { Intent = null } } })
-            is Act { Step: EtcdStep.WriteRecord { Record.Accepted: var accepted } }
-        && accepted == context.Desired.Source;
+    private static bool IsNewerManifestWaiting(EtcdPlanningContext context)
+    {
+        var withoutAddition = context with { Live = context.Live with { Record = context.Record with { Intent = null } } };
+        return AcceptanceRules.AcceptDesired(withoutAddition) is Act { Step: EtcdStep.WriteRecord { Record.Accepted: var accepted } }
+            && accepted == context.Desired.Source;
+    }
 
     // etcd promotes a learner only if the learner has 90% of the leader's log. A premature request is harmless, but etcd rejects it.
     private static bool HasCaughtUp(EtcdPlanningContext context, MemberLive learner) =>

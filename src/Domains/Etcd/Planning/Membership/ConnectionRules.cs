@@ -18,17 +18,15 @@ internal static class ConnectionRules
 
     public static Decision<EtcdStep>? ReconnectVoters(EtcdPlanningContext context)
     {
-        if (
-            context.Intent is not EtcdIntent.Add
-            || !context.CanCancelIntent
-            || context.Live.MissingConnections is not { Pairs: var pairs } missing
-        )
+        var isAdditionPending = context.Intent is EtcdIntent.Add && context.CanCancelIntent;
+        if (!isAdditionPending || context.Live.MissingConnections is not { Pairs: var pairs } missing)
         {
             return null;
         }
 
         // A voter that is connected to all peers can accept the new member.
-        if (context.Voters.Any(voter => pairs.All(pair => pair.Index != voter.Index)))
+        var hasFullyConnectedVoter = context.Voters.Any(voter => pairs.All(pair => pair.Index != voter.Index));
+        if (hasFullyConnectedVoter)
         {
             return null;
         }

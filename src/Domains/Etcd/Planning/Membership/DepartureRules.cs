@@ -50,18 +50,17 @@ internal static class DepartureRules
             context.IsLeaving(departed) && context.Intent is EtcdIntent.Remove { Reason: not RemovalReason.Departed, MemberId: not 0 };
         var (knownCount, confirmations) = CountConfirmations(context, excludedIndex: isAnnounced ? departed.Index : null);
         var quorum = Quorum.GetMajority(knownCount);
-        var isApproved = context.IsApproved(ComputeDigest(context, departed)) && !IsBehind(context);
-        if (isApproved || (confirmations >= quorum && (isAnnounced || MemberHealth.IsUnresponsive(departed))))
+        var isApproved = context.IsApproved(ComputeDigest(context, departed)) && !IsLogBehindRecord(context);
+        var isConfirmed = confirmations >= quorum && (isAnnounced || MemberHealth.IsUnresponsive(departed));
+        if (isApproved || isConfirmed)
         {
             return null;
         }
 
         var name = context.GetName(departed.Index);
         var unresponsiveSide = HistoryChoice.CreateUnresponsiveSide(context.Live);
-        if (
-            !context.Live.Settled
-            || context.Voters.Any(member => !context.IsDiscarded(member) && MemberHealth.GetState(member) == MemberState.Starting)
-        )
+        bool IsStarting(MemberLive member) => !context.IsDiscarded(member) && MemberHealth.GetState(member) == MemberState.Starting;
+        if (!context.Live.Settled || context.Voters.Any(IsStarting))
         {
             return new Progress($"a quorum of the known members to confirm the removal of {name}");
         }
@@ -105,7 +104,7 @@ internal static class DepartureRules
     /// Returns whether the responding members are behind the Raft log position in the cluster record. If so, their etcd member list is
     /// wrong, and any member that the list omits still belongs to the cluster.
     /// </summary>
-    private static bool IsBehind(EtcdPlanningContext context) =>
+    private static bool IsLogBehindRecord(EtcdPlanningContext context) =>
         context.Record.LastLogPosition is { } recorded && GetHighestPosition(context) is { } highest && highest.IsBehind(recorded);
 
     private static LogPosition? GetHighestPosition(EtcdPlanningContext context) =>
@@ -117,7 +116,7 @@ internal static class DepartureRules
             .MaxBy(position => position.Index);
 
     private static string DescribeLag(EtcdPlanningContext context) =>
-        IsBehind(context)
+        IsLogBehindRecord(context)
             ? $". The responding members are at Raft index {GetHighestPosition(context)!.Index}, but the operator "
                 + $"previously recorded index "
                 + $"{context.Record.LastLogPosition!.Index}, so their data is outdated or has diverged"
@@ -125,7 +124,7 @@ internal static class DepartureRules
 
     private static Remedy? SuggestApprovingRemoval(EtcdPlanningContext context, MemberLive departed)
     {
-        if (IsBehind(context))
+        if (IsLogBehindRecord(context))
         {
             return null;
         }

@@ -84,8 +84,9 @@ internal static class MemberDiagnostics
         var lines = (log ?? "").Split('\n', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
 
         // For an unknown flag, etcd prints the error first and then the usage text.
+        var flagError = lines.Contains("Usage:") ? lines[0] : null;
         var line =
-            (lines.Contains("Usage:") ? lines[0] : null)
+            flagError
             ?? lines.FirstOrDefault(candidate => candidate.StartsWith("panic: ", StringComparison.Ordinal))
             ?? lines.LastOrDefault(candidate => IsFatal(candidate) || candidate.Contains("panic", StringComparison.Ordinal))
             ?? lines.LastOrDefault();
@@ -106,12 +107,12 @@ internal static class MemberDiagnostics
     {
         if (line.Split('\t') is [_, _, _, var message, .. var fields])
         {
-            return fields is [var json] && TryParseJson(json)?["error"] is { } error ? $"{message}: {error}" : message;
+            return fields is [var json] ? AppendError(message, TryParseJson(json)) : message;
         }
 
-        return TryParseJson(line) is { } entry && entry["msg"] is { } text
-            ? string.Join(": ", ((JsonNode?[])[text, entry["error"]]).OfType<JsonNode>().Select(part => part.ToString()))
-            : line;
+        return TryParseJson(line) is { } entry && entry["msg"] is { } text ? AppendError(text.ToString(), entry) : line;
+
+        static string AppendError(string summary, JsonObject? details) => details?["error"] is { } error ? $"{summary}: {error}" : summary;
     }
 
     private static JsonObject? TryParseJson(string json)

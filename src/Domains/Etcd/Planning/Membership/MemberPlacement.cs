@@ -31,11 +31,9 @@ internal static class MemberPlacement
         return FindCrowdedBy("node", member => member.Location.Node) ?? FindCrowdedBy("zone", member => member.Location.Zone);
 
         (string, string, MemberLive[])? FindCrowdedBy(string kind, Func<MemberLive, string?> locate) =>
-            voters
-                .GroupBy(locate)
-                .FirstOrDefault(group => group.Key is not null && voters.Length - group.Count() < Quorum.GetMajority(voters.Length))
-                is { } crowded
+            voters.GroupBy(locate).FirstOrDefault(group => group.Key is not null && LosesQuorumWithout(group.Count())) is { } crowded
                 ? (kind, crowded.Key!, [.. crowded])
                 : null;
+        bool LosesQuorumWithout(int count) => voters.Length - count < Quorum.GetMajority(voters.Length);
     }
 }

@@ -35,7 +35,8 @@ internal static class QuorumGateChecks
             .Where(id => id != 0)
             .Distinct()
             .ToArray();
-        return ids.Length == 1 && (context.Record.ClusterId is not { } recordedId || recordedId == ids[0])
+        var hasOnlyExpectedId = ids.Length == 1 && (context.Record.ClusterId is not { } recordedId || recordedId == ids[0]);
+        return hasOnlyExpectedId
             ? Pass(EtcdBlockers.OneClusterId, $"all responding members report cluster ID {ids[0]:x}")
             : Block(EtcdBlockers.OneClusterId, "cluster ID mismatch: members report " + string.Join(", ", ids.Select(id => $"{id:x}")));
     }
@@ -64,18 +65,18 @@ internal static class QuorumGateChecks
         // during a corruption alarm.
         var isRemoval = step.Effect is GatedEffect.Removes or GatedEffect.RemovesForeign;
         var startsMember = step.Effect is GatedEffect.AddsLearner or GatedEffect.Promotes or GatedEffect.Restarts;
+        var corrupt = context
+            .Voters.Concat(context.Learners)
+            .Where(member => step.Effect != GatedEffect.Removes && member.Index != step.Subject && AlarmRules.IsCorrupt(member));
+        var corruptForeign = context.ForeignVoters.Where(member =>
+            !isRemoval && member.Status?.Alarms.Contains(MemberAlarm.Corrupt) == true
+        );
+        var mayCopyCorruption = startsMember && AlarmRules.IsUnknownMemberCorrupt(context);
         string[] alarms =
         [
-            .. context
-                .Voters.Concat(context.Learners)
-                .Where(member => step.Effect != GatedEffect.Removes && member.Index != step.Subject && AlarmRules.IsCorrupt(member))
-                .Select(member => $"{context.GetName(member.Index)} {MemberAlarm.Corrupt}"),
-            .. context
-                .ForeignVoters.Where(member => !isRemoval && member.Status?.Alarms.Contains(MemberAlarm.Corrupt) == true)
-                .Select(member => $"{member.Member.Name} {MemberAlarm.Corrupt}"),
-            .. startsMember && AlarmRules.IsUnknownMemberCorrupt(context)
-                ? [$"{MemberAlarm.Corrupt} on an unidentified member"]
-                : Array.Empty<string>(),
+            .. corrupt.Select(member => $"{context.GetName(member.Index)} {MemberAlarm.Corrupt}"),
+            .. corruptForeign.Select(member => $"{member.Member.Name} {MemberAlarm.Corrupt}"),
+            .. mayCopyCorruption ? [$"{MemberAlarm.Corrupt} on an unidentified member"] : Array.Empty<string>(),
         ];
         return alarms.Length == 0
             ? Pass(EtcdBlockers.NoAlarm, "no corruption alarm blocks this step")
@@ -89,12 +90,13 @@ internal static class QuorumGateChecks
         // or removed.
         var unhealthy = context.UnhealthyVoters;
         var foreign = context.ForeignVoters.Where(member => !member.IsHealthy).ToArray();
+        var isAnotherVoterDown = unhealthy.Any(member => member.Index != step.Subject) || foreign.Length > 0;
+        var isSubjectHealthy = context.Voters.Any(member => member.Index == step.Subject && MemberHealth.IsHealthyVoter(member));
         var verb = step.Effect switch
         {
             GatedEffect.AddsLearner => "added",
-            GatedEffect.Restarts when unhealthy.Any(member => member.Index != step.Subject) || foreign.Length > 0 => "restarted",
-            GatedEffect.Removes when context.Voters.Any(member => member.Index == step.Subject && MemberHealth.IsHealthyVoter(member)) =>
-                "removed",
+            GatedEffect.Restarts when isAnotherVoterDown => "restarted",
+            GatedEffect.Removes when isSubjectHealthy => "removed",
             GatedEffect.RemovesForeign when foreign.All(member => member.Id != step.ForeignSubject) => "removed",
             _ => null,
         };
@@ -109,12 +111,8 @@ internal static class QuorumGateChecks
 
         var isTransient = !unhealthy.Any(MemberHealth.IsUnresponsiveForLong) && !foreign.Any(member => member.IsUnresponsiveForLong);
         var cause = $"{string.Join(", ", names)} {(names.Length == 1 ? "is" : "are")} unresponsive";
-        return new(
-            EtcdBlockers.VotersRespond,
-            false,
-            isTransient,
-            $"no {(verb == "added" ? "new" : "healthy")} member can be {verb} while {cause}"
-        );
+        var message = $"no {(verb == "added" ? "new" : "healthy")} member can be {verb} while {cause}";
+        return new(EtcdBlockers.VotersRespond, Ok: false, isTransient, message);
     }
 
     private static GateCheck CheckQuorumAfterStep(EtcdPlanningContext context, IGatedStep step)
@@ -136,7 +134,7 @@ internal static class QuorumGateChecks
             && context.ForeignVoters.All(member => member.IsHealthy || member.IsUnresponsiveForLong);
         return voters > 0 && healthy >= Quorum.GetMajority(voters)
             ? Pass(EtcdBlockers.QuorumAfter, message)
-            : new(EtcdBlockers.QuorumAfter, false, !isPersistent, message);
+            : new(EtcdBlockers.QuorumAfter, Ok: false, IsTransient: !isPersistent, message);
     }
 
     private static (int Voters, int Healthy) CountVotersAfter(EtcdPlanningContext context, IGatedStep step)

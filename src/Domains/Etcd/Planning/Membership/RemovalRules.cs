@@ -45,43 +45,34 @@ internal static class RemovalRules
 
     private static Decision<EtcdStep> RemoveFromEtcd(EtcdPlanningContext context, MemberLive member, EtcdIntent.Remove removal)
     {
-        var cancellation = removal.Reason switch
+        // Run the quorum safety checks first, so that clients and leadership are moved only if the member can then be removed.
+        return RecheckRemoval(context, member, removal.Reason)
+            ?? RunIfSafe(context, new EtcdStep.RemoveMember(member.Index, removal.MemberId), PrepareRemoval(context, member, removal));
+    }
+
+    private static Decision<EtcdStep>? RecheckRemoval(EtcdPlanningContext context, MemberLive member, RemovalReason reason)
+    {
+        return reason switch
         {
             RemovalReason.Lost or RemovalReason.Wiped when member.Entry is { IsLearner: false } => RecheckVoter(context, member),
-            RemovalReason.Lost when !MemberHealth.IsUnresponsive(member) && AlarmRules.DescribeCorruptMember(context) is null =>
-                WriteIntent(
-                    context,
-                    new EtcdIntent.Add(member.Index),
-                    $"{context.GetName(member.Index)} is now responding, so it will continue joining the cluster"
-                ),
-            RemovalReason.Discarded when !context.IsDiscarded(member) => CancelRemoval(
+            RemovalReason.Lost when CanResumeJoin() => WriteIntent(
                 context,
-                member,
-                "the approval to discard it was withdrawn"
+                new EtcdIntent.Add(member.Index),
+                $"{context.GetName(member.Index)} is now responding, so it will continue joining the cluster"
             ),
-            RemovalReason.Corrupt when IsAlarmDisarmed(context, member) => CancelRemoval(
-                context,
-                member,
-                "its corruption alarm was disarmed"
-            ),
-
-            RemovalReason.Endangered when !VolumeHealth.IsEndangered(member) || !RescueRules.IsRemovalDue(context) => CancelRemoval(
-                context,
-                member,
-                "its volume or the membership has changed"
-            ),
+            RemovalReason.Discarded when !context.IsDiscarded(member) => Cancel("the approval to discard it was withdrawn"),
+            RemovalReason.Corrupt when IsAlarmDisarmed(context, member) => Cancel("its corruption alarm was disarmed"),
+            RemovalReason.Endangered when !IsRescueDue() => Cancel("its volume or the membership has changed"),
             // A user may have removed another member in the meantime. This removal would then make the cluster too small.
-            RemovalReason.Shrink when context.Voters.Length <= context.Size => CancelRemoval(
-                context,
-                member,
+            RemovalReason.Shrink when context.Voters.Length <= context.Size => Cancel(
                 $"the cluster would otherwise be smaller than spec.size ({context.Size})"
             ),
             _ => null,
         };
 
-        // Run the quorum safety checks first, so that clients and leadership are moved only if the member can then be removed.
-        return cancellation
-            ?? RunIfSafe(context, new EtcdStep.RemoveMember(member.Index, removal.MemberId), PrepareRemoval(context, member, removal));
+        bool CanResumeJoin() => !MemberHealth.IsUnresponsive(member) && AlarmRules.DescribeCorruptMember(context) is null;
+        bool IsRescueDue() => VolumeHealth.IsEndangered(member) && RescueRules.IsRemovalDue(context);
+        Decision<EtcdStep> Cancel(string cause) => CancelRemoval(context, member, cause);
     }
 
     /// <summary>Takes the member out of the client Service and transfers leadership. Returns null once both are done.</summary>

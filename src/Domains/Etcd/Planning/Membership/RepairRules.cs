@@ -43,12 +43,7 @@ internal static class RepairRules
             return ReplaceMember(context, approved, RemovalReason.Lost, $"{cause} (confirmed by an approval)");
         }
 
-        return
-            context.UnhealthyVoters is [var lostVoter]
-            && context.ForeignVoters.All(member => member.IsHealthy)
-            && MemberHealth.IsDown(lostVoter)
-            && MemberHealth.IsUnresponsiveBeyondGrace(lostVoter)
-            && !(context.Intent is EtcdIntent.Update { Index: var restarted } && restarted == lostVoter.Index)
+        return context.UnhealthyVoters is [var lostVoter] && context.ForeignVoters.All(member => member.IsHealthy) && IsLost(lostVoter)
             ? ReplaceMember(
                 context,
                 lostVoter,
@@ -56,6 +51,10 @@ internal static class RepairRules
                 $"did not respond within the grace period{MemberDiagnostics.DescribeCauses([lostVoter])}"
             )
             : null;
+
+        bool IsLost(MemberLive voter) =>
+            MemberHealth.IsDown(voter) && MemberHealth.IsUnresponsiveBeyondGrace(voter) && !IsRestarting(voter);
+        bool IsRestarting(MemberLive voter) => context.Intent is EtcdIntent.Update update && update.Index == voter.Index;
     }
 
     /// <summary>Starts a replacement. For a member that Kubernetes cannot run, the caller must have checked the approval.</summary>

@@ -36,9 +36,10 @@ internal static class RescueRules
         }
 
         // With fewer than three voters, removing a member first would leave only one copy of the data.
-        return !rescue.RemovesFirst && GetTargetSize(context) >= 3 && context.Learners.Any(IsBlockedByAntiAffinity)
+        var mustRemoveFirst = !rescue.RemovesFirst && GetTargetSize(context) >= 3 && context.Learners.Any(IsBlockedByAntiAffinity);
+        return mustRemoveFirst
             ? RecordRescue(rescue with { RemovesFirst = true }, "no node can run an extra member, so each old member is removed first")
-            : TakeSnapshot(context, rescue) as Act;
+            : AdvanceSnapshot(context, rescue) as Act;
 
         Decision<EtcdStep> RecordRescue(VolumeRescue? newRescue, string reason) =>
             WriteRecord(context, context.Record with { Rescue = newRescue }, reason);
@@ -51,7 +52,7 @@ internal static class RescueRules
             return null;
         }
 
-        if (TakeSnapshot(context, rescue) is { } snapshot)
+        if (AdvanceSnapshot(context, rescue) is { } snapshot)
         {
             return snapshot;
         }
@@ -117,7 +118,7 @@ internal static class RescueRules
         && !causes.HasFlag(SchedulingCauses.CordonedNode);
 
     /// <summary>Takes the snapshot. Returns null if the snapshot has ended or cannot be taken now, so that the rescue continues.</summary>
-    private static Decision<EtcdStep>? TakeSnapshot(EtcdPlanningContext context, VolumeRescue rescue)
+    private static Decision<EtcdStep>? AdvanceSnapshot(EtcdPlanningContext context, VolumeRescue rescue)
     {
         var pod = ToolPod.ForSnapshot(context);
         var isRescuePod = context.Live.Snapshot?.File == rescue.Snapshot;
@@ -141,12 +142,17 @@ internal static class RescueRules
             return WriteRecord(context, context.Record with { Rescue = endedRescue }, reason);
         }
 
+        return SaveSnapshot(context, pod, endedRescue);
+    }
+
+    private static Decision<EtcdStep>? SaveSnapshot(EtcdPlanningContext context, ToolPod pod, VolumeRescue endedRescue)
+    {
         // The snapshot could overwrite the file that a pending restore needs.
         var sources = context.Voters.Where(voter => MemberHealth.IsHealthyVoter(voter) && voter.Index != context.Intent?.Index);
         var source = context.Record.Successor is null
             ? sources.OrderBy(member => member.Index == context.Leader?.Index).FirstOrDefault()
             : null;
-        if (KeptSnapshots.CreateSnapshotStep(context, rescue.Snapshot, source) is not { } step)
+        if (KeptSnapshots.CreateSnapshotStep(context, endedRescue.Snapshot, source) is not { } step)
         {
             return null;
         }

@@ -43,11 +43,9 @@ internal static class ScalingRules
         var isReplacement = context.Voters.Length < context.Record.Voters;
 
         var allRunPrevious = context.Voters.All(voter => MemberHealth.GetVersion(voter) == previous.Spec.Version);
-        return (isReplacement ? CanJoinWithPreviousVersion(context) : allRunPrevious)
-            && (
-                planned.Spec.Version != previous.Spec.Version
-                || (isReplacement && context.Hashes.Desired(planned, index) != context.Hashes.Desired(previous, index))
-            );
+        var changesVersion = planned.Spec.Version != previous.Spec.Version;
+        bool ChangesSettings() => changesVersion || context.Hashes.Desired(planned, index) != context.Hashes.Desired(previous, index);
+        return isReplacement ? CanJoinWithPreviousVersion(context) && ChangesSettings() : allRunPrevious && changesVersion;
     }
 
     /// <summary>After an interrupted rollout, the previous version can join only if a voter runs it and no voter was downgraded.</summary>
@@ -94,17 +92,13 @@ internal static class ScalingRules
     /// <summary>
     /// Updates the voter count in the cluster record if member failures have already reduced the cluster to the requested size.
     /// </summary>
-    public static Decision<EtcdStep>? RecordReachedSize(EtcdPlanningContext context) =>
-        context.Record is { Intent: null, Import: null } && context.Voters.Length == context.Size && context.Record.Voters > context.Size
-            ? WriteRecord(
-                context,
-                context.Record with
-                {
-                    Voters = context.Size,
-                },
-                $"the cluster already has the desired size of {context.Size}"
-            )
-            : null;
+    public static Decision<EtcdStep>? RecordReachedSize(EtcdPlanningContext context)
+    {
+        var isIdle = context.Record is { Intent: null, Import: null };
+        var hasShrunk = context.Voters.Length == context.Size && context.Record.Voters > context.Size;
+        var reason = $"the cluster already has the desired size of {context.Size}";
+        return isIdle && hasShrunk ? WriteRecord(context, context.Record with { Voters = context.Size }, reason) : null;
+    }
 
     public static Decision<EtcdStep>? ScaleDown(EtcdPlanningContext context)
     {
@@ -115,7 +109,9 @@ internal static class ScalingRules
 
         // The repair rules have already removed dead members. Remove an unresponsive member before a healthy member.
         var departing = context.UnhealthyVoters.LastOrDefault() ?? MemberPlacement.ChooseDeparting(context, context.Voters.Reverse())!;
-        return !MemberHealth.IsUp(departing) && MemberHealth.GetState(departing) is MemberState.Responding or MemberState.Starting
+        var mayRecover =
+            !MemberHealth.IsUp(departing) && MemberHealth.GetState(departing) is MemberState.Responding or MemberState.Starting;
+        return mayRecover
             ? new Progress($"{context.GetName(departing.Index)} to respond or for the grace period to expire")
             : RemoveMember(context, departing, isRepair: false);
     }

@@ -12,12 +12,12 @@ namespace GitOpsOperator.Domains.Etcd.Planning;
 /// </summary>
 internal static class UnrunnableMemberRules
 {
-    public static bool IsReplacementApproved(EtcdPlanningContext context, MemberLive member) =>
-        context.IsApproved(context.Digests.HashMemberReplacement(context.Record.Incarnation, member))
-        || (
-            ComputeNodeDigest(member) is { } nodeDigest
-            && context.Desired.Approvals.Concat(context.Desired.RepositoryApprovals).Contains(nodeDigest)
-        );
+    public static bool IsReplacementApproved(EtcdPlanningContext context, MemberLive member)
+    {
+        var approvals = context.Desired.Approvals.Concat(context.Desired.RepositoryApprovals);
+        bool IsNodeLossApproved() => ComputeNodeDigest(member) is { } nodeDigest && approvals.Contains(nodeDigest);
+        return context.IsApproved(context.Digests.HashMemberReplacement(context.Record.Incarnation, member)) || IsNodeLossApproved();
+    }
 
     public static bool LacksNode(MemberLive member) => MemberHealth.GetState(member) is MemberState.Unscheduled or MemberState.NodeLost;
 

@@ -71,21 +71,24 @@ internal static class DriftRules
         );
 
     public static Decision<EtcdStep>? RecordConvergence(EtcdPlanningContext context) =>
-        context.Record.IsPartlyApplied
-        && context.Intent is null
-        && ObjectRules.ReportRefusedService(context) is null
-        && !PasswordRules.IsAnyPending(context)
-        && (context.Record.Accepted == context.Desired.Source || VersionChangeRules.FindRefusal(context) is not null)
+        HasFinishedApplying(context) && IsManifestDecided(context)
             ? WriteRecord(context, context.Record with { IsPartlyApplied = false }, MatchesGit)
             : null;
 
-    public static bool NeedsRollout(EtcdPlanningContext context) =>
-        context.Desired.Mode == DriftMode.Report
-        && (
-            context.Record.IsPartlyApplied
-            || IsRolloutIncomplete(context)
-            || context.Accepted.Spec with { Mode = null } != context.Desired.Spec with { Mode = null }
-        );
+    private static bool HasFinishedApplying(EtcdPlanningContext context) =>
+        context.Record is { IsPartlyApplied: true, Intent: null }
+        && ObjectRules.ReportRefusedService(context) is null
+        && !PasswordRules.IsAnyPending(context);
+
+    private static bool IsManifestDecided(EtcdPlanningContext context) =>
+        context.Record.Accepted == context.Desired.Source || VersionChangeRules.FindRefusal(context) is not null;
+
+    public static bool NeedsRollout(EtcdPlanningContext context)
+    {
+        bool ChangesSpec() => context.Accepted.Spec with { Mode = null } != context.Desired.Spec with { Mode = null };
+        bool HasWorkLeft() => context.Record.IsPartlyApplied || IsRolloutIncomplete(context) || ChangesSpec();
+        return context.Desired.Mode == DriftMode.Report && HasWorkLeft();
+    }
 
     /// <summary>
     /// Returns whether members still have to be restarted, added or removed. The replacement of a lost member does not count.

@@ -110,11 +110,13 @@ internal sealed class EtcdPolicy(DocumentPolicy policy, EtcdDesired stored, Etcd
     private bool IsFormerSetRefused(MemberLive member) =>
         member.StatefulSet is null && live.Record?.Waiting is not null && EvaluateSpec(GetStartingSpec(member.Index)).Pods is not null;
 
-    private Finding? EvaluateStatefulSet(string target, EtcdHashes hashes) =>
-        live.Members.FirstOrDefault(member => target == $"StatefulSet/{new EtcdNames(live.Cluster).GetMemberName(member.Index)}")
-            is { } owner
-            ? EvaluateSpec(new MemberTarget(_effective, live, owner.Index, hashes).Current.Spec).Pods
-            : null;
+    private Finding? EvaluateStatefulSet(string target, EtcdHashes hashes)
+    {
+        var owner = live.Members.FirstOrDefault(member =>
+            target == $"StatefulSet/{new EtcdNames(live.Cluster).GetMemberName(member.Index)}"
+        );
+        return owner is null ? null : EvaluateSpec(new MemberTarget(_effective, live, owner.Index, hashes).Current.Spec).Pods;
+    }
 
     private static string Describe(Finding violation) => $"{violation.Field}: {violation.Message}";
 

@@ -24,14 +24,13 @@ internal static class LostRecordRules
     /// </summary>
     public static Decision<EtcdStep>? RebuildLostRecord(EtcdPlanningContext context)
     {
-        if (
-            context.Live is not { Record: null, DeletedRecord: null or { Whole: null }, Membership: { } membership }
-            || ListRemainingMembers(context) is not { Length: > 0 } members
-        )
+        var mustRebuild = context.Live.Record is null && context.Live.DeletedRecord?.Whole is null;
+        if (!mustRebuild || context.Live.Membership is not { } membership)
         {
             return null;
         }
 
+        var members = ListRemainingMembers(context);
         string[] tokens = [.. members.Select(member => member.Boot?.Token).OfType<string>().Distinct()];
         if (tokens is not [var incarnation])
         {
@@ -48,6 +47,17 @@ internal static class LostRecordRules
             return new Progress($"access to the status branch, to look up the cluster's previous members: {readError}");
         }
 
+        return BlockUnsafeRebuild(context, incarnation, members, membership)
+            ?? WriteRebuiltRecord(context, incarnation, members, membership);
+    }
+
+    private static Blocked? BlockUnsafeRebuild(
+        EtcdPlanningContext context,
+        string incarnation,
+        MemberLive[] members,
+        MembershipLive membership
+    )
+    {
         var digest = context.Digests.HashRecordRebuild(incarnation, members);
         if (FindIncompleteListReason(context, members, membership) is { } reason && !context.IsApproved(digest))
         {
@@ -61,10 +71,8 @@ internal static class LostRecordRules
             );
         }
 
-        if (
-            RunningSpec.GetStrictestTlsMode(members) == TlsMode.Required
-            && context.Desired.Spec.Tls is null or { Clients: TlsMode.Disabled }
-        )
+        var requestsPlainText = context.Desired.Spec.Tls is null or { Clients: TlsMode.Disabled };
+        if (RunningSpec.GetStrictestTlsMode(members) == TlsMode.Required && requestsPlainText)
         {
             return new Blocked(
                 EtcdBlockers.RecordLost,
@@ -75,6 +83,16 @@ internal static class LostRecordRules
             );
         }
 
+        return null;
+    }
+
+    private static Decision<EtcdStep> WriteRebuiltRecord(
+        EtcdPlanningContext context,
+        string incarnation,
+        MemberLive[] members,
+        MembershipLive membership
+    )
+    {
         if (context.Live.Auth is null && context.Voters.Any(CanReportAuthStatus))
         {
             return SafetyRules.BlockIfLockedOut(context)
@@ -177,15 +195,15 @@ internal static class LostRecordRules
     /// Kubernetes objects are gone. The status branch in Git also stores the next index. That branch is untrusted, so an implausibly high
     /// value is ignored.
     /// </summary>
-    private static int FindNextIndex(EtcdPlanningContext context, string incarnation, MemberLive[] members) =>
-        new[]
-        {
-            members.Max(member => member.Index) + 1,
-            context.Live.DeletedRecord is { } lostRecord && lostRecord.Incarnation == incarnation ? lostRecord.NextIndex : 0,
-            context.Desired.KnownNextIndex is { } knownIndex and < EtcdRecordJson.MaxIndex / 2 && context.Desired.KnownUid == incarnation
-                ? knownIndex
-                : 0,
-        }.Max();
+    private static int FindNextIndex(EtcdPlanningContext context, string incarnation, MemberLive[] members)
+    {
+        var fromMembers = members.Max(member => member.Index) + 1;
+        var fromLostRecord =
+            context.Live.DeletedRecord is { } lostRecord && lostRecord.Incarnation == incarnation ? lostRecord.NextIndex : 0;
+        var isStatusUsable = context.Desired.KnownUid == incarnation && context.Desired.KnownNextIndex < EtcdRecordJson.MaxIndex / 2;
+        var fromStatus = isStatusUsable ? context.Desired.KnownNextIndex.GetValueOrDefault() : 0;
+        return Math.Max(fromMembers, Math.Max(fromLostRecord, fromStatus));
+    }
 
     private static MemberLive[] ListRemainingMembers(EtcdPlanningContext context) =>
         [.. context.Live.Members.Where(member => MemberHealth.HasObjects(member) || member.Entry is not null)];

@@ -16,7 +16,8 @@ internal static class ObjectRules
         var live = context.Live.Shared;
         var desired = context.Hashes.Shared(context.Accepted, context.MinAvailable);
         var refusal = FindServiceRefusal(context);
-        if (live == desired || (refusal is not null && live with { ClientServiceHash = desired.ClientServiceHash } == desired))
+        var onlyRefusedServiceDiffers = refusal is not null && live with { ClientServiceHash = desired.ClientServiceHash } == desired;
+        if (live == desired || onlyRefusedServiceDiffers)
         {
             return null;
         }
@@ -72,15 +73,18 @@ internal static class ObjectRules
 
     private static bool HasStartedOnce(MemberLive member) => member.Entry is { Started: true } || !MemberHealth.IsUnresponsive(member);
 
-    public static Act? RestoreMember(EtcdPlanningContext context) =>
-        context.Live.Members.FirstOrDefault(candidate =>
-            IsKept(context, candidate) && candidate is { StatefulSet: null } or { Boot: null } && MemberExpectation.CanHoldData(candidate)
-        )
-            is { } member
-            ? new(new EtcdStep.RestoreMember(member.Index, member.Entry is not { IsLearner: true } && context.Intent is not EtcdIntent.Add))
-            : null;
+    public static Act? RestoreMember(EtcdPlanningContext context)
+    {
+        var incomplete = context.Live.Members.FirstOrDefault(candidate =>
+            ShouldMemberRun(context, candidate)
+            && candidate is { StatefulSet: null } or { Boot: null }
+            && MemberExpectation.CanHoldData(candidate)
+        );
+        bool IsVoter(MemberLive member) => member.Entry is not { IsLearner: true } && context.Intent is not EtcdIntent.Add;
+        return incomplete is null ? null : new(new EtcdStep.RestoreMember(incomplete.Index, IsVoter(incomplete)));
+    }
 
-    private static bool IsKept(EtcdPlanningContext context, MemberLive member) =>
+    private static bool ShouldMemberRun(EtcdPlanningContext context, MemberLive member) =>
         !context.IsDiscarded(member) && MemberExpectation.ShouldRun(context.GetTarget(member), member);
 
     /// <summary>
@@ -99,7 +103,7 @@ internal static class ObjectRules
         member switch
         {
             { StatefulSet.Terminating: false } when !withClaim && AddedSettingRules.BlockStop(context, member) is { } blocked => blocked,
-            { StatefulSet: { Terminating: false } or null } when member is { StatefulSet: not null } or { Boot: not null } => new Act(
+            { StatefulSet.Terminating: false } or { StatefulSet: null, Boot: not null } => new Act(
                 new EtcdStep.DeleteMember(member.Index, member.StatefulSet?.Uid)
             ),
             { StatefulSet: null, Pod.Terminating: false } => new Blocked(
@@ -108,10 +112,9 @@ internal static class ObjectRules
                     + $"controller will stop the pod",
                 $"Delete the pod: {context.SuggestPodDeletion(context.Names.GetPodName(member.Index))}"
             ),
-            { Entry: null, Pod: { Terminating: true, Uid: var uid } pod }
-                when pod is { StuckOn: not null } or { NodeNotReadyReason: not null }
-                    && context.IsLeaving(member)
-                    && context.Intent is EtcdIntent.Remove { GivenUp: true } => new Act(new EtcdStep.GiveUpPod(member.Index, uid)),
+            { Entry: null, Pod: { Terminating: true, Uid: var uid } } when IsPodGivenUp(context, member) => new Act(
+                new EtcdStep.GiveUpPod(member.Index, uid)
+            ),
             { Pod.StuckOn: { } node } => new Blocked(
                 EtcdBlockers.PodDoesNotEnd,
                 $"pod {context.Names.GetPodName(member.Index)} is stuck terminating, because node {node} is down or unreachable. "
@@ -123,6 +126,11 @@ internal static class ObjectRules
             _ => withClaim || member.Claim is { Terminating: true } ? DeleteClaim(context, member.Index, member.Claim) : null,
         };
 
+    private static bool IsPodGivenUp(EtcdPlanningContext context, MemberLive member) =>
+        member.Pod is { StuckOn: not null } or { NodeNotReadyReason: not null }
+        && context.IsLeaving(member)
+        && context.Intent is EtcdIntent.Remove { GivenUp: true };
+
     /// <summary>Deletes the objects of several members, one member at a time. Returns null if no object remains to be deleted.</summary>
     public static Decision<EtcdStep>? DeleteObjects(
         EtcdPlanningContext context,
@@ -133,11 +141,10 @@ internal static class ObjectRules
 
     public static Act? UpdateClientLabels(EtcdPlanningContext context)
     {
-        var voterToAdd = context.Voters.FirstOrDefault(member =>
-            MemberHealth.IsHealthyVoter(member)
-            && member is { Boot.Sealed: true, StatefulSet: { Terminating: false }, Pod: { Terminating: false } }
-            && !(member.StatefulSet.VoterRole && member.Pod.VoterRole)
+        var runningVoters = context.Voters.Where(member =>
+            MemberHealth.IsHealthyVoter(member) && member is { Boot.Sealed: true, StatefulSet.Terminating: false, Pod.Terminating: false }
         );
+        var voterToAdd = runningVoters.FirstOrDefault(member => member is { StatefulSet.VoterRole: false } or { Pod.VoterRole: false });
         var learnerToRemove = context.Learners.FirstOrDefault(member =>
             member.StatefulSet is { VoterRole: true } || member.Pod is { VoterRole: true }
         );

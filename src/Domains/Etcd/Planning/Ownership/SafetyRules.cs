@@ -20,9 +20,8 @@ internal static class SafetyRules
     /// </summary>
     public static Refused? RejectOtherOperatorCluster(EtcdPlanningContext context)
     {
-        if (
-            context is not { Desired.WrittenFor: { } operatorName, Live: { Record: null, RecordError: null, Namesake: { } existingObject } }
-        )
+        var hasRecord = context.Live.Record is not null || context.Live.RecordError is not null;
+        if (hasRecord || context.Desired.WrittenFor is not { } operatorName || context.Live.Namesake is not { } existingObject)
         {
             return null;
         }
@@ -159,7 +158,8 @@ internal static class SafetyRules
         var mismatched = context
             .Live.Members.Where(member => MemberHealth.GetStatus(member) is { } status && status.ClusterId != recordedId)
             .ToArray();
-        if (mismatched.Length == 0 && (context.Live.Membership is null || context.Live.Membership.ClusterId == recordedId))
+        var listMatches = context.Live.Membership is null || context.Live.Membership.ClusterId == recordedId;
+        if (mismatched.Length == 0 && listMatches)
         {
             return null;
         }
@@ -205,11 +205,8 @@ internal static class SafetyRules
             return null;
         }
 
-        if (
-            context.Desired.Mode == DriftMode.Correct
-            && context.Record.ClusterId is not null
-            && unknownEntries.FirstOrDefault(entry => !entry.Started) is { } unstarted
-        )
+        var mayRemove = context.Desired.Mode == DriftMode.Correct && context.Record.ClusterId is not null;
+        if (mayRemove && unknownEntries.FirstOrDefault(entry => !entry.Started) is { } unstarted)
         {
             return RunIfSafe(context, new EtcdStep.RemoveUnknownMember(unstarted.Id, unstarted.PeerUrl));
         }

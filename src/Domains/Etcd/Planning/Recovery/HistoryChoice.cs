@@ -41,14 +41,12 @@ internal static class HistoryChoice
     /// Returns the Raft history that a user chose to discard. Returns null if no history was chosen or the approval has been removed from
     /// Git. If the manifest is unusable, the choice still applies and the discarded members remain stopped.
     /// </summary>
-    public static DiscardedHistory? FindDiscardedHistory(EtcdDesired desired, EtcdRecord? record) =>
-        record?.Discarded is { } discarded
-        && (
-            !desired.IsFromGit
-            || desired.Approvals.Contains(new EtcdApprovals(desired.Cluster).HashHistoryDiscard(record.Incarnation, discarded))
-        )
-            ? discarded
-            : null;
+    public static DiscardedHistory? FindDiscardedHistory(EtcdDesired desired, EtcdRecord? record)
+    {
+        bool IsStillChosen(string incarnation, DiscardedHistory history) =>
+            !desired.IsFromGit || desired.Approvals.Contains(new EtcdApprovals(desired.Cluster).HashHistoryDiscard(incarnation, history));
+        return record?.Discarded is { } discarded && IsStillChosen(record.Incarnation, discarded) ? discarded : null;
+    }
 
     public static bool IsDiscarded(EtcdDesired desired, EtcdRecord? record, MemberLive member) =>
         FindDiscardedHistory(desired, record) is { } discarded && discarded.Members.Any(volume => volume.BelongsTo(member));
@@ -76,10 +74,10 @@ internal static class HistoryChoice
     private static Side CreateSide(EtcdLive live, ImmutableArray<MemberLive> followers)
     {
         var membership = GetMemberList(live, followers[0])!;
+        bool HasDiverged(MemberLive member, ulong id) =>
+            GetMemberList(live, member) is not null || membership.Entries.All(entry => entry.Id != id);
         var others = live.Members.Where(member =>
-            MemberHealth.GetStatus(member) is { MemberId: var id }
-            && !followers.Contains(member)
-            && (GetMemberList(live, member) is not null || membership.Entries.All(entry => entry.Id != id))
+            MemberHealth.GetStatus(member) is { MemberId: var id } && !followers.Contains(member) && HasDiverged(member, id)
         );
         return new(followers, new([.. membership.Entries.Select(entry => entry.Id).Order()], [.. others.Select(GetVolume)]));
     }

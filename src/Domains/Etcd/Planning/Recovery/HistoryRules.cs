@@ -19,6 +19,8 @@ internal static class HistoryRules
     /// </summary>
     private const ulong PositionStep = 1_000;
 
+    private const string PodDescription = "belongs to a discarded member";
+
     public static Decision<EtcdStep>? HandleSplitHistory(EtcdPlanningContext context)
     {
         if (context.Record.ClusterId is null || context.Live.Membership is not { } membership)
@@ -26,22 +28,16 @@ internal static class HistoryRules
             return null;
         }
 
-        var unlisted = context
+        var otherLists = context.Live.OtherLists.Where(other => other.List is not null).ToArray();
+        var contradicting = context
             .Live.Members.Where(member =>
-                MemberHealth.GetStatus(member) is { MemberId: var id }
-                && membership.Entries.All(entry => entry.Id != id)
-                && !IsBeingRemoved(context, id)
+                RespondsWhileUnlisted(context, member, membership) || otherLists.Any(other => other.Index == member.Index)
             )
             .ToArray();
-        var otherLists = context.Live.OtherLists.Where(other => other.List is not null).ToArray();
-        if (unlisted.Length == 0 && otherLists.Length == 0)
+        if (contradicting.Length == 0 && otherLists.Length == 0)
         {
             return null;
         }
-
-        var contradicting = context
-            .Live.Members.Where(member => unlisted.Contains(member) || otherLists.Any(other => other.Index == member.Index))
-            .ToArray();
 
         // Wait for the cluster to stabilize. A removed member keeps responding briefly, and members see a membership change at slightly
         // different times.
@@ -62,6 +58,11 @@ internal static class HistoryRules
                 SuggestChoosingSide(context, sides)
             );
     }
+
+    private static bool RespondsWhileUnlisted(EtcdPlanningContext context, MemberLive member, MembershipLive membership) =>
+        MemberHealth.GetStatus(member) is { MemberId: var id }
+        && membership.Entries.All(entry => entry.Id != id)
+        && !IsBeingRemoved(context, id);
 
     private static Remedy SuggestChoosingSide(EtcdPlanningContext context, IEnumerable<HistoryChoice.Side> sides) =>
         "Use etcdctl to save a snapshot from each side of the split. Choose the history that clients have written to, which usually "
@@ -115,7 +116,6 @@ internal static class HistoryRules
             return BlockUnreadApproval(context, "one of the cluster's two Raft histories is being discarded");
         }
 
-        const string PodDescription = "belongs to a discarded member";
         var remaining = context.Live.Members.Where(candidate => discarded.Members.Any(volume => volume.BelongsTo(candidate))).ToArray();
         if (ObjectRules.DeleteObjects(context, remaining, withClaims: false, PodDescription) is { } deletion)
         {
@@ -123,11 +123,12 @@ internal static class HistoryRules
         }
 
         // etcd allows one membership change at a time, so let the learner finish joining first.
-        if (context.Live.Membership is null || context.Learners.Any(candidate => !remaining.Contains(candidate)))
-        {
-            return null;
-        }
+        var mustWait = context.Live.Membership is null || context.Learners.Any(candidate => !remaining.Contains(candidate));
+        return mustWait ? null : RemoveNextDiscarded(context, remaining);
+    }
 
+    private static Decision<EtcdStep>? RemoveNextDiscarded(EtcdPlanningContext context, MemberLive[] remaining)
+    {
         if (remaining.Length == 0)
         {
             return WriteRecord(context, context.Record with { Discarded = null }, "all discarded members have been deleted");
@@ -184,12 +185,12 @@ internal static class HistoryRules
         context.Intent is null
         && context.Live.Settled
         && context.CertainPosition is { } position
-        && (
-            context.Record.LastLogPosition is not { } recorded
-            || (!position.IsBehind(recorded) && position.Index / 2 > recorded.Index + PositionStep)
-        )
+        && IsWorthRecording(position, context.Record.LastLogPosition)
             ? WriteRecord(context, context.Record, $"the members reached Raft index {position.Index}")
             : null;
+
+    private static bool IsWorthRecording(LogPosition position, LogPosition? recorded) =>
+        recorded is null || (!position.IsBehind(recorded) && position.Index / 2 > recorded.Index + PositionStep);
 
     private static string ComputeDigest(EtcdPlanningContext context, HistoryChoice.Side side) =>
         context.Digests.HashHistoryDiscard(context.Record.Incarnation, side.Others);

@@ -65,14 +65,16 @@ internal static class LossRules
             .ToArray();
         var wiped = dataHolders.Where(MemberHealth.IsWiped).ToArray();
         // The retained volume of a replaced member may still contain data.
-        var volumes = context.Live.RetainedVolumes.Length;
+        var retainedCopies = context.Live.RetainedVolumes.Length;
         var isEphemeral = context.Accepted.Spec.Storage is EtcdStorage.Ephemeral;
         var voters = Math.Max(context.Record.Voters, members.Length - (context.Intent is EtcdIntent.Add ? 1 : 0));
-        if (dataHolders.Length - wiped.Length + volumes >= (isEphemeral ? Quorum.GetMajority(voters) : 1))
-        {
-            return null;
-        }
+        var intactCopies = dataHolders.Length - wiped.Length + retainedCopies;
+        var requiredCopies = isEphemeral ? Quorum.GetMajority(voters) : 1;
+        return intactCopies >= requiredCopies ? null : RecreateOrBlock(context, members, wiped, voters);
+    }
 
+    private static Decision<EtcdStep> RecreateOrBlock(EtcdPlanningContext context, MemberLive[] members, MemberLive[] wiped, int voters)
+    {
         var digest = context.Digests.HashDataDiscard(context.Record.Incarnation);
         Remedy approvalHint =
             $"{DescribeApproval(context, digest)}. The operator then replaces the cluster with {DescribeReplacement(context)}";
@@ -87,7 +89,7 @@ internal static class LossRules
             return WriteRecord(context, record, "the cluster has lost its data, and a replacement was approved");
         }
 
-        if (isEphemeral)
+        if (context.Accepted.Spec.Storage is EtcdStorage.Ephemeral)
         {
             return new Blocked(
                 EtcdBlockers.EphemeralDataLost,
@@ -133,8 +135,8 @@ internal static class LossRules
 
         var hasRecord = context.Live.Record is not null;
         var options = hasRecord ? LostQuorumRules.FormatOptionsSentences(context) : Remedy.None;
-        return (hasRecord ? LostQuorumRules.StartApprovedRecovery(context) : null)
-            ?? new Blocked(rule, reason, $"{recoveryHint}.{options} {OfferReplacement(context, digest)}");
+        var recovery = hasRecord ? LostQuorumRules.StartApprovedRecovery(context) : null;
+        return recovery ?? new Blocked(rule, reason, $"{recoveryHint}.{options} {OfferReplacement(context, digest)}");
     }
 
     private static Remedy OfferReplacement(EtcdPlanningContext context, string digest)

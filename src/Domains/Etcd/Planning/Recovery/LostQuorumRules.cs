@@ -14,26 +14,24 @@ internal static class LostQuorumRules
 {
     public static Decision<EtcdStep>? HandleUnknownMembership(EtcdPlanningContext context)
     {
-        if (context.Live is not { Membership: null, Members: var members })
+        if (context.Live.Membership is not null)
         {
             return null;
         }
 
         // The members may have stopped because their volumes are full. Expanding a volume does not require quorum.
-        var unresponsive = members.Where(MemberHealth.IsUnresponsiveForLong).ToArray();
-        if (
-            unresponsive.Length > 0
-            && StartApprovedRecovery(context) is null
-            && (VolumeRules.ExpandVolume(context) ?? VolumeRules.UpdateClaimTemplate(context)) is { } expansion
-        )
-        {
-            return expansion;
-        }
+        var unresponsive = context.Live.Members.Where(MemberHealth.IsUnresponsiveForLong).ToArray();
+        var mayExpand = unresponsive.Length > 0 && StartApprovedRecovery(context) is null;
+        var expansion = mayExpand ? VolumeRules.ExpandVolume(context) ?? VolumeRules.UpdateClaimTemplate(context) : null;
+        return expansion ?? HandleDataLoss(context) ?? DiagnoseMissingList(context, unresponsive);
+    }
 
-        if ((members.IsEmpty ? LossRules.HandleLostMembers(context) : LossRules.HandleLostData(context)) is { } lossDecision)
-        {
-            return lossDecision;
-        }
+    private static Decision<EtcdStep>? HandleDataLoss(EtcdPlanningContext context) =>
+        context.Live.Members.IsEmpty ? LossRules.HandleLostMembers(context) : LossRules.HandleLostData(context);
+
+    private static Decision<EtcdStep> DiagnoseMissingList(EtcdPlanningContext context, MemberLive[] unresponsive)
+    {
+        var members = context.Live.Members;
 
         // The cluster has been stable for longer than an election takes, so an election cannot explain the missing etcd member list.
         if (context.Live.Settled && !members.Any(MemberHealth.IsUnresponsive))
@@ -198,9 +196,9 @@ internal static class LostQuorumRules
     private static EtcdObjectStore? GetObjectStore(EtcdPlanningContext context, KeptSnapshot snapshot)
     {
         var configured = context.Accepted.Spec.Backup?.Store;
-        return snapshot.Store is { } recorded && (recorded.Bucket, recorded.Endpoint) != (configured?.Bucket, configured?.Endpoint)
-            ? recorded
-            : configured;
+        var recorded = snapshot.Store ?? configured;
+        var isSameBucket = recorded?.Bucket == configured?.Bucket && recorded?.Endpoint == configured?.Endpoint;
+        return isSameBucket ? configured : recorded;
     }
 
     private static string ComputeDigest(EtcdPlanningContext context, MemberLive survivor) =>

@@ -15,17 +15,16 @@ internal static class PendingRestoreRules
     public static Decision<EtcdStep>? RestoreOrMaintain(EtcdPlanningContext context)
     {
         var restoreDecision = SuccessionRules.AdvanceRestore(context);
-        return
-            restoreDecision is Blocked && SelectMaintenance(context, SelectionMode.Normal).Decision is { } maintenance and (Act or Progress)
-            ? maintenance
-            : restoreDecision;
+        var maintenance = restoreDecision is Blocked ? SelectMaintenance(context, SelectionMode.Normal).Decision : null;
+        return maintenance is Act or Progress ? maintenance : restoreDecision;
     }
 
     /// <summary>Selects the next decision for the running cluster. Selects nothing if the cluster is not running.</summary>
     public static Selection SelectMaintenance(EtcdPlanningContext context, SelectionMode mode)
     {
         var record = context.Record;
-        if (record is not { ClusterId: not null, Hibernates: false, Successor: { IsRestored: false, OnlyWithoutQuorum: false } successor })
+        var isRunning = record is { ClusterId: not null, Hibernates: false };
+        if (!isRunning || record.Successor is not { IsRestored: false, OnlyWithoutQuorum: false } successor)
         {
             return default;
         }

@@ -13,13 +13,13 @@ internal static class RestoreRequest
     /// Returns the restore that the manifest requests. Returns null if no restore is requested or the current cluster was already restored
     /// from the requested data.
     /// </summary>
-    public static EtcdRestore? GetRequestedRestore(EtcdPlanningContext context) =>
-        context.Record is { Accepted: { } accepted } and ({ ClusterId: not null } or { Intent: EtcdIntent.Bootstrap { IsSuccessor: true } })
-        && context.Desired.Spec.Restore is { } source
-        && !source.IsSameDataAs(accepted.Spec.Restore)
-        && context.Desired.Spec.Storage is EtcdStorage.Persistent
-            ? source
-            : null;
+    public static EtcdRestore? GetRequestedRestore(EtcdPlanningContext context)
+    {
+        var source = context.Desired.Spec.Restore;
+        var clusterExists = context.Record is { ClusterId: not null } or { Intent: EtcdIntent.Bootstrap { IsSuccessor: true } };
+        var isNewSource = source is not null && context.Record.Accepted is { } accepted && !source.IsSameDataAs(accepted.Spec.Restore);
+        return clusterExists && isNewSource && context.Desired.Spec.Storage is EtcdStorage.Persistent ? source : null;
+    }
 
     /// <summary>
     /// Returns the reason that a requested restore is rejected. Returns null if no restore is requested or the restore may start. A restore
@@ -118,9 +118,15 @@ internal static class RestoreRequest
             );
         }
 
-        return
-            KeptSnapshots.Find(context, source) is { Version: var version }
-            && EtcdVersionRules.CheckSnapshot(version, desired.Version) is { } blocker
+        return CheckSnapshotVersion(context, source, desired)
+            ?? AuthenticationRules.RejectLockout(context, previous, desired)?.Cause
+            ?? QuotaCheck.CheckRestore(context, source, desired)
+            ?? context.Live.PodCheck?.Rejection;
+    }
+
+    private static Blocker? CheckSnapshotVersion(EtcdPlanningContext context, EtcdRestore source, EtcdSpec desired) =>
+        KeptSnapshots.Find(context, source) is { Version: var version }
+        && EtcdVersionRules.CheckSnapshot(version, desired.Version) is { } blocker
             ? blocker with
             {
                 Reason =
@@ -128,10 +134,7 @@ internal static class RestoreRequest
                     + $"{desired.Version}: {blocker.Reason}. "
                     + "No changes from this commit are applied",
             }
-            : AuthenticationRules.RejectLockout(context, previous, desired)?.Cause
-                ?? QuotaCheck.CheckRestore(context, source, desired)
-                ?? context.Live.PodCheck?.Rejection;
-    }
+            : null;
 
     public static string FormatTime(DateTimeOffset time) =>
         time.UtcDateTime.ToString("yyyy-MM-dd HH:mm 'UTC'", CultureInfo.InvariantCulture);

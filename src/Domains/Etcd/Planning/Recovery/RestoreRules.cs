@@ -22,24 +22,31 @@ internal static class RestoreRules
         Decision<EtcdStep> onRestored
     )
     {
-        var (pod, claim) = (ToolPod.ForRestore(context), context.FindMember(seed)?.Claim);
+        var pod = ToolPod.ForRestore(context);
+        var claim = context.FindMember(seed)?.Claim;
         var description = source.Describe(context.Names.SnapshotClaim);
         var startRestore = new Act(new EtcdStep.RestoreSnapshot(seed, incarnation, source));
+        Blocked Block(Blocker cause) => new(cause with { Remediation = $"{cause.Remediation}, {alternativeFix}" });
+        if (pod.State == ToolPodState.Absent)
+        {
+            // The volume may contain a partial restore, and etcd's restore tool requires an empty directory.
+            return FindBlocker(context, source) is { } blocker
+                ? Block(blocker with { Reason = $"cannot restore {description}: {blocker.Reason}" })
+                : DeleteClaim(context, seed, claim) ?? startRestore;
+        }
+
+        if (pod.State == ToolPodState.Terminating || IsPodObsolete(context, seed, source))
+        {
+            return pod.DeleteAndWait()!;
+        }
+
+        if (QuotaCheck.CheckRestore(context, source, GetRestoringSpec(context).Spec, context.Live.Restore!.Bytes) is { } quotaBlocker)
+        {
+            return Block(quotaBlocker);
+        }
+
         return pod.State switch
         {
-            ToolPodState.Absent when FindBlocker(context, source) is { } blocker => new Blocked(
-                blocker with
-                {
-                    Reason = $"cannot restore {description}: {blocker.Reason}",
-                    Remediation = $"{blocker.Remediation}, {alternativeFix}",
-                }
-            ),
-
-            // The volume may contain a partial restore, and etcd's restore tool requires an empty directory.
-            ToolPodState.Absent => DeleteClaim(context, seed, claim) ?? startRestore,
-            _ when pod.State == ToolPodState.Terminating || IsObsolete(context, seed, source) => pod.DeleteAndWait()!,
-            _ when QuotaCheck.CheckRestore(context, source, GetRestoringSpec(context).Spec, context.Live.Restore!.Bytes)
-                    is { } quotaBlocker => new Blocked(quotaBlocker with { Remediation = $"{quotaBlocker.Remediation}, {alternativeFix}" }),
             ToolPodState.Verified => claim is { Terminating: false } ? onRestored : pod.Delete()!,
 
             // The operator stopped after creating the pod and before creating the PVC.
@@ -55,16 +62,18 @@ internal static class RestoreRules
     }
 
     /// <summary>Returns whether the existing restore pod must be replaced, because its snapshot or manifest is no longer current.</summary>
-    private static bool IsObsolete(EtcdPlanningContext context, int seed, EtcdRestore source)
+    private static bool IsPodObsolete(EtcdPlanningContext context, int seed, EtcdRestore source)
     {
-        var (pod, desired) = (context.Live.Restore!, GetRestoringSpec(context));
+        var pod = context.Live.Restore!;
+        var desired = GetRestoringSpec(context);
         var isStalled = pod is { State: SnapshotState.Failed } or { CannotStart: true } || context.FindMember(seed)?.Claim is null;
-        return pod.File != EtcdRendering.GetRestoreKey(context.Live.Cluster, seed, source)
-            // Restore again if the image has changed. etcd cannot start on data that a newer release has opened. The new image may also be
-            // able to read a snapshot that the old image could not.
-            || (pod.RestoredBy is { } image && image != desired.Spec.Image)
-            // Retry with a newer manifest, which may specify a different node, volume or credential.
-            || (pod.Commit is { } commit && commit != desired.Commit && isStalled);
+
+        // Restore again if the image has changed. etcd cannot start on data that a newer release has opened. The new image may also be
+        // able to read a snapshot that the old image could not.
+        var hasOtherImage = pod.RestoredBy is { } image && image != desired.Spec.Image;
+        // Retry with a newer manifest, which may specify a different node, volume or credential.
+        var isRetryDue = pod.Commit is { } commit && commit != desired.Commit && isStalled;
+        return pod.File != EtcdRendering.GetRestoreKey(context.Live.Cluster, seed, source) || hasOtherImage || isRetryDue;
     }
 
     private static Blocker? FindBlocker(EtcdPlanningContext context, EtcdRestore source) =>

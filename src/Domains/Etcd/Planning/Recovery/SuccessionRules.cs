@@ -35,11 +35,13 @@ internal static class SuccessionRules
                 ?? WriteRecord(context, context.Record with { Successor = null }, $"canceling the restore because {reason}");
         }
 
-        if (!successor.IsRestored)
-        {
-            return AcceptNewerManifest(context, successor) ?? RestoreData(context, successor);
-        }
+        return successor.IsRestored
+            ? SwitchToSuccessor(context, successor)
+            : AcceptNewerManifest(context, successor) ?? RestoreData(context, successor);
+    }
 
+    private static Decision<EtcdStep> SwitchToSuccessor(EtcdPlanningContext context, SuccessorCluster successor)
+    {
         var members = context
             .Live.Members.Where(member => member.Index != successor.Seed && MemberHealth.HasObjects(member))
             .OrderByDescending(member => member.Index)
@@ -110,7 +112,8 @@ internal static class SuccessionRules
         // PVC.
         var isReading = decision is Progress or Act { Step: EtcdStep.RestoreSnapshot };
         var isBackup = RequestedSnapshotRules.OwnsPod(context);
-        return isBackup && !isReading && !successor.OnlyWithoutQuorum ? decision : ToolPod.ForSnapshot(context).Delete() ?? decision;
+        var backupMayContinue = isBackup && !isReading && !successor.OnlyWithoutQuorum;
+        return backupMayContinue ? decision : ToolPod.ForSnapshot(context).Delete() ?? decision;
     }
 
     private static Decision<EtcdStep> MarkRestored(EtcdPlanningContext context, SuccessorCluster successor, EtcdRestore source)

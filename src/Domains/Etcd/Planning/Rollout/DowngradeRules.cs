@@ -43,7 +43,7 @@ internal static class DowngradeRules
     public static Decision<EtcdStep>? PrepareDowngrade(EtcdPlanningContext context)
     {
         var toVersion = context.Accepted.Spec.Version;
-        if (context.Record is not { DowngradedFrom.Version: var fromVersion, Intent: not { IsRepair: true } })
+        if (context.Record.DowngradedFrom is not { Version: var fromVersion } || context.Intent is { IsRepair: true })
         {
             return null;
         }
@@ -58,12 +58,12 @@ internal static class DowngradeRules
         }
 
         // etcd does not migrate any data until it knows the version of every member.
-        return RepairRules.AwaitHealthyVoters(context)
-            ?? (
-                isEnabled
-                    ? new Progress($"etcd to migrate the data on {context.JoinNames(unmigrated)} to version {toVersion.MinorRelease}")
-                    : new Act(new EtcdStep.EnableDowngrade(fromVersion, toVersion))
-            );
+        return RepairRules.AwaitHealthyVoters(context) ?? MigrateData();
+
+        Decision<EtcdStep> MigrateData() =>
+            isEnabled
+                ? new Progress($"etcd to migrate the data on {context.JoinNames(unmigrated)} to version {toVersion.MinorRelease}")
+                : new Act(new EtcdStep.EnableDowngrade(fromVersion, toVersion));
     }
 
     public static MemberLive[] ListUnmigrated(EtcdPlanningContext context) =>
@@ -73,20 +73,19 @@ internal static class DowngradeRules
             ),
         ];
 
-    public static Decision<EtcdStep>? CompleteDowngrade(EtcdPlanningContext context) =>
-        context is { Record.DowngradedFrom: { } release, Intent: null }
-        && context.Voters.All(member =>
+    public static Decision<EtcdStep>? CompleteDowngrade(EtcdPlanningContext context)
+    {
+        if (context.Intent is not null || context.Record.DowngradedFrom is not { } release)
+        {
+            return null;
+        }
+
+        var areAllDowngraded = context.Voters.All(member =>
             !context.IsOutdated(member) && MemberHealth.GetVersion(member) is { } version && release.Version.HasNewerMinorThan(version)
-        )
-            ? WriteRecord(
-                context,
-                context.Record with
-                {
-                    DowngradedFrom = null,
-                },
-                $"the downgrade from {release.Version.MinorRelease} is complete"
-            )
-            : null;
+        );
+        var reason = $"the downgrade from {release.Version.MinorRelease} is complete";
+        return areAllDowngraded ? WriteRecord(context, context.Record with { DowngradedFrom = null }, reason) : null;
+    }
 
     /// <summary>
     /// Returns the value of <c>DowngradedFrom</c> to record when the desired manifest is accepted. If a second downgrade directly follows

@@ -19,7 +19,8 @@ public static class EtcdVersionRules
             return BlockUnknownVersion(running, desired);
         }
 
-        if (desired.Major != lowest.Major || desired.Minor < lowest.Minor || desired.Minor < highest.Minor - 1)
+        var isDowngrade = desired.Major != lowest.Major || desired.Minor < lowest.Minor || desired.Minor < highest.Minor - 1;
+        if (isDowngrade)
         {
             return CheckDowngrade(highest, desired);
         }
@@ -38,7 +39,8 @@ public static class EtcdVersionRules
             );
         }
 
-        if (desired.Minor == lowest.Minor + 1 && running.Where(version => version < release.Floor).ToArray() is { Length: > 0 } tooOld)
+        var tooOld = running.Where(version => version < release.Floor).ToArray();
+        if (desired.Minor == lowest.Minor + 1 && tooOld.Length > 0)
         {
             return new(
                 EtcdBlockers.VersionFloor,
@@ -125,11 +127,10 @@ public static class EtcdVersionRules
         var path = ImmutableArray.CreateBuilder<string>();
         path.Add(from.ToString());
         var current = from;
-        foreach (
-            var release in EtcdReleases.Known.Where(candidate =>
-                candidate.Major == from.Major && candidate.Minor > from.Minor && candidate.Minor <= to.Minor
-            )
-        )
+        var releasesOnPath = EtcdReleases.Known.Where(candidate =>
+            candidate.Major == from.Major && candidate.Minor > from.Minor && candidate.Minor <= to.Minor
+        );
+        foreach (var release in releasesOnPath)
         {
             if (current < release.Floor)
             {
@@ -141,7 +142,8 @@ public static class EtcdVersionRules
             var nextRelease = EtcdReleases.Known.FirstOrDefault(candidate =>
                 candidate.Major == release.Major && candidate.Minor == release.Minor + 1
             );
-            current = release.Minor == to.Minor ? to : nextRelease?.Floor ?? new(release.Major, release.Minor, 0);
+            var intermediate = nextRelease?.Floor ?? new(release.Major, release.Minor, 0);
+            current = release.Minor == to.Minor ? to : intermediate;
             path.Add(release.Minor == to.Minor ? to.ToString() : $"{current} or later");
         }
 

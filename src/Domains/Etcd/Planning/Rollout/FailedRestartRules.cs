@@ -39,6 +39,11 @@ internal static class FailedRestartRules
                 : null;
         }
 
+        return HandleUnresponsive(context, member, state);
+    }
+
+    private static Decision<EtcdStep>? HandleUnresponsive(EtcdPlanningContext context, MemberLive member, MemberState state)
+    {
         // This member is missing from the etcd member list. The member may have shut down because a peer was started with
         // --force-new-cluster.
         if (context.Live.Membership is not null && member.Entry is null)
@@ -49,7 +54,7 @@ internal static class FailedRestartRules
         var version = context.GetTarget(member).OnRestart.Spec.Version;
         if (state == MemberState.Starting)
         {
-            return context.Live.Membership is null ? new Progress($"{context.GetName(index)} to restart with etcd {version}") : null;
+            return context.Live.Membership is null ? new Progress($"{context.GetName(member.Index)} to restart with etcd {version}") : null;
         }
 
         if (MemberHealth.IsWiped(member))
@@ -66,28 +71,36 @@ internal static class FailedRestartRules
 
         // The cause may be specific to this member, such as a failed node, so try to restart another stopped member.
         var mayTryOther = context.Live.Membership is null || MemberHealth.GetNotRunningReason(member) is not null;
-        if (mayTryOther && RecreateStopped(context) is { } otherRestart)
+        var otherRestart = mayTryOther ? RecreateStopped(context) : null;
+        return otherRestart ?? VersionChangeRules.FindRefusal(context) ?? DiagnoseFailedRestart(context, member, state);
+    }
+
+    private static Decision<EtcdStep>? DiagnoseFailedRestart(EtcdPlanningContext context, MemberLive member, MemberState state)
+    {
+        var lacksQuorum = context.Live.Membership is null;
+        var isUnrunnable = context.UnrunnableVoters.Any(voter => voter.Index == member.Index);
+        if (state == MemberState.Unreachable)
         {
-            return otherRestart;
+            return lacksQuorum ? null : RepairRules.BlockUnreachable(context, [member]);
         }
 
-        if (VersionChangeRules.FindRefusal(context) is { } refusal)
+        if (isUnrunnable && UnrunnableMemberRules.IsReplacementApproved(context, member))
         {
-            return refusal;
+            return null;
         }
 
-        var isUnrunnable = context.UnrunnableVoters.Any(voter => voter.Index == index);
-        return state switch
+        if (isUnrunnable && UnrunnableMemberRules.LacksNode(member))
         {
-            MemberState.Unreachable => context.Live.Membership is null ? null : RepairRules.BlockUnreachable(context, [member]),
-            _ when isUnrunnable && UnrunnableMemberRules.IsReplacementApproved(context, member) => null,
-            MemberState.Unscheduled or MemberState.NodeLost when isUnrunnable => UnrunnableMemberRules.FindBlocker(context),
-            _ when member.Pod is { Terminating: true, StuckOn: null } => new Progress(
-                $"pod {context.Names.GetPodName(index)} to terminate"
-            ),
-            _ => (context.Live.Membership is null ? LostQuorumRules.StartApprovedRecovery(context) : null)
-                ?? BlockFailedRestart(context, member),
-        };
+            return UnrunnableMemberRules.FindBlocker(context);
+        }
+
+        if (member.Pod is { Terminating: true, StuckOn: null })
+        {
+            return new Progress($"pod {context.Names.GetPodName(member.Index)} to terminate");
+        }
+
+        var recovery = lacksQuorum ? LostQuorumRules.StartApprovedRecovery(context) : null;
+        return recovery ?? BlockFailedRestart(context, member);
     }
 
     /// <summary>
@@ -144,9 +157,9 @@ internal static class FailedRestartRules
     private static Decision<EtcdStep>? RestartUnresponsive(EtcdPlanningContext context, MemberLive member)
     {
         var isOnLostNode = member.Pod is { Terminating: false, Node: not null, NodeNotReadyReason: not null };
-        var isSafe =
-            MemberHealth.IsStopped(member)
-            || (context.Live.Membership is null && !isOnLostNode && (MemberHealth.IsDown(member) || context.Live.Members.Length == 1));
+        var isDownOrAlone = MemberHealth.IsDown(member) || context.Live.Members.Length == 1;
+        var isSafeWithoutQuorum = context.Live.Membership is null && !isOnLostNode && isDownOrAlone;
+        var isSafe = MemberHealth.IsStopped(member) || isSafeWithoutQuorum;
         if (isSafe && DowngradeRules.ListUnmigrated(context).Length == 0)
         {
             return new Act(RollingRestartRules.CreateUpdateStep(context, member));
@@ -192,7 +205,9 @@ internal static class FailedRestartRules
         // A snapshot cannot be taken and a downgrade cannot be prepared while a member is down, so a version change cannot begin either.
         var version = context.GetTarget(stopped).LastVersion;
         var isSnapshotStale = context.Live.IsSnapshotOld && version != context.Accepted.Spec.Version;
-        if (context.DefersRollout || (!context.Record.HasStarted && (isSnapshotStale || !AreVersionPrerequisitesMet(context))))
+        bool CanBeginRollout() => !isSnapshotStale && AreVersionPrerequisitesMet(context);
+        var mayRollOut = context.Record.HasStarted || (!context.DefersRollout && CanBeginRollout());
+        if (!mayRollOut)
         {
             // This restart is not recorded. If it does not help, the member is handled like any other failed member.
             var repairable = context.StoppedVoters.FirstOrDefault(member =>
@@ -222,11 +237,11 @@ internal static class FailedRestartRules
     private static bool AreVersionPrerequisitesMet(EtcdPlanningContext context) =>
         !context.Record.SnapshotDue
         && VersionChangeRules.FindVersionBlocker(context, context.Accepted.Spec.Version) is null
-        && (
-            context.Record.DowngradedFrom is null
-            || context.Live.Members.Any(member =>
-                MemberHealth.GetVersion(member) is { } version && !version.HasNewerMinorThan(context.Accepted.Spec.Version)
-            )
+        && (context.Record.DowngradedFrom is null || HasDowngradedMember(context));
+
+    private static bool HasDowngradedMember(EtcdPlanningContext context) =>
+        context.Live.Members.Any(member =>
+            MemberHealth.GetVersion(member) is { } version && !version.HasNewerMinorThan(context.Accepted.Spec.Version)
         );
 
     private static string DescribeFailure(MemberLive member)

@@ -24,7 +24,8 @@ internal static class RollingRestartRules
     public static Decision<EtcdStep>? RollOutChanges(EtcdPlanningContext context)
     {
         var outdated = context.Voters.Where(context.IsOutdated).ToArray();
-        if (outdated.Length == 0 || (MustScaleUpFirst(context) && CertificateRules.CheckNewMember(context) is not Progress))
+        bool AwaitsScaleUp() => MustScaleUpFirst(context) && CertificateRules.CheckNewMember(context) is not Progress;
+        if (outdated.Length == 0 || AwaitsScaleUp())
         {
             return null;
         }
@@ -37,11 +38,11 @@ internal static class RollingRestartRules
         // A larger quota must not wait for a rollout that cannot begin, because etcd rejects all writes in the meantime.
         var snapshot = SnapshotRules.TakeRequiredSnapshot(context) ?? SnapshotRules.RetakeBeforeVersionChange(context);
         var repair = context.DefersRollout || snapshot is Blocked ? RaiseQuota(context) : null;
-        if ((repair ?? snapshot) is { } prerequisite)
-        {
-            return prerequisite;
-        }
+        return repair ?? snapshot ?? UpdateNextMember(context, outdated);
+    }
 
+    private static Decision<EtcdStep>? UpdateNextMember(EtcdPlanningContext context, MemberLive[] outdated)
+    {
         var isEphemeral = context.Accepted.Spec.Storage is EtcdStorage.Ephemeral;
         var toReplace = outdated.Where(member => isEphemeral || VolumeRules.NeedsDifferentVolume(context, member)).ToArray();
         if (toReplace.Length > 0)
@@ -55,35 +56,31 @@ internal static class RollingRestartRules
             return null;
         }
 
-        return DowngradeRules.PrepareDowngrade(context) ?? RestartNext(context, outdated, isRepair: false);
+        return DowngradeRules.PrepareDowngrade(context) ?? RestartNextMember(context, outdated, isRepair: false);
     }
 
     /// <summary>Cures a NOSPACE alarm by rolling out only the larger quota of a postponed change.</summary>
     private static Decision<EtcdStep>? RaiseQuota(EtcdPlanningContext context)
     {
-        if (
-            !PendingRepairs.CanClearAlarm(context.Live, context.Accepted)
-            || context.Voters.Where(voter => context.GetTarget(voter).IsRepairable).ToArray() is not { Length: > 0 } repairable
-        )
+        var canClearAlarm = PendingRepairs.CanClearAlarm(context.Live, context.Accepted);
+        var repairable = canClearAlarm ? context.Voters.Where(voter => context.GetTarget(voter).IsRepairable).ToArray() : [];
+        if (repairable.Length == 0)
         {
             return null;
         }
 
         return repairable.Any(voter => voter.StatefulSet!.Storage is EtcdStorage.Ephemeral)
             ? ReplaceOutdated(context, repairable, isRepair: true)
-            : RestartNext(context, repairable, isRepair: true);
+            : RestartNextMember(context, repairable, isRepair: true);
     }
 
-    private static Decision<EtcdStep> RestartNext(EtcdPlanningContext context, MemberLive[] outdated, bool isRepair)
+    private static Decision<EtcdStep> RestartNextMember(EtcdPlanningContext context, MemberLive[] outdated, bool isRepair)
     {
         var target = outdated.FirstOrDefault(member => member.Index != context.Leader?.Index) ?? outdated[0];
         var intent = new EtcdIntent.Update(target.Index, MemberHealth.GetVersion(target)) { IsRepair = isRepair };
-        return (target.Index == context.Leader?.Index ? MoveLeadership(context, target, context.Voters.Except(outdated)) : null)
-            ?? RunIfSafe(
-                context,
-                CreateUpdateStep(context, target),
-                AnnounceIntent(context.Record, intent, $"{context.GetName(target.Index)} will be restarted")
-            );
+        var leaderMove = target.Index == context.Leader?.Index ? MoveLeadership(context, target, context.Voters.Except(outdated)) : null;
+        var announcement = AnnounceIntent(context.Record, intent, $"{context.GetName(target.Index)} will be restarted");
+        return leaderMove ?? RunIfSafe(context, CreateUpdateStep(context, target), announcement);
     }
 
     /// <summary>
@@ -129,7 +126,8 @@ internal static class RollingRestartRules
 
         if (NeedsRestart(context, member))
         {
-            return context.VoterCount > 1 && context.Leader?.Index == index
+            var hasBecomeLeader = context.VoterCount > 1 && context.Leader?.Index == index;
+            return hasBecomeLeader
                 ? HandleNewLeader(context, member)
                 : DowngradeRules.PrepareDowngrade(context) ?? RunIfSafe(context, CreateUpdateStep(context, member));
         }
@@ -154,16 +152,16 @@ internal static class RollingRestartRules
     /// version of an image, and all version checks rely on the version in the manifest. A member that is shutting down is ignored, because
     /// its next pod may run a different image.
     /// </summary>
-    public static Decision<EtcdStep>? CheckRunningVersions(EtcdPlanningContext context) =>
-        context.Voters.FirstOrDefault(member =>
+    public static Decision<EtcdStep>? CheckRunningVersions(EtcdPlanningContext context)
+    {
+        var mismatched = context.Voters.FirstOrDefault(member =>
             member is { StatefulSet.Terminating: false, Pod.Terminating: false }
             && !context.IsOutdated(member)
             && MemberHealth.GetVersion(member) is { } version
             && version != context.Accepted.Spec.Version
-        )
-            is { } mismatched
-            ? BlockVersionMismatch(context, mismatched)
-            : null;
+        );
+        return mismatched is null ? null : BlockVersionMismatch(context, mismatched);
+    }
 
     private static Blocked BlockVersionMismatch(EtcdPlanningContext context, MemberLive member) =>
         new(
@@ -181,9 +179,12 @@ internal static class RollingRestartRules
         MoveLeadership(context, member, context.Voters.Where(voter => voter.Index != member.Index && !context.IsOutdated(voter)))
         ?? ClearIntent(context, $"{context.GetName(member.Index)} became leader and will restart later");
 
-    public static bool NeedsRestart(EtcdPlanningContext context, MemberLive member) =>
-        (context.Intent is { IsRepair: true } ? context.GetTarget(member).IsRepairable : context.IsOutdated(member))
-        || (context.Intent is EtcdIntent.Update { Pod: { } uid } && member.Pod is { Terminating: false } pod && pod.Uid == uid);
+    public static bool NeedsRestart(EtcdPlanningContext context, MemberLive member)
+    {
+        var hasPendingChange = context.Intent is { IsRepair: true } ? context.GetTarget(member).IsRepairable : context.IsOutdated(member);
+        var runsOldPod = context.Intent is EtcdIntent.Update { Pod: { } uid } && member.Pod is { Terminating: false } pod && pod.Uid == uid;
+        return hasPendingChange || runsOldPod;
+    }
 
     public static EtcdStep.UpdateMember CreateUpdateStep(EtcdPlanningContext context, MemberLive member)
     {

@@ -23,9 +23,8 @@ internal static class VersionChangeRules
             ?? AlarmRules.RejectQuotaReduction(context)
             ?? RejectDirectTlsSwitch(context, GetClientTlsMode(previous), GetClientTlsMode(desired))
             ?? AuthenticationRules.RejectLockout(context, previous, desired)
-            ?? RejectCommit(
-                FindUnmanagedAddition(context, previous, desired) ?? (previous == desired ? null : context.Live.PodCheck?.Rejection)
-            );
+            ?? RejectCommit(FindUnmanagedAddition(context, previous, desired))
+            ?? RejectCommit(previous == desired ? null : context.Live.PodCheck?.Rejection);
     }
 
     private static Refused? RejectCommit(Blocker? blocker) =>
@@ -60,7 +59,8 @@ internal static class VersionChangeRules
 
         // The restarts for the accepted manifest can be postponed for days, so check the settings that the members actually use.
         var opposite = desired == TlsMode.Required ? TlsMode.Disabled : TlsMode.Required;
-        if (!ListKnownVoters(context).Select(member => GetClientTlsMode(context, member)).DefaultIfEmpty(accepted).Contains(opposite))
+        var modesInUse = ListKnownVoters(context).Select(member => GetClientTlsMode(context, member)).DefaultIfEmpty(accepted);
+        if (!modesInUse.Contains(opposite))
         {
             return null;
         }
@@ -118,16 +118,16 @@ internal static class VersionChangeRules
             ? EtcdVersionRules.CheckChange(versions, desired) ?? DowngradeRules.FindDowngradeBlocker(context, versions, desired)
             : null;
 
-    public static EtcdVersion[] ListVersions(EtcdPlanningContext context) =>
-        context.Intent is EtcdIntent.Bootstrap { IsSuccessor: true, From: { } source }
-            ?
-            [
-                .. KeptSnapshot
-                    .ListAll(context.Record)
-                    .Where(snapshot => IsRestoreSource(snapshot, source))
-                    .Select(snapshot => snapshot.Version),
-            ]
-            : [.. ListKnownVoters(context).Select(member => context.GetTarget(member).DataVersion).OfType<EtcdVersion>()];
+    public static EtcdVersion[] ListVersions(EtcdPlanningContext context)
+    {
+        if (context.Intent is EtcdIntent.Bootstrap { IsSuccessor: true, From: { } source })
+        {
+            var snapshots = KeptSnapshot.ListAll(context.Record).Where(snapshot => IsRestoreSource(snapshot, source));
+            return [.. snapshots.Select(snapshot => snapshot.Version)];
+        }
+
+        return [.. ListKnownVoters(context).Select(member => context.GetTarget(member).DataVersion).OfType<EtcdVersion>()];
+    }
 
     private static bool IsRestoreSource(KeptSnapshot snapshot, EtcdRestore source) =>
         source.Store is not null ? snapshot.Object == source.File : source.Claim is null && snapshot.File == source.File;

@@ -17,11 +17,13 @@ internal static class VolumeRules
     /// <summary>
     /// Expands a PVC that is too small. The expansion does not interrupt any member, and a stopped member may need the space to start.
     /// </summary>
-    public static Act? ExpandVolume(EtcdPlanningContext context) =>
-        FindSmallVolume(context, (claim, desired) => claim.Size < desired && !claim.IsExpansionRefused(desired))
-            is ({ Claim: { } smallClaim } member, var size)
+    public static Act? ExpandVolume(EtcdPlanningContext context)
+    {
+        var expandable = FindSmallVolume(context, (claim, desired) => claim.Size < desired && !claim.IsExpansionRefused(desired));
+        return expandable is ({ Claim: { } smallClaim } member, var size)
             ? new(new EtcdStep.GrowClaim(member.Index, smallClaim.Uid, smallClaim.Size!.Value, size))
             : null;
+    }
 
     /// <summary>
     /// Recreates a StatefulSet that has an outdated PVC template, without deleting the pod or the volume. If the member needs a different
@@ -62,17 +64,18 @@ internal static class VolumeRules
         };
 
     /// <summary>Returns the first member that keeps a volume which is too small, together with the accepted size.</summary>
-    private static (MemberLive Member, Quantity Size)? FindSmallVolume(
-        EtcdPlanningContext context,
-        Func<ClaimLive, Quantity, bool> isSmall
-    ) =>
-        context.Accepted.Spec.Storage is EtcdStorage.Persistent { Size: var size }
-        && context.Live.Members.FirstOrDefault(candidate =>
+    private static (MemberLive Member, Quantity Size)? FindSmallVolume(EtcdPlanningContext context, Func<ClaimLive, Quantity, bool> isSmall)
+    {
+        if (context.Accepted.Spec.Storage is not EtcdStorage.Persistent { Size: var size })
+        {
+            return null;
+        }
+
+        var member = context.Live.Members.FirstOrDefault(candidate =>
             candidate.Claim is { Terminating: false } claim && isSmall(claim, size) && !NeedsDifferentVolume(context, candidate)
-        )
-            is { } member
-            ? (member, size)
-            : null;
+        );
+        return member is null ? null : (member, size);
+    }
 
     /// <summary>Returns whether the member must be replaced because a restart cannot give it the desired volume.</summary>
     public static bool NeedsDifferentVolume(EtcdPlanningContext context, MemberLive member) =>

@@ -29,7 +29,7 @@ internal static class AllowedClients
 
     private static bool CoversPeer(JsonObject wide, JsonObject narrow)
     {
-        if (wide["ipBlock"] is JsonObject block || narrow["ipBlock"] is JsonObject)
+        if (wide["ipBlock"] is JsonObject || narrow["ipBlock"] is JsonObject)
         {
             return wide["ipBlock"] is JsonObject outer && narrow["ipBlock"] is JsonObject inner && CoversBlock(outer, inner);
         }
@@ -60,12 +60,13 @@ internal static class AllowedClients
         }
 
         var exceptions = ListExceptions(narrow).ToList();
-        return outer.PrefixLength <= inner.PrefixLength
-            && outer.Contains(inner.BaseAddress)
-            && ListExceptions(wide)
-                .Where(block => Overlaps(block, inner))
-                .All(block => exceptions.Exists(other => other.PrefixLength <= block.PrefixLength && other.Contains(block.BaseAddress)));
+        var excludedBlocks = ListExceptions(wide).Where(block => Overlaps(block, inner));
+        bool WasExcluded(IPNetwork block) => exceptions.Exists(exception => Encloses(exception, block));
+        return Encloses(outer, inner) && excludedBlocks.All(WasExcluded);
     }
+
+    private static bool Encloses(IPNetwork outer, IPNetwork inner) =>
+        outer.PrefixLength <= inner.PrefixLength && outer.Contains(inner.BaseAddress);
 
     private static bool Overlaps(IPNetwork network, IPNetwork other) =>
         network.Contains(other.BaseAddress) || other.Contains(network.BaseAddress);
@@ -85,10 +86,11 @@ internal static class AllowedClients
     private static HashSet<string> ListTerms(JsonNode? selector) =>
         [
             .. (selector?["matchLabels"] as JsonObject ?? []).Select(label => $"{label.Key}={label.Value}"),
-            .. (selector?["matchExpressions"] as JsonArray ?? []).Select(term =>
-                $"{term?["key"]} {term?["operator"]} {string.Join(", ", term?["values"] as JsonArray ?? [])}".TrimEnd()
-            ),
+            .. (selector?["matchExpressions"] as JsonArray ?? []).Select(DescribeExpression),
         ];
+
+    private static string DescribeExpression(JsonNode? term) =>
+        $"{term?["key"]} {term?["operator"]} {string.Join(", ", term?["values"] as JsonArray ?? [])}".TrimEnd();
 
     private static string DescribePeer(JsonObject peer)
     {

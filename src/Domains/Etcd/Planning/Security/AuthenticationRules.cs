@@ -66,18 +66,18 @@ internal static class AuthenticationRules
         if (context.Live.Auth is not { } live)
         {
             // The status cannot be queried while a member may run etcd 3.4. Later rules upgrade that member or report that it is down.
-            return !AuthStatusSupport.IsSafe(context.Live) || context.Voters.Any(context.IsOutdated)
-                ? null
-                : new Progress(AwaitedAuthState);
+            var canQuery = AuthStatusSupport.IsSafe(context.Live) && !context.Voters.Any(context.IsOutdated);
+            return canQuery ? new Progress(AwaitedAuthState) : null;
         }
 
-        if (FindNextChange(desired, live) is { } step)
-        {
-            return new Act(step);
-        }
+        return FindNextChange(desired, live) is { } step ? new Act(step) : EnableAuthentication(context, live);
+    }
 
+    private static Decision<EtcdStep>? EnableAuthentication(EtcdPlanningContext context, AuthLive live)
+    {
         // HasAuth is written immediately before the switch, because an unusable Secret no longer postpones the switch afterward.
-        if (!live.IsOn && (context.Voters.Any(context.IsOutdated) || PasswordRules.PostponesEnabling(context)))
+        bool IsPostponed() => context.Voters.Any(context.IsOutdated) || PasswordRules.PostponesEnabling(context);
+        if (!live.IsOn && IsPostponed())
         {
             return null;
         }
@@ -141,15 +141,18 @@ internal static class AuthenticationRules
             );
         }
 
-        return !auth.Users.Any(user => user.Name == EtcdAuth.Client && user.Roles.Any(role => HasAnyPermission(auth, role)))
-            ? new(
+        var keepsClientAccess = auth.Users.Any(user =>
+            user.Name == EtcdAuth.Client && user.Roles.Any(role => HasAnyPermission(auth, role))
+        );
+        return keepsClientAccess
+            ? null
+            : new(
                 EtcdBlockers.ClientsCutOff,
                 $"spec.auth grants no permissions to the user \"{EtcdAuth.Client}\", so applications that connect with Secret "
                     + $"{context.Names.ClientCertificate} would lose access. No changes from this commit are applied",
                 $"Add {{name: {EtcdAuth.Client}, roles: [{EtcdAuth.Root}]}} to spec.auth.users. You can remove this user once "
                     + "every application has its own user"
-            )
-            : null;
+            );
     }
 
     private static bool HasAnyPermission(EtcdAuth auth, string role) =>

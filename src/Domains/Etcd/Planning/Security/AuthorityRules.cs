@@ -21,7 +21,8 @@ internal static class AuthorityRules
         }
 
         var isRequested = tls.Rotate is { } rotation && rotation != authority.Rotation;
-        if (!isRequested && !(authority is { Error: null, IsDue: true }))
+        var isDue = authority is { Error: null, IsDue: true };
+        if (!isRequested && !isDue)
         {
             return null;
         }
@@ -49,7 +50,8 @@ internal static class AuthorityRules
             return null;
         }
 
-        var (certificates, areAllCurrent) = (context.Live.Certificates!, needs.AreAllCurrent);
+        var certificates = context.Live.Certificates!;
+        var areAllCurrent = needs.AreAllCurrent;
         if (areAllCurrent && authority.Leaving.IsEmpty)
         {
             return null;
@@ -60,12 +62,8 @@ internal static class AuthorityRules
             return new Progress("applications to receive their new certificates");
         }
 
-        return
-            authority.Leaving is { IsEmpty: false } retiring
-            && areAllCurrent
-            && certificates.Members.Values.All(certificate => certificate.IsLoaded)
-            ? new Act(new EtcdStep.RetireAuthority(retiring))
-            : null;
+        var areAllLoaded = certificates.Members.Values.All(certificate => certificate.IsLoaded);
+        return areAllCurrent && areAllLoaded ? new Act(new EtcdStep.RetireAuthority(authority.Leaving)) : null;
     }
 
     /// <summary>
@@ -113,12 +111,10 @@ internal static class AuthorityRules
                 + "spec.tls.rotate to a new value to create a new CA",
         };
 
-    private static string DescribeProblem(EtcdPlanningContext context, AuthorityLive authority) =>
-        authority.Error
-        ?? "some members do not trust the current CA, and the previous CA's private key is missing"
-            + (
-                context.Accepted.Spec.Storage is EtcdStorage.Ephemeral
-                    ? ". Members with ephemeral storage cannot be restarted to load the current CA"
-                    : ""
-            );
+    private static string DescribeProblem(EtcdPlanningContext context, AuthorityLive authority)
+    {
+        var isEphemeral = context.Accepted.Spec.Storage is EtcdStorage.Ephemeral;
+        var note = isEphemeral ? ". Members with ephemeral storage cannot be restarted to load the current CA" : "";
+        return authority.Error ?? "some members do not trust the current CA, and the previous CA's private key is missing" + note;
+    }
 }

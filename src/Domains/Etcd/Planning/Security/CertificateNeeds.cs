@@ -53,7 +53,8 @@ internal sealed class CertificateNeeds(EtcdPlanningContext context, Certificates
     {
         var wantsPassword = context.Accepted.Spec.Auth!.Users.Any(user => user.Name == name && user.Password is not null);
         var hasIdentity = certificates.Users.GetValueOrDefault(name) is { IsAnonymous: false, Serial.Length: > 0 };
-        return wantsPassword && (!hasIdentity || context.Live.Auth?.FindUser(name)?.Password is not null);
+        var etcdHasPassword = context.Live.Auth?.FindUser(name)?.Password is not null;
+        return wantsPassword && (!hasIdentity || etcdHasPassword);
     }
 
     /// <summary>True if any member trusts the current CA, or if any member or client has a certificate from that CA.</summary>
@@ -76,25 +77,23 @@ internal sealed class CertificateNeeds(EtcdPlanningContext context, Certificates
     /// Returns the step that writes the next certificate Secret. Returns null if all Secrets are up to date or if members must restart
     /// first.
     /// </summary>
-    public EtcdStep.IssueCertificate? FindNextStep() => IssueMissing() ?? UpdateClientTrust() ?? ReplaceOutdated();
+    public EtcdStep.IssueCertificate? FindNextStep() => PlanMissingCertificate() ?? PlanClientTrustUpdate() ?? PlanReplacement();
 
     /// <summary>Returns renewals for expiring certificates. Each renewal uses a CA that is already trusted.</summary>
     public IEnumerable<EtcdStep.IssueCertificate> ListRenewals() =>
-        Holders
-            .Where(holder =>
-                holder.FindCertificate(certificates) is { } certificate && (_external is null ? certificate.IsDue : CanReplace(holder))
-            )
-            .Select(IssueTrusted)
-            .OfType<EtcdStep.IssueCertificate>();
+        Holders.Where(IsRenewalDue).Select(PlanTrustedCertificate).OfType<EtcdStep.IssueCertificate>();
 
-    private EtcdStep.IssueCertificate? IssueMissing() =>
-        Holders.Where(NeedsNewCertificate).Select(IssueTrusted).FirstOrDefault(step => step is not null);
+    private bool IsRenewalDue(CertificateHolder holder) =>
+        holder.FindCertificate(certificates) is { } certificate && (_external is null ? certificate.IsDue : CanReplace(holder));
 
-    private EtcdStep.IssueCertificate? UpdateClientTrust() =>
+    private EtcdStep.IssueCertificate? PlanMissingCertificate() =>
+        Holders.Where(NeedsNewCertificate).Select(PlanTrustedCertificate).FirstOrDefault(step => step is not null);
+
+    private EtcdStep.IssueCertificate? PlanClientTrustUpdate() =>
         authority.Error is null && _clients.FirstOrDefault(HasOutdatedTrust) is { } client ? new(client) { TrustAlone = true } : null;
 
     /// <summary>Replaces a certificate from a previous CA with one from the current CA. Member certificates are replaced last.</summary>
-    private EtcdStep.IssueCertificate? ReplaceOutdated() =>
+    private EtcdStep.IssueCertificate? PlanReplacement() =>
         authority.Error is null && Holders.FirstOrDefault(CanReplace) is { } holder ? IssueFromCurrentCa(holder) : null;
 
     /// <summary>
@@ -110,7 +109,7 @@ internal sealed class CertificateNeeds(EtcdPlanningContext context, Certificates
     /// Returns a step that provides the holder with a certificate. The certificate must be trusted by every member and client that has to
     /// verify it. Returns null if no such certificate is available yet.
     /// </summary>
-    public EtcdStep.IssueCertificate? IssueTrusted(CertificateHolder holder)
+    public EtcdStep.IssueCertificate? PlanTrustedCertificate(CertificateHolder holder)
     {
         if (authority.Error is null && !UsesOverlapSigner(holder) && IsIssuerTrusted(GetIssuer(holder), holder))
         {
@@ -160,11 +159,12 @@ internal sealed class CertificateNeeds(EtcdPlanningContext context, Certificates
         return certificate.IsDue || hasWrongSubject || !holder.CreateRequest(context.Accepted).IsMetBy(certificate.Names);
     }
 
-    private bool HasOutdatedTrust(CertificateHolder holder) =>
-        holder.FindCertificate(certificates) is { } certificate
-        && (
-            certificate.Trusted != authority.Trusted || (holder is CertificateHolder.Operator && certificate.Rotation != authority.Rotation)
-        );
+    private bool HasOutdatedTrust(CertificateHolder holder)
+    {
+        var certificate = holder.FindCertificate(certificates);
+        var missesRotation = holder is CertificateHolder.Operator && certificate?.Rotation != authority.Rotation;
+        return certificate is not null && (certificate.Trusted != authority.Trusted || missesRotation);
+    }
 
     private bool UsesOverlapSigner(CertificateHolder holder) =>
         holder is CertificateHolder.Member && certificates.OverlapSigner is not null;
@@ -195,8 +195,8 @@ internal sealed class CertificateNeeds(EtcdPlanningContext context, Certificates
     {
         var member = holder as CertificateHolder.Member;
         var exemptIndex = holder.FindCertificate(certificates) is null ? member?.Index : null;
-        return context.Live.Members.All(other => other.Index == exemptIndex || TrustsIssuer(other, issuer))
-            && (member is null || IsTrustedByClients(issuer));
+        var isTrustedByMembers = context.Live.Members.All(other => other.Index == exemptIndex || TrustsIssuer(other, issuer));
+        return isTrustedByMembers && (member is null || IsTrustedByClients(issuer));
     }
 
     private bool IsTrustedByClients(string issuer) =>
@@ -220,9 +220,8 @@ internal sealed class CertificateNeeds(EtcdPlanningContext context, Certificates
     /// Returns whether one of the names in a certificate matches the given name. A wildcard matches one label (RFC 6125, 6.4.3).
     /// </summary>
     public static bool CoversName(string certificateNames, string name) =>
-        certificateNames
-            .Split(',')
-            .Any(pattern =>
-                pattern == name || (pattern.StartsWith("*.", StringComparison.Ordinal) && name[(name.IndexOf('.') + 1)..] == pattern[2..])
-            );
+        certificateNames.Split(',').Any(pattern => pattern == name || MatchesWildcard(pattern, name));
+
+    private static bool MatchesWildcard(string pattern, string name) =>
+        pattern.StartsWith("*.", StringComparison.Ordinal) && name[(name.IndexOf('.') + 1)..] == pattern[2..];
 }

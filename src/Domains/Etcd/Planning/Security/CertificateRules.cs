@@ -29,18 +29,18 @@ internal static class CertificateRules
             return new Blocked(BlockUnmanagedSecrets());
         }
 
-        if (CertificateNeeds.FromContext(context) is not { Authority: { IsAbsent: false } authority } needs)
+        if (CertificateNeeds.FromContext(context) is not { Authority.IsAbsent: false } needs)
         {
             return context.Accepted.Spec.Tls?.ExternalSecret is { } externalSecret
                 ? new Progress($"Secret {externalSecret} to be loaded")
                 : new Act(new EtcdStep.CreateAuthority());
         }
 
-        if (AuthorityRules.RotateAuthority(context, needs, authority) is { } rotation)
-        {
-            return rotation;
-        }
+        return AuthorityRules.RotateAuthority(context, needs, needs.Authority) ?? IssueNextCertificate(context, needs, certificates);
+    }
 
+    private static Decision<EtcdStep>? IssueNextCertificate(EtcdPlanningContext context, CertificateNeeds needs, CertificatesLive live)
+    {
         if (needs.FindNextStep() is { } step)
         {
             if (CheckNameCoverage(context, step) is not { } blocker)
@@ -49,13 +49,13 @@ internal static class CertificateRules
             }
 
             // If the member already has a certificate, keep using it. Repairs then do not have to wait until a user corrects the Secret.
-            if (step.Holder.FindCertificate(certificates) is null)
+            if (step.Holder.FindCertificate(live) is null)
             {
                 return blocker;
             }
         }
 
-        return needs.FirstWithoutCertificate is { } member ? HandleMissingCertificate(context, authority, member.Index) : null;
+        return needs.FirstWithoutCertificate is { } member ? HandleMissingCertificate(context, needs.Authority, member.Index) : null;
     }
 
     /// <summary>
@@ -89,7 +89,7 @@ internal static class CertificateRules
         }
 
         var newMember = new CertificateHolder.Member(context.Record.NextIndex);
-        if (needs.IssueTrusted(newMember) is { } certificate)
+        if (needs.PlanTrustedCertificate(newMember) is { } certificate)
         {
             return CheckNameCoverage(context, certificate);
         }
@@ -147,16 +147,12 @@ internal static class CertificateRules
     /// Waits until the members present their new certificates. etcd reads its certificate on every connection, but the kubelet takes up to
     /// two minutes to update the mounted Secret. A member that waits for its restart may not mount the Secret yet.
     /// </summary>
-    public static Progress? AwaitCertificateReload(EtcdPlanningContext context) =>
-        context.Live.Certificates?.Members.FirstOrDefault(member =>
-            !member.Value.IsLoaded
-            && context.FindMember(member.Key) is { } holder
-            && MemberHealth.IsUp(holder)
-            && !context.IsOutdated(holder)
-        )
-            is { Value: not null } pending
-            ? new($"{context.GetName(pending.Key)} to serve its new certificate")
-            : null;
+    public static Progress? AwaitCertificateReload(EtcdPlanningContext context)
+    {
+        bool CanReload(int index) => context.FindMember(index) is { } member && MemberHealth.IsUp(member) && !context.IsOutdated(member);
+        var unloaded = context.Live.Certificates?.Members.FirstOrDefault(entry => !entry.Value.IsLoaded && CanReload(entry.Key));
+        return unloaded is { Value: not null } pending ? new($"{context.GetName(pending.Key)} to serve its new certificate") : null;
+    }
 
     public static Blocker BlockUnmanagedSecrets() =>
         new(
@@ -171,11 +167,9 @@ internal static class CertificateRules
     /// </summary>
     public static Blocked? CheckNameCoverage(EtcdPlanningContext context, EtcdStep.IssueCertificate step)
     {
-        if (
-            step is not { From: not null, Holder: CertificateHolder.Member { Index: var index } }
-            || step.From != context.Accepted.Spec.Tls?.Certificates?.MemberSecret
-            || context.Live.Certificates?.ProvidedForMembers is not { } external
-        )
+        var copiesExternalSecret = step.From is not null && step.From == context.Accepted.Spec.Tls?.Certificates?.MemberSecret;
+        var external = context.Live.Certificates?.ProvidedForMembers;
+        if (!copiesExternalSecret || external is null || step.Holder is not CertificateHolder.Member { Index: var index })
         {
             return null;
         }

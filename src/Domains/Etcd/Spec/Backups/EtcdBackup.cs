@@ -40,7 +40,8 @@ public sealed record EtcdBackup(
         }
 
         var minutes = (uint)Math.Min(MaxJitter.TotalMinutes, (second - next).TotalMinutes / 10);
-        var jitter = minutes == 0 ? 0 : incarnation.Aggregate(0u, (hash, letter) => unchecked((hash * 31) + letter)) % minutes;
+        var clusterHash = incarnation.Aggregate(0u, (hash, letter) => unchecked((hash * 31) + letter));
+        var jitter = minutes == 0 ? 0 : clusterHash % minutes;
         return next.AddMinutes(jitter);
     }
 }

@@ -65,7 +65,8 @@ internal sealed class EtcdScheduleJsonConverter : JsonConverter<EtcdSchedule>
     public override EtcdSchedule Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options)
     {
         var fields = CronTimes.SplitFields(reader.GetString() ?? "");
-        var cronLength = fields is [['@', ..], ..] ? 1 : CronTimes.FieldCount;
+        var isMacro = fields is [['@', ..], ..];
+        var cronLength = isMacro ? 1 : CronTimes.FieldCount;
         try
         {
             return new(
