@@ -30,17 +30,7 @@ public static partial class EtcdSpecFields
             new JsonObject { ["requests"] = WriteQuantities(spec.Resources.Requests), ["limits"] = WriteQuantities(spec.Resources.Limits) }
         );
         AddUnlessEmpty(node, "options", WriteOptions(spec.Options));
-        foreach (var (name, value) in JsonNode.Parse(spec.Pods.Spec)!.AsObject())
-        {
-            node[name] = value?.DeepClone();
-        }
-
-        AddUnlessEmpty(node, "podLabels", JsonNode.Parse(spec.Pods.Labels)!.AsObject());
-        AddUnlessEmpty(node, "podAnnotations", JsonNode.Parse(spec.Pods.Annotations)!.AsObject());
-        if (spec.Pods.Template is { } template)
-        {
-            node["podTemplate"] = new JsonObject { ["spec"] = JsonNode.Parse(template) };
-        }
+        AddPodFields(node, spec.Pods);
 
         if (spec.ClientService is { } service)
         {
@@ -64,6 +54,27 @@ public static partial class EtcdSpecFields
         }
 
         AddSnapshotFields(node, spec);
+        AddLifecycleFields(node, spec);
+        return node.ToJsonString();
+    }
+
+    private static void AddPodFields(JsonObject node, EtcdPodSettings pods)
+    {
+        foreach (var (name, value) in JsonNode.Parse(pods.Spec)!.AsObject())
+        {
+            node[name] = value?.DeepClone();
+        }
+
+        AddUnlessEmpty(node, "podLabels", JsonNode.Parse(pods.Labels)!.AsObject());
+        AddUnlessEmpty(node, "podAnnotations", JsonNode.Parse(pods.Annotations)!.AsObject());
+        if (pods.Template is { } template)
+        {
+            node["podTemplate"] = new JsonObject { ["spec"] = JsonNode.Parse(template) };
+        }
+    }
+
+    private static void AddLifecycleFields(JsonObject node, EtcdSpec spec)
+    {
         if (spec.Grace is { } grace)
         {
             node["grace"] = Duration.Format(grace);
@@ -93,8 +104,6 @@ public static partial class EtcdSpecFields
         {
             node["deleteVolumes"] = true;
         }
-
-        return node.ToJsonString();
     }
 
     private static JsonObject WriteImage(EtcdSpec spec)

@@ -12,16 +12,21 @@ internal static class EtcdAdmission
         {
             // A fault never makes a pending change urgent. The planner offers a limited repair instead.
             EtcdStep.WriteRecord { Purpose: RecordPurpose.PlannedDisruption } or EtcdStep.EnableDowngrade => IsRollingOut(live)
-                ? (IsDegraded(live), true)
-                : (false, false),
+                ? (Urgent: IsDegraded(live), HasStarted: true)
+                : (Urgent: false, HasStarted: false),
             // Stopping the cluster needs its own maintenance window, even during a rollout. A restore can also cure the loss of quorum.
-            EtcdStep.WriteRecord { Purpose: RecordPurpose.Deletion or RecordPurpose.Hibernation } => (false, false),
-            EtcdStep.WriteRecord { Purpose: RecordPurpose.Restore } or EtcdStep.EndRestore => (HasLostQuorum(live), false),
-            EtcdStep.UpdateMember { IsRepair: true } => (true, false),
+            EtcdStep.WriteRecord { Purpose: RecordPurpose.Deletion or RecordPurpose.Hibernation } => (Urgent: false, HasStarted: false),
+            EtcdStep.WriteRecord { Purpose: RecordPurpose.Restore } or EtcdStep.EndRestore => (
+                Urgent: HasLostQuorum(live),
+                HasStarted: false
+            ),
+            EtcdStep.UpdateMember { IsRepair: true } => (Urgent: true, HasStarted: false),
             // A restart or removal passed the maintenance window when it was recorded.
-            _ when live.Record is { Intent: EtcdIntent.Update or EtcdIntent.Remove } or { HasStarted: true } => (IsDegraded(live), true),
-            _ => (IsDegraded(live), null),
+            _ => (Urgent: IsDegraded(live), HasStarted: HasRecordedDisruption(live) ? (bool?)true : null),
         };
+
+    private static bool HasRecordedDisruption(EtcdLive live) =>
+        live.Record is { Intent: EtcdIntent.Update or EtcdIntent.Remove } or { HasStarted: true };
 
     /// <summary>Returns true if another failure could cause a loss of quorum or data, or if an alarm blocks writes.</summary>
     private static bool IsDegraded(EtcdLive live) =>
@@ -30,11 +35,10 @@ internal static class EtcdAdmission
         || live.Alarms.Any();
 
     /// <summary>A downgrade starts with the migration of the data, before the first restart is recorded.</summary>
-    private static bool IsRollingOut(EtcdLive live) =>
-        live.Record is { HasStarted: true }
-        || (
-            live.Record?.DowngradedFrom is not null && live.Voters.Any(voter => MemberHealth.GetStatus(voter)?.DowngradeTarget is not null)
-        );
+    private static bool IsRollingOut(EtcdLive live) => live.Record is { HasStarted: true } || IsDowngrading(live);
+
+    private static bool IsDowngrading(EtcdLive live) =>
+        live.Record?.DowngradedFrom is not null && live.Voters.Any(voter => MemberHealth.GetStatus(voter)?.DowngradeTarget is not null);
 
     /// <summary>A member with a ready pod is not counted, because it may serve clients although the operator cannot reach it.</summary>
     private static bool HasLostQuorum(EtcdLive live)

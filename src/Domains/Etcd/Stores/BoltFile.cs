@@ -37,7 +37,8 @@ internal sealed class BoltFile(Stream file)
         }
 
         _pageSize = BinaryPrimitives.ReadInt32LittleEndian(meta.AsSpan(8));
-        if (FindValue(ReadPage(BinaryPrimitives.ReadUInt64LittleEndian(meta.AsSpan(16))), bucket) is not { } bucketData)
+        var rootPage = ReadPage(BinaryPrimitives.ReadUInt64LittleEndian(meta.AsSpan(16)));
+        if (FindValue(rootPage, bucket) is not { } bucketData)
         {
             return null;
         }
@@ -99,7 +100,9 @@ internal sealed class BoltFile(Stream file)
         {
             var offset = HeaderSize + (i * ElementSize);
             var element = SlicePage(page, offset, ElementSize);
-            if (i > 0 && SlicePage(page, offset + ReadInt32(element), ReadInt32(element[4..])).SequenceCompareTo(key) > 0)
+            var keyOffset = ReadInt32(element);
+            var keySize = ReadInt32(element[4..]);
+            if (i > 0 && SlicePage(page, offset + keyOffset, keySize).SequenceCompareTo(key) > 0)
             {
                 break;
             }

@@ -46,28 +46,7 @@ internal static class ObjectUpload
         var uploadId = (await client.InitiateMultipartUploadAsync(initiateRequest, cancellationToken)).UploadId;
         try
         {
-            var size = Math.Max(MinPartBytes, (length / MaxParts) + 1);
-            var parts = new List<PartETag>();
-            for (long position = 0; position < length; position += size)
-            {
-                var partSize = Math.Min(size, length - position);
-                var part = await client.UploadPartAsync(
-                    new UploadPartRequest
-                    {
-                        BucketName = target.Bucket,
-                        Key = target.Name,
-                        UploadId = uploadId,
-                        PartNumber = parts.Count + 1,
-                        FilePath = path,
-                        FilePosition = position,
-                        PartSize = partSize,
-                        MD5Digest = await ComputeMd5Async(path, position, partSize, cancellationToken),
-                        UseChunkEncoding = false,
-                    },
-                    cancellationToken
-                );
-                parts.Add(new(parts.Count + 1, part.ETag));
-            }
+            var parts = await UploadPartsAsync();
 
             await client.CompleteMultipartUploadAsync(
                 new()
@@ -86,6 +65,32 @@ internal static class ObjectUpload
             using var cleanup = new CancellationTokenSource(cleanupLimit);
             await client.AbortMultipartUploadAsync(target.Bucket, target.Name, uploadId, cleanup.Token);
             throw;
+        }
+
+        async Task<List<PartETag>> UploadPartsAsync()
+        {
+            var maxPartSize = Math.Max(MinPartBytes, (length / MaxParts) + 1);
+            var tags = new List<PartETag>();
+            for (long position = 0; position < length; position += maxPartSize)
+            {
+                var partSize = Math.Min(maxPartSize, length - position);
+                var request = new UploadPartRequest
+                {
+                    BucketName = target.Bucket,
+                    Key = target.Name,
+                    UploadId = uploadId,
+                    PartNumber = tags.Count + 1,
+                    FilePath = path,
+                    FilePosition = position,
+                    PartSize = partSize,
+                    MD5Digest = await ComputeMd5Async(path, position, partSize, cancellationToken),
+                    UseChunkEncoding = false,
+                };
+                var part = await client.UploadPartAsync(request, cancellationToken);
+                tags.Add(new(tags.Count + 1, part.ETag));
+            }
+
+            return tags;
         }
     }
 

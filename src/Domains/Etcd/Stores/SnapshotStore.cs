@@ -88,21 +88,7 @@ internal sealed partial class SnapshotStore : IDisposable
                 var time = _time.GetUtcNow().UtcDateTime.ToString(TimeFormat, CultureInfo.InvariantCulture);
                 var name = $"{_store.Prefix}{folder}/{time}-{purpose}";
                 await ObjectUpload.SendAsync(_client, path, new(_store.Bucket, name, HashKey, hash), _stallLimit, cancellationToken);
-                try
-                {
-                    if (await HashObjectAsync(name, cancellationToken) != hash)
-                    {
-                        throw new SnapshotStoreException($"checksum mismatch after uploading {name}. The corrupt object was deleted");
-                    }
-                }
-                catch
-                {
-                    // Delete the unverified object. Otherwise, the retention policy would count this object and delete a verified snapshot
-                    // instead.
-                    using var cleanup = new CancellationTokenSource(_stallLimit);
-                    await _client.DeleteObjectAsync(_store.Bucket, name, cleanup.Token);
-                    throw;
-                }
+                await VerifyOrDeleteObjectAsync(name, hash, cancellationToken);
 
                 try
                 {
@@ -124,27 +110,48 @@ internal sealed partial class SnapshotStore : IDisposable
         RunWithLocationInErrorsAsync(
             async cancellationToken =>
             {
-                string? expectedHash = null;
+                string? expectedHash;
                 await using (var file = new FileStream(path, FileMode.CreateNew, FileAccess.Write))
                 {
-                    await ReadAsync(
+                    expectedHash = await ReadAsync(
                         name,
                         async response =>
                         {
                             file.SetLength(0);
                             await response.ResponseStream.CopyToAsync(file, cancellationToken);
-                            return expectedHash = response.Metadata[HashKey];
+                            return response.Metadata[HashKey];
                         },
                         cancellationToken
                     );
                 }
 
-                return expectedHash is null || expectedHash == await HashAsync(File.OpenRead(path), cancellationToken)
-                    ? name
-                    : throw new SnapshotStoreException($"checksum mismatch: {name} differs from the snapshot that was originally uploaded");
+                if (expectedHash is not null && expectedHash != await HashAsync(File.OpenRead(path), cancellationToken))
+                {
+                    throw new SnapshotStoreException($"checksum mismatch: {name} differs from the snapshot that was originally uploaded");
+                }
+
+                return name;
             },
             cancellationToken
         );
+
+    private async Task VerifyOrDeleteObjectAsync(string name, string hash, CancellationToken cancellationToken)
+    {
+        try
+        {
+            if (await HashObjectAsync(name, cancellationToken) != hash)
+            {
+                throw new SnapshotStoreException($"checksum mismatch after uploading {name}. The corrupt object was deleted");
+            }
+        }
+        catch
+        {
+            // Otherwise, the retention policy would count the unverified object and delete a verified snapshot instead.
+            using var cleanup = new CancellationTokenSource(_stallLimit);
+            await _client.DeleteObjectAsync(_store.Bucket, name, cleanup.Token);
+            throw;
+        }
+    }
 
     private Task<string?> HashObjectAsync(string name, CancellationToken cancellationToken) =>
         ReadAsync(name, async response => (string?)await HashAsync(response.ResponseStream, cancellationToken), cancellationToken);
@@ -243,10 +250,7 @@ internal sealed partial class SnapshotStore : IDisposable
             await abort.CancelAsync();
             return await transfer;
         }
-        catch (Exception exception)
-            when ((exception is OperationCanceledException or TimeoutException || _tooManyStalls.Task.IsCompleted)
-                && !cancellationToken.IsCancellationRequested
-            )
+        catch (Exception exception) when (IsTimeout(exception) && !cancellationToken.IsCancellationRequested)
         {
             throw new SnapshotStoreException(
                 $"{location}: the transfer timed out. Check the store and any proxy or firewall in between",
@@ -271,6 +275,8 @@ internal sealed partial class SnapshotStore : IDisposable
             throw new SnapshotStoreException($"{location}: {exception.Message}", exception);
         }
     }
+
+    private bool IsTimeout(Exception error) => error is OperationCanceledException or TimeoutException || _tooManyStalls.Task.IsCompleted;
 
     private static string SuggestFix(AmazonServiceException exception) =>
         exception.ErrorCode switch

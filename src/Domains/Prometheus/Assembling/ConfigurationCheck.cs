@@ -39,7 +39,8 @@ internal sealed class ConfigurationCheck(PromtoolCheck promtool, RenderingInput 
         }
 
         // Every batch includes the global section, so an error in that section would make every monitor appear invalid.
-        if (result is not ToolResult.Valid && await RunPromtoolAsync(global, [], cancellationToken) is not ToolResult.Valid)
+        var isGlobalValid = result is ToolResult.Valid || await RunPromtoolAsync(global, [], cancellationToken) is ToolResult.Valid;
+        if (!isGlobalValid)
         {
             return (result, monitorErrors);
         }

@@ -76,24 +76,13 @@ internal sealed class FileAssembly(PromtoolCheck promtool, IReferencedObjects? r
 
         var assetBytes = assets.Sum(asset => (long)Encoding.UTF8.GetByteCount(asset.Value));
         var canSplit = !input.OnEachNode && VersionGates.ScrapeConfigFiles.Supports(input.Version);
-        var baseConfig = configuration.Without("scrape_configs");
-        var allJobs = (ConfigSequence)configuration["scrape_configs"]!;
-        var bytes =
-            Encoding.UTF8.GetByteCount(ConfigWriter.Write(baseConfig)) + allJobs.Sum(job => (long)JobText.Render(job).Bytes) + assetBytes;
-        var needsJobFiles = bytes > PrometheusLimits.ConfigurationBytes || live?.Confirmed?.Jobs.IsEmpty == false;
-        ImmutableArray<MarkedJobs> jobs =
-            canSplit && needsJobFiles ? RenderedJobs.Create(input).SplitIntoFiles(allJobs, live?.Confirmed?.Jobs.Length ?? 0) : [];
-        if (!jobs.IsEmpty)
-        {
-            configuration = baseConfig;
-            configuration.Add("scrape_config_files", ConfigSequence.FromTexts([JobFiles.GetGlob(jobs.Length)]));
-        }
-        else if (bytes > PrometheusLimits.ConfigurationBytes * PrometheusLimits.WarningRatio)
+        var (mainConfig, jobs, bytes) = SplitOffJobsIfNeeded(configuration, assetBytes, canSplit, input, live);
+        if (jobs.IsEmpty && bytes > PrometheusLimits.ConfigurationBytes * PrometheusLimits.WarningRatio)
         {
             notes = notes.AddRange(WarnAboutSize(bytes, input.Version, canSplit, live));
         }
 
-        var texts = Enumerable.Range(0, shards).Select(shard => RenderShard(configuration, shard, input, assets, jobs)).ToImmutableArray();
+        var texts = Enumerable.Range(0, shards).Select(shard => RenderShard(mainConfig, shard, input, assets, jobs)).ToImmutableArray();
         var excess = Encoding.UTF8.GetByteCount(texts[0].Text) + assetBytes - PrometheusLimits.ConfigurationBytes;
         if (excess > 0 && LargeMonitors.RejectToFit(ledger, excess, assets, rendered.Uses, live?.Confirmed))
         {
@@ -103,13 +92,7 @@ internal sealed class FileAssembly(PromtoolCheck promtool, IReferencedObjects? r
         var allBytes =
             texts.Sum(text => (long)text.Text.Length + assetBytes) + jobs.Sum(file => (long)file.Text.Length) + rules.Sum(GetSize);
         var refusal = FindSizeError(excess, allBytes, shards, canSplit);
-        if (validation is ToolResult.Invalid { Error: var error } && promtool.IsToolOlder(input.Version))
-        {
-            validation = new ToolResult.NotChecked(
-                $"promtool {promtool.FindToolVersion(input.Version)} rejects it, but is older than Prometheus: {error}"
-            );
-        }
-
+        validation = IgnoreErrorOfOlderTool(validation, input.Version);
         refusal ??= validation is ToolResult.Invalid invalid ? $"promtool rejected the configuration: {invalid.Error}" : null;
         if (refusal is not null)
         {
@@ -123,28 +106,54 @@ internal sealed class FileAssembly(PromtoolCheck promtool, IReferencedObjects? r
             Settings = new(input.Spec, rendering.OwnValues),
             Sources = ledger.Sources,
         };
-        var hasNewRejections = ledger.RejectAll(
-            FindSuspects(files, live).Where(suspect => ledger.GetForm(suspect.Key) == ResourceForm.Current)
-        );
+        var newSuspects = FindSuspects(files, live).Where(suspect => ledger.GetForm(suspect.Key) == ResourceForm.Current);
+        var hasNewRejections = ledger.RejectAll(newSuspects);
         return hasNewRejections
             ? await RenderConfigurationAsync(input, ledger, rules, shards, live, cancellationToken)
             : new(files, null, ledger.Selection, notes) { Validation = validation };
 
         // Rules are stored in separate files. The operator can therefore update the rules even if it cannot render a configuration from the
         // new or the last known good Prometheus settings.
-        RenderedFiles Refuse(string reason) =>
-            new(null, reason, ledger.Selection, notes)
-            {
-                ForRunningPods =
-                    live?.Confirmed is { } confirmed && confirmed.Rules.Length == rules.Length
-                        ? confirmed with
-                        {
-                            Rules = rules,
-                            Sources = ledger.Sources,
-                        }
-                        : null,
-            };
+        RenderedFiles Refuse(string reason) => new(null, reason, ledger.Selection, notes) { ForRunningPods = TryUpdateOnlyRules() };
+
+        PrometheusFiles? TryUpdateOnlyRules() =>
+            live?.Confirmed is { } confirmed && confirmed.Rules.Length == rules.Length
+                ? confirmed with
+                {
+                    Rules = rules,
+                    Sources = ledger.Sources,
+                }
+                : null;
     }
+
+    private static (ConfigMapping Main, ImmutableArray<MarkedJobs> JobFiles, long TotalBytes) SplitOffJobsIfNeeded(
+        ConfigMapping configuration,
+        long assetBytes,
+        bool canSplit,
+        RenderingInput input,
+        PrometheusLive? live
+    )
+    {
+        var baseConfig = configuration.Without("scrape_configs");
+        var allJobs = (ConfigSequence)configuration["scrape_configs"]!;
+        var bytes =
+            Encoding.UTF8.GetByteCount(ConfigWriter.Write(baseConfig)) + allJobs.Sum(job => (long)JobText.Render(job).Bytes) + assetBytes;
+        var liveFileCount = live?.Confirmed?.Jobs.Length ?? 0;
+        var needsJobFiles = bytes > PrometheusLimits.ConfigurationBytes || liveFileCount > 0;
+        var jobs = canSplit && needsJobFiles ? RenderedJobs.Create(input).SplitIntoFiles(allJobs, liveFileCount) : [];
+        if (jobs.IsEmpty)
+        {
+            return (configuration, jobs, bytes);
+        }
+
+        baseConfig.Add("scrape_config_files", ConfigSequence.FromTexts([JobFiles.GetGlob(jobs.Length)]));
+        return (baseConfig, jobs, bytes);
+    }
+
+    private ToolResult? IgnoreErrorOfOlderTool(ToolResult? validation, PrometheusVersion version) =>
+        validation is ToolResult.Invalid { Error: var error } && promtool.IsToolOlder(version)
+            ? new ToolResult.NotChecked($"promtool {promtool.FindToolVersion(version)} rejects it, but is older than Prometheus: {error}")
+            : validation;
 
     private static IEnumerable<string> WarnAboutSize(long bytes, PrometheusVersion version, bool canSplit, PrometheusLive? live)
     {

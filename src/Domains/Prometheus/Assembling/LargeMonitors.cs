@@ -28,7 +28,7 @@ internal static class LargeMonitors
     )
     {
         var activeAssets = (activeFiles?.Shards.FirstOrDefault()?.Assets.Values ?? []).ToHashSet(StringComparer.Ordinal);
-        var before = LastKnownGoodMonitors.FromFiles(activeFiles);
+        var activeMonitors = LastKnownGoodMonitors.FromFiles(activeFiles);
         var contributions = ComputeShares(files, uses)
             .GroupBy(share => share.Monitor)
             .Select(shares => new Contribution(
@@ -55,7 +55,7 @@ internal static class LargeMonitors
         // A file does not count toward a monitor's growth if another monitor already uses the file. A renewed certificate does not count
         // either, because it replaces the previous certificate.
         long GetActiveBytes(string monitor, IEnumerable<Share> shared) =>
-            Math.Max(SumBytes(shared), before.GetValueOrDefault(monitor)?.Assets.Values.Sum(CountBytes) ?? 0);
+            Math.Max(SumBytes(shared), activeMonitors.GetValueOrDefault(monitor)?.Assets.Values.Sum(CountBytes) ?? 0);
     }
 
     private static long SumBytes(IEnumerable<Share> shares) => shares.Sum(share => share.Bytes);

@@ -68,8 +68,8 @@ internal static class MonitorRules
         {
             if (monitor.Spec[discovery].Items.Any(item => field is null || item[field].Exists))
             {
-                yield return $"{discovery}{(field is null ? "" : $".{field}")}: requires Prometheus {minVersion} or later "
-                    + $"(current version: {input.Version})";
+                var path = field is null ? discovery : $"{discovery}.{field}";
+                yield return $"{path}: requires Prometheus {minVersion} or later (current version: {input.Version})";
             }
         }
 
@@ -98,10 +98,9 @@ internal static class MonitorRules
             yield return $"{path}action: {action} requires Prometheus {minVersion} or later (current version: {version})";
         }
 
-        var nestedErrors = node
-            .Fields.SelectMany(field => FindNestedErrors($"{path}{field.Key}.", field.Value, version))
-            .Concat(node.Items.SelectMany((item, index) => FindNestedErrors($"{path[..^1]}[{index}].", item, version)));
-        foreach (var error in nestedErrors)
+        var fieldErrors = node.Fields.SelectMany(field => FindNestedErrors($"{path}{field.Key}.", field.Value, version));
+        var itemErrors = node.Items.SelectMany((item, index) => FindNestedErrors($"{path[..^1]}[{index}].", item, version));
+        foreach (var error in fieldErrors.Concat(itemErrors))
         {
             yield return error;
         }
@@ -109,12 +108,9 @@ internal static class MonitorRules
 
     private static string? FindAzureError(SpecNode azure, PrometheusVersion version)
     {
-        string[] requiredFields = azure["authenticationMethod"].NonEmptyText switch
-        {
-            null or "OAuth" => ["tenantID", "clientID", "clientSecret"],
-            _ => [],
-        };
-        if (requiredFields.FirstOrDefault(field => azure[field].IsBlank) is { } missing)
+        string[] requiredFields = ["tenantID", "clientID", "clientSecret"];
+        var usesOAuth = azure["authenticationMethod"].NonEmptyText is null or "OAuth";
+        if (usesOAuth && requiredFields.FirstOrDefault(field => azure[field].IsBlank) is { } missing)
         {
             return $"{missing}: this field is required for OAuth authentication";
         }

@@ -15,7 +15,8 @@ internal static class RunningSpec
     /// <summary>Returns the derived spec, or null if the running pods can use the given spec unchanged.</summary>
     public static SpecNode? Find(SpecNode spec, PrometheusLive live)
     {
-        if (live.Confirmed is not { Shards: [var firstShard, ..] } || (live.VersionStillServing ?? live.Version) is not { } liveVersion)
+        PrometheusVersion? FindServingVersion() => live.VersionStillServing ?? live.Version;
+        if (live.Confirmed is not { Shards: [var firstShard, ..] } || FindServingVersion() is not { } liveVersion)
         {
             return null;
         }
@@ -27,7 +28,8 @@ internal static class RunningSpec
             overrides["version"] = $"v{liveVersion}";
         }
 
-        if (spec["replicas"].WholeNumber != 0 && live.WaitsForTargets((int)(spec["shards"].WholeNumber ?? 1)))
+        var desiredShards = (int)(spec["shards"].WholeNumber ?? 1);
+        if (spec["replicas"].WholeNumber != 0 && live.WaitsForTargets(desiredShards))
         {
             overrides["shards"] = firstShard.ScrapingShards;
 
@@ -39,10 +41,8 @@ internal static class RunningSpec
             }
         }
 
-        if (
-            VersionGates.Storage.Retention.Supports(liveVersion)
-            && FindMaxRetention(Retention.FromSpec(spec, liveVersion), live) is { } retention
-        )
+        var reloadsRetention = VersionGates.Storage.Retention.Supports(liveVersion);
+        if (reloadsRetention && FindMaxRetention(Retention.FromSpec(spec, liveVersion), live) is { } retention)
         {
             overrides["retention"] = retention.TimeText ?? "";
             overrides["retentionSize"] = retention.SizeText ?? "";

@@ -1,7 +1,7 @@
 using GitOpsOperator.Domains.Prometheus.Checking;
 using GitOpsOperator.Domains.Prometheus.Configuration;
-using GitOpsOperator.Reconcile.Checking;
 using GitOpsOperator.Monitoring.Selection;
+using GitOpsOperator.Reconcile.Checking;
 
 namespace GitOpsOperator.Domains.Prometheus.Assembling;
 
@@ -23,7 +23,8 @@ internal sealed record ValidatedRendering(RenderingWithValues Rendering, ToolRes
         var jobCache = RenderedJobs.Create(input);
         foreach (var (name, monitor) in input.Monitors.Where(monitor => ledger.GetForm(monitor.Name) == ResourceForm.Current))
         {
-            if (jobCache.FindErrors(monitor, candidate => MonitorRules.FindErrors(input, candidate)) is { Length: > 0 } errors)
+            var errors = jobCache.FindErrors(monitor, candidate => MonitorRules.FindErrors(input, candidate));
+            if (errors.Length > 0)
             {
                 ledger.Reject(name, errors);
             }
@@ -40,7 +41,8 @@ internal sealed record ValidatedRendering(RenderingWithValues Rendering, ToolRes
             }
 
             // A job in additionalScrapeConfigs can be named like a monitor's job. The ledger ignores such names.
-            if (!ledger.RejectAll(monitorErrors))
+            var hasNewRejections = ledger.RejectAll(monitorErrors);
+            if (!hasNewRejections)
             {
                 return new(rendering, validation);
             }

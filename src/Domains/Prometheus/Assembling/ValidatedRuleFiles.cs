@@ -29,7 +29,7 @@ internal static class ValidatedRuleFiles
         CancellationToken cancellationToken
     )
     {
-        var names = RuleFile.AssignFileNames(ListRules(ResourceForm.Current, ResourceForm.LastKnownGood).Select(rule => rule.Key));
+        var fileNames = RuleFile.AssignFileNames(ListRules(ResourceForm.Current, ResourceForm.LastKnownGood).Select(rule => rule.Key));
         var features = input.Spec["enableFeatures"].Texts;
         var files = ImmutableSortedDictionary.CreateBuilder<string, string>(StringComparer.Ordinal);
         ledger.AddWarnings(
@@ -51,7 +51,7 @@ internal static class ValidatedRuleFiles
 
         async Task AddValidFilesAsync(ResourceForm form, Func<Candidate, string> render)
         {
-            var rules = ListRules(form).Select(rule => (rule.Name, File: names[rule.Key], Text: render(rule))).ToArray();
+            var rules = ListRules(form).Select(rule => (rule.Name, File: fileNames[rule.Key], Text: render(rule))).ToArray();
             var texts = rules.Select(rule => rule.Text).Where(text => !IsTooLarge(text));
             await promtool.PrecheckRulesAsync(input.Version, texts, features, cancellationToken);
             var results = await Task.WhenAll(rules.Select(rule => ValidateAsync(rule.Text)));
@@ -64,8 +64,8 @@ internal static class ValidatedRuleFiles
                 }
 
                 var error = (result as ToolResult.Invalid)?.Error;
-                var isSuspect = error is null && form == ResourceForm.Current;
-                var reason = isSuspect ? live?.GetPostponementReason(rule.File, ResourceDigests.ComputeRuleDigest(rule.Text)) : error;
+                var mayBePostponed = error is null && form == ResourceForm.Current;
+                var reason = mayBePostponed ? live?.GetPostponementReason(rule.File, ResourceDigests.ComputeRuleDigest(rule.Text)) : error;
                 if (reason is not null)
                 {
                     ledger.Reject(rule.Name, reason);

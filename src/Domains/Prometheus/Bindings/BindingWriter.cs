@@ -76,13 +76,8 @@ public sealed partial class BindingWriter(
         foreach (var (kind, item) in objects.Items)
         {
             var key = $"{kind} {item.Metadata.NamespaceProperty}/{item.Metadata.Name}";
-            var bindings = WorkloadBindings.ComputeUpdate(
-                item.Status,
-                prometheus,
-                resultsByName[key].FirstOrDefault(),
-                item.Metadata.Generation ?? 0,
-                time.GetUtcNow()
-            );
+            var result = resultsByName[key].FirstOrDefault();
+            var bindings = WorkloadBindings.ComputeUpdate(item.Status, prometheus, result, item.Metadata.Generation ?? 0, time.GetUtcNow());
             if (bindings is null || IsRefused(kind))
             {
                 continue;
@@ -95,7 +90,7 @@ public sealed partial class BindingWriter(
 
             try
             {
-                if (await PatchAsync(kind, item, bindings, cancellationToken) is { } refusal)
+                if (await TryPatchStatusAsync(kind, item, bindings, cancellationToken) is { } refusal)
                 {
                     _rejectionTimes[kind] = time.GetTimestamp();
                     LogRefused(kind, refusal);
@@ -104,9 +99,7 @@ public sealed partial class BindingWriter(
                 _failing = false;
             }
             catch (Exception exception)
-                when (exception is HttpOperationException or HttpRequestException or IOException
-                    || (exception is OperationCanceledException && !cancellationToken.IsCancellationRequested)
-                )
+                when (exception is HttpOperationException or HttpRequestException or IOException || IsTimeout(exception))
             {
                 if (!_failing)
                 {
@@ -117,13 +110,15 @@ public sealed partial class BindingWriter(
                 return;
             }
         }
+
+        bool IsTimeout(Exception error) => error is OperationCanceledException && !cancellationToken.IsCancellationRequested;
     }
 
     private bool IsRefused(string kind) =>
         _rejectionTimes.TryGetValue(kind, out var rejectedAt) && time.GetElapsedTime(rejectedAt) < RetryDelay;
 
     /// <returns>The reason that the status of this kind cannot be written, or null if it is writable.</returns>
-    private async Task<string?> PatchAsync(string kind, CustomObject item, JsonArray bindings, CancellationToken cancellationToken)
+    private async Task<string?> TryPatchStatusAsync(string kind, CustomObject item, JsonArray bindings, CancellationToken cancellationToken)
     {
         // Other controllers also write to status.bindings, so the patch is conditional on the observed resourceVersion.
         var patch = new JsonObject

@@ -33,7 +33,7 @@ public static class WorkloadBindings
         var bindings = status?["bindings"] as JsonArray ?? [];
         var ownBinding = bindings.FirstOrDefault(binding => BelongsTo(binding, prometheus));
         var liveCondition = (ownBinding?["conditions"] as JsonArray)?.FirstOrDefault(condition => GetText(condition, "type") == Accepted);
-        if (selection is not ({ IsIncluded: true } or { Error: not null }))
+        if (selection is null or { IsIncluded: false, Error: null })
         {
             return ownBinding is null ? null : WithoutBinding(bindings, ownBinding);
         }
@@ -46,7 +46,8 @@ public static class WorkloadBindings
         };
         if (selection.Error is { } error)
         {
-            (condition["reason"], condition["message"]) = (Invalid, error);
+            condition["reason"] = Invalid;
+            condition["message"] = error;
         }
 
         var before = liveCondition?.DeepClone() as JsonObject;
@@ -56,11 +57,9 @@ public static class WorkloadBindings
             return null;
         }
 
-        condition["lastTransitionTime"] =
-            GetText(liveCondition, "status") == GetText(condition, "status")
-            && GetText(liveCondition, "lastTransitionTime") is { } transitionTime
-                ? transitionTime
-                : DriftTime.ToText(now);
+        var hasSameStatus = GetText(liveCondition, "status") == GetText(condition, "status");
+        var keptTime = hasSameStatus ? GetText(liveCondition, "lastTransitionTime") : null;
+        condition["lastTransitionTime"] = keptTime ?? DriftTime.ToText(now);
         var newBindings = WithoutBinding(bindings, ownBinding);
         newBindings.Add(
             new JsonObject

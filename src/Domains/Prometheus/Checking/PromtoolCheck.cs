@@ -117,7 +117,8 @@ public sealed class PromtoolCheck : IDisposable
         var length = 0L;
         foreach (var text in texts)
         {
-            if (batch.Count == MaxBatchFiles || (batch.Count > 0 && length + text.Length > MaxBatchLength))
+            var wouldBeTooLong = batch.Count > 0 && length + text.Length > MaxBatchLength;
+            if (batch.Count == MaxBatchFiles || wouldBeTooLong)
             {
                 yield return [.. batch];
                 batch.Clear();
@@ -151,9 +152,9 @@ public sealed class PromtoolCheck : IDisposable
         await _processSlots.WaitAsync(cancellationToken);
         try
         {
-            areValid =
-                await ConfigurationTool.ValidateAsync(GetToolPath(toolVersion), texts, command, SingleResourceLimits, cancellationToken)
-                    is (true, null);
+            var toolPath = GetToolPath(toolVersion);
+            var (isDone, error) = await ConfigurationTool.ValidateAsync(toolPath, texts, command, SingleResourceLimits, cancellationToken);
+            areValid = isDone && error is null;
         }
         finally
         {
@@ -222,7 +223,8 @@ public sealed class PromtoolCheck : IDisposable
             _cache.Clear();
         }
 
-        return _cache[key] = result;
+        _cache[key] = result;
+        return result;
     }
 
     private async Task<ToolResult> CheckAsync(
@@ -254,13 +256,8 @@ public sealed class PromtoolCheck : IDisposable
                 return cachedResult;
             }
 
-            var (isDone, error) = await ConfigurationTool.ValidateAsync(
-                GetToolPath(toolVersion),
-                [text()],
-                command,
-                limits,
-                cancellationToken
-            );
+            var toolPath = GetToolPath(toolVersion);
+            var (isDone, error) = await ConfigurationTool.ValidateAsync(toolPath, [text()], command, limits, cancellationToken);
             var result = InterpretResult(version, toolVersion, isDone, error);
             return isDone ? CacheResult(key, result) : result;
         }

@@ -36,19 +36,14 @@ internal sealed class ExpressionCheck : IDocumentCheck
             .ToArray();
         using var promtool = new PromtoolCheck(parsed.GetRequiredValue(_promtool));
         var servers = state.Documents.OfType<PrometheusDocument>().Select(document => document.Prometheus).ToArray();
-        foreach (
-            var batch in rules
-                .SelectMany(rule => ListTargetVersions(rule, servers).Select(server => (Rule: rule, Reader: server)))
-                .GroupBy(entry => (entry.Reader.Version, Features: string.Join(',', entry.Reader.Features)))
-        )
+        var batches = rules
+            .SelectMany(rule => ListTargetVersions(rule, servers).Select(server => (Rule: rule, Server: server)))
+            .GroupBy(entry => (entry.Server.Version, Features: string.Join(',', entry.Server.Features)));
+        foreach (var batch in batches)
         {
-            var (version, features) = batch.First().Reader;
-            await promtool.PrecheckRulesAsync(
-                version,
-                batch.Select(entry => RuleFile.Render(entry.Rule, version)),
-                features,
-                cancellationToken
-            );
+            var (version, features) = batch.First().Server;
+            var texts = batch.Select(entry => RuleFile.Render(entry.Rule, version));
+            await promtool.PrecheckRulesAsync(version, texts, features, cancellationToken);
         }
 
         var findings = ImmutableArray.CreateBuilder<Finding>();
@@ -65,13 +60,10 @@ internal sealed class ExpressionCheck : IDocumentCheck
             findings.AddRange(results.OfType<ToolResult.Invalid>().Select(invalid => CreateFinding(rule, invalid.Error)));
         }
 
-        return new(
-            findings.DrainToImmutable(),
-            uncheckedCount == 0
-                ? null
-                : $"The expressions in {Plural.Format(uncheckedCount, "PrometheusRule")} were not validated. To validate them, set "
-                    + "--promtool to a directory that contains VERSION/promtool for your Prometheus version."
-        );
+        var uncheckedNote =
+            $"The expressions in {Plural.Format(uncheckedCount, "PrometheusRule")} were not validated. To validate them, set "
+            + "--promtool to a directory that contains VERSION/promtool for your Prometheus version.";
+        return new(findings.DrainToImmutable(), uncheckedCount == 0 ? null : uncheckedNote);
     }
 
     internal static Finding CreateFinding(MonitoringDocument document, string error)
@@ -84,17 +76,17 @@ internal sealed class ExpressionCheck : IDocumentCheck
             PrometheusValidationRules.RefusedByPrometheus.Id,
             document.Key
         );
-        if (PromtoolError.FindRule(error) is not var (name, index))
+        if (PromtoolError.FindRule(error) is not { } rule)
         {
             return finding;
         }
 
-        var group = document.Spec["groups"].Items.Select(item => item["name"].Text).ToList().IndexOf(name);
-        return document.ExpressionLocations.Find(group, index) is { } location
+        var group = document.Spec["groups"].Items.Select(item => item["name"].Text).ToList().IndexOf(rule.Group);
+        return document.ExpressionLocations.Find(group, rule.Index) is { } location
             ? finding with
             {
                 Location = location,
-                Field = $"spec.groups[{group}].rules[{index}]",
+                Field = $"spec.groups[{group}].rules[{rule.Index}]",
             }
             : finding;
     }
@@ -105,11 +97,9 @@ internal sealed class ExpressionCheck : IDocumentCheck
     ) =>
         servers
             .Where(server => MonitorSelection.Evaluate(server, rule, NamespaceLabels.GetBuiltIn(rule.Key.Namespace)).IsSelected)
-            .Select(server =>
-                (
-                    PrometheusVersion.TryParse(server.Spec["version"].Text, out var version) ? version : SelectedObjects.DefaultVersion,
-                    server.Spec["enableFeatures"].Texts
-                )
-            )
+            .Select(server => (GetVersion(server), server.Spec["enableFeatures"].Texts))
             .DefaultIfEmpty((SelectedObjects.DefaultVersion, []));
+
+    private static PrometheusVersion GetVersion(MonitoringDocument server) =>
+        PrometheusVersion.TryParse(server.Spec["version"].Text, out var version) ? version : SelectedObjects.DefaultVersion;
 }

@@ -3,9 +3,9 @@ using GitOpsOperator.Domains.Prometheus.Assembling;
 using GitOpsOperator.Domains.Prometheus.Checking;
 using GitOpsOperator.Domains.Prometheus.Preview;
 using GitOpsOperator.Domains.Prometheus.Spec;
+using GitOpsOperator.Monitoring.Reporting;
 using GitOpsOperator.Reconcile.Modules;
 using GitOpsOperator.Reconcile.Preview;
-using GitOpsOperator.Monitoring.Reporting;
 
 namespace GitOpsOperator.Domains.Prometheus.Cli;
 
@@ -28,12 +28,8 @@ internal sealed class SelectionExplainer : IDocumentExplainer, IOfflineAlertSour
     public async Task<DocumentExplanation> ExplainAsync(ClusterDocument document, ParseResult parsed, CancellationToken cancellationToken)
     {
         using var check = new PromtoolCheck(parsed.GetRequiredValue(_promtool));
-        var rendered = await new PrometheusAssembly(check, null).RenderAsync(
-            (PrometheusDocument)document,
-            1,
-            live: null,
-            cancellationToken
-        );
+        var assembly = new PrometheusAssembly(check, referenced: null);
+        var rendered = await assembly.RenderAsync((PrometheusDocument)document, shards: 1, live: null, cancellationToken);
         return new(string.Join('\n', SelectionExplanation.FormatLines(rendered)), rendered.Files is not null);
     }
 }

@@ -58,11 +58,8 @@ internal static class AccessSettings
 
     public static void AddOAuth2(this ConfigMapping target, RenderingContext context, string namespaceName, SpecNode oauth2)
     {
-        if (
-            !oauth2.Exists
-            || context.ReadSecretOrConfigMap(namespaceName, oauth2["clientId"]) is not { } id
-            || context.ReadSecret(namespaceName, oauth2["clientSecret"]) is not { } secret
-        )
+        var id = oauth2.Exists ? context.ReadSecretOrConfigMap(namespaceName, oauth2["clientId"]) : null;
+        if (id is null || context.ReadSecret(namespaceName, oauth2["clientSecret"]) is not { } secret)
         {
             return;
         }
@@ -75,7 +72,8 @@ internal static class AccessSettings
         };
         rendered.CopyNonEmpty("scopes", oauth2["scopes"]);
         rendered.CopyNonEmpty("endpoint_params", oauth2["endpointParams"]);
-        if ((HasProxy(oauth2) || oauth2["tlsConfig"].Exists) && context.CheckSupport(VersionGates.Access.OAuth2ClientSettings))
+        var hasClientSettings = HasProxy(oauth2) || oauth2["tlsConfig"].Exists;
+        if (hasClientSettings && context.CheckSupport(VersionGates.Access.OAuth2ClientSettings))
         {
             rendered.AddProxy(context, namespaceName, oauth2);
             TlsSettings.FromSecrets(oauth2["tlsConfig"]).AddTo(rendered, context, namespaceName);
@@ -120,12 +118,9 @@ internal static class AccessSettings
 
         var rendered = new ConfigMapping();
         rendered.CopyNonEmpty("region", sigv4["region"]);
-        if (
-            sigv4["accessKey"].Exists
-            && sigv4["secretKey"].Exists
-            && context.ReadSecret(namespaceName, sigv4["accessKey"]) is { Length: > 0 } accessKey
-            && context.ReadSecret(namespaceName, sigv4["secretKey"]) is { Length: > 0 } secretKey
-        )
+        var hasKeys = sigv4["accessKey"].Exists && sigv4["secretKey"].Exists;
+        var accessKey = hasKeys ? context.ReadSecret(namespaceName, sigv4["accessKey"]) : null;
+        if (accessKey is { Length: > 0 } && context.ReadSecret(namespaceName, sigv4["secretKey"]) is { Length: > 0 } secretKey)
         {
             rendered.Add("access_key", accessKey);
             rendered.Add("secret_key", secretKey);

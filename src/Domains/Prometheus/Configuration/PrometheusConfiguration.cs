@@ -64,6 +64,9 @@ public static class PrometheusConfiguration
         jobs.AddRange((ConfigSequence)variables.ExpandSection(new ConfigSequence(AdditionalJobs.Render(context))));
         return jobs;
 
+        ImmutableArray<ConfigNode> ReshardJobs(KeptMonitor monitor) =>
+            [.. monitor.Jobs.Select(job => Sharding.UpdateSharding(job, context))];
+
         void AddJobs(
             MonitoringKind kind,
             ImmutableSortedDictionary<string, MonitorObject> monitors,
@@ -75,12 +78,7 @@ public static class PrometheusConfiguration
             );
             var lastKnownGood = input
                 .LastKnownGood.Where(monitor => monitor.Kind == kind.Name)
-                .Select(monitor =>
-                    (
-                        Key: monitor.Name,
-                        Jobs: monitor.Jobs.Select(job => (ConfigNode)Sharding.UpdateSharding(job, context)).ToImmutableArray()
-                    )
-                )
+                .Select(monitor => (Key: monitor.Name, Jobs: ReshardJobs(monitor)))
                 .ToList();
             var allMonitors =
                 lastKnownGood.Count == 0

@@ -54,12 +54,8 @@ public sealed class ReferencedValues
 
     private string? FindMasked(ValueReference reference)
     {
-        if (_find(reference) is { Length: > 0 } value)
-        {
-            return reference.IsSecret ? ConfigurationSecrets.Mark : value;
-        }
-
-        return _find(reference);
+        var value = _find(reference);
+        return reference.IsSecret && value is { Length: > 0 } ? ConfigurationSecrets.Mark : value;
     }
 }
 

@@ -4,8 +4,8 @@ using GitOpsOperator.Domains.Prometheus.Live.Access;
 using GitOpsOperator.Domains.Prometheus.Spec;
 using GitOpsOperator.Monitoring.Access;
 using GitOpsOperator.Monitoring.Pods;
-using GitOpsOperator.Reconcile.Writing;
 using GitOpsOperator.Monitoring.Selection;
+using GitOpsOperator.Reconcile.Writing;
 
 namespace GitOpsOperator.Domains.Prometheus.Configuration;
 
@@ -68,70 +68,64 @@ internal sealed record RenderingWithValues(
 
         if (referenced is null || uses.IsEmpty)
         {
-            var masked = input.LastKnownGood.Select(monitor => monitor.WithMaskedSecrets()).ToImmutableArray();
-            return new(
-                draft,
-                masked.IsEmpty ? draft.Configuration : PrometheusConfiguration.Render(input with { LastKnownGood = masked }).Configuration,
-                CollectAssets([], ReferencedValues.None, input.LastKnownGood),
-                null
-            );
+            var redacted = input.LastKnownGood.IsEmpty ? draft.Configuration : RenderRedacted(input, input.Values);
+            return new(draft, redacted, CollectAssets([], ReferencedValues.None, input.LastKnownGood), Missing: null);
         }
 
         var (values, forbidden) = await ReadValuesAsync(uses, input.OwnValues, referenced, cancellationToken);
-        var missingUses = uses.Where(use =>
-                use.Job != ConfigurationVariables.Section
-                && FindError(use, values) is not null
-                && !fragments.Any(fragment => fragment.IsOptional && fragment.Use == use)
-            )
-            .ToList();
-        var missingByMonitor = missingUses
-            .DistinctBy(use => (use.Job, use.Reference))
-            .ToLookup(use => FindMonitor(use.Job), use => (use.Job, MissingReference: DescribeMissingReference(use, values, forbidden)));
-        var globalErrors = missingByMonitor[null].Select(entry => $"{entry.Job}: {entry.MissingReference.Reason}").ToList();
+        var requiredUses = uses.Where(use => IsRequired(use, fragments));
+        var missingByMonitor = GroupMissingByMonitor(requiredUses, values, forbidden);
         foreach (var monitor in referringMonitors)
         {
-            ledger.RecordReferences(monitor, CombineMissing(missingByMonitor[monitor].Select(entry => entry.MissingReference)));
+            ledger.RecordReferences(monitor, CombineMissing(missingByMonitor[monitor].Select(entry => entry.Reference)));
         }
 
+        var globalErrors = missingByMonitor[null].Select(entry => $"{entry.Job}: {entry.Reference.Reason}").ToList();
         if (web?.FindError(input.Namespace, entry => values.Find(ToReference(input.Namespace, entry))) is { } error)
         {
             globalErrors.Add(error);
         }
 
-        var filteredInput = ledger.Apply(input);
-        var result = PrometheusConfiguration.Render(
-            filteredInput with
-            {
-                Values = values,
-                AdditionalScrapeConfigs = FindFragmentText("additionalScrapeConfigs"),
-                AdditionalAlertRelabelConfigs = FindFragmentText("additionalAlertRelabelConfigs"),
-                AdditionalAlertManagerConfigs = FindFragmentText("additionalAlertManagerConfigs"),
-            }
-        );
-        var redacted = PrometheusConfiguration
-            .Render(
-                filteredInput with
-                {
-                    Values = values.WithMaskedSecrets(),
-                    LastKnownGood = [.. filteredInput.LastKnownGood.Select(monitor => monitor.WithMaskedSecrets())],
-                }
-            )
-            .Configuration;
-        return new(
-            result,
-            redacted,
-            CollectAssets(result.Uses, values, filteredInput.LastKnownGood),
-            globalErrors.Count == 0 ? null : string.Join("; ", globalErrors)
-        )
+        var missing = globalErrors.Count == 0 ? null : string.Join("; ", globalErrors);
+        var rendering = RenderWithValues(ledger.Apply(input), values, fragments);
+        return rendering with { Missing = missing, OwnValues = CollectOwnValues(configUses, values) };
+    }
+
+    private static bool IsRequired(ValueUse use, ImmutableArray<Fragment> fragments) =>
+        use.Job != ConfigurationVariables.Section && !fragments.Any(fragment => fragment.IsOptional && fragment.Use == use);
+
+    private static ILookup<string?, (string Job, MissingReference Reference)> GroupMissingByMonitor(
+        IEnumerable<ValueUse> uses,
+        ReferencedValues values,
+        HashSet<ValueReference> forbidden
+    ) =>
+        uses.Where(use => FindError(use, values) is not null)
+            .DistinctBy(use => (use.Job, use.Reference))
+            .ToLookup(use => FindMonitor(use.Job), use => (use.Job, Reference: DescribeMissingReference(use, values, forbidden)));
+
+    private static ImmutableSortedDictionary<string, string> CollectOwnValues(ImmutableArray<ValueUse> uses, ReferencedValues values) =>
+        ListOwnReferences(uses)
+            .Where(reference => values.Find(reference) is not null)
+            .ToImmutableSortedDictionary(reference => reference.StoredName, reference => values.Find(reference)!, StringComparer.Ordinal);
+
+    private static ConfigMapping? RenderRedacted(RenderingInput input, ReferencedValues values)
+    {
+        var maskedMonitors = input.LastKnownGood.Select(monitor => monitor.WithMaskedSecrets());
+        return PrometheusConfiguration.Render(input with { Values = values, LastKnownGood = [.. maskedMonitors] }).Configuration;
+    }
+
+    private static RenderingWithValues RenderWithValues(RenderingInput input, ReferencedValues values, ImmutableArray<Fragment> fragments)
+    {
+        var completeInput = input with
         {
-            OwnValues = ListOwnReferences(configUses)
-                .Where(reference => values.Find(reference) is not null)
-                .ToImmutableSortedDictionary(
-                    reference => reference.StoredName,
-                    reference => values.Find(reference)!,
-                    StringComparer.Ordinal
-                ),
+            Values = values,
+            AdditionalScrapeConfigs = FindFragmentText("additionalScrapeConfigs"),
+            AdditionalAlertRelabelConfigs = FindFragmentText("additionalAlertRelabelConfigs"),
+            AdditionalAlertManagerConfigs = FindFragmentText("additionalAlertManagerConfigs"),
         };
+        var result = PrometheusConfiguration.Render(completeInput);
+        var redacted = RenderRedacted(input, values.WithMaskedSecrets());
+        return new(result, redacted, CollectAssets(result.Uses, values, input.LastKnownGood), Missing: null);
 
         string? FindFragmentText(string field) =>
             fragments.FirstOrDefault(fragment => fragment.Use.Job == field) is { } fragment ? values.Find(fragment.Use.Reference) : null;
@@ -212,10 +206,8 @@ internal sealed record RenderingWithValues(
         var forbidden = new HashSet<ValueReference>();
         foreach (var batch in byObject.Chunk(MaxParallelReads))
         {
-            var results = await Task.WhenAll(
-                batch.Select(async group => (group, Object: await ReadObjectAsync(group.Key, referenced, cancellationToken)))
-            );
-            foreach (var (group, (entries, isForbidden)) in results)
+            var results = await Task.WhenAll(batch.Select(group => ReadObjectAsync(group.Key, referenced, cancellationToken)));
+            foreach (var (group, (entries, isForbidden)) in batch.Zip(results))
             {
                 foreach (var reference in group)
                 {
@@ -278,12 +270,11 @@ internal sealed record RenderingWithValues(
             "additionalAlertManagerConfigs",
         ];
 
-        public static Fragment? Read(RenderingInput input, string field) =>
-            input.Spec[field] is { Exists: true } selector
-                ? new(
-                    new(field, new(IsSecret: true, input.Namespace, selector["name"].Text ?? "", selector["key"].Text ?? ""), null),
-                    selector["optional"].Boolean == true
-                )
-                : null;
+        public static Fragment? Read(RenderingInput input, string field)
+        {
+            var selector = input.Spec[field];
+            var reference = new ValueReference(IsSecret: true, input.Namespace, selector["name"].Text ?? "", selector["key"].Text ?? "");
+            return selector.Exists ? new(new ValueUse(field, reference, File: null), selector["optional"].Boolean == true) : null;
+        }
     }
 }

@@ -17,18 +17,18 @@ internal static class ResourceDigests
 
     public static string ComputeRuleDigest(string text) => Digests.Combine([text]);
 
-    private static ImmutableSortedDictionary<string, string> ComputeDigests(PrometheusFiles files) =>
-        LastKnownGoodMonitors
+    private static ImmutableSortedDictionary<string, string> ComputeDigests(PrometheusFiles files)
+    {
+        var monitorDigests = LastKnownGoodMonitors
             .FromFiles(files)
-            .Select(monitor => KeyValuePair.Create(monitor.Key, ComputeDigest(monitor.Value.Jobs, monitor.Value.Assets)))
-            .Concat(
-                files
-                    .Rules.SelectMany(map => map.Files)
-                    .Where(file => file.Key != RuleFile.MarkerFile)
-                    .Select(file => KeyValuePair.Create(file.Key, ComputeRuleDigest(file.Value)))
-            )
-            .Append(KeyValuePair.Create(SuspectResources.ManifestKey, ComputeSettingsDigest(files.Shards[0])))
-            .ToImmutableSortedDictionary(StringComparer.Ordinal);
+            .Select(monitor => KeyValuePair.Create(monitor.Key, ComputeDigest(monitor.Value.Jobs, monitor.Value.Assets)));
+        var ruleDigests = files
+            .Rules.SelectMany(map => map.Files)
+            .Where(file => file.Key != RuleFile.MarkerFile)
+            .Select(file => KeyValuePair.Create(file.Key, ComputeRuleDigest(file.Value)));
+        var settingsDigest = KeyValuePair.Create(SuspectResources.ManifestKey, ComputeSettingsDigest(files.Shards[0]));
+        return monitorDigests.Concat(ruleDigests).Append(settingsDigest).ToImmutableSortedDictionary(StringComparer.Ordinal);
+    }
 
     private static string ComputeDigest(IEnumerable<ConfigMapping> sections, IEnumerable<KeyValuePair<string, string>> assets) =>
         Digests.Combine([.. sections.Select(ConfigWriter.Write), .. assets.SelectMany(asset => new[] { asset.Key, asset.Value })]);
@@ -40,16 +40,10 @@ internal static class ResourceDigests
     private static string ComputeSettingsDigest(MarkedText configuration)
     {
         var root = ConfigParser.Parse(configuration.Text) as ConfigMapping ?? [];
-        var jobs = (root["scrape_configs"] as ConfigSequence ?? [])
-            .OfType<ConfigMapping>()
-            .Where(job =>
-                RenderingWithValues.FindMonitor(JobText.GetName(job)) is null && JobText.GetName(job) != PrometheusMarkers.AgentJob
-            );
-        ImmutableArray<ConfigMapping> settings =
-        [
-            root.Without("scrape_configs").Without("scrape_config_files").Without("rule_files"),
-            .. jobs,
-        ];
+        static bool IsAdditionalJob(string name) => RenderingWithValues.FindMonitor(name) is null && name != PrometheusMarkers.AgentJob;
+        var jobs = (root["scrape_configs"] as ConfigSequence ?? []).OfType<ConfigMapping>();
+        var baseConfig = root.Without("scrape_configs").Without("scrape_config_files").Without("rule_files");
+        ImmutableArray<ConfigMapping> settings = [baseConfig, .. jobs.Where(job => IsAdditionalJob(JobText.GetName(job)))];
         var text = string.Concat(settings.Select(ConfigWriter.Write));
         return ComputeDigest(settings, configuration.Assets.Where(asset => text.Contains($"/{asset.Key}", StringComparison.Ordinal)));
     }

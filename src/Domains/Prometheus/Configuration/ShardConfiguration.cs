@@ -16,27 +16,29 @@ public static class ShardConfiguration
         var replaced = (ConfigMapping)ReplacePlaceholders(configuration, GetPlaceholderValues(shard, spec));
 
         // Prometheus expands variables only in external labels. A relabeling rule would read ${POD_NAME} as an empty capture group.
-        return replaced["global"] is ConfigMapping global && global["external_labels"] is { } labels
-            ? replaced.With(
-                "global",
-                global.With("external_labels", ReplacePlaceholders(labels, [(GlobalSection.PodNamePlaceholder, "${POD_NAME}")]))
-            )
-            : replaced;
+        if (replaced["global"] is not ConfigMapping global || global["external_labels"] is not { } labels)
+        {
+            return replaced;
+        }
+
+        var labelsWithPodName = ReplacePlaceholders(labels, [(GlobalSection.PodNamePlaceholder, "${POD_NAME}")]);
+        return replaced.With("global", global.With("external_labels", labelsWithPodName));
     }
 
     /// <summary>
     /// Replaces the shard placeholders in serialized YAML. If a placeholder makes up an entire YAML value, the replacement is quoted so
     /// that it is not parsed as a number.
     /// </summary>
-    public static string ExpandForShard(string text, int shard, SpecNode spec) =>
-        GetPlaceholderValues(shard, spec)
-            .Aggregate(
-                text,
-                (result, pair) =>
-                    result
-                        .Replace($": {pair.Placeholder}\n", $": \"{pair.Value}\"\n", StringComparison.Ordinal)
-                        .Replace(pair.Placeholder, pair.Value, StringComparison.Ordinal)
-            );
+    public static string ExpandForShard(string text, int shard, SpecNode spec)
+    {
+        foreach (var (placeholder, value) in GetPlaceholderValues(shard, spec))
+        {
+            text = text.Replace($": {placeholder}\n", $": \"{value}\"\n", StringComparison.Ordinal);
+            text = text.Replace(placeholder, value, StringComparison.Ordinal);
+        }
+
+        return text;
+    }
 
     private static (string Placeholder, string Value)[] GetPlaceholderValues(int shard, SpecNode spec)
     {

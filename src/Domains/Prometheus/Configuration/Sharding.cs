@@ -29,23 +29,19 @@ internal static class Sharding
             return;
         }
 
-        rules.AddActiveShards(context);
-        var (valuePrefix, presencePrefix) = context.Input.Options.PodsHaveZones
-            ? ("pod_label", "pod_labelpresent")
-            : ("node_label", "node_labelpresent");
+        rules.AddActiveShardFilter(context);
+        var prefix = context.Input.Options.PodsHaveZones ? "__meta_kubernetes_pod" : "__meta_kubernetes_node";
         var label = Relabeling.ToLabelName(ZoneShards.NodeLabel);
         rules.Add(SetIfEmpty(Zone, "(.+);", "__meta_kubernetes_endpointslice_endpoint_zone"));
-        rules.Add(
-            SetIfEmpty(Zone, "(.+);true;", $"__meta_kubernetes_{valuePrefix}_{label}", $"__meta_kubernetes_{presencePrefix}_{label}")
-        );
+        rules.Add(SetIfEmpty(Zone, "(.+);true;", $"{prefix}_label_{label}", $"{prefix}_labelpresent_{label}"));
         rules.Add(KeepShardTargets(Zone, ZonePlaceholder));
-        rules.AddHash("__address__", zones.PerZone, ZoneIndexPlaceholder);
+        rules.AddHashFilter("__address__", zones.PerZone, ZoneIndexPlaceholder);
     }
 
     public static void AddSharding(this ConfigSequence rules, RenderingContext context, string hashedLabel = "__address__")
     {
-        rules.AddActiveShards(context);
-        rules.AddHash(hashedLabel, context.Shards, ShardPlaceholder);
+        rules.AddActiveShardFilter(context);
+        rules.AddHashFilter(hashedLabel, context.Shards, ShardPlaceholder);
     }
 
     /// <summary>Updates the sharding rules of a previously rendered job for the current number of shards.</summary>
@@ -84,7 +80,7 @@ internal static class Sharding
     private static IEnumerable<string> GetSourceLabels(ConfigMapping rule) =>
         rule["source_labels"] is ConfigSequence labels ? labels.OfType<ConfigScalar>().Select(label => label.Text) : [];
 
-    private static void AddActiveShards(this ConfigSequence rules, RenderingContext context)
+    private static void AddActiveShardFilter(this ConfigSequence rules, RenderingContext context)
     {
         if (context.Input.Options.OnlyActiveShardsScrape)
         {
@@ -107,7 +103,7 @@ internal static class Sharding
         }
     }
 
-    private static void AddHash(this ConfigSequence rules, string hashedLabel, long modulus, string placeholder)
+    private static void AddHashFilter(this ConfigSequence rules, string hashedLabel, long modulus, string placeholder)
     {
         rules.Add(SetIfEmpty(Hash, "(.+);", hashedLabel));
         rules.Add(

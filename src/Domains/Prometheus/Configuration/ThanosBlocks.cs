@@ -52,9 +52,9 @@ internal static class ThanosBlocks
             return Compaction.Always;
         }
 
-        return (prometheus.Major, prometheus.Minor).CompareTo((3, 9)) >= 0 && (thanos.Major, thanos.Minor).CompareTo((0, 42)) >= 0
-            ? Compaction.AfterUpload
-            : Compaction.Never;
+        var canPrometheusDelay = (prometheus.Major, prometheus.Minor).CompareTo((3, 9)) >= 0;
+        var canThanosDelay = (thanos.Major, thanos.Minor).CompareTo((0, 42)) >= 0;
+        return canPrometheusDelay && canThanosDelay ? Compaction.AfterUpload : Compaction.Never;
     }
 
     /// <summary>Returns the Secret values that must exist before the sidecar can start.</summary>

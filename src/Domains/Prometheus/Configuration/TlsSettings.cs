@@ -61,7 +61,8 @@ internal readonly record struct TlsSettings(SpecNode Tls, SpecNode Defaults, boo
 
     private void AddFile(ConfigMapping rendered, string key, string field, bool hasAsset)
     {
-        if ((Tls[field].NonEmptyText ?? (hasAsset ? null : Defaults[field].NonEmptyText)) is { } file)
+        var defaultFile = hasAsset ? null : Defaults[field].NonEmptyText;
+        if ((Tls[field].NonEmptyText ?? defaultFile) is { } file)
         {
             rendered.Add(key, file);
         }
@@ -89,8 +90,11 @@ internal readonly record struct TlsSettings(SpecNode Tls, SpecNode Defaults, boo
         if (!context.Input.Options.InlineTls)
         {
             rendered.Add(key + "_file", $"{AssetFolder}/{context.RegisterFile(isSecret, namespaceName, selector)}");
+            return;
         }
-        else if ((isSecret ? context.ReadSecret(namespaceName, selector) : context.ReadConfigMap(namespaceName, selector)) is { } value)
+
+        var value = isSecret ? context.ReadSecret(namespaceName, selector) : context.ReadConfigMap(namespaceName, selector);
+        if (value is not null)
         {
             rendered.Add(key, value);
         }

@@ -18,20 +18,18 @@ internal sealed class PrometheusDrift(PrometheusComparison context, ServerRender
 
     protected override IEnumerable<MountedFiles> ListFiles()
     {
-        var (live, names) = (_context.Live, _context.Names);
+        var live = _context.Live;
+        var names = _context.Names;
         var requiredCount = Math.Min(live.Confirmed!.Rules.Length, live.Rendered.Files!.Rules.Length);
-        return
-        [
-            .. live.Shards.SelectMany(shard =>
-                shard.AdditionalFiles.Select(
-                    (jobs, index) => new MountedFiles(V1Secret.KubeKind, names.GetJobSecret(shard.Index, index), jobs.Digest)
-                )
-            ),
-            .. base.ListFiles(),
-            .. live.RuleDigests.Select(
-                (digest, index) => new MountedFiles(V1ConfigMap.KubeKind, names.GetRuleMap(index), digest, index < requiredCount)
-            ),
-        ];
+        var ruleMaps = live.RuleDigests.Select(
+            (digest, index) => new MountedFiles(V1ConfigMap.KubeKind, names.GetRuleMap(index), digest, index < requiredCount)
+        );
+        return [.. live.Shards.SelectMany(ListJobSecrets), .. base.ListFiles(), .. ruleMaps];
+
+        IEnumerable<MountedFiles> ListJobSecrets(ShardLive shard) =>
+            shard.AdditionalFiles.Select(
+                (jobs, index) => new MountedFiles(V1Secret.KubeKind, names.GetJobSecret(shard.Index, index), jobs.Digest)
+            );
     }
 
     protected override (string? Published, string Loaded) DescribeUnloaded(ShardLive shard, ReplicaLive replica) =>
@@ -42,18 +40,13 @@ internal sealed class PrometheusDrift(PrometheusComparison context, ServerRender
         // Compare parsed versions, because vendor builds add a suffix to the version number.
         var version = PrometheusRendering.GetVersion(_context.Desired);
         var facts = base.CompareProcess(shard, replica);
-        return replica.GetProcess() is { Release: { } liveVersion } process && liveVersion.CompareTo(version) != 0
-            ? facts.Prepend(
-                CreateProcessFact(
-                    $"{_context.GetPodName(shard, replica)}.version",
-                    version.ToString(),
-                    process.Version,
-                    "restarted with the version from Git, one replica per shard at a time"
-                ) with
-                {
-                    Class = _context.Pods.IsRolledOut ? DriftClass.Domain : DriftClass.Intent,
-                }
-            )
-            : facts;
+        if (replica.GetProcess() is not { Release: { } liveVersion } process || liveVersion.CompareTo(version) == 0)
+        {
+            return facts;
+        }
+
+        const string Correction = "restarted with the version from Git, one replica per shard at a time";
+        var fact = CreateProcessFact($"{_context.GetPodName(shard, replica)}.version", version.ToString(), process.Version, Correction);
+        return facts.Prepend(fact with { Class = _context.Pods.IsRolledOut ? DriftClass.Domain : DriftClass.Intent });
     }
 }

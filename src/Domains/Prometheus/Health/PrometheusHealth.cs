@@ -33,26 +33,26 @@ public sealed class PrometheusHealth(PrometheusEndpoints endpoints, bool isAgent
         var rules = MapRuleFiles(live);
         return live with
         {
-            Shards = [.. live.Shards.Select(shard => shard with { Replicas = [.. shard.Replicas.Select(DescribeReplica)] })],
+            Shards = [.. live.Shards.Select(shard => shard with { Replicas = [.. shard.Replicas.Select(AnnotateReplica)] })],
         };
 
-        ReplicaLive DescribeReplica(ReplicaLive replica) =>
+        ReplicaLive AnnotateReplica(ReplicaLive replica) =>
             replica.Server is { } server
                 ? replica with
                 {
-                    Server = server with { Health = [.. server.Health.Select(DescribeResult)] },
+                    Server = server with { Health = [.. server.Health.Select(AnnotateResult)] },
                 }
                 : replica;
 
-        HealthResult DescribeResult(HealthResult result) =>
+        HealthResult AnnotateResult(HealthResult result) =>
             result.Check == HealthCheck.Rules
-                ? DescribeRules(result)
+                ? AnnotateRules(result)
                 : result with
                 {
                     Problems = [.. result.Problems.Select(problem => problem with { Cause = causes.GetValueOrDefault(problem.Key) })],
                 };
 
-        HealthResult DescribeRules(HealthResult result)
+        HealthResult AnnotateRules(HealthResult result)
         {
             var problems = result.Problems.Select(problem => WithResourceName(problem, rules)).ToImmutableArray();
             return result with

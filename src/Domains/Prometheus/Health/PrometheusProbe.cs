@@ -109,9 +109,10 @@ public sealed class PrometheusProbe(PrometheusEndpoints endpoints, bool isAgent)
     )
     {
         var omitsErrors = process.Release is { Major: > 3 } or { Major: 3, Minor: >= 10 };
+        var omittedAttempts = omitsErrors ? metrics.ListSeries(SendErrors) : [];
         var sends = metrics
             .ListSeries(attemptMetric)
-            .Concat(omitsErrors ? metrics.ListSeries(SendErrors) : [])
+            .Concat(omittedAttempts)
             .ToLookup(series => series["alertmanager"], series => series.Value);
         var errors = metrics.ListSeries(SendErrors).ToLookup(series => series["alertmanager"], series => series.Value);
         var hasSent = activeUrls.Any(url => sends[url].Sum() + errors[url].Sum() > 0);

@@ -1,6 +1,6 @@
-using GitOpsOperator.Reconcile.Health;
 using GitOpsOperator.Monitoring.Access;
 using GitOpsOperator.Monitoring.Health;
+using GitOpsOperator.Reconcile.Health;
 
 namespace GitOpsOperator.Domains.Prometheus.Health;
 
@@ -26,14 +26,10 @@ internal static class RemoteWriteSampler
             return null;
         }
 
+        var laggingQueues = queues.Where(queue => queue[Pending] > 0 && metrics[NewestStored] - queue[NewestSent] > MaxDelaySeconds);
         return new(HealthCheck.RemoteWrite)
         {
-            Problems =
-            [
-                .. from queue in queues
-                where queue[Pending] > 0 && metrics[NewestStored] - queue[NewestSent] > MaxDelaySeconds
-                select queue.Problem,
-            ],
+            Problems = [.. laggingQueues.Select(queue => queue.Problem)],
 
             // Requests in flight count as attempts but not yet as failures, so a queue fails if half of its attempts do.
             Deliveries =

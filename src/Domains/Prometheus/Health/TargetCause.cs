@@ -73,12 +73,9 @@ public static partial class TargetCause
         {
             var pattern = new Regex($"^(?:{GetText(rule["regex"])})$", RegexOptions.NonBacktracking | RegexOptions.CultureInvariant);
             var keeps = GetText(rule["action"]) == "keep";
-            return
-            [
-                .. targets.Where(target =>
-                    pattern.IsMatch(string.Join(';', labels.Select(label => target[label].FirstOrDefault()))) == keeps
-                ),
-            ];
+            string JoinSourceValues(ILookup<string, string> target) =>
+                string.Join(';', labels.Select(label => target[label].FirstOrDefault()));
+            return [.. targets.Where(target => pattern.IsMatch(JoinSourceValues(target)) == keeps)];
         }
         catch (Exception error) when (error is ArgumentException or NotSupportedException)
         {
@@ -116,10 +113,12 @@ public static partial class TargetCause
         return label == "__meta_kubernetes_pod_phase" ? "all discovered pods have terminated" : Relabelings;
     }
 
-    private static string DescribeScope(ConfigMapping job) =>
-        GetItems((FindDiscovery(job)?["namespaces"] as ConfigMapping)?["names"]).Select(GetText).ToList() is { Count: > 0 } namespaces
-            ? $" in namespace {FormatNames(namespaces)}"
-            : "";
+    private static string DescribeScope(ConfigMapping job)
+    {
+        var scope = FindDiscovery(job)?["namespaces"] as ConfigMapping;
+        var namespaces = GetItems(scope?["names"]).Select(GetText).ToList();
+        return namespaces.Count > 0 ? $" in namespace {FormatNames(namespaces)}" : "";
+    }
 
     private static string FormatNames(List<string> names) =>
         string.Join(", ", names.Take(MaxListed).Select(HealthText.Quote)) + (names.Count > MaxListed ? " and others" : "");

@@ -2,9 +2,9 @@ using System.Collections.Concurrent;
 using GitOpsOperator.Domains.Prometheus.Configuration;
 using GitOpsOperator.Domains.Prometheus.Live;
 using GitOpsOperator.Domains.Prometheus.Live.Access;
-using GitOpsOperator.Reconcile.Health;
 using GitOpsOperator.Monitoring.Access;
 using GitOpsOperator.Monitoring.Health;
+using GitOpsOperator.Reconcile.Health;
 
 namespace GitOpsOperator.Domains.Prometheus.Health;
 
@@ -42,11 +42,10 @@ internal sealed class TargetDiagnoses(PrometheusEndpoints endpoints, TimeProvide
         var isDue = lastRound is null || time.GetElapsedTime(lastRound.Timestamp) >= RoundInterval;
         if (monitors.Count > 0 && isDue && replica is not null && live.Confirmed is { } files)
         {
+            bool IsOutdated(Diagnosis? entry) => entry is null || entry.Files != files.Digest || IsStale(entry.Timestamp);
             var outdated = monitors
                 .Select(problem => problem.Key)
-                .Where(monitor =>
-                    byMonitor.GetValueOrDefault(monitor) is not { } entry || entry.Files != files.Digest || IsStale(entry.Timestamp)
-                )
+                .Where(monitor => IsOutdated(byMonitor.GetValueOrDefault(monitor)))
                 .OrderBy(monitor => byMonitor.GetValueOrDefault(monitor)?.Timestamp)
                 .Take(MaxRequests)
                 .ToList();
@@ -136,12 +135,14 @@ internal sealed class TargetDiagnoses(PrometheusEndpoints endpoints, TimeProvide
             }
 
             var end = text.IndexOf('\n', start);
-            while (end > 0 && end + 1 < text.Length && text[end + 1] is ' ' or '\n')
+            bool ContinuesJob(int lineStart) => lineStart < text.Length && text[lineStart] is ' ' or '\n';
+            while (end > 0 && ContinuesJob(end + 1))
             {
                 end = text.IndexOf('\n', end + 1);
             }
 
-            return (ConfigReader.Read(end < 0 ? text[start..] : text[start..end]) as ConfigSequence)?.FirstOrDefault() as ConfigMapping;
+            var jobText = end < 0 ? text[start..] : text[start..end];
+            return (ConfigReader.Read(jobText) as ConfigSequence)?.FirstOrDefault() as ConfigMapping;
         }
 
         return null;

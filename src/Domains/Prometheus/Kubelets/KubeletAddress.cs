@@ -19,23 +19,18 @@ public sealed record KubeletAddress(string Ip, string Node, string NodeUid)
             .OrderBy(node => node.Metadata.Name, StringComparer.Ordinal)
             .Select(node => (Node: node, Addresses: ListAddresses(node)))
             .ToArray();
-        var addresses = nodeEntries.SelectMany(entry =>
-            entry.Addresses.Select(ip =>
-                (
-                    Address: new KubeletAddress(ip, entry.Node.Metadata.Name, entry.Node.Metadata.Uid),
-                    Reports: entry.Node.Status.Conditions?.Any(condition => condition is { Type: "Ready", Status: not "Unknown" }) == true
-                )
-            )
-        );
-        return (
-            [
-                .. addresses
-                    .GroupBy(entry => entry.Address.Ip)
-                    .Select(group => group.OrderByDescending(entry => entry.Reports).First().Address),
-            ],
-            [.. nodeEntries.Where(entry => entry.Addresses.Length == 0).Select(entry => entry.Node.Metadata.Name)]
-        );
+        var addresses =
+            from entry in nodeEntries
+            from ip in entry.Addresses
+            group entry.Node by ip into sameIp
+            let owner = sameIp.OrderByDescending(ReportsStatus).First()
+            select new KubeletAddress(sameIp.Key, owner.Metadata.Name, owner.Metadata.Uid);
+        var nodesWithoutAddress = nodeEntries.Where(entry => entry.Addresses.Length == 0).Select(entry => entry.Node.Metadata.Name);
+        return ([.. addresses], [.. nodesWithoutAddress]);
     }
+
+    private static bool ReportsStatus(V1Node node) =>
+        node.Status.Conditions?.Any(condition => condition is { Type: "Ready", Status: not "Unknown" }) == true;
 
     private static string[] ListAddresses(V1Node node)
     {

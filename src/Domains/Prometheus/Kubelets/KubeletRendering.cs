@@ -91,15 +91,11 @@ public static class KubeletRendering
         foreach (var address in addresses.OrderByDescending(address => slicesByIp.Contains(address.Ip)))
         {
             var prefix = $"{service.Metadata.Name}-{(address.IsV6 ? "ipv6" : "ipv4")}-";
-            var name =
-                slicesByIp[address.Ip].FirstOrDefault(name => name.StartsWith(prefix, StringComparison.Ordinal) && HasCapacity(name))
-                ?? Enumerable.Range(0, addresses.Length).Select(index => $"{prefix}{index}").First(HasCapacity);
-            if (!slices.TryGetValue(name, out var sliceAddresses))
-            {
-                slices[name] = sliceAddresses = [];
-            }
-
-            sliceAddresses.Add(address);
+            var currentNames = slicesByIp[address.Ip].Where(name => name.StartsWith(prefix, StringComparison.Ordinal));
+            var possibleNames = Enumerable.Range(0, addresses.Length).Select(index => $"{prefix}{index}");
+            var sliceName = currentNames.Concat(possibleNames).First(HasCapacity);
+            slices.TryAdd(sliceName, []);
+            slices[sliceName].Add(address);
         }
 
         return

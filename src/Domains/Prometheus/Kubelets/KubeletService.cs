@@ -62,7 +62,7 @@ public sealed partial class KubeletService(
             }
             catch (Exception exception)
                 when (exception is HttpOperationException or HttpRequestException or IOException or LeadershipLostException
-                    || (exception is OperationCanceledException && !cancellationToken.IsCancellationRequested)
+                    || IsTimeout(exception)
                 )
             {
                 LogNewWarnings($"update failed: {(exception as HttpOperationException)?.Response.Content ?? exception.Message}");
@@ -70,6 +70,8 @@ public sealed partial class KubeletService(
 
             await Task.Delay(Interval, time, cancellationToken);
         }
+
+        bool IsTimeout(Exception error) => error is OperationCanceledException && !cancellationToken.IsCancellationRequested;
     }
 
     /// <returns>A warning, or null if there is no problem. The warning has no trailing period.</returns>
@@ -88,12 +90,9 @@ public sealed partial class KubeletService(
         }
 
         // If the managed-by label has changed since the last write, another operator is also reconciling this Service.
-        if (
-            !_writtenAddresses.IsEmpty
-            && !_yielded
-            && await ReadManagerAsync(cancellationToken) is { } manager
-            && manager != ObjectLabels.FieldManager
-        )
+        var wroteLast = !_writtenAddresses.IsEmpty && !_yielded;
+        var manager = wroteLast ? await ReadManagerAsync(cancellationToken) : null;
+        if (manager is not null && manager != ObjectLabels.FieldManager)
         {
             _writtenAddresses = addresses;
             _writtenAt = time.GetTimestamp();
@@ -219,9 +218,8 @@ public sealed partial class KubeletService(
         }
 
         var names = slices.Select(slice => slice.Metadata.Name).ToHashSet();
-        foreach (
-            var staleSlice in liveSlices.Items.Where(slice => KubeletRendering.IsReplaceable(slice) && !names.Contains(slice.Metadata.Name))
-        )
+        var staleSlices = liveSlices.Items.Where(slice => KubeletRendering.IsReplaceable(slice) && !names.Contains(slice.Metadata.Name));
+        foreach (var staleSlice in staleSlices)
         {
             await client.DiscoveryV1.DeleteNamespacedEndpointSliceAsync(
                 staleSlice.Metadata.Name,

@@ -22,10 +22,8 @@ public static class ChunkedSecret
     /// <param name="findSecret">Returns an existing Secret in the same namespace, or null if it does not exist.</param>
     public static IReadOnlyList<V1Secret> SplitEntry(V1Secret secret, string key, Func<string, V1Secret?> findSecret)
     {
-        if (
-            !secret.Data.TryGetValue(key, out var content)
-            || secret.Data.Sum(entry => entry.Value.Length) <= PrometheusLimits.ConfigurationBytes
-        )
+        bool FitsInOneSecret() => secret.Data.Sum(entry => entry.Value.Length) <= PrometheusLimits.ConfigurationBytes;
+        if (!secret.Data.TryGetValue(key, out var content) || FitsInOneSecret())
         {
             return [secret];
         }
@@ -39,10 +37,10 @@ public static class ChunkedSecret
             return [secret];
         }
 
-        var set = Sets.First(set => before is null || !before.Names.Contains(GetChunkName(secret, set, 0)));
+        var unusedSet = Sets.First(set => before is null || !before.Names.Contains(GetChunkName(secret, set, 0)));
         var parts = content
             .Chunk(PrometheusLimits.ConfigurationBytes)
-            .Select((part, index) => CreateChunk(secret, key, part, GetChunkName(secret, set, index)))
+            .Select((part, index) => CreateChunk(secret, key, part, GetChunkName(secret, unusedSet, index)))
             .ToList();
         secret.Data[key + PartsSuffix] = JsonSerializer.SerializeToUtf8Bytes(
             new Parts(digest, [.. parts.Select(part => part.Metadata.Name)])
@@ -66,10 +64,8 @@ public static class ChunkedSecret
             return null;
         }
 
-        byte[] content =
-        [
-            .. parts.Names.SelectMany(name => findSecret(name)?.Data is { } data && data.TryGetValue(key, out var part) ? part : []),
-        ];
+        byte[] ReadChunk(string name) => findSecret(name)?.Data is { } data && data.TryGetValue(key, out var part) ? part : [];
+        byte[] content = [.. parts.Names.SelectMany(name => ReadChunk(name))];
         return Digests.HashBytes(content) == parts.Digest ? content : null;
     }
 

@@ -19,15 +19,13 @@ internal static class JobSecrets
             return [];
         }
 
-        var jobs = Enumerable
-            .Range(0, int.TryParse(number, NumberStyles.None, CultureInfo.InvariantCulture, out var count) ? count : 0)
-            .Select(index =>
-                findSecret(index) is { } secret && secret.GetAnnotation(PrometheusLimits.DigestAnnotation) is { } fileDigest
-                    ? new AdditionalFilesLive(fileDigest, secret.GetAnnotation(PrometheusLimits.GenerationAnnotation))
-                    : null
-            )
-            .OfType<AdditionalFilesLive>()
-            .ToImmutableArray();
+        var count = int.TryParse(number, NumberStyles.None, CultureInfo.InvariantCulture, out var parsed) ? parsed : 0;
+        var jobs = Enumerable.Range(0, count).Select(findSecret).Select(ReadJobFile).OfType<AdditionalFilesLive>().ToImmutableArray();
         return jobs.Length == count && Digests.Combine(jobs.Select(file => file.Digest)) == digest ? jobs : null;
     }
+
+    private static AdditionalFilesLive? ReadJobFile(V1Secret? secret) =>
+        secret?.GetAnnotation(PrometheusLimits.DigestAnnotation) is { } digest
+            ? new AdditionalFilesLive(digest, secret.GetAnnotation(PrometheusLimits.GenerationAnnotation))
+            : null;
 }

@@ -21,18 +21,20 @@ internal sealed class PrometheusCodec(KubernetesView view, UpstreamSets upstream
             RuleDigests = [.. rules.Select(map => map?.GetAnnotation(PrometheusLimits.DigestAnnotation))],
             RuleGenerations = [.. rules.Select(map => map?.GetAnnotation(PrometheusLimits.GenerationAnnotation))],
         };
-        return objects.ConfirmedSecret is not { } stateSecret
-            ? live
-            : live with
-            {
-                Confirmed = _confirmed
-                    .GetValue(stateSecret, secret => new(ConfirmedFiles.Read(secret, objects.Secrets.GetValueOrDefault)))
-                    .Value,
-                Rejected = ConfirmedFiles.ReadRejection(stateSecret),
-                ReportedDigests = ConfirmedFiles.ReadReportedDigests(stateSecret),
-                Removed = ShardRetention.Read(stateSecret.GetAnnotation(ShardRetention.Annotation)),
-                KeptHistory = KeptHistory.Read(stateSecret.GetAnnotation(KeptHistory.Annotation)),
-            };
+        if (objects.ConfirmedSecret is not { } stateSecret)
+        {
+            return live;
+        }
+
+        var cachedFiles = _confirmed.GetValue(stateSecret, secret => new(ConfirmedFiles.Read(secret, objects.Secrets.GetValueOrDefault)));
+        return live with
+        {
+            Confirmed = cachedFiles.Value,
+            Rejected = ConfirmedFiles.ReadRejection(stateSecret),
+            ReportedDigests = ConfirmedFiles.ReadReportedDigests(stateSecret),
+            Removed = ShardRetention.Read(stateSecret.GetAnnotation(ShardRetention.Annotation)),
+            KeptHistory = KeptHistory.Read(stateSecret.GetAnnotation(KeptHistory.Annotation)),
+        };
     }
 
     public override ShardLive ReadShard(OwnObjects objects, PrometheusLive live, ServersDesired desired, int index)
@@ -105,9 +107,8 @@ internal sealed class PrometheusCodec(KubernetesView view, UpstreamSets upstream
     /// <summary>Returns the rule ConfigMaps by index. An entry is null if the ConfigMap does not exist.</summary>
     private static List<V1ConfigMap?> FindRuleMaps(OwnObjects own, PrometheusNames names)
     {
-        var count = own
-            .ConfigMaps.Keys.Select(name => names.ParseRuleMapIndex(name) + 1 ?? 0)
-            .Append(PrometheusLayout.GetSmallest(names.Cluster).RuleMaps);
-        return [.. Enumerable.Range(0, count.Max()).Select(index => own.ConfigMaps.GetValueOrDefault(names.GetRuleMap(index)))];
+        var highestIndex = own.ConfigMaps.Keys.Max(name => names.ParseRuleMapIndex(name)) ?? -1;
+        var count = Math.Max(highestIndex + 1, PrometheusLayout.GetSmallest(names.Cluster).RuleMaps);
+        return [.. Enumerable.Range(0, count).Select(index => own.ConfigMaps.GetValueOrDefault(names.GetRuleMap(index)))];
     }
 }

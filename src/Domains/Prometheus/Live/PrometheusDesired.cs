@@ -25,15 +25,11 @@ public sealed record PrometheusDesired(
 
     public PrometheusDesired AdjustTo(PrometheusLive live) => WithMountsFor(live) with { RunningVersion = live.EffectiveVersion };
 
-    public PrometheusDesired WithMountsFor(PrometheusLive live) =>
-        this with
-        {
-            Layout = PrometheusLayout.FromLive(
-                live,
-                canSplitJobs: !OnEachNode && Spec["volumes"].Items.All(volume => volume["name"].Text != PrometheusLayout.JobVolume)
-            ),
-            Nodes = live.FindShard(0)?.Set?.Replicas ?? Nodes,
-        };
+    public PrometheusDesired WithMountsFor(PrometheusLive live)
+    {
+        var canSplitJobs = !OnEachNode && Spec["volumes"].Items.All(volume => volume["name"].Text != PrometheusLayout.JobVolume);
+        return this with { Layout = PrometheusLayout.FromLive(live, canSplitJobs), Nodes = live.FindShard(0)?.Set?.Replicas ?? Nodes };
+    }
 
     public override FileLayout Layout { get; init; } = PrometheusLayout.GetSmallest(Cluster);
 

@@ -71,26 +71,27 @@ public static class PrometheusLayout
     /// <summary>New and adopted pods mount spare Secrets. Existing pods keep their mounts, because a change would restart them.</summary>
     private static int CountJobSecrets(PrometheusLive live) =>
         live
-            .Shards.SelectMany(shard =>
-                shard.Set is { IsUpstream: false } set
-                    ? [set.Layout]
-                    : shard.Replicas.Where(replica => replica.TemplateHash is not null).Select(replica => replica.Layout)
-            )
+            .Shards.SelectMany(ListOwnLayouts)
             .Select(layout => layout?.JobSecrets ?? FirstJobSecrets)
             .DefaultIfEmpty(FirstJobSecrets)
             .Max();
 
+    private static IEnumerable<FileLayout?> ListOwnLayouts(ShardLive shard) =>
+        shard.Set is { IsUpstream: false } set
+            ? [set.Layout]
+            : shard.Replicas.Where(replica => replica.TemplateHash is not null).Select(replica => replica.Layout);
+
     private static FileLayout GrowToFit(this FileLayout layout, FileLayout other)
     {
-        var maps = layout.RuleMaps;
-        while (maps < other.RuleMaps)
+        var ruleMapCount = layout.RuleMaps;
+        while (ruleMapCount < other.RuleMaps)
         {
-            maps *= GrowthFactor;
+            ruleMapCount *= GrowthFactor;
         }
 
         return layout with
         {
-            RuleMaps = maps,
+            RuleMaps = ruleMapCount,
             JobSecrets = Math.Max(layout.JobSecrets, other.JobSecrets),
         };
     }

@@ -86,20 +86,16 @@ public sealed record PrometheusLive : ServersLive
     {
         get
         {
-            var replicas = Shards
-                .Where(shard => shard.Set is not null)
-                .SelectMany(
-                    shard => shard.Replicas,
-                    (shard, replica) => (replica, IsNewest: replica.TemplateHash == shard.Set!.TemplateHash)
-                )
-                .ToLookup(entry => entry.IsNewest, entry => entry.replica);
-            var isAnyMissing = replicas[true].Any() || Shards.Any(shard => shard.Set?.PodRefusal is not null);
-            if (!isAnyMissing || !replicas[true].All(replica => replica.CannotStart))
-            {
-                return null;
-            }
-
-            return replicas[false].Select(replica => replica.GetProcess()?.Release).Min();
+            var replicas =
+                from shard in Shards
+                where shard.Set is not null
+                from replica in shard.Replicas
+                select (Replica: replica, IsNewest: replica.TemplateHash == shard.Set!.TemplateHash);
+            var newReplicas = replicas.Where(entry => entry.IsNewest).Select(entry => entry.Replica).ToList();
+            var oldReplicas = replicas.Where(entry => !entry.IsNewest).Select(entry => entry.Replica);
+            var hasRolloutStarted = newReplicas.Count > 0 || Shards.Any(shard => shard.Set?.PodRefusal is not null);
+            var isStuck = hasRolloutStarted && newReplicas.TrueForAll(replica => replica.CannotStart);
+            return isStuck ? oldReplicas.Select(replica => replica.GetProcess()?.Release).Min() : null;
         }
     }
 

@@ -78,13 +78,14 @@ public sealed record PrometheusNames(ClusterKey Cluster) : ServerNames(Cluster)
     /// Returns true if a PVC could belong to a replica. The name of such a PVC consists of an arbitrary template name followed by the pod
     /// name.
     /// </summary>
-    public static bool MayBeClaim(V1ObjectMeta claim) =>
-        (
+    public static bool MayBeClaim(V1ObjectMeta claim)
+    {
+        var hasPodPrefix =
             claim.Name.Contains($"-{PrometheusMode.Server.Prefix}-", StringComparison.Ordinal)
-            || claim.Name.Contains($"-{PrometheusMode.Agent.Prefix}-", StringComparison.Ordinal)
-        )
-        && claim.Name.LastIndexOf('-') is var end and >= 0
-        && int.TryParse(claim.Name.AsSpan(end + 1), NumberStyles.None, CultureInfo.InvariantCulture, out _);
+            || claim.Name.Contains($"-{PrometheusMode.Agent.Prefix}-", StringComparison.Ordinal);
+        var ordinal = claim.Name.AsSpan(claim.Name.LastIndexOf('-') + 1);
+        return hasPodPrefix && int.TryParse(ordinal, NumberStyles.None, CultureInfo.InvariantCulture, out _);
+    }
 
     public override int? ParseShardIndex(string name)
     {

@@ -80,30 +80,22 @@ internal sealed class ReplicaObserver(
 
         var loadedAt = TrackLoadTime(podUid, string.Join(' ', server.JobMarks.Prepend(server.ConfigurationMark)));
         var scrapeWait = server.ScrapeInterval < MaxScrapeWait ? server.ScrapeInterval : MaxScrapeWait;
-        server = server with
-        {
-            HasSettled = Time.GetElapsedTime(loadedAt) >= (SharesTargets(desired) ? SettleTime + scrapeWait : SettleTime),
-        };
+        var requiredWait = SharesTargets(desired) ? SettleTime + scrapeWait : SettleTime;
+        server = server with { HasSettled = Time.GetElapsedTime(loadedAt) >= requiredWait };
 
-        // Query the stored data only if the retention is about to be shortened.
-        return server.Retention is { } retention && ((PrometheusDesired)desired).Retention.IsShorterThan(retention)
-            ? server with
-            {
-                History = await endpoints.GetHistoryAsync(address, cancellationToken),
-            }
-            : server;
+        var shortensRetention = server.Retention is { } retention && ((PrometheusDesired)desired).Retention.IsShorterThan(retention);
+        return shortensRetention ? server with { History = await endpoints.GetHistoryAsync(address, cancellationToken) } : server;
     }
 
     /// <summary>
     /// Returns true if targets can move between shards. To avoid a gap in a series, the receiving shard must scrape a target before the old
     /// shard drops it.
     /// </summary>
-    private bool SharesTargets(ServersDesired desired) =>
-        desired.Shards > 1
-        || (
-            View.StatefulSets.Find(desired.Cluster.Namespace, desired.Names.GetShardName(1)) is { } secondShard
-            && !ShardSets.BelongsToOtherCluster(desired, secondShard)
-        );
+    private bool SharesTargets(ServersDesired desired) => desired.Shards > 1 || HasSecondShard(desired);
+
+    private bool HasSecondShard(ServersDesired desired) =>
+        View.StatefulSets.Find(desired.Cluster.Namespace, desired.Names.GetShardName(1)) is { } secondShard
+        && !ShardSets.BelongsToOtherCluster(desired, secondShard);
 
     private long TrackLoadTime(string podUid, string? mark)
     {

@@ -42,9 +42,10 @@ public sealed record Retention(TimeSpan? Time, long? Bytes, string Text)
         var time = spec["retention"].NonEmptyText;
         var size = spec["retentionSize"].NonEmptyText;
         version ??= PrometheusVersion.TryParse(spec["version"].Text, out var specified) ? specified : null;
-        var isSupported = version is { } release && PrometheusLive.ReadsRetention(release);
-        double? percentage = isSupported && spec["retentionPercentage"].Quantity is > 0 and var percent ? percent : null;
-        return Parse(time ?? (size is null && percentage is null ? DefaultTime : null), size, percentage);
+        var supportsPercentage = version is { } release && PrometheusLive.ReadsRetention(release);
+        double? percentage = supportsPercentage && spec["retentionPercentage"].Quantity is > 0 and var percent ? percent : null;
+        var defaultTime = size is null && percentage is null ? DefaultTime : null;
+        return Parse(time ?? defaultTime, size, percentage);
     }
 
     /// <summary>Reads the retention from command-line flags. Returns null if no retention flag is set.</summary>
@@ -66,7 +67,9 @@ public sealed record Retention(TimeSpan? Time, long? Bytes, string Text)
     /// </summary>
     public static Retention? FromRuntimeInfo(string? reported)
     {
-        (string? time, string? size, double? percentage) = (null, null, null);
+        string? time = null;
+        string? size = null;
+        double? percentage = null;
         foreach (var limit in (reported ?? "").Split(Separator))
         {
             if (time is null && PrometheusDuration.TryParse(limit, out _))
@@ -98,18 +101,16 @@ public sealed record Retention(TimeSpan? Time, long? Bytes, string Text)
     private static bool Exceeds<T>(T? current, T? desired)
         where T : struct, IComparable<T> => desired is { } bound && (current is not { } before || before.CompareTo(bound) > 0);
 
-    private static Retention Parse(string? time, string? size, double? percentage = null) =>
-        new(
-            PrometheusDuration.TryParse(time, out var duration) && duration > TimeSpan.Zero ? duration : null,
-            percentage is null && PrometheusSize.TryParse(size, out var bytes) && bytes > 0 ? bytes : null,
-            string.Join(
-                Separator,
-                new[] { time, size, percentage?.ToString("0.#########'%'", CultureInfo.InvariantCulture) }.OfType<string>()
-            )
-        )
+    private static Retention Parse(string? time, string? size, double? percentage = null)
+    {
+        TimeSpan? timeLimit = PrometheusDuration.TryParse(time, out var duration) && duration > TimeSpan.Zero ? duration : null;
+        long? byteLimit = percentage is null && PrometheusSize.TryParse(size, out var bytes) && bytes > 0 ? bytes : null;
+        string?[] limitTexts = [time, size, percentage?.ToString("0.#########'%'", CultureInfo.InvariantCulture)];
+        return new(timeLimit, byteLimit, string.Join(Separator, limitTexts.OfType<string>()))
         {
             TimeText = time,
             SizeText = size,
             Percentage = percentage,
         };
+    }
 }

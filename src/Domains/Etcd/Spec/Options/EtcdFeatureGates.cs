@@ -51,9 +51,8 @@ internal static class EtcdFeatureGates
     /// <param name="value">The value of the Boolean flag. Null counts as true.</param>
     public static string? FindReplacement(string flag, string? value, EtcdVersion version)
     {
-        var replacement = Gates.FirstOrDefault(gate =>
-            gate.Switch is { } legacyFlag && (flag == legacyFlag || flag == EtcdFlags.GetAlternateName(legacyFlag))
-        );
+        bool IsSameFlag(string legacyFlag) => flag == legacyFlag || flag == EtcdFlags.GetAlternateName(legacyFlag);
+        var replacement = Gates.FirstOrDefault(gate => gate.Switch is not null && IsSameFlag(gate.Switch));
         var state = value is null || EtcdFlagValueValidator.IsTrue(value) ? "true" : "false";
         return replacement is not null && replacement.FirstMinor <= version.Minor ? $"{Flag}: {replacement.Name}={state}" : null;
     }
@@ -72,11 +71,9 @@ internal static class EtcdFeatureGates
         var switches = ParseGates(value)
             .Select(setting => (Gates.FirstOrDefault(gate => gate.Name == setting.Name)?.Switch, setting.State))
             .ToArray();
-        return
-            switches.Length > 0
-            && switches.All(pair => pair.Switch is { } name && EtcdFlags.Supports(version, name) && pair.State is not null)
-            ? $"Use {string.Join(", ", switches.Select(pair => $"{pair.Switch}: {pair.State}"))} instead"
-            : null;
+        var areAllSupported = switches.All(pair => pair is { Switch: { } name, State: not null } && EtcdFlags.Supports(version, name));
+        var suggestions = switches.Select(pair => $"{pair.Switch}: {pair.State}");
+        return switches.Length > 0 && areAllSupported ? $"Use {string.Join(", ", suggestions)} instead" : null;
     }
 
     /// <summary>

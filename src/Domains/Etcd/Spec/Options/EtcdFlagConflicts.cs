@@ -48,7 +48,8 @@ internal static class EtcdFlagConflicts
     private static FlagConflict? FindDuplicateSetting(IReadOnlyDictionary<string, string> flags, string flag, EtcdVersion version)
     {
         var alternateName = EtcdFlags.GetAlternateName(flag);
-        if (!EtcdFlags.Supports(version, flag) || flag.Length < alternateName.Length)
+        var isStableName = flag.Length < alternateName.Length;
+        if (!EtcdFlags.Supports(version, flag) || isStableName)
         {
             return null;
         }
@@ -58,13 +59,9 @@ internal static class EtcdFlagConflicts
             return new(flag, $"duplicates the {alternateName} flag", "Remove this flag");
         }
 
-        return
-            EtcdFeatureGates.FindByFlag(flag) is { } gate
-            && EtcdFlags.Supports(version, EtcdFeatureGates.Flag)
-            && flags.TryGetValue(EtcdFeatureGates.Flag, out var gates)
-            && EtcdFeatureGates.IsEnabled(gates, gate) is not null
-            ? new(flag, $"duplicates the {gate} feature gate", "Remove this flag")
-            : null;
+        var gate = EtcdFeatureGates.FindByFlag(flag);
+        var isGateSet = gate is not null && EtcdFlags.Supports(version, EtcdFeatureGates.Flag) && FindGateState(flags, gate) is not null;
+        return isGateSet ? new(flag, $"duplicates the {gate} feature gate", "Remove this flag") : null;
     }
 
     private static FlagConflict? FindCheckpointConflict(IReadOnlyDictionary<string, string> flags, EtcdVersion version)
@@ -80,11 +77,10 @@ internal static class EtcdFlagConflicts
     }
 
     private static bool IsEnabled(IReadOnlyDictionary<string, string> flags, string name, string gate, EtcdVersion version) =>
-        IsEnabled(flags, name, version)
-        || (
-            flags.TryGetValue(EtcdFeatureGates.Flag, out var gates)
-            && (EtcdFeatureGates.IsEnabled(gates, gate) ?? EtcdFeatureGates.IsEnabled(gates, AllAlpha)) == true
-        );
+        IsEnabled(flags, name, version) || (FindGateState(flags, gate) ?? FindGateState(flags, AllAlpha) ?? false);
+
+    private static bool? FindGateState(IReadOnlyDictionary<string, string> flags, string gate) =>
+        flags.TryGetValue(EtcdFeatureGates.Flag, out var gates) ? EtcdFeatureGates.IsEnabled(gates, gate) : null;
 
     private static bool IsEnabled(IReadOnlyDictionary<string, string> flags, string name, EtcdVersion version) =>
         EtcdFlags.Supports(version, name) && flags.TryGetValue(name, out var value) && EtcdFlagValueValidator.IsTrue(value);
@@ -93,13 +89,12 @@ internal static class EtcdFlagConflicts
     /// Detects a conflict between <c>enable-v2</c> and <c>v2-deprecation</c>. etcd 3.5 serves the v2 API only if <c>v2-deprecation</c> is
     /// <c>not-yet</c>.
     /// </summary>
-    private static FlagConflict? FindV2Conflict(IReadOnlyDictionary<string, string> flags, EtcdVersion version) =>
-        IsEnabled(flags, EnableV2, version)
-        && EtcdFlags.Supports(version, Deprecation)
-        && flags.TryGetValue(Deprecation, out var stage)
-        && stage != "not-yet"
-            ? new(EnableV2, $"cannot be combined with {Deprecation}: {stage}", "Remove this flag")
-            : null;
+    private static FlagConflict? FindV2Conflict(IReadOnlyDictionary<string, string> flags, EtcdVersion version)
+    {
+        var stage = flags.GetValueOrDefault(Deprecation, "not-yet");
+        var conflicts = IsEnabled(flags, EnableV2, version) && EtcdFlags.Supports(version, Deprecation) && stage != "not-yet";
+        return conflicts ? new(EnableV2, $"cannot be combined with {Deprecation}: {stage}", "Remove this flag") : null;
+    }
 }
 
 /// <param name="Flag">The flag in the conflicting pair that should be removed from the manifest.</param>

@@ -35,9 +35,7 @@ internal static partial class EtcdFlagValueValidator
             "compact-hash-check-time" or "experimental-compact-hash-check-time" when IsZeroDuration(value) =>
                 "Specify a duration greater than 0, such as 1m",
             LogLevel when AllowedValues[name].Contains(value, StringComparer.OrdinalIgnoreCase) => null,
-            _ when AllowedValues.GetValueOrDefault(name) is { IsDefault: false } choices => value.Length == 0
-                ? null
-                : CheckChoice(choices, value),
+            _ when AllowedValues.TryGetValue(name, out var choices) => value.Length == 0 ? null : CheckChoice(choices, value),
             _ => FindTypeError(EtcdFlags.FindType(name), value),
         };
 

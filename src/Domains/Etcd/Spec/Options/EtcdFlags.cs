@@ -55,9 +55,8 @@ internal static partial class EtcdFlags
         ImmutableSortedDictionary<string, string> flags
     )
     {
-        var validFlags = flags.RemoveRange(
-            flags.Keys.Where(name => !Supports(version, name) || EtcdFlagValueValidator.FindError(name, flags[name], version) is not null)
-        );
+        bool IsValid(string name) => Supports(version, name) && EtcdFlagValueValidator.FindError(name, flags[name], version) is null;
+        var validFlags = flags.RemoveRange(flags.Keys.Where(name => !IsValid(name)));
         while (
             EtcdFlagConflicts.FindConflicts(validFlags, version).FirstOrDefault() is { } conflict && validFlags.ContainsKey(conflict.Flag)
         )

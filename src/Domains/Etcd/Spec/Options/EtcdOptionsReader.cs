@@ -83,55 +83,39 @@ internal static partial class EtcdOptionsReader
         foreach (var entry in flags.Mapping.Entries)
         {
             var name = entry.Key.Text;
+            var path = flags.GetPath(name);
             if (!FlagNameRegex().IsMatch(name))
             {
-                flags.Findings.AddError(
-                    entry.Key.Location,
-                    flags.GetPath(name),
-                    $"invalid flag name {DisplayText.Quote(name)}: {options.GetAdvice("extraFlags")}",
-                    EtcdValidationRules.OptionValue
-                );
+                var message = $"invalid flag name {DisplayText.Quote(name)}: {options.GetAdvice("extraFlags")}";
+                flags.Findings.AddError(entry.Key.Location, path, message, EtcdValidationRules.OptionValue);
             }
             else if (EtcdOwnedFlags.FindAdvice(name) is { } advice)
             {
-                flags.Findings.AddError(
-                    entry.Key.Location,
-                    flags.GetPath(name),
-                    $"cannot set this flag: {advice}",
-                    EtcdValidationRules.OwnedFlag
-                );
+                flags.Findings.AddError(entry.Key.Location, path, $"cannot set this flag: {advice}", EtcdValidationRules.OwnedFlag);
             }
-            else if (
-                entry.Value is not YamlScalar { Type: not ScalarType.Null } value
-                || value.Text.Length > MaxValueLength
-                || value.Text.Any(char.IsControl)
-            )
-            {
-                flags.Findings.AddError(
-                    entry.Value.Location,
-                    flags.GetPath(name),
-                    $"invalid flag value. Specify a single line of at most {MaxValueLength} characters",
-                    EtcdValidationRules.OptionValue
-                );
-            }
-            else
+            else if (entry.Value is YamlScalar { Type: not ScalarType.Null } value && IsShortLine(value.Text))
             {
                 CheckFlag(flags, name, value, version);
                 extraFlags[name] = value.Text;
             }
+            else
+            {
+                var message = $"invalid flag value. Specify a single line of at most {MaxValueLength} characters";
+                flags.Findings.AddError(entry.Value.Location, path, message, EtcdValidationRules.OptionValue);
+            }
         }
 
-        foreach (var conflict in version is { } release ? EtcdFlagConflicts.FindConflicts(extraFlags, release) : [])
+        var conflicts = version is { } release ? EtcdFlagConflicts.FindConflicts(extraFlags, release) : [];
+        foreach (var conflict in conflicts)
         {
-            flags.AddError(
-                conflict.Flag,
-                $"etcd would fail to start, because this flag {conflict.Reason}. {conflict.Advice}",
-                EtcdValidationRules.EtcdFlag
-            );
+            var message = $"etcd would fail to start, because this flag {conflict.Reason}. {conflict.Advice}";
+            flags.AddError(conflict.Flag, message, EtcdValidationRules.EtcdFlag);
         }
 
         return extraFlags.ToImmutable();
     }
+
+    private static bool IsShortLine(string text) => text.Length <= MaxValueLength && !text.Any(char.IsControl);
 
     /// <summary>
     /// Returns a hint for an unknown field in <c>spec.options</c>. The field may be an etcd flag, because other operators accept flags as

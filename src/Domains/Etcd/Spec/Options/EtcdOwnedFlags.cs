@@ -46,9 +46,9 @@ internal static class EtcdOwnedFlags
     public static string? FindAdvice(string flag) =>
         ReservedFlags.Where(entry => MatchesPattern(flag, entry.Flag)).Select(entry => entry.Instead).FirstOrDefault();
 
-    private static bool MatchesPattern(string flag, string pattern) =>
-        pattern[^1] == '-'
-            ? flag.StartsWith(pattern, StringComparison.Ordinal)
-            : flag == pattern
-                || (pattern is "initial-cluster" or "discovery" or "proxy" && flag.StartsWith(pattern, StringComparison.Ordinal));
+    private static bool MatchesPattern(string flag, string pattern)
+    {
+        var isPrefix = pattern[^1] == '-' || pattern is "initial-cluster" or "discovery" or "proxy";
+        return isPrefix ? flag.StartsWith(pattern, StringComparison.Ordinal) : flag == pattern;
+    }
 }

@@ -40,9 +40,12 @@ internal static class EtcdCipherSuites
     /// Returns a warning if the value contains an unknown cipher suite, or null otherwise. An unknown name is not an error, because the
     /// valid names depend on the Go version that etcd was built with.
     /// </summary>
-    public static string? FindWarning(string value) =>
-        value.Length > 0 && value.Split(',').FirstOrDefault(name => !KnownSuites.Contains(name)) is { } unknownSuite
+    public static string? FindWarning(string value)
+    {
+        var unknownSuite = value.Split(',').FirstOrDefault(name => !KnownSuites.Contains(name));
+        return value.Length > 0 && unknownSuite is not null
             ? $"unknown cipher suite '{unknownSuite}'. etcd fails to start if it does not recognize a cipher suite. Use names from "
                 + "Go's crypto/tls package, such as TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256, separated by commas without spaces"
             : null;
+    }
 }

@@ -79,9 +79,8 @@ public sealed record EtcdTls
     private static string? NormalizeNames(IEnumerable<string> names)
     {
         var validNames = names.Select(HostName.Normalize).OfType<string>().Where(name => !HostName.HasLongLabel(name));
-        return string.Join(',', validNames.Distinct(StringComparer.Ordinal).Order(StringComparer.Ordinal)) is { Length: > 0 } text
-            ? text
-            : null;
+        var text = string.Join(',', validNames.Distinct(StringComparer.Ordinal).Order(StringComparer.Ordinal));
+        return text.Length > 0 ? text : null;
     }
 }
 

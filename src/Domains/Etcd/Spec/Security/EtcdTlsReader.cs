@@ -91,13 +91,13 @@ internal static class EtcdTlsReader
         var names = tls["subjectAltNames"].Texts.ToList();
         foreach (var name in names)
         {
-            CheckName(tls, name);
+            CheckSubjectAltName(tls, name);
         }
 
         return names.Count == 0 ? null : string.Join(',', names);
     }
 
-    private static void CheckName(SpecSection tls, string name)
+    private static void CheckSubjectAltName(SpecSection tls, string name)
     {
         var normalized = HostName.Normalize(name);
         if (normalized is null)
@@ -135,6 +135,7 @@ internal static class EtcdTlsReader
             return null;
         }
 
+        var maxLength = metadata is null ? int.MaxValue : HostName.MaxLength - GetMaxHostLength(metadata.Key);
         if (HostName.HasLongLabel(domain))
         {
             tls.Warn(
@@ -144,7 +145,7 @@ internal static class EtcdTlsReader
                 EtcdValidationRules.Tls
             );
         }
-        else if (metadata is not null && HostName.MaxLength - GetMaxHostLength(metadata.Key) is var maxLength && domain.Length > maxLength)
+        else if (domain.Length > maxLength)
         {
             tls.Warn(
                 "clusterDomain",

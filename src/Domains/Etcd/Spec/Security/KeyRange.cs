@@ -102,9 +102,14 @@ public readonly partial record struct KeyRange(
         var text = new StringBuilder(bytes.Length);
         foreach (var octet in bytes)
         {
-            _ = octet is > 0x1f and < 0x7f and not (byte)'\\'
-                ? text.Append((char)octet)
-                : text.Append(CultureInfo.InvariantCulture, $"\\x{octet:x2}");
+            if (octet is >= (byte)' ' and <= (byte)'~' and not (byte)'\\')
+            {
+                text.Append((char)octet);
+            }
+            else
+            {
+                text.Append(CultureInfo.InvariantCulture, $"\\x{octet:x2}");
+            }
         }
 
         return text.ToString();

@@ -4,6 +4,7 @@ using GitOpsOperator.Domains.Etcd.Rendering;
 using GitOpsOperator.Domains.Etcd.Spec;
 using GitOpsOperator.Reconcile.Steps;
 using GitOpsOperator.Reconcile.Writing;
+using k8s.Models;
 
 namespace GitOpsOperator.Domains.Etcd.Steps;
 
@@ -40,11 +41,19 @@ public abstract partial record EtcdStep
                 IsDisruptive = false,
             };
 
-        private bool ChangesServerAuthority(EtcdLive before) =>
-            this is { Holder: CertificateHolder.Member, ByFormer: false }
-            && before.Members.Any(member => member.StatefulSet is { Clients: not TlsMode.Disabled })
-            && before.Certificates is { Authority: { Replaced.IsEmpty: false } authority } certificates
-            && certificates.Members.Values.Any(leaf => leaf.Issuer != (certificates.ProvidedForMembers?.Issuer ?? authority.KeyId));
+        private bool ChangesServerAuthority(EtcdLive before)
+        {
+            if (Holder is not CertificateHolder.Member || ByFormer || before.Certificates is not { Authority: { } authority } certificates)
+            {
+                return false;
+            }
+
+            var servesTls = before.Members.Any(member => member.StatefulSet is { Clients: not TlsMode.Disabled });
+            var newIssuer = certificates.ProvidedForMembers?.Issuer ?? authority.KeyId;
+            return servesTls
+                && authority is { Replaced.IsEmpty: false }
+                && certificates.Members.Values.Any(leaf => leaf.Issuer != newIssuer);
+        }
 
         private string DescribeAction(EtcdNames names)
         {
@@ -64,19 +73,16 @@ public abstract partial record EtcdStep
             var names = execution.Names;
             var desired = execution.Accepted;
             var source = GetSourceSecret(execution);
-            if (
-                await OwnedObjects.FindAsync(objects.Kinds.Secrets, execution.GetKey(source), cancellationToken) is not { } secret
-                || (ByFormer ? execution.FindPreviousCa(secret) : CertificateSecret.ReadKeyPair(secret)) is not { } pair
-            )
+            KeyPair? ReadSourcePair(V1Secret stored) => ByFormer ? execution.FindPreviousCa(stored) : CertificateSecret.ReadKeyPair(stored);
+            var secret = await OwnedObjects.FindAsync(objects.Kinds.Secrets, execution.GetKey(source), cancellationToken);
+            if (secret is null || ReadSourcePair(secret) is not { } pair)
             {
                 return new StepOutcome.NotYet($"Secret {source} does not contain a certificate and its private key");
             }
 
             // Validate the certificate again, because the Secret may have changed after the operator last read it.
-            if (
-                From is not null
-                && ExternalCertificateValidator.Check(secret, Holder is CertificateHolder.Member, execution.Now).Error is { } error
-            )
+            var isMember = Holder is CertificateHolder.Member;
+            if (From is not null && ExternalCertificateValidator.Check(secret, isMember, execution.Now).Error is { } error)
             {
                 return new StepOutcome.NotYet(error);
             }
@@ -115,9 +121,9 @@ public abstract partial record EtcdStep
         {
             var certificates = live.Certificates ?? new();
             var authority = certificates.Authority!;
-            var certificate = (
-                FindReusedCertificate(certificates, GetNames(live)) ?? SimulateSigning(certificates, authority, model.GetAccepted(live))
-            ) with
+            var issued =
+                FindReusedCertificate(certificates, GetNames(live)) ?? SimulateSigning(certificates, authority, model.GetAccepted(live));
+            var certificate = issued with
             {
                 Trusted = authority.Trusted,
                 IsLoaded = Holder is CertificateHolder.Operator,

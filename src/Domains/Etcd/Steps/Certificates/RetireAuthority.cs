@@ -36,21 +36,16 @@ public abstract partial record EtcdStep
             var secrets = objects.Kinds.Secrets;
             var authority = execution.Live.Certificates!.Authority!;
             var remaining = authority.Without(Authorities.Keys);
-            if (
-                await OwnedObjects.FindAsync(secrets, execution.GetKey(names.OperatorCertificate), cancellationToken)
-                    is not { } operatorSecret
-                || CertificateSecret.ReadKeyPair(operatorSecret) is not { } pair
-            )
+            var operatorSecret = await OwnedObjects.FindAsync(secrets, execution.GetKey(names.OperatorCertificate), cancellationToken);
+            if (operatorSecret is null || CertificateSecret.ReadKeyPair(operatorSecret) is not { } pair)
             {
                 return new StepOutcome.NotYet($"Secret {names.OperatorCertificate} does not contain a certificate and its private key");
             }
 
             // Delete the previous CA's private key first. Once the CA is marked as retired, no later step would delete that key.
-            if (
-                desired.Spec.Tls?.ExternalSecret is null
-                && await OwnedObjects.FindAsync(secrets, execution.GetKey(names.Authority), cancellationToken) is { } caSecret
-                && CertificateSecret.ReadKeyPair(caSecret) is { } signer
-            )
+            var ownsCa = desired.Spec.Tls?.ExternalSecret is null;
+            var caSecret = ownsCa ? await OwnedObjects.FindAsync(secrets, execution.GetKey(names.Authority), cancellationToken) : null;
+            if (caSecret is not null && CertificateSecret.ReadKeyPair(caSecret) is { } signer)
             {
                 var previousCa = remaining.Former is null ? null : CertificateSecret.ReadPreviousCa(caSecret);
                 var rotation = caSecret.GetAnnotation(EtcdNames.RotationAnnotation);

@@ -33,11 +33,9 @@ public abstract partial record EtcdStep
             var objects = execution.Objects;
             var names = execution.Names;
             var desired = execution.Accepted;
-            if (
-                await OwnedObjects.FindAsync(objects.Kinds.Secrets, execution.GetKey(names.Authority), cancellationToken) is not { } secret
-                || LoadedAuthority.Load(secret, execution.Now).KeyId != KeyId
-                || CertificateSecret.ReadKeyPair(secret) is not { } previousCa
-            )
+            var secret = await OwnedObjects.FindAsync(objects.Kinds.Secrets, execution.GetKey(names.Authority), cancellationToken);
+            var hasPlannedCa = secret is not null && LoadedAuthority.Load(secret, execution.Now).KeyId == KeyId;
+            if (!hasPlannedCa || CertificateSecret.ReadKeyPair(secret!) is not { } previousCa)
             {
                 return new StepOutcome.NotYet($"the CA in Secret {names.Authority} changed after this step was planned");
             }

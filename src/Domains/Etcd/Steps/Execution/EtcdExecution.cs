@@ -64,12 +64,13 @@ internal sealed record EtcdExecution(
     public IEnumerable<IEtcdEndpoint> ListVoters(int? except = null) =>
         Live
             .Members.Where(member => member.Index != except && member.Endpoint is EndpointLive.Reachable { Status.LinearizableRead: true })
-            .OrderByDescending(member =>
-                member.Endpoint is EndpointLive.Reachable { Status: var status } && status.LeaderId == status.MemberId
-            )
+            .OrderByDescending(ClaimsLeadership)
             .ThenBy(member => member.Index)
             .Select(member => GetEndpoint(member.Index))
             .Concat(Live.ForeignVoters.Where(member => member.IsHealthy).Select(member => Endpoints.GetEndpoint(member.Url)));
+
+    private static bool ClaimsLeadership(MemberLive member) =>
+        member.Endpoint is EndpointLive.Reachable { Status: var status } && status.LeaderId == status.MemberId;
 
     /// <summary>
     /// Returns true if the cluster record has not changed after the operator last read it. To check this, the method rewrites the record
@@ -100,10 +101,16 @@ internal sealed record EtcdExecution(
     /// Checks whether a member is alive now, ignoring the last observation. A member is alive if it responds or if its pod is ready. A
     /// ready pod that does not respond indicates a network problem between the operator and the member.
     /// </summary>
-    public async Task<bool> IsAliveAsync(int index, CancellationToken cancellationToken) =>
-        await QueryStatusAsync(index, cancellationToken) is not null
-        || await OwnedObjects.FindAsync(Objects.Kinds.Pods, GetKey(Names.GetPodName(index)), cancellationToken) is { } pod
-            && EtcdPod.Read(pod, sealedAt: null) is { Ready: true, Terminating: false };
+    public async Task<bool> IsAliveAsync(int index, CancellationToken cancellationToken)
+    {
+        if (await QueryStatusAsync(index, cancellationToken) is not null)
+        {
+            return true;
+        }
+
+        var pod = await OwnedObjects.FindAsync(Objects.Kinds.Pods, GetKey(Names.GetPodName(index)), cancellationToken);
+        return pod is not null && EtcdPod.Read(pod, sealedAt: null) is { Ready: true, Terminating: false };
+    }
 
     public MemberTarget GetTarget(int index) => new(Accepted, Live, index, EtcdHashes.Rendered);
 

@@ -33,8 +33,8 @@ public sealed class EtcdExecutor(
     )
     {
         var target = desired.GetEffectiveTarget(live);
-        var members = endpoints.ForCluster(live.Cluster);
-        var execution = new EtcdExecution(target, live, _objects, _records, members, _image, _dnsDelay, EnsureFresh, time.GetUtcNow());
+        var memberApis = endpoints.ForCluster(live.Cluster);
+        var execution = new EtcdExecution(target, live, _objects, _records, memberApis, _image, _dnsDelay, EnsureFresh, time.GetUtcNow());
         try
         {
             options.Leadership.EnsureLeader();
@@ -45,13 +45,13 @@ public sealed class EtcdExecutor(
             // The planner must learn about a failed defragmentation, or it would retry the step indefinitely.
             throw;
         }
-        catch (Exception exception)
-            when (TransientWriteError.IsRetryable(exception)
-                || exception is StaleObservationException or EtcdCallException { Failure: not EtcdFailure.Fault }
-            )
+        catch (Exception exception) when (TransientWriteError.IsRetryable(exception) || IsTransientRejection(exception))
         {
             return new StepOutcome.NotYet(exception.Message);
         }
+
+        static bool IsTransientRejection(Exception error) =>
+            error is StaleObservationException or EtcdCallException { Failure: not EtcdFailure.Fault };
 
         void EnsureFresh()
         {

@@ -89,10 +89,12 @@ internal sealed partial class PruneProtector(
 
         foreach (var item in unprotectedItems)
         {
-            var name = item.GetLabel(ObjectLabels.Cluster) ?? item.GetLabel(ObjectLabels.Instance) ?? "";
-            var request = new StepRequest(new("etcd", item.Metadata.NamespaceProperty, name), Disruptive: false, Urgent: false);
-            if (admission.Admit(request) is null && _patchTimes.TryAdd(item.Metadata.Uid, time.GetTimestamp()))
+            var cluster = item.GetLabel(ObjectLabels.Cluster) ?? item.GetLabel(ObjectLabels.Instance) ?? "";
+            var request = new StepRequest(new("etcd", item.Metadata.NamespaceProperty, cluster), Disruptive: false, Urgent: false);
+            var isAdmitted = admission.Admit(request) is null;
+            if (isAdmitted && !_patchTimes.ContainsKey(item.Metadata.Uid))
             {
+                _patchTimes[item.Metadata.Uid] = time.GetTimestamp();
                 await PatchAsync(kind, item, cancellationToken);
             }
         }

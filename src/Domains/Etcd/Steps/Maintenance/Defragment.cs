@@ -37,21 +37,21 @@ public abstract partial record EtcdStep
         internal override async Task<StepOutcome> ExecuteAsync(EtcdExecution execution, CancellationToken cancellationToken)
         {
             execution.EnsureFresh();
-            var record = execution.Live is { Record: { } liveRecord, MaintenanceDue: not null }
-                ? liveRecord with
-                {
-                    Defragmented = (liveRecord.Defragmented ?? new([])).With(Index),
-                }
-                : execution.Live.Record;
-            if (
-                record is null
-                || await WriteRecordAsync(record with { Defragmenting = Index }, execution.Live.RecordVersion) is not { } markedRecord
-            )
+            var record = execution.Live.Record;
+            if (record is not null && execution.Live.MaintenanceDue is not null)
+            {
+                record = record with { Defragmented = (record.Defragmented ?? new([])).With(Index) };
+            }
+
+            var markedRecord = record is null
+                ? null
+                : await WriteRecordAsync(record with { Defragmenting = Index }, execution.Live.RecordVersion);
+            if (record is null || markedRecord is null)
             {
                 return new StepOutcome.NotYet("the operator's record (ConfigMap) was modified concurrently");
             }
 
-            if (await FindChangeAsync(execution, cancellationToken) is { } change)
+            if (await FindVoterChangeAsync(execution, cancellationToken) is { } change)
             {
                 // Restore the record, so that the maintenance run does not skip this member.
                 await WriteRecordAsync(execution.Live.Record!, markedRecord.Metadata.ResourceVersion);
@@ -74,34 +74,29 @@ public abstract partial record EtcdStep
         /// Describes a voter failure or an election since the observation, or returns null. Writing the record can take long enough for
         /// either event. An age limit cannot replace this check, because a consistently slow API server would always exceed it.
         /// </summary>
-        private static async Task<string?> FindChangeAsync(EtcdExecution execution, CancellationToken cancellationToken)
+        private static async Task<string?> FindVoterChangeAsync(EtcdExecution execution, CancellationToken cancellationToken)
         {
-            var changes = await Task.WhenAll(
-                execution
-                    .Live.Voters.Where(MemberHealth.IsHealthyVoter)
-                    .Select(async voter =>
-                        await execution.QueryStatusAsync(voter.Index, cancellationToken) switch
-                        {
-                            null => $"{execution.Names.GetMemberName(voter.Index)} is not responding",
-                            var status when status.LeaderId != MemberHealth.GetStatus(voter)?.LeaderId => "the etcd leader has changed",
-                            _ => null,
-                        }
-                    )
-            );
+            var changes = await Task.WhenAll(execution.Live.Voters.Where(MemberHealth.IsHealthyVoter).Select(DescribeChangeAsync));
             return changes.FirstOrDefault(change => change is not null);
+
+            async Task<string?> DescribeChangeAsync(MemberLive voter) =>
+                await execution.QueryStatusAsync(voter.Index, cancellationToken) switch
+                {
+                    null => $"{execution.Names.GetMemberName(voter.Index)} is not responding",
+                    var status when status.LeaderId != MemberHealth.GetStatus(voter)?.LeaderId => "the etcd leader has changed",
+                    _ => null,
+                };
         }
 
         internal override EtcdLive ApplyTo(EtcdLive live, EtcdModel model) =>
-            EtcdModel.ChangeMember(
-                live,
-                Index,
-                member =>
-                    MemberHealth.GetStatus(member) is { } status
-                        ? member with
-                        {
-                            Endpoint = new EndpointLive.Reachable(status with { DbSizeBytes = live.GetBytesInUse(status) }),
-                        }
-                        : member
-            );
+            EtcdModel.ChangeMember(live, Index, member => ShrinkDatabase(live, member));
+
+        private static MemberLive ShrinkDatabase(EtcdLive live, MemberLive member) =>
+            MemberHealth.GetStatus(member) is { } status
+                ? member with
+                {
+                    Endpoint = new EndpointLive.Reachable(status with { DbSizeBytes = live.GetBytesInUse(status) }),
+                }
+                : member;
     }
 }

@@ -52,11 +52,8 @@ public abstract partial record EtcdStep
 
             // The member was declared lost in an observation that may be several seconds old. If the voter is alive again, it still has its
             // data and must be kept.
-            if (
-                !target.IsLearner
-                && execution.Live.Record?.Intent is EtcdIntent.Remove { Reason: RemovalReason.Lost or RemovalReason.Wiped }
-                && await execution.IsAliveAsync(Index, cancellationToken)
-            )
+            var isPresumedLost = execution.Live.Record?.Intent is EtcdIntent.Remove { Reason: RemovalReason.Lost or RemovalReason.Wiped };
+            if (!target.IsLearner && isPresumedLost && await execution.IsAliveAsync(Index, cancellationToken))
             {
                 return new StepOutcome.NotYet($"{execution.Names.GetMemberName(Index)} is responding again");
             }
@@ -65,17 +62,16 @@ public abstract partial record EtcdStep
             return Done;
         }
 
-        internal override EtcdLive ApplyTo(EtcdLive live, EtcdModel model) =>
-            live.Members.FirstOrDefault(member => member.Entry?.Id == MemberId) is not { } removedMember
-                ? live
-                : EtcdModel.ChangeMember(
-                    live,
-                    removedMember.Index,
-                    member => member with { Entry = null, Endpoint = new EndpointLive.Unreachable(false) }
-                ) with
-                {
-                    Membership = live.Membership?.Without(MemberId),
-                    Settled = false,
-                };
+        internal override EtcdLive ApplyTo(EtcdLive live, EtcdModel model)
+        {
+            if (live.Members.FirstOrDefault(member => member.Entry?.Id == MemberId) is not { } removedMember)
+            {
+                return live;
+            }
+
+            var unreachable = new EndpointLive.Unreachable(false);
+            var after = EtcdModel.ChangeMember(live, removedMember.Index, member => member with { Entry = null, Endpoint = unreachable });
+            return after with { Membership = live.Membership?.Without(MemberId), Settled = false };
+        }
     }
 }

@@ -44,7 +44,8 @@ public abstract partial record EtcdStep
                 case { Started: true }:
                     return new StepOutcome.NotYet($"the member at {PeerUrl} has now started");
                 default:
-                    if (execution.Names.ParsePeerIndex(PeerUrl) is not null && !await execution.TryConfirmRecordAsync(cancellationToken))
+                    var mayBeFromOtherOperator = execution.Names.ParsePeerIndex(PeerUrl) is not null;
+                    if (mayBeFromOtherOperator && !await execution.TryConfirmRecordAsync(cancellationToken))
                     {
                         return new StepOutcome.NotYet("the operator's record (ConfigMap) was modified concurrently");
                     }

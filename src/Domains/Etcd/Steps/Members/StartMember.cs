@@ -53,9 +53,8 @@ public abstract partial record EtcdStep
             }
 
             // Stop waiting after the grace period. Until the boot ConfigMap exists, the planner cannot report why the pod fails to start.
-            if (
-                !MemberHealth.IsUnresponsiveForLong(member) && await FindWaitReasonAsync(member, execution, cancellationToken) is { } reason
-            )
+            var isWithinGrace = !MemberHealth.IsUnresponsiveForLong(member);
+            if (isWithinGrace && await FindWaitReasonAsync(member, execution, cancellationToken) is { } reason)
             {
                 return new StepOutcome.NotYet(reason);
             }
@@ -82,13 +81,12 @@ public abstract partial record EtcdStep
 
             var key = execution.GetKey(execution.Names.GetPodName(Index));
             var pod = await OwnedObjects.FindAsync(execution.Objects.Kinds.Pods, key, cancellationToken);
-            var hasAddress = pod is { Status.PodIP.Length: > 0, Metadata.DeletionTimestamp: null };
-            if (!hasAddress && member.Pod.WaitingReason is { } reason)
+            if (pod is { Status.PodIP.Length: > 0, Metadata.DeletionTimestamp: null })
             {
-                return $"the pod has no IP address yet: {reason}";
+                return execution.PodDnsDelay.PollDelayElapsed(execution.Live.Cluster, pod.Metadata.Uid) ? null : WaitingForDns;
             }
 
-            return hasAddress && execution.PodDnsDelay.PollDelayElapsed(execution.Live.Cluster, pod!.Metadata.Uid) ? null : WaitingForDns;
+            return member.Pod.WaitingReason is { } reason ? $"the pod has no IP address yet: {reason}" : WaitingForDns;
         }
 
         internal override EtcdLive ApplyTo(EtcdLive live, EtcdModel model) =>

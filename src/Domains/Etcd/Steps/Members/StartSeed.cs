@@ -35,14 +35,10 @@ public abstract partial record EtcdStep
 
         internal override async Task<StepOutcome> ExecuteAsync(EtcdExecution execution, CancellationToken cancellationToken)
         {
-            await execution.StartMemberAsync(
-                Index,
-                IsRestored
-                    ? EtcdRendering.RenderSealedBoot(execution.Accepted, Index, execution.Incarnation)
-                    : EtcdRendering.RenderNewClusterBoot(execution.Accepted, Index, execution.Incarnation),
-                replacedIndex: null,
-                cancellationToken
-            );
+            var boot = IsRestored
+                ? EtcdRendering.RenderSealedBoot(execution.Accepted, Index, execution.Incarnation)
+                : EtcdRendering.RenderNewClusterBoot(execution.Accepted, Index, execution.Incarnation);
+            await execution.StartMemberAsync(Index, boot, replacedIndex: null, cancellationToken);
             return Done;
         }
 

@@ -71,7 +71,8 @@ public abstract partial record EtcdStep
 
             execution.EnsureFresh();
             var desired = SelectTarget(execution.GetTarget(Index));
-            if (!IsRepair && desired != execution.Accepted && member.Entry is { } entry)
+            var switchesPeerUrl = !IsRepair && desired != execution.Accepted;
+            if (switchesPeerUrl && member.Entry is { } entry)
             {
                 // Changing the peer URL does not close the existing peer connections. They last until this member restarts, which happens
                 // next.
@@ -96,7 +97,8 @@ public abstract partial record EtcdStep
                 return Done;
             }
 
-            if (!pod.IsRestartDue && pod.Uid != Pod && pod.SpecHash == rendered.GetAnnotation(ObjectLabels.SpecHashAnnotation))
+            var isRestartRequested = pod.IsRestartDue || pod.Uid == Pod;
+            if (!isRestartRequested && pod.SpecHash == rendered.GetAnnotation(ObjectLabels.SpecHashAnnotation))
             {
                 return applicable == desired
                     ? Done
@@ -195,8 +197,9 @@ public abstract partial record EtcdStep
 
             var key = execution.GetKey(execution.Names.GetClaimName(Index));
             var claim = await OwnedObjects.FindAsync(execution.Objects.Kinds.Claims, key, cancellationToken);
-            return claim is not { Metadata.DeletionTimestamp: null }
-                && VolumeHealth.HoldsData(member with { Claim = claim is null ? null : observedClaim with { Terminating = true } });
+            var isDeleted = claim is not { Metadata.DeletionTimestamp: null };
+            var remainingClaim = claim is null ? null : observedClaim with { Terminating = true };
+            return isDeleted && VolumeHealth.HoldsData(member with { Claim = remainingClaim });
         }
 
         /// <summary>
@@ -217,28 +220,24 @@ public abstract partial record EtcdStep
                 : rendered;
         }
 
-        internal override EtcdLive ApplyTo(EtcdLive live, EtcdModel model) =>
-            EtcdModel.ChangeMember(
-                IsRepair ? live : model.UpdatePeerUrl(live, Index),
-                Index,
-                member =>
-                    member with
-                    {
-                        StatefulSet = model.CreateStatefulSet(
-                            member.StatefulSet is { } statefulSet
-                                ? SelectTarget(model.GetTarget(live, Index)).WithStorageFrom(statefulSet)
-                                : SelectTarget(model.GetTarget(live, Index)),
-                            Index,
-                            member.StatefulSet is { VoterRole: true }
-                        ),
-                        Pod = member.Pod is { } pod ? pod with { Terminating = true, Ready = false, IsRestartDue = false } : null,
-                        Endpoint = new EndpointLive.Unreachable(false),
-                        Location = member.Location,
-                    }
-            ) with
+        internal override EtcdLive ApplyTo(EtcdLive live, EtcdModel model)
+        {
+            var withPeerUrl = IsRepair ? live : model.UpdatePeerUrl(live, Index);
+            return EtcdModel.ChangeMember(withPeerUrl, Index, BeginRestart) with { Settled = false };
+
+            MemberLive BeginRestart(MemberLive member)
             {
-                Settled = false,
-            };
+                var desired = SelectTarget(model.GetTarget(live, Index));
+                var applicable = member.StatefulSet is { } statefulSet ? desired.WithStorageFrom(statefulSet) : desired;
+                return member with
+                {
+                    StatefulSet = model.CreateStatefulSet(applicable, Index, member.StatefulSet is { VoterRole: true }),
+                    Pod = member.Pod is { } pod ? pod with { Terminating = true, Ready = false, IsRestartDue = false } : null,
+                    Endpoint = new EndpointLive.Unreachable(false),
+                    Location = member.Location,
+                };
+            }
+        }
 
         private EtcdTarget SelectTarget(MemberTarget target) => IsRepair ? target.Repaired : target.Accepted.WithSwitchedPeerUrl(Index);
 
@@ -273,7 +272,8 @@ public abstract partial record EtcdStep
                 return $", which completes the downgrade (after this step, returning to {From?.MinorRelease} requires an upgrade)";
             }
 
-            return !NoReturn && From is { } from && To.HasNewerMinorThan(from) && IsLastOfItsMinor(before)
+            var isMinorUpgrade = From is { } from && To.HasNewerMinorThan(from);
+            return !NoReturn && isMinorUpgrade && IsLastOfItsMinor(before)
                 ? $", which raises the cluster version to {To.MinorRelease} (after this step, rolling back requires a downgrade)"
                 : "";
         }

@@ -22,11 +22,8 @@ public sealed partial record EtcdModel
             return live with { RetainedVolumes = live.RetainedVolumes.RemoveAll(volume => volume.Claim.Terminating) };
         }
 
-        if (
-            live is { Auth: null, Membership: not null }
-            && (GetAccepted(live).Spec.Auth is not null || live.Record is { HasAuth: true })
-            && AuthStatusSupport.IsSafe(live)
-        )
+        bool UsesAuth() => GetAccepted(live).Spec.Auth is not null || live.Record is { HasAuth: true };
+        if (live is { Auth: null, Membership: not null } && UsesAuth() && AuthStatusSupport.IsSafe(live))
         {
             // The operator queries etcd's users only if the manifest or the cluster record refers to authentication.
             return live with { Auth = AuthLive.Untouched };
@@ -38,6 +35,11 @@ public sealed partial record EtcdModel
             return live with { Certificates = certificates with { Authority = CreateFirstCa() } };
         }
 
+        return AdvanceMembersAndTools(live);
+    }
+
+    private EtcdLive AdvanceMembersAndTools(EtcdLive live)
+    {
         var after = ElectLeader(live.Members.Select(member => member.Index).ToArray().Aggregate(live, AdvanceMember));
         after = after with { Certificates = MarkLoaded(after.Certificates) };
         var hasChanged =
@@ -184,33 +186,26 @@ public sealed partial record EtcdModel
         var entry = member.Entry ?? new MemberEntry(CreateMemberId(member.Index), name, GetPeerUrl(live, member.Index), IsLearner: false);
         var logIndex = entry.Started || !entry.IsLearner ? GetCommitIndex(live) : 0;
         var withEntry = entry.Started && member.Entry is not null ? live : WithMemberEntry(live, entry with { Name = name });
-        return ChangeMember(
-            withEntry,
-            member.Index,
-            current =>
-                current with
-                {
-                    Pod = current.Pod! with { Ready = !entry.IsLearner, Problem = null, WaitingReason = null },
-                    Endpoint = new EndpointLive.Reachable(
-                        WithStorageVersion(
-                            live,
-                            new EndpointStatus(
-                                withEntry.Membership?.ClusterId ?? withEntry.Record?.ClusterId ?? NewClusterId,
-                                entry.Id,
-                                0,
-                                GetRaftTerm(live),
-                                logIndex,
-                                logIndex,
-                                entry.IsLearner,
-                                LinearizableRead: false,
-                                GetImageVersion(live, current.Pod!.Image).ToString(),
-                                0,
-                                []
-                            ),
-                            GetImageVersion(live, current.Pod.Image)
-                        )
-                    ),
-                }
-        );
+        return ChangeMember(withEntry, member.Index, MarkRunning);
+
+        MemberLive MarkRunning(MemberLive current)
+        {
+            var pod = current.Pod! with { Ready = !entry.IsLearner, Problem = null, WaitingReason = null };
+            var version = GetImageVersion(live, pod.Image);
+            var status = new EndpointStatus(
+                withEntry.Membership?.ClusterId ?? withEntry.Record?.ClusterId ?? NewClusterId,
+                entry.Id,
+                LeaderId: 0,
+                GetRaftTerm(live),
+                logIndex,
+                logIndex,
+                entry.IsLearner,
+                LinearizableRead: false,
+                version.ToString(),
+                DbSizeBytes: 0,
+                Alarms: []
+            );
+            return current with { Pod = pod, Endpoint = new EndpointLive.Reachable(WithStorageVersion(live, status, version)) };
+        }
     }
 }

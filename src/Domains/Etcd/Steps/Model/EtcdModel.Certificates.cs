@@ -53,18 +53,14 @@ public sealed partial record EtcdModel
             return cleared with { Authority = WithSigner(authority, CreateUniqueCa(certificates), after, certificates.Stored?.KeyId) };
         }
 
+        if (certificates.Stored is { } storedCa)
+        {
+            return cleared with { Authority = WithSigner(authority, storedCa, after, formerKeyId: null) };
+        }
+
         return cleared with
         {
-            Authority = certificates.Stored is { } storedCa
-                ? WithSigner(authority, storedCa, after, formerKeyId: null)
-                : authority with
-                {
-                    KeyId = "",
-                    Error = null,
-                    IsAbsent = true,
-                    Former = null,
-                    Rotation = null,
-                },
+            Authority = authority with { KeyId = "", Error = null, IsAbsent = true, Former = null, Rotation = null },
         };
     }
 
@@ -87,15 +83,12 @@ public sealed partial record EtcdModel
     /// Returns the previous CAs that no longer have to be trusted alongside the current CA. Old and new CAs are both trusted for an overlap
     /// period. The model has no clock, so that period ends during a simulation only if it is zero or has already elapsed.
     /// </summary>
-    private static TrustSet FindRetiringCas(AuthorityLive authority, EtcdTls? tls) =>
-        new([
-            .. authority
-                .Replaced.Where(entry =>
-                    tls is { EffectiveOverlap.Ticks: 0 } || entry.Value + tls?.EffectiveOverlap <= authority.ObservedAt
-                )
-                .Select(entry => entry.Key)
-                .Union(authority.Leaving.Keys),
-        ]);
+    private static TrustSet FindRetiringCas(AuthorityLive authority, EtcdTls? tls)
+    {
+        var hasNoOverlap = tls is { EffectiveOverlap.Ticks: 0 };
+        var expiredCas = authority.Replaced.Where(entry => hasNoOverlap || entry.Value + tls?.EffectiveOverlap <= authority.ObservedAt);
+        return new([.. expiredCas.Select(entry => entry.Key).Union(authority.Leaving.Keys)]);
+    }
 
     private static StoredAuthority CreateUniqueCa(CertificatesLive certificates)
     {

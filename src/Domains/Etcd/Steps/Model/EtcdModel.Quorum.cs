@@ -51,9 +51,11 @@ public sealed partial record EtcdModel
     internal static bool MayBeElecting(EtcdLive live)
     {
         var statuses = live.Members.Select(MemberHealth.GetStatus).OfType<EndpointStatus>().ToArray();
+        var isRestarting = live.Record?.Intent is EtcdIntent.Update;
+        var hasSignOfElection = isRestarting || !statuses.Any(status => status.LinearizableRead);
         return live is { Membership: null, Settled: false, Record: { } record }
             && statuses.Length >= Quorum.GetMajority(Math.Max(record.Voters, 2))
-            && (record.Intent is EtcdIntent.Update || !statuses.Any(status => status.LinearizableRead));
+            && hasSignOfElection;
     }
 
     /// <summary>
@@ -74,7 +76,8 @@ public sealed partial record EtcdModel
         var statuses = voters.Select(MemberHealth.GetStatus).OfType<EndpointStatus>().ToArray();
 
         // A new process cannot know how long a member has been failing. A container that has exited is not assumed to recover.
-        var startingCount = voters.Count(voter => IsStarting(live, voter) && voter.Pod is not { Problem: not null, IsStarting: false });
+        static bool HasExited(MemberLive voter) => voter.Pod is { Problem: not null, IsStarting: false };
+        var startingCount = voters.Count(voter => IsStarting(live, voter) && !HasExited(voter));
         var majority = Quorum.GetMajority(Math.Max(voters.Length, record.Voters));
 
         // If a majority responds without quorum, the members may be partitioned. A single member always elects itself.
@@ -101,14 +104,11 @@ public sealed partial record EtcdModel
             );
     }
 
-    /// <summary>
-    /// Returns whether etcd would accept the step. Membership changes, leadership transfers and downgrade requests require quorum.
-    /// </summary>
-    internal static bool IsAcceptedByEtcd(EtcdLive live, EtcdStep step) =>
-        HasQuorum(live)
-        || step
-            is not (
-                EtcdStep.AddLearner
+    internal static bool IsAcceptedByEtcd(EtcdLive live, EtcdStep step) => HasQuorum(live) || !NeedsQuorum(step);
+
+    private static bool NeedsQuorum(EtcdStep step) =>
+        step
+            is EtcdStep.AddLearner
                 or EtcdStep.PromoteLearner
                 or EtcdStep.RemoveMember
                 or EtcdStep.MoveLeader
@@ -116,6 +116,5 @@ public sealed partial record EtcdModel
                 or EtcdStep.CancelDowngrade
                 or EtcdStep.RemoveForeignMember
                 or EtcdStep.TakeLeadership
-                or EtcdStep.HandBackLeadership
-            );
+                or EtcdStep.HandBackLeadership;
 }

@@ -21,11 +21,11 @@ public sealed partial record EtcdModel
         var hasQuorum = voters.Length > 0 && responsiveVoters.Length >= Quorum.GetMajority(voters.Length);
         var leader = hasQuorum ? ChooseLeader(responsiveVoters) : 0;
         var isNewLeader = responsiveVoters.Any(member => member.Id == leader && member.Status!.LeaderId != leader);
-        return ChangeStatuses(
-            isNewLeader ? AppointLeader(live, leader) : WithLeaderId(live, leader),
-            (status, voter) =>
-                voter is not null && status.LinearizableRead != hasQuorum ? status with { LinearizableRead = hasQuorum } : status
-        );
+        var withLeader = isNewLeader ? AppointLeader(live, leader) : WithLeaderId(live, leader);
+        return ChangeStatuses(withLeader, UpdateQuorumReads);
+
+        EndpointStatus UpdateQuorumReads(EndpointStatus status, ulong? voter) =>
+            voter is not null && status.LinearizableRead != hasQuorum ? status with { LinearizableRead = hasQuorum } : status;
     }
 
     internal static EtcdLive TransferLeadership(EtcdLive live, ulong leaderId) => AppointLeader(live, leaderId) with { Settled = false };
@@ -55,9 +55,8 @@ public sealed partial record EtcdModel
 
     private static ulong ChooseLeader((ulong Id, EndpointStatus? Status)[] responsiveVoters)
     {
-        var currentLeader = responsiveVoters
-            .Select(member => member.Id)
-            .FirstOrDefault(id => responsiveVoters.Any(other => other.Status!.LeaderId == id));
+        var reportedLeaders = responsiveVoters.Select(member => member.Status!.LeaderId);
+        var currentLeader = responsiveVoters.Select(member => member.Id).FirstOrDefault(id => reportedLeaders.Contains(id));
         return currentLeader == 0 ? responsiveVoters[0].Id : currentLeader;
     }
 
@@ -112,9 +111,15 @@ public sealed partial record EtcdModel
         ForeignMemberLive ChangeForeignMember(ForeignMemberLive member) =>
             TryChangeEndpoint(member.Endpoint, member.Id) is { } endpoint ? member with { Endpoint = endpoint } : member;
 
-        EndpointLive.Reachable? TryChangeEndpoint(EndpointLive endpoint, ulong? voter) =>
-            endpoint is EndpointLive.Reachable { Status: var before } && change(before, voter) is var after && after != before
-                ? new EndpointLive.Reachable(after)
-                : null;
+        EndpointLive.Reachable? TryChangeEndpoint(EndpointLive endpoint, ulong? voter)
+        {
+            if (endpoint is not EndpointLive.Reachable { Status: var before })
+            {
+                return null;
+            }
+
+            var after = change(before, voter);
+            return after != before ? new EndpointLive.Reachable(after) : null;
+        }
     }
 }

@@ -10,21 +10,18 @@ public sealed partial record EtcdModel
     private const int FirstWithDowngrade = 6;
 
     /// <param name="target">The target version, or null to cancel the downgrade.</param>
-    internal static EtcdLive WithDowngradeTarget(EtcdLive live, EtcdVersion? target) =>
-        live with
-        {
-            Members =
-            [
-                .. live.Members.Select(member =>
-                    MemberHealth.GetStatus(member) is { } status && MemberHealth.GetVersion(member) is { Minor: >= FirstWithDowngrade }
-                        ? member with
-                        {
-                            Endpoint = new EndpointLive.Reachable(status with { DowngradeTarget = target?.FirstOfMinor }),
-                        }
-                        : member
-                ),
-            ],
-        };
+    internal static EtcdLive WithDowngradeTarget(EtcdLive live, EtcdVersion? target)
+    {
+        return live with { Members = [.. live.Members.Select(SetTargetIfSupported)] };
+
+        MemberLive SetTargetIfSupported(MemberLive member) =>
+            MemberHealth.GetStatus(member) is { } status && MemberHealth.GetVersion(member) is { Minor: >= FirstWithDowngrade }
+                ? member with
+                {
+                    Endpoint = new EndpointLive.Reachable(status with { DowngradeTarget = target?.FirstOfMinor }),
+                }
+                : member;
+    }
 
     /// <summary>
     /// Returns the etcd cluster version. During a downgrade, this is the downgrade target. Otherwise it is the lowest minor version that
@@ -34,7 +31,8 @@ public sealed partial record EtcdModel
     {
         var members = live.Members.Where(member => member.Entry is not null).ToArray();
         var versions = members.Select(MemberHealth.GetVersion).OfType<EtcdVersion>().ToArray();
-        return versions.Length == 0 || versions.Length < members.Length ? null : FindDowngradeTarget(live) ?? versions.Min().FirstOfMinor;
+        var areAllKnown = versions.Length > 0 && versions.Length == members.Length;
+        return areAllKnown ? FindDowngradeTarget(live) ?? versions.Min().FirstOfMinor : null;
     }
 
     private static EtcdVersion? FindDowngradeTarget(EtcdLive live) =>
@@ -47,26 +45,31 @@ public sealed partial record EtcdModel
     /// Returns whether the member can start. etcd cannot start on data from a newer minor version, and a new member cannot join during a
     /// downgrade (allowedVersionRange in server/etcdserver/cluster_util.go).
     /// </summary>
-    private bool MayStart(EtcdLive live, MemberLive member) =>
-        FindMaxStorageVersion(live) is not { } storageVersion
-        || !storageVersion.HasNewerMinorThan(GetImageVersion(live, member.Pod?.Image))
-            && (member.Entry is not { Started: false } || FindDowngradeTarget(live) is null);
+    private bool MayStart(EtcdLive live, MemberLive member)
+    {
+        if (FindMaxStorageVersion(live) is not { } storageVersion)
+        {
+            return true;
+        }
+
+        var isDataTooNew = storageVersion.HasNewerMinorThan(GetImageVersion(live, member.Pod?.Image));
+        var joinsDuringDowngrade = member.Entry is { Started: false } && FindDowngradeTarget(live) is not null;
+        return !isDataTooNew && !joinsDuringDowngrade;
+    }
 
     /// <summary>
     /// Adds the storage version and downgrade target to the status of a newly started member. If no other member responds, the storage
     /// version may still be the previous minor version. etcd raises the storage version once it knows the versions of all members.
     /// </summary>
-    private static EndpointStatus WithStorageVersion(EtcdLive live, EndpointStatus status, EtcdVersion version) =>
-        version is { Major: 3, Minor: < FirstWithDowngrade }
-            ? status
-            : status with
-            {
-                StorageVersion =
-                    FindMaxStorageVersion(live)
-                    ?? version.FirstOfMinor with
-                    {
-                        Minor = live.Record is { ClusterId: null } ? version.Minor : version.Minor - 1,
-                    },
-                DowngradeTarget = FindDowngradeTarget(live),
-            };
+    private static EndpointStatus WithStorageVersion(EtcdLive live, EndpointStatus status, EtcdVersion version)
+    {
+        if (version is { Major: 3, Minor: < FirstWithDowngrade })
+        {
+            return status;
+        }
+
+        var isNewCluster = live.Record is { ClusterId: null };
+        var assumedVersion = version.FirstOfMinor with { Minor = isNewCluster ? version.Minor : version.Minor - 1 };
+        return status with { StorageVersion = FindMaxStorageVersion(live) ?? assumedVersion, DowngradeTarget = FindDowngradeTarget(live) };
+    }
 }

@@ -48,17 +48,17 @@ public sealed partial record EtcdModel(EtcdDesired Desired, EtcdHashes Hashes)
         GetNames(live).GetPeerUrl(index, GetAccepted(live).Transport.IsEncrypted(index));
 
     /// <summary>Updates a member's peer URL if the member is switching between plaintext and TLS.</summary>
-    internal EtcdLive UpdatePeerUrl(EtcdLive live, int index) =>
-        GetAccepted(live).Transport.Moving.Contains(index)
-        && live.Members.FirstOrDefault(member => member.Index == index)?.Entry is { } entry
-            ? WithMemberEntry(
-                live,
-                entry with
-                {
-                    PeerUrl = GetNames(live).GetPeerUrl(index, GetAccepted(live).Transport.WithSwitchedPeerUrl(index).IsEncrypted(index)),
-                }
-            )
-            : live;
+    internal EtcdLive UpdatePeerUrl(EtcdLive live, int index)
+    {
+        var transport = GetAccepted(live).Transport;
+        if (!transport.Moving.Contains(index) || live.Members.FirstOrDefault(member => member.Index == index)?.Entry is not { } entry)
+        {
+            return live;
+        }
+
+        var peerUrl = GetNames(live).GetPeerUrl(index, transport.WithSwitchedPeerUrl(index).IsEncrypted(index));
+        return WithMemberEntry(live, entry with { PeerUrl = peerUrl });
+    }
 
     internal EtcdLive StartMember(EtcdLive live, int index, string initialCluster) =>
         ChangeMember(
@@ -121,15 +121,13 @@ public sealed partial record EtcdModel(EtcdDesired Desired, EtcdHashes Hashes)
         live
             .Members.Where(member => member.Pod is { Outage: not null, Node: not null, StuckOn: null })
             .Where(member => member is { Pod.Terminating: true } or { StatefulSet.Terminating: true })
-            .Aggregate(
-                live,
-                (before, member) =>
-                    ChangeMember(
-                        before,
-                        member.Index,
-                        current => current with { Pod = current.Pod! with { Terminating = true, StuckOn = current.Pod.Node } }
-                    )
-            );
+            .Aggregate(live, (before, member) => ChangeMember(before, member.Index, MarkPodStuck));
+
+    private static MemberLive MarkPodStuck(MemberLive member) =>
+        member with
+        {
+            Pod = member.Pod! with { Terminating = true, StuckOn = member.Pod.Node },
+        };
 
     /// <summary>
     /// Restarts the grace period of all members if none of them has a StatefulSet or a pod, as in a hibernating cluster. The time during
@@ -150,11 +148,7 @@ public sealed partial record EtcdModel(EtcdDesired Desired, EtcdHashes Hashes)
         var others = live.Members.Where(member => member.Index != index);
         // A member exists only while it has an entry in the etcd member list or at least one Kubernetes object.
         var exists = after.Entry is not null || MemberHealth.HasObjects(after);
-        return RetainedClaims.SeparateVolumes(
-            live with
-            {
-                Members = [.. (exists ? others.Append(after) : others).OrderBy(member => member.Index)],
-            }
-        );
+        var members = exists ? others.Append(after) : others;
+        return RetainedClaims.SeparateVolumes(live with { Members = [.. members.OrderBy(member => member.Index)] });
     }
 }

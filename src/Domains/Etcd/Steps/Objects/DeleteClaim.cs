@@ -38,16 +38,19 @@ public abstract partial record EtcdStep
             };
 
         /// <summary>Returns whether a healthy quorum keeps the data. A diverged member or an earlier cluster can have other data.</summary>
-        private bool IsReplicated(EtcdLive before) =>
-            before
-                is {
-                    Membership: not null,
-                    Record:
-                    { Deleted: null, Intent: not EtcdIntent.Remove { Reason: RemovalReason.Discarded or RemovalReason.Corrupt } } record
-                }
-            && EtcdModel.HasQuorum(before)
-            && record.Discarded?.Members.Any(volume => volume.Index == Index) != true
-            && !before.FormerVolumes.Any(volume => volume.Index == Index);
+        private bool IsReplicated(EtcdLive before)
+        {
+            if (before is not { Membership: not null, Record: { Deleted: null } record })
+            {
+                return false;
+            }
+
+            var mayHaveOtherData =
+                record.Intent is EtcdIntent.Remove { Reason: RemovalReason.Discarded or RemovalReason.Corrupt }
+                || record.Discarded?.Members.Any(volume => volume.Index == Index) == true
+                || before.FormerVolumes.Any(volume => volume.Index == Index);
+            return EtcdModel.HasQuorum(before) && !mayHaveOtherData;
+        }
 
         internal override async Task<StepOutcome> ExecuteAsync(EtcdExecution execution, CancellationToken cancellationToken)
         {
@@ -64,14 +67,12 @@ public abstract partial record EtcdStep
                     RetainedVolumes = live.RetainedVolumes.RemoveAll(volume => volume.Index == Index),
                     FormerVolumes = live.FormerVolumes.RemoveAll(volume => volume.Index == Index),
                 }
-                : EtcdModel.ChangeMember(
-                    live,
-                    Index,
-                    member =>
-                        member with
-                        {
-                            Claim = member is { Claim: { } claim, Pod: not null } ? claim with { Terminating = true } : null,
-                        }
-                );
+                : EtcdModel.ChangeMember(live, Index, MarkClaimDeleted);
+
+        private static MemberLive MarkClaimDeleted(MemberLive member) =>
+            member with
+            {
+                Claim = member is { Claim: { } claim, Pod: not null } ? claim with { Terminating = true } : null,
+            };
     }
 }

@@ -84,21 +84,19 @@ public abstract partial record EtcdStep
             }
         }
 
-        internal override EtcdLive ApplyTo(EtcdLive live, EtcdModel model) =>
-            live with
+        internal override EtcdLive ApplyTo(EtcdLive live, EtcdModel model)
+        {
+            if (!Peers)
             {
-                NetworkPolicy = Peers && live.NetworkPolicy is not null ? new(null) : live.NetworkPolicy,
-                Certificates = Peers && live.Certificates is not null ? new() : live.Certificates,
-                Shared = Peers
-                    ? live.Shared with
-                    {
-                        PeerServiceHash = null,
-                    }
-                    : live.Shared with
-                    {
-                        ClientServiceHash = null,
-                        DisruptionBudgetHash = null,
-                    },
+                return live with { Shared = live.Shared with { ClientServiceHash = null, DisruptionBudgetHash = null } };
+            }
+
+            return live with
+            {
+                NetworkPolicy = live.NetworkPolicy is null ? null : new(null),
+                Certificates = live.Certificates is null ? null : new(),
+                Shared = live.Shared with { PeerServiceHash = null },
             };
+        }
     }
 }

@@ -25,10 +25,7 @@ public abstract partial record EtcdStep
                 _ => new()
                 {
                     Symbol = StepSymbol.Change,
-                    Subject =
-                        Purpose == RecordPurpose.PlannedDisruption && Record.Intent is EtcdIntent.Update or EtcdIntent.Remove
-                            ? GetNames(before).GetMemberName(Record.Intent.Index)
-                            : before.Cluster.Name,
+                    Subject = DescribeSubject(before),
                     Sentence = $"update the operator's record: {Reason}",
                     ClientImpact = "",
                     Risk = RiskClass.None,
@@ -38,6 +35,11 @@ public abstract partial record EtcdStep
                     Warning = SnapshotFailure.Find(before.Record, Record),
                 },
             };
+
+        private string DescribeSubject(EtcdLive before) =>
+            Purpose == RecordPurpose.PlannedDisruption && Record.Intent is EtcdIntent.Update or EtcdIntent.Remove
+                ? GetNames(before).GetMemberName(Record.Intent.Index)
+                : before.Cluster.Name;
 
         private static StepDescription DescribeRestore(EtcdLive before, EtcdRestore source) =>
             new()
@@ -92,16 +94,17 @@ public abstract partial record EtcdStep
         /// Clears the observed etcd state if this write replaces the cluster with a new one or finishes reverting an import. In both cases,
         /// the operator stops querying the previous members.
         /// </summary>
-        private EtcdLive ClearStaleObservation(EtcdLive live) =>
-            live.Record is null
-            || Record.Import is not null
-            || (live.Record.Incarnation == Record.Incarnation && live.ForeignVoters.IsEmpty)
-                ? live
-                : live with
-                {
-                    Membership = null,
-                    Members = [.. live.Members.Select(member => new MemberLive(member.Index) { Claim = member.Claim })],
-                };
+        private EtcdLive ClearStaleObservation(EtcdLive live)
+        {
+            var hasSameMembers = live.Record?.Incarnation == Record.Incarnation && live.ForeignVoters.IsEmpty;
+            if (live.Record is null || Record.Import is not null || hasSameMembers)
+            {
+                return live;
+            }
+
+            var stoppedMembers = live.Members.Select(member => new MemberLive(member.Index) { Claim = member.Claim });
+            return live with { Membership = null, Members = [.. stoppedMembers] };
+        }
 
         /// <summary>
         /// Returns the snapshot that is still pending in the simulation after this write. An on-demand snapshot remains pending until its

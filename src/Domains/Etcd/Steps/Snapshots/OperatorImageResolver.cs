@@ -45,7 +45,8 @@ public sealed class OperatorImageResolver(IKubernetes client, string? configured
                 namespaceName,
                 cancellationToken: cancellationToken
             );
-            return _image = FindImage(pod);
+            _image = FindImage(pod);
+            return _image;
         }
         catch (HttpOperationException exception) when (exception.Response.StatusCode is HttpStatusCode.NotFound or HttpStatusCode.Forbidden)
         {

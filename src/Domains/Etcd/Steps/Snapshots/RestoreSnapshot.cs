@@ -77,29 +77,17 @@ public abstract partial record EtcdStep
             return live.Record?.Intent is EtcdIntent.Bootstrap { EmptyClaim: { } oldUid } && oldUid == uid ? $"{uid}-anew" : uid;
         }
 
-        internal override EtcdLive ApplyTo(EtcdLive live, EtcdModel model) =>
-            EtcdModel.ChangeMember(
-                live,
-                Index,
-                member =>
-                    member with
-                    {
-                        Claim = new ClaimLive(CreateClaimUid(live), Terminating: false)
-                        {
-                            Size = (model.GetAccepted(live).Spec.Storage as EtcdStorage.Persistent)?.Size,
-                        },
-                    }
-            ) with
+        internal override EtcdLive ApplyTo(EtcdLive live, EtcdModel model)
+        {
+            var accepted = model.GetAccepted(live);
+            var size = (accepted.Spec.Storage as EtcdStorage.Persistent)?.Size;
+            var claim = new ClaimLive(CreateClaimUid(live), Terminating: false) { Size = size };
+            var restoreKey = EtcdRendering.GetRestoreKey(live.Cluster, Index, From);
+            var source = live.Record?.Successor?.Accepted ?? accepted.Source;
+            return EtcdModel.ChangeMember(live, Index, member => member with { Claim = claim }) with
             {
-                Restore = new(
-                    "pod-restore",
-                    EtcdRendering.GetRestoreKey(live.Cluster, Index, From),
-                    SnapshotState.UnderWay,
-                    Terminating: false
-                )
-                {
-                    Commit = (live.Record?.Successor?.Accepted ?? model.GetAccepted(live).Source).Commit,
-                },
+                Restore = new("pod-restore", restoreKey, SnapshotState.UnderWay, Terminating: false) { Commit = source.Commit },
             };
+        }
     }
 }

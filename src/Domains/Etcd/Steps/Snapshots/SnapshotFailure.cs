@@ -14,7 +14,8 @@ internal static class SnapshotFailure
     /// <summary>Returns a warning if a write to the cluster record stores a new failure. Otherwise returns null.</summary>
     public static StepWarning? Find(EtcdRecord? before, EtcdRecord after)
     {
-        if (before is { Rescue.HasSnapshotEnded: false } && after.Rescue is { HasSnapshotEnded: true } && after.Snapshot == before.Snapshot)
+        var hasRescueSnapshotEnded = before is { Rescue.HasSnapshotEnded: false } && after.Rescue is { HasSnapshotEnded: true };
+        if (hasRescueSnapshotEnded && after.Snapshot == before?.Snapshot)
         {
             return new(Reason, "cannot take a snapshot, so the members whose PVCs are not intact are replaced without one");
         }

@@ -37,32 +37,38 @@ public abstract partial record EtcdStep
                 IsDisruptive = false,
             };
 
+        private static async Task CreateOrExpandClaimAsync(EtcdExecution execution, CancellationToken cancellationToken)
+        {
+            if (EtcdRendering.RenderSnapshotClaim(execution.Accepted) is not { } claim)
+            {
+                return;
+            }
+
+            var objects = execution.Objects;
+            var key = execution.GetKey(claim.Metadata.Name);
+            if (!objects.Kinds.Claims.Cache.Objects.TryGetValue(key, out var existing))
+            {
+                await objects.ApplyAsync(objects.Kinds.Claims, claim, cancellationToken);
+            }
+            else if (ClaimRequest.GetSize(claim) is { } desiredSize && ClaimRequest.GetSize(existing) < desiredSize)
+            {
+                try
+                {
+                    await objects.ExpandClaimAsync(key, existing.Metadata.Uid, desiredSize, cancellationToken);
+                }
+                catch (KubernetesCallException exception) when (RefusedWrite.FindBlocker(exception, key.Namespace) is not null)
+                {
+                    // Continue even though the PVC could not be expanded. The snapshot may still fit. If the snapshot does not fit, its
+                    // pod reports an error.
+                }
+            }
+        }
+
         internal override async Task<StepOutcome> ExecuteAsync(EtcdExecution execution, CancellationToken cancellationToken)
         {
             var objects = execution.Objects;
             var desired = execution.Accepted;
-
-            if (EtcdRendering.RenderSnapshotClaim(desired) is { } claim)
-            {
-                var key = execution.GetKey(claim.Metadata.Name);
-                if (!objects.Kinds.Claims.Cache.Objects.TryGetValue(key, out var existing))
-                {
-                    await objects.ApplyAsync(objects.Kinds.Claims, claim, cancellationToken);
-                }
-                else if (ClaimRequest.GetSize(claim) is { } desiredSize && ClaimRequest.GetSize(existing) < desiredSize)
-                {
-                    try
-                    {
-                        await objects.ExpandClaimAsync(key, existing.Metadata.Uid, desiredSize, cancellationToken);
-                    }
-                    catch (KubernetesCallException exception) when (RefusedWrite.FindBlocker(exception, key.Namespace) is not null)
-                    {
-                        // Continue even though the PVC could not be expanded. The snapshot may still fit. If the snapshot does not fit, its
-                        // pod reports an error.
-                    }
-                }
-            }
-
+            await CreateOrExpandClaimAsync(execution, cancellationToken);
             var operatorImage = await execution.OperatorImageResolver.ReadAsync(cancellationToken);
             if (operatorImage is null && desired.Spec.Backup is { Store: not null })
             {

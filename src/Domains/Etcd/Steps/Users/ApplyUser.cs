@@ -31,7 +31,9 @@ public abstract partial record EtcdStep
 
         private string DescribeChange(EtcdUser? liveUser, string certificate)
         {
-            if (liveUser is not null && liveUser.Password != User.Password && liveUser.Roles.SequenceEqual(User.Roles))
+            var changesOnlyPassword =
+                liveUser is not null && liveUser.Password != User.Password && liveUser.Roles.SequenceEqual(User.Roles);
+            if (changesOnlyPassword)
             {
                 return User.Password is { } newPassword
                     ? $"set the password of user {User.Name} from Secret {newPassword.Secret}"
@@ -39,8 +41,8 @@ public abstract partial record EtcdStep
             }
 
             var password = User.Password is { } source ? $"password from Secret {source.Secret}, " : "";
-            return $"grant {(User.Roles is [] ? "no roles" : DescribeRoles([.. User.Roles]))} to user {User.Name} "
-                + $"({password}client certificate in Secret {certificate})";
+            var roles = User.Roles is [] ? "no roles" : DescribeRoles([.. User.Roles]);
+            return $"grant {roles} to user {User.Name} ({password}client certificate in Secret {certificate})";
         }
 
         private IEnumerable<string> ListClientImpacts(EtcdUser liveUser)

@@ -36,14 +36,12 @@ public static class JobFiles
     internal static ImmutableArray<MarkedJobs> Distribute(ConfigSequence jobs, int minCount, ImmutableArray<MarkedJobs> before)
     {
         var texts = jobs.OfType<ConfigMapping>().Select(JobText.Render).ToList();
-        for (
-            var count = Math.Max(PrometheusLayout.FirstJobSecrets, minCount);
-            count <= PrometheusLayout.MaxJobSecrets;
-            count *= PrometheusLayout.GrowthFactor
-        )
+        var firstCount = Math.Max(PrometheusLayout.FirstJobSecrets, minCount);
+        for (var count = firstCount; count <= PrometheusLayout.MaxJobSecrets; count *= PrometheusLayout.GrowthFactor)
         {
             var files = texts.ToLookup(job => (int)(job.MonitorHash % (uint)count));
-            if (Enumerable.Range(0, count).All(index => files[index].Sum(job => (long)job.Bytes) <= PrometheusLimits.ConfigurationBytes))
+            var fileSizes = files.Select(fileJobs => fileJobs.Sum(job => (long)job.Bytes));
+            if (fileSizes.All(bytes => bytes <= PrometheusLimits.ConfigurationBytes))
             {
                 return [.. Enumerable.Range(0, count).Select(index => ReuseOrCreate(index, count, files[index]))];
             }
@@ -58,16 +56,12 @@ public static class JobFiles
     }
 
     /// <param name="generation">The generation marker that identifies this rewrite of the file, or null for the first write.</param>
-    public static string Write(MarkedJobs jobs, int index, int shard, SpecNode spec, string? generation) =>
-        ShardConfiguration.ExpandForShard(
-            jobs.Text.Replace(
-                PrometheusMarkers.FormatJobName(index, jobs.Digest, null),
-                PrometheusMarkers.FormatJobName(index, jobs.Digest, generation),
-                StringComparison.Ordinal
-            ),
-            shard,
-            spec
-        );
+    public static string Write(MarkedJobs jobs, int index, int shard, SpecNode spec, string? generation)
+    {
+        var oldMarker = PrometheusMarkers.FormatJobName(index, jobs.Digest, null);
+        var newMarker = PrometheusMarkers.FormatJobName(index, jobs.Digest, generation);
+        return ShardConfiguration.ExpandForShard(jobs.Text.Replace(oldMarker, newMarker, StringComparison.Ordinal), shard, spec);
+    }
 
     /// <summary>
     /// Builds a file of scrape jobs. The first job is a dummy job that has no targets and whose name contains the file's digest. Prometheus

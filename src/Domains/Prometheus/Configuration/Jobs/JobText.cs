@@ -66,7 +66,8 @@ internal sealed class JobText
         }
 
         var text = ShardConfiguration.ExpandForShard(Text, 0, spec);
-        _firstShard = result = (text, Digests.Combine([text]));
+        result = (text, Digests.Combine([text]));
+        _firstShard = result;
         return result;
     }
 }

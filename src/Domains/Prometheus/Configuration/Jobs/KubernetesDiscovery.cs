@@ -17,12 +17,8 @@ internal static class KubernetesDiscovery
     public static string GetEndpointRole(RenderingContext context, SpecNode desired)
     {
         var role = desired.Exists ? desired : context.Spec["serviceDiscoveryRole"];
-        return
-            role.Text == "EndpointSlice"
-            && context.Input.Options.EndpointSlices
-            && context.CheckSupport(VersionGates.Discovery.EndpointSliceRole)
-            ? EndpointSlice
-            : Endpoints;
+        var wantsSlices = role.Text == "EndpointSlice" && context.Input.Options.EndpointSlices;
+        return wantsSlices && context.CheckSupport(VersionGates.Discovery.EndpointSliceRole) ? EndpointSlice : Endpoints;
     }
 
     public static string GetEndpointLabelPrefix(string role) => $"__meta_kubernetes_{(role == EndpointSlice ? EndpointSlice : "endpoint")}";
@@ -58,7 +54,8 @@ internal static class KubernetesDiscovery
     {
         var attachMetadata = monitor["attachMetadata"].Exists ? monitor["attachMetadata"] : scrapeClass["attachMetadata"];
         var needsZone = context.Zones is not null && !context.Input.Options.PodsHaveZones;
-        if ((attachMetadata.Exists || needsZone) && context.CheckSupport(gate))
+        var needsMetadata = attachMetadata.Exists || needsZone;
+        if (needsMetadata && context.CheckSupport(gate))
         {
             discovery.Add(gate.Name, new ConfigMapping { { "node", needsZone || attachMetadata["node"].Boolean == true } });
         }

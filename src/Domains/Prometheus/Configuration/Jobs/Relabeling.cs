@@ -94,14 +94,14 @@ internal static partial class Relabeling
     /// <summary>Returns the name of the namespace label that is enforced for a resource, or null if no label is enforced.</summary>
     public static string? FindEnforcedLabel(SpecNode spec, string @namespace, string name, MonitorKind kind)
     {
-        var isExcluded = spec["excludedFromEnforcement"]
-            .Items.Any(exclusion =>
-                exclusion["namespace"].Text == @namespace
-                && exclusion["group"].Text is null or "" or MonitorKind.Group
-                && exclusion["resource"].Text == kind.Resource
-                && (exclusion["name"].NonEmptyText is not { } excludedName || excludedName == name)
-            );
-        return isExcluded ? null : spec["enforcedNamespaceLabel"].NonEmptyText;
+        return spec["excludedFromEnforcement"].Items.Any(MatchesResource) ? null : spec["enforcedNamespaceLabel"].NonEmptyText;
+
+        bool MatchesResource(SpecNode exclusion)
+        {
+            var matchesKind = exclusion["group"].Text is null or "" or MonitorKind.Group && exclusion["resource"].Text == kind.Resource;
+            var matchesName = exclusion["name"].NonEmptyText is not { } excludedName || excludedName == name;
+            return exclusion["namespace"].Text == @namespace && matchesKind && matchesName;
+        }
     }
 
     [GeneratedRegex("[^a-zA-Z0-9_]", RegexOptions.CultureInvariant)]

@@ -29,12 +29,11 @@ internal sealed class RenderedJobs
         var key = new JobCacheKey(input.Namespace, input.Name, input.Spec.ToString(), input.Version, input.Options, input.IsAgent);
         lock (CacheLock)
         {
-            var entry = _instances.Find(item => item.Key == key);
-            entry = entry.Jobs is null ? (key, new()) : entry;
+            var jobs = _instances.Find(item => item.Key == key).Jobs ?? new RenderedJobs();
 
             // Move the entry to the front, so that the least recently used entry is evicted first.
-            _instances = [entry, .. _instances.Where(item => item.Key != key).Take(MaxInstances - 1)];
-            return entry.Jobs;
+            _instances = [(key, jobs), .. _instances.Where(item => item.Key != key).Take(MaxInstances - 1)];
+            return jobs;
         }
     }
 

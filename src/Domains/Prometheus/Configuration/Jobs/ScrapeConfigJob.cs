@@ -76,14 +76,8 @@ internal static class ScrapeConfigJob
         // prometheus-operator enforces the namespace label on targets only if the ScrapeConfig has its own relabelings.
         if (spec["relabelings"].Count > 0)
         {
-            rules.AddRange(
-                Relabeling.WithEnforcedNamespace(
-                    context,
-                    scrapeConfig,
-                    MonitorKind.ScrapeConfig,
-                    Relabeling.FromDocument(spec["relabelings"])
-                )
-            );
+            var userRules = Relabeling.FromDocument(spec["relabelings"]);
+            rules.AddRange(Relabeling.WithEnforcedNamespace(context, scrapeConfig, MonitorKind.ScrapeConfig, userRules));
         }
 
         if (context.Shards != 1)

@@ -24,7 +24,8 @@ internal static class ScrapeSettings
     public static void AddHonorTimestamps(this ConfigMapping job, RenderingContext context, bool? honorTimestamps)
     {
         var overridden = context.Spec["overrideHonorTimestamps"].Boolean == true;
-        if ((honorTimestamps is not null || overridden) && context.CheckSupport(VersionGates.HonorTimestamps))
+        var isSet = honorTimestamps is not null || overridden;
+        if (isSet && context.CheckSupport(VersionGates.HonorTimestamps))
         {
             job.Add("honor_timestamps", honorTimestamps == true && !overridden);
         }
@@ -48,11 +49,11 @@ internal static class ScrapeSettings
         {
             var configuredLimit = monitor[field].WholeNumber;
             var enforced = context.Spec[enforcedField].WholeNumber ?? 0;
-            var limit = (configuredLimit ?? 0, enforced) switch
+            var limit = (Configured: configuredLimit ?? 0, Enforced: enforced) switch
             {
-                (_, 0) => configuredLimit,
-                (0, _) => GlobalLimits.Supports(context.Version) ? null : enforced,
-                (var desired, _) => Math.Min(desired, enforced),
+                { Enforced: 0 } => configuredLimit,
+                { Configured: 0 } => GlobalLimits.Supports(context.Version) ? null : enforced,
+                { Configured: var desired } => Math.Min(desired, enforced),
             };
             if (limit is { } value && context.CheckSupport(gate))
             {
@@ -147,13 +148,8 @@ internal static class ScrapeSettings
         {
             var configuredLimit = context.Spec[field].WholeNumber ?? 0;
             var enforced = context.Spec[enforcedField].WholeNumber ?? 0;
-            var limit = (configuredLimit > 0, enforced > 0) switch
-            {
-                (true, true) => Math.Min(configuredLimit, enforced),
-                (true, false) => configuredLimit,
-                (false, true) => enforced,
-                _ => 0,
-            };
+            var areBothSet = configuredLimit > 0 && enforced > 0;
+            var limit = areBothSet ? Math.Min(configuredLimit, enforced) : Math.Max(configuredLimit, enforced);
             var globalGate = gate.Since > GlobalLimits.Since ? gate : gate with { Since = GlobalLimits.Since };
             if (limit > 0 && context.CheckSupport(globalGate))
             {
@@ -165,8 +161,10 @@ internal static class ScrapeSettings
     /// <summary>
     /// Returns true if a job's body size limit does not exceed the enforced limit. A limit that is 0 or invalid is treated as unlimited.
     /// </summary>
-    private static bool IsWithinLimit(string? configuredLimit, string enforced) =>
-        PrometheusSize.TryParse(configuredLimit, out var bytes)
-        && bytes > 0
-        && (!PrometheusSize.TryParse(enforced, out var maxBytes) || maxBytes == 0 || bytes <= maxBytes);
+    private static bool IsWithinLimit(string? configuredLimit, string enforced)
+    {
+        var isJobLimited = PrometheusSize.TryParse(configuredLimit, out var bytes) && bytes > 0;
+        var exceedsEnforced = PrometheusSize.TryParse(enforced, out var maxBytes) && maxBytes != 0 && bytes > maxBytes;
+        return isJobLimited && !exceedsEnforced;
+    }
 }

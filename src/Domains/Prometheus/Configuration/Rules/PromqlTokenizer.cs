@@ -34,7 +34,8 @@ internal static partial class PromqlTokenizer
         var end = start + 1;
         while (end < text.Length && text[end] != text[start])
         {
-            end += text[end] == '\\' && text[start] != '`' ? 2 : 1;
+            var startsEscape = text[end] == '\\' && text[start] != '`';
+            end += startsEscape ? 2 : 1;
         }
 
         return end < text.Length ? (PromqlToken.Quoted, end + 1) : (PromqlToken.UnclosedQuote, text.Length);

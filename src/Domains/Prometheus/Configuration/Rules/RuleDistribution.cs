@@ -21,7 +21,7 @@ public static class RuleDistribution
         int mountedCount
     )
     {
-        var maps = new List<Map> { new() };
+        var configMaps = new List<Map> { new() };
         var oldIndexes = before
             .SelectMany((rules, index) => rules.Files.Keys.Select(name => (name, index)))
             .ToLookup(file => file.name, file => file.index);
@@ -29,12 +29,13 @@ public static class RuleDistribution
         foreach (var (name, text) in files)
         {
             var index = oldIndexes[name].FirstOrDefault(-1);
-            while (maps.Count <= index)
+            while (configMaps.Count <= index)
             {
-                maps.Add(new());
+                configMaps.Add(new());
             }
 
-            if (index < 0 || !maps[index].TryAdd(name, text, PrometheusLimits.MaxRuleMapBytes))
+            var staysInPlace = index >= 0 && configMaps[index].TryAdd(name, text, PrometheusLimits.MaxRuleMapBytes);
+            if (!staysInPlace)
             {
                 unassignedFiles.Add((name, text));
             }
@@ -42,21 +43,21 @@ public static class RuleDistribution
 
         foreach (var (name, text) in unassignedFiles)
         {
-            var isPlaced = maps.Exists(map => map.TryAdd(name, text, map.LimitForNew));
-            if (!isPlaced && maps.Count >= mountedCount)
+            var isPlaced = configMaps.Exists(map => map.TryAdd(name, text, map.LimitForNew));
+            if (!isPlaced && configMaps.Count >= mountedCount)
             {
-                isPlaced = maps.Exists(map => map.TryAdd(name, text, PrometheusLimits.MaxRuleMapBytes));
+                isPlaced = configMaps.Exists(map => map.TryAdd(name, text, PrometheusLimits.MaxRuleMapBytes));
             }
 
             if (!isPlaced)
             {
-                maps.Add(new());
-                maps[^1].TryAdd(name, text, PrometheusLimits.MaxRuleMapBytes);
+                configMaps.Add(new());
+                configMaps[^1].TryAdd(name, text, PrometheusLimits.MaxRuleMapBytes);
             }
         }
 
-        var usedCount = Math.Max(1, maps.FindLastIndex(map => map.Files.Count > 0) + 1);
-        return [.. maps.Take(usedCount).Select(map => map.Files.ToImmutable())];
+        var usedCount = Math.Max(1, configMaps.FindLastIndex(map => map.Files.Count > 0) + 1);
+        return [.. configMaps.Take(usedCount).Select(map => map.Files.ToImmutable())];
     }
 
     /// <summary>Returns the number of bytes that a file occupies in a ConfigMap.</summary>

@@ -26,16 +26,12 @@ public static class RuleFile
     /// result is unique.
     /// </summary>
     public static IReadOnlyDictionary<ClusterKey, string> AssignFileNames(IEnumerable<ClusterKey> rules) =>
-        rules
-            .GroupBy(GetName)
-            .SelectMany(group =>
-                group
-                    .OrderBy(rule => rule.Namespace.Length)
-                    .Select(
-                        (rule, index) => (Rule: rule, Name: index == 0 && group.Key != MarkerFile ? group.Key : GetAlternativeName(rule))
-                    )
-            )
-            .ToDictionary(file => file.Rule, file => file.Name);
+        rules.GroupBy(GetName).SelectMany(ResolveNameConflict).ToDictionary(file => file.Rule, file => file.Name);
+
+    private static IEnumerable<(ClusterKey Rule, string Name)> ResolveNameConflict(IGrouping<string, ClusterKey> sameName) =>
+        sameName
+            .OrderBy(rule => rule.Namespace.Length)
+            .Select((rule, index) => (rule, index == 0 && sameName.Key != MarkerFile ? sameName.Key : GetAlternativeName(rule)));
 
     /// <summary>Returns the file name of a PrometheusRule whose normal file name is taken.</summary>
     public static string GetAlternativeName(ClusterKey rule) => $"{rule.Namespace}_{rule.Name}.yaml";
@@ -120,9 +116,8 @@ public static class RuleFile
     private static ConfigMapping ConvertGroup(SpecNode group, IReadOnlySet<string> omittedFields)
     {
         var mapping = new ConfigMapping();
-        foreach (
-            var (key, value) in group.Fields.Where(field => !omittedFields.Contains(field.Key) && !ThanosOnlyFields.Contains(field.Key))
-        )
+        var keptFields = group.Fields.Where(field => !omittedFields.Contains(field.Key) && !ThanosOnlyFields.Contains(field.Key));
+        foreach (var (key, value) in keptFields)
         {
             mapping.Add(key, ConvertNode(value));
         }

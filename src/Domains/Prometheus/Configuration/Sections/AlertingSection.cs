@@ -16,8 +16,8 @@ internal static class AlertingSection
             return;
         }
 
-        var managers = new ConfigSequence(alerting["alertmanagers"].Items.Select(manager => Render(context, manager)));
-        managers.AddRange(ConfigReader.ReadMappings(context, "additionalAlertManagerConfigs", input.AdditionalAlertManagerConfigs));
+        var alertmanagers = new ConfigSequence(alerting["alertmanagers"].Items.Select(alertmanager => Render(context, alertmanager)));
+        alertmanagers.AddRange(ConfigReader.ReadMappings(context, "additionalAlertManagerConfigs", input.AdditionalAlertManagerConfigs));
         var rules = new ConfigSequence();
         if (GlobalSection.GetReplicaLabel(context.Spec) is { Length: > 0 } replicaLabel)
         {
@@ -26,48 +26,43 @@ internal static class AlertingSection
         }
 
         rules.AddRange(ConfigReader.ReadMappings(context, "additionalAlertRelabelConfigs", input.AdditionalAlertRelabelConfigs));
-        configuration.Add("alerting", new ConfigMapping { { "alert_relabel_configs", rules }, { "alertmanagers", managers } });
+        configuration.Add("alerting", new ConfigMapping { { "alert_relabel_configs", rules }, { "alertmanagers", alertmanagers } });
     }
 
-    private static ConfigMapping Render(RenderingContext context, SpecNode manager)
+    private static ConfigMapping Render(RenderingContext context, SpecNode alertmanager)
     {
         var namespaceName = context.Input.Namespace;
         var rendered = new ConfigMapping();
-        rendered.CopyLower("scheme", manager["scheme"]);
-        rendered.Copy("path_prefix", manager["pathPrefix"]);
-        rendered.Copy("timeout", manager["timeout"]);
-        rendered.Copy(context, VersionGates.EnableHttp2, manager["enableHttp2"]);
-        TlsSettings.WithFiles(manager["tlsConfig"]).AddTo(rendered, context, namespaceName);
-        rendered.AddProxy(context, namespaceName, manager);
+        rendered.CopyLower("scheme", alertmanager["scheme"]);
+        rendered.Copy("path_prefix", alertmanager["pathPrefix"]);
+        rendered.Copy("timeout", alertmanager["timeout"]);
+        rendered.Copy(context, VersionGates.EnableHttp2, alertmanager["enableHttp2"]);
+        TlsSettings.WithFiles(alertmanager["tlsConfig"]).AddTo(rendered, context, namespaceName);
+        rendered.AddProxy(context, namespaceName, alertmanager);
         var role = KubernetesDiscovery.GetEndpointRole(context, default);
-        rendered.Add(
-            "kubernetes_sd_configs",
-            new ConfigSequence
-            {
-                KubernetesDiscovery.Render(context, role, manager["namespace"].Text ?? namespaceName, default, namespaceName),
-            }
-        );
-        rendered.CopyNonEmpty("bearer_token_file", manager["bearerTokenFile"]);
-        if (manager["basicAuth"].Exists && context.CheckSupport(VersionGates.Alerting.BasicAuth))
+        var discovery = KubernetesDiscovery.Render(context, role, alertmanager["namespace"].Text ?? namespaceName, default, namespaceName);
+        rendered.Add("kubernetes_sd_configs", new ConfigSequence { discovery });
+        rendered.CopyNonEmpty("bearer_token_file", alertmanager["bearerTokenFile"]);
+        if (alertmanager["basicAuth"].Exists && context.CheckSupport(VersionGates.Alerting.BasicAuth))
         {
-            rendered.AddBasicAuth(context, namespaceName, manager["basicAuth"]);
+            rendered.AddBasicAuth(context, namespaceName, alertmanager["basicAuth"]);
         }
 
-        rendered.AddAuthorization(context, namespaceName, manager["authorization"]);
-        rendered.AddSigv4(context, VersionGates.Alerting.Sigv4, namespaceName, manager["sigv4"]);
-        AddApiVersion(rendered, context, manager);
-        rendered.Add("relabel_configs", RenderRelabelings(manager, role));
-        if (manager["alertRelabelings"].Count > 0 && context.CheckSupport(VersionGates.Alerting.AlertRelabelConfigs))
+        rendered.AddAuthorization(context, namespaceName, alertmanager["authorization"]);
+        rendered.AddSigv4(context, VersionGates.Alerting.Sigv4, namespaceName, alertmanager["sigv4"]);
+        AddApiVersion(rendered, context, alertmanager);
+        rendered.Add("relabel_configs", RenderRelabelings(alertmanager, role));
+        if (alertmanager["alertRelabelings"].Count > 0 && context.CheckSupport(VersionGates.Alerting.AlertRelabelConfigs))
         {
-            rendered.Add(VersionGates.Alerting.AlertRelabelConfigs.Name, Relabeling.FromDocument(manager["alertRelabelings"]));
+            rendered.Add(VersionGates.Alerting.AlertRelabelConfigs.Name, Relabeling.FromDocument(alertmanager["alertRelabelings"]));
         }
 
         return rendered;
     }
 
-    private static void AddApiVersion(ConfigMapping rendered, RenderingContext context, SpecNode manager)
+    private static void AddApiVersion(ConfigMapping rendered, RenderingContext context, SpecNode alertmanager)
     {
-        var version = CopiedFields.ToLower(manager["apiVersion"].Text ?? "");
+        var version = CopiedFields.ToLower(alertmanager["apiVersion"].Text ?? "");
         var gate = version switch
         {
             "v1" => VersionGates.Alerting.ApiV1,
@@ -80,19 +75,19 @@ internal static class AlertingSection
         }
     }
 
-    private static ConfigSequence RenderRelabelings(SpecNode manager, string role)
+    private static ConfigSequence RenderRelabelings(SpecNode alertmanager, string role)
     {
-        var rules = new ConfigSequence { Relabeling.KeepMatching("__meta_kubernetes_service_name", manager["name"].Text ?? "") };
-        if (manager["port"].NonEmptyText is { } name)
+        var rules = new ConfigSequence { Relabeling.KeepMatching("__meta_kubernetes_service_name", alertmanager["name"].Text ?? "") };
+        if (alertmanager["port"].NonEmptyText is { } name)
         {
             rules.Add(Relabeling.KeepMatching($"{KubernetesDiscovery.GetEndpointLabelPrefix(role)}_port_name", name));
         }
-        else if (manager["port"].WholeNumber is not (null or 0))
+        else if (alertmanager["port"].WholeNumber is not (null or 0))
         {
-            rules.Add(Relabeling.KeepMatching("__meta_kubernetes_pod_container_port_number", manager["port"].ScalarText!));
+            rules.Add(Relabeling.KeepMatching("__meta_kubernetes_pod_container_port_number", alertmanager["port"].ScalarText!));
         }
 
-        rules.AddRange(Relabeling.FromDocument(manager["relabelings"]));
+        rules.AddRange(Relabeling.FromDocument(alertmanager["relabelings"]));
         return rules;
     }
 

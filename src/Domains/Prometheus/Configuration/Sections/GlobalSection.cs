@@ -48,10 +48,8 @@ internal static partial class GlobalSection
     {
         if (context.Spec["ruleSelector"].Exists)
         {
-            configuration.Add(
-                "rule_files",
-                ConfigSequence.FromTexts(context.Input.RuleFolders.Select(folder => $"{RuleFolder}/{folder}/*.yaml"))
-            );
+            var globs = context.Input.RuleFolders.Select(folder => $"{RuleFolder}/{folder}/*.yaml");
+            configuration.Add("rule_files", ConfigSequence.FromTexts(globs));
         }
     }
 
@@ -77,7 +75,8 @@ internal static partial class GlobalSection
 
         foreach (var (label, value) in spec["externalLabels"].Fields)
         {
-            if (!labels.TryAdd(label, context.Version.Major < 3 ? WithLiteralDollars(value.Text ?? "") : value.Text ?? ""))
+            var text = context.Version.Major < 3 ? WithLiteralDollars(value.Text ?? "") : value.Text ?? "";
+            if (!labels.TryAdd(label, text))
             {
                 context.Warn($"external label {label} is ignored, because the operator already sets that label. Use a different name");
             }

@@ -23,10 +23,8 @@ internal static class RemoteWriteSection
         rendered.CopyNonEmpty(context, VersionGates.RemoteWrite.Name, target["name"]);
         if (target["messageVersion"].Text is { } message && context.CheckSupport(VersionGates.RemoteWrite.ProtobufMessage))
         {
-            rendered.Add(
-                VersionGates.RemoteWrite.ProtobufMessage.Name,
-                message == "V2.0" ? "io.prometheus.write.v2.Request" : "prometheus.WriteRequest"
-            );
+            var messageType = message == "V2.0" ? "io.prometheus.write.v2.Request" : "prometheus.WriteRequest";
+            rendered.Add(VersionGates.RemoteWrite.ProtobufMessage.Name, messageType);
         }
 
         rendered.Copy(context, VersionGates.RemoteWrite.SendExemplars, target["sendExemplars"]);
@@ -73,11 +71,9 @@ internal static class RemoteWriteSection
             azureAd.Add("managed_identity", identity);
         }
 
-        if (
-            azure["oauth"] is { Exists: true } oauth
-            && context.ReadSecret(namespaceName, oauth["clientSecret"]) is { } secret
-            && context.CheckSupport(VersionGates.RemoteWrite.AzureOAuth)
-        )
+        var oauth = azure["oauth"];
+        var secret = oauth.Exists ? context.ReadSecret(namespaceName, oauth["clientSecret"]) : null;
+        if (secret is not null && context.CheckSupport(VersionGates.RemoteWrite.AzureOAuth))
         {
             azureAd.Add(
                 "oauth",

@@ -40,11 +40,8 @@ internal static class StorageSection
     private static ConfigMapping RenderTsdb(RenderingContext context, SpecNode settings)
     {
         var tsdb = new ConfigMapping();
-        tsdb.Copy(
-            context,
-            context.Input.IsAgent ? VersionGates.Storage.OutOfOrderTimeWindowOfAgents : VersionGates.Storage.OutOfOrderTimeWindow,
-            settings["outOfOrderTimeWindow"]
-        );
+        var gate = context.Input.IsAgent ? VersionGates.Storage.OutOfOrderTimeWindowOfAgents : VersionGates.Storage.OutOfOrderTimeWindow;
+        tsdb.Copy(context, gate, settings["outOfOrderTimeWindow"]);
         if (
             settings["staleSeriesCompactionThreshold"].Quantity is { } threshold
             && context.CheckSupport(VersionGates.Storage.StaleSeriesCompaction)
@@ -78,9 +75,10 @@ internal static class StorageSection
         var size = spec["retentionSize"].NonEmptyText;
         var percentage = spec["retentionPercentage"].Quantity ?? 0;
         var retention = new ConfigMapping();
-        if ((time ?? (size is null && percentage <= 0 ? DefaultRetention : null)) is { } duration)
+        var hasSpaceLimit = size is not null || percentage > 0;
+        if (time is not null || !hasSpaceLimit)
         {
-            retention.Add("time", duration);
+            retention.Add("time", time ?? DefaultRetention);
         }
 
         if (size is not null)

@@ -46,10 +46,8 @@ internal static class ObjectSelection
         var equalities = selector["matchLabels"].SortedFields.Select(pair => (Label: pair.Key, Query: $"{pair.Key}={pair.Value.Text}"));
         var expressions = selector["matchExpressions"]
             .Items.Select(expression => (Label: expression["key"].Text ?? "", Query: FormatExpression(expression)));
-        return string.Join(
-            ',',
-            equalities.Concat(expressions).OrderBy(part => part.Label, StringComparer.Ordinal).Select(part => part.Query)
-        );
+        var sortedParts = equalities.Concat(expressions).OrderBy(part => part.Label, StringComparer.Ordinal);
+        return string.Join(',', sortedParts.Select(part => part.Query));
     }
 
     private static string FormatExpression(SpecNode expression)

@@ -37,7 +37,7 @@ internal sealed class PrometheusLedger(ClusterKey prometheus, PrometheusFiles? c
             GitManifests = document.Objects,
             InvalidKeys = document.BrokenObjects,
             Unread = document.Unread,
-            ListLoaded = () => ListLoaded(document),
+            ListLoaded = () => MapLoadedPaths(document),
             FindKind = key => kinds.GetValueOrDefault(key.Domain),
             IncludesCluster = document.SelectsFromCluster != false,
         };
@@ -65,7 +65,7 @@ internal sealed class PrometheusLedger(ClusterKey prometheus, PrometheusFiles? c
     protected override bool HasLastKnownGood(Candidate resource) =>
         IsRule(resource) ? FindRuleFile(resource) is not null : Monitors.ContainsKey(resource.Name);
 
-    private Dictionary<ClusterKey, string?> ListLoaded(PrometheusDocument document)
+    private Dictionary<ClusterKey, string?> MapLoadedPaths(PrometheusDocument document)
     {
         var loadedPaths = Monitors.Keys.ToDictionary(ParseName, string? (_) => null);
         foreach (var (name, path) in confirmed?.Sources ?? ImmutableSortedDictionary<string, string>.Empty)
@@ -93,6 +93,7 @@ internal sealed class PrometheusLedger(ClusterKey prometheus, PrometheusFiles? c
     {
         var rulesWithPath = candidates.Where(item => IsRule(item) && item.Path is not null);
         var files = rulesWithPath.Select(rule => _ruleFiles.GetFileName(rule.Key)).ToHashSet();
-        return candidates.Where(item => !IsRule(item) || item.Path is not null || !files.Contains(_ruleFiles.GetFileName(item.Key)));
+        bool IsGuessedDuplicate(Candidate item) => IsRule(item) && item.Path is null && files.Contains(_ruleFiles.GetFileName(item.Key));
+        return candidates.Where(item => !IsGuessedDuplicate(item));
     }
 }

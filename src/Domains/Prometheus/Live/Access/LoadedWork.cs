@@ -24,22 +24,19 @@ public sealed partial record LoadedWork(
         var rules = groups
             .SelectMany(group => group.GetProperty("rules").EnumerateArray(), (group, rule) => (Group: group, Rule: rule))
             .ToList();
-        return new(
-            [.. JobNameRegex().Matches(configuration).Select(match => match.Groups[1].Value).Union(pools)],
-            AlertmanagersRegex().IsMatch(configuration),
-            [
-                .. from entry in rules
-                let health = GetText(entry.Rule, "health")
-                where health is "err" or "unknown"
-                select new UnhealthyRule(
-                    Path.GetFileName(GetText(entry.Group, "file")),
-                    GetText(entry.Group, "name"),
-                    GetText(entry.Rule, "name"),
-                    health == "err" ? ClassifyError(GetText(entry.Rule, "lastError")) : null
-                ),
-            ],
-            rules.Exists(entry => GetText(entry.Rule, "state") is "pending" or "firing")
-        );
+        var jobs = JobNameRegex().Matches(configuration).Select(match => match.Groups[1].Value).Union(pools);
+        var unhealthyRules =
+            from entry in rules
+            let health = GetText(entry.Rule, "health")
+            where health is "err" or "unknown"
+            select new UnhealthyRule(
+                Path.GetFileName(GetText(entry.Group, "file")),
+                GetText(entry.Group, "name"),
+                GetText(entry.Rule, "name"),
+                health == "err" ? ClassifyError(GetText(entry.Rule, "lastError")) : null
+            );
+        var hasActiveAlerts = rules.Exists(entry => GetText(entry.Rule, "state") is "pending" or "firing");
+        return new([.. jobs], AlertmanagersRegex().IsMatch(configuration), [.. unhealthyRules], hasActiveAlerts);
     }
 
     /// <summary>Prometheus quotes series in its errors. Their labels may be confidential, so only the kind of error is kept.</summary>

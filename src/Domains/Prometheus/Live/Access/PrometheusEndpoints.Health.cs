@@ -1,3 +1,4 @@
+using System.Text.Json;
 using GitOpsOperator.Monitoring.Access;
 
 namespace GitOpsOperator.Domains.Prometheus.Live.Access;
@@ -37,16 +38,17 @@ public sealed partial class PrometheusEndpoints
                 (await GetAsync(session, "api/v1/targets?state=active", token))
                     .GetProperty("activeTargets")
                     .EnumerateArray()
-                    .Select(target => new TargetScrape(
-                        GetText(target, "scrapePool") ?? "",
-                        GetText(target, "health"),
-                        target.GetProperty("lastScrape").TryGetDateTimeOffset(out var start)
-                            ? (start - DateTimeOffset.UnixEpoch).TotalSeconds
-                            : 0
-                    ))
+                    .Select(ReadScrape)
                     .ToList(),
             cancellationToken
         );
+
+    private static TargetScrape ReadScrape(JsonElement target)
+    {
+        var hasStart = target.GetProperty("lastScrape").TryGetDateTimeOffset(out var start);
+        var startedAt = hasStart ? (start - DateTimeOffset.UnixEpoch).TotalSeconds : 0;
+        return new(GetText(target, "scrapePool") ?? "", GetText(target, "health"), startedAt);
+    }
 
     /// <summary>Returns the discovered labels of each target that a job has dropped, or null if the request fails.</summary>
     public Task<List<ILookup<string, string>>?> ListDroppedTargetsAsync(
@@ -60,15 +62,13 @@ public sealed partial class PrometheusEndpoints
                 (await GetAsync(session, $"api/v1/targets?state=dropped&scrapePool={Uri.EscapeDataString(job)}", token))
                     .GetProperty("droppedTargets")
                     .EnumerateArray()
-                    .Select(target =>
-                        target
-                            .GetProperty("discoveredLabels")
-                            .EnumerateObject()
-                            .ToLookup(label => label.Name, label => label.Value.GetString() ?? "")
-                    )
+                    .Select(ReadDiscoveredLabels)
                     .ToList(),
             cancellationToken
         );
+
+    private static ILookup<string, string> ReadDiscoveredLabels(JsonElement target) =>
+        target.GetProperty("discoveredLabels").EnumerateObject().ToLookup(label => label.Name, label => label.Value.GetString() ?? "");
 }
 
 /// <param name="Health"><c>up</c>, <c>down</c>, or <c>unknown</c> before the first scrape.</param>

@@ -57,16 +57,12 @@ public sealed partial class PrometheusEndpoints(TimeProvider time, bool areAgent
         );
 
         // The query returns an empty result if no series exist, which counts as 0.
-        static async Task<int> QueryValueAsync(ServerSession session, string query, CancellationToken cancellationToken) =>
-            (await GetAsync(session, $"api/v1/query?query={Uri.EscapeDataString(query)}", cancellationToken))
-                .GetProperty("result")
-                .EnumerateArray()
-                .Select(sample =>
-                    int.TryParse(sample.GetProperty("value")[1].GetString(), NumberStyles.None, CultureInfo.InvariantCulture, out var value)
-                        ? value
-                        : 0
-                )
-                .FirstOrDefault();
+        static async Task<int> QueryValueAsync(ServerSession session, string query, CancellationToken cancellationToken)
+        {
+            var data = await GetAsync(session, $"api/v1/query?query={Uri.EscapeDataString(query)}", cancellationToken);
+            var values = data.GetProperty("result").EnumerateArray().Select(sample => sample.GetProperty("value")[1].GetString());
+            return int.TryParse(values.FirstOrDefault(), NumberStyles.None, CultureInfo.InvariantCulture, out var value) ? value : 0;
+        }
     }
 
     /// <summary>Returns the age and size of the stored data, or null if the request fails or the process has no data.</summary>
@@ -77,7 +73,7 @@ public sealed partial class PrometheusEndpoints(TimeProvider time, bool areAgent
             {
                 // Read the process's own metrics endpoint, because an instant query cannot find samples older than the lookback period.
                 var metrics = await session.ReadMetricsAsync([OldestSampleMetric, BlockBytesMetric], token);
-                if (metrics[OldestSampleMetric] is not (> 0 and < 1e11 and var seconds))
+                if (metrics[OldestSampleMetric] is not { } seconds || !IsPlausibleUnixTime(seconds))
                 {
                     return null;
                 }
@@ -116,20 +112,15 @@ public sealed partial class PrometheusEndpoints(TimeProvider time, bool areAgent
         // a user copied a monitor from a running configuration.
         var markerSection = (areAgents ? AgentJobRegex() : RuleFilesRegex()).Match(text).Value;
         var marker = ConfigurationMarkerRegex().Match(markerSection);
-        return new(
-            GetText(build, "version") ?? "unknown",
-            ready,
-            marker.Success ? marker.Groups[1].Value : null,
-            ruleMarks,
-            runtime.TryGetProperty("reloadConfigSuccess", out var succeeded) && succeeded.ValueKind == JsonValueKind.True,
-            groups.Count(group => group.GetProperty("name").GetString() != PrometheusMarkers.RuleGroup)
-        )
+        var generation = GenerationRegex().Match(markerSection);
+        var digest = marker.Success ? marker.Groups[1].Value : null;
+        var reloadSucceeded = runtime.TryGetProperty("reloadConfigSuccess", out var success) && success.ValueKind == JsonValueKind.True;
+        var groupCount = groups.Count(group => group.GetProperty("name").GetString() != PrometheusMarkers.RuleGroup);
+        return new(GetText(build, "version") ?? "unknown", ready, digest, ruleMarks, reloadSucceeded, groupCount)
         {
             Retention = Retention.FromRuntimeInfo(GetText(runtime, "storageRetention")),
             Work = LoadedWork.Read(text, pools, groups.Where(group => !IsMarker(group))),
-            ConfigurationGeneration = GenerationRegex().Match(markerSection) is { Success: true } generation
-                ? generation.Groups[1].Value
-                : null,
+            ConfigurationGeneration = generation.Success ? generation.Groups[1].Value : null,
             JobMarks = [.. pools.Where(pool => pool.StartsWith(PrometheusMarkers.JobPrefix, StringComparison.Ordinal))],
             Items = marker.Success ? [] : PrometheusItems.Read(text, groups),
             ScrapeInterval = FindMaxInterval(text),
@@ -151,13 +142,16 @@ public sealed partial class PrometheusEndpoints(TimeProvider time, bool areAgent
                 .Select(pool => pool.GetString() ?? ""),
         ];
 
+    private static bool IsPlausibleUnixTime(double seconds) => seconds is > 0 and < 1e11;
+
     private static TimeSpan FindMaxInterval(string configuration)
     {
         var intervals = ScrapeIntervalRegex()
             .Matches(configuration)
             .Select(match => PrometheusDuration.TryParse(match.Groups[1].Value, out var interval) ? interval : TimeSpan.Zero)
             .ToList();
-        return intervals.Skip(1).DefaultIfEmpty(intervals.FirstOrDefault()).Max();
+        var globalInterval = intervals.FirstOrDefault();
+        return intervals.Skip(1).DefaultIfEmpty(globalInterval).Max();
     }
 
     private static async Task<JsonElement> GetAsync(ServerSession session, string path, CancellationToken cancellationToken) =>

@@ -10,18 +10,13 @@ internal static partial class PrometheusItems
     /// <param name="configuration">The YAML from <c>/api/v1/status/config</c>.</param>
     /// <param name="groups">The rule groups from <c>/api/v1/rules</c>.</param>
     public static ImmutableArray<ConfiguredItem> Read(string configuration, IEnumerable<JsonElement> groups) =>
-        [
-            .. ReadJobs(configuration),
-            .. groups
-                .Select(group =>
-                    CreateGroup(
-                        ReadText(group, "file"),
-                        ReadText(group, "name"),
-                        group.GetProperty("rules").EnumerateArray().Select(rule => ReadText(rule, "name"))
-                    )
-                )
-                .Where(group => !group.Rules.IsEmpty),
-        ];
+        [.. ReadJobs(configuration), .. groups.Select(ReadGroup).Where(group => !group.Rules.IsEmpty)];
+
+    private static ConfiguredItem ReadGroup(JsonElement group)
+    {
+        var ruleNames = group.GetProperty("rules").EnumerateArray().Select(rule => ReadText(rule, "name"));
+        return CreateGroup(ReadText(group, "file"), ReadText(group, "name"), ruleNames);
+    }
 
     /// <summary>Early releases of prometheus-operator spell the prefix of a ScrapeConfig's job in lowercase.</summary>
     public static IEnumerable<ConfiguredItem> ReadJobs(string configuration) =>

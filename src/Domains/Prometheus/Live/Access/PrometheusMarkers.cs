@@ -88,11 +88,10 @@ public static class PrometheusMarkers
         var end = text.IndexOf('\n', position) + 1;
         var line = text[start..end];
         var folder = line.IndexOf(ConfigurationPrefix, StringComparison.Ordinal);
-        return text.Insert(
-            end,
-            folder < 0
-                ? line.Replace(RuleLabel, GenerationLabel, StringComparison.Ordinal).Replace(digest, generation, StringComparison.Ordinal)
-                : $"{line[..folder]}{GenerationPrefix}{generation}{line[line.IndexOf('/', folder)..]}"
-        );
+        var isRuleFile = folder < 0;
+        var generationLine = isRuleFile
+            ? line.Replace(RuleLabel, GenerationLabel, StringComparison.Ordinal).Replace(digest, generation, StringComparison.Ordinal)
+            : $"{line[..folder]}{GenerationPrefix}{generation}{line[line.IndexOf('/', folder)..]}";
+        return text.Insert(end, generationLine);
     }
 }
