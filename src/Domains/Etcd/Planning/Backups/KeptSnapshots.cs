@@ -178,8 +178,8 @@ internal static class KeptSnapshots
     /// </summary>
     public static Remedy SuggestNewClaim(EtcdPlanningContext context, string? error, bool isVolumeUnreachable)
     {
-        var isVolumeAtFault = error is not null && (isVolumeUnreachable || IsVolumeError(error));
-        if (context.Live.SnapshotClaim is not { } claim || !isVolumeAtFault)
+        var isVolumeSuspect = error is not null && (isVolumeUnreachable || IsVolumeError(error));
+        if (context.Live.SnapshotClaim is not { } claim || !isVolumeSuspect)
         {
             return Remedy.None;
         }
