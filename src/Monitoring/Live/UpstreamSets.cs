@@ -1,6 +1,7 @@
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.References;
 using k8s;
+using k8s.Models;
 
 namespace GitOpsOperator.Monitoring.Live;
 

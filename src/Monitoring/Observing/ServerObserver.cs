@@ -34,7 +34,7 @@ public sealed class ServerObserver<TLive>(
         var objects = new OwnObjects(view, desired);
         var (kind, otherKind) = desired.OnEachNode ? (NodeSet.Kind, StatefulSet) : (StatefulSet, NodeSet.Kind);
         var sets = await FindSetsAsync(desired, objects, kind, cancellationToken);
-        var otherMode = await FindSetsAsync(desired, objects, otherKind, cancellationToken);
+        var otherModeWorkloads = await FindSetsAsync(desired, objects, otherKind, cancellationToken);
         var service = view.Services.Find(desired.Cluster.Namespace, desired.Names.GoverningService);
         var isServiceUpstream = desired.IsUpstream(service);
         var serviceIsForeign = service is not null && !isServiceUpstream && !Ownership.IsOwned(service.Metadata, desired.Owner);
@@ -53,10 +53,10 @@ public sealed class ServerObserver<TLive>(
                 .. sets.Where(set => set.IsForeign).Select(set => $"{kind}/{set.Set.Metadata.Name}"),
                 .. serviceIsForeign ? new[] { $"Service/{names.GoverningService}" } : [],
             ],
-            OtherOperator = sets.Concat(otherMode).Max(set => set.Upstream?.Hold),
+            OtherOperator = sets.Concat(otherModeWorkloads).Max(set => set.Upstream?.Hold),
             OtherMode =
             [
-                .. from set in otherMode
+                .. from set in otherModeWorkloads
                 where !set.IsForeign
                 select new OtherModeLive(otherKind, set.Set.Metadata.Name, set.Set.Metadata.Uid) { IsUpstream = set.Upstream is not null },
             ],

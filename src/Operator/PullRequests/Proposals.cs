@@ -72,14 +72,20 @@ internal sealed class Proposals(GitMirror mirror, ImmutableArray<DocumentKind> k
         }
     }
 
-    private Proposal CompareWithinBudget(string target, string head, string tree)
+    private Proposal CompareWithinBudget(string target, string head, string mergedTree)
     {
         // Read the target branch first, so that only the changed files count against the pull request's memory budget.
         Targets.Read(target);
         try
         {
             using var meter = memory?.CreateHeadMeter();
-            return Compare(target, head, tree, mirror.ReadTree(tree, "the merge result", meter is null ? null : meter.TrackMemory), meter);
+            return Compare(
+                target,
+                head,
+                mergedTree,
+                mirror.ReadTree(mergedTree, "the merge result", meter is null ? null : meter.TrackMemory),
+                meter
+            );
         }
         catch (OverBudgetException exception)
         {

@@ -119,10 +119,10 @@ internal sealed class RolloutInput(
     /// </summary>
     private RolloutMember CreateInvalidMember(ClusterKey cluster)
     {
-        var before = ReadRevision(rollout.Base).GetValueOrDefault(cluster)?.Document;
+        var baseManifest = ReadRevision(rollout.Base).GetValueOrDefault(cluster)?.Document;
         var running = FindRunningManifest(cluster)?.Document;
-        var wave = running is null ? waves.IndexOf(cluster) : waves.IndexOf(running, FindSettledManifest(cluster) ?? before);
-        return CreateMember(cluster, wave, desired: null, rollout.Entries.GetValueOrDefault(cluster)?.Spec, before) with
+        var wave = running is null ? waves.IndexOf(cluster) : waves.IndexOf(running, FindSettledManifest(cluster) ?? baseManifest);
+        return CreateMember(cluster, wave, desired: null, rollout.Entries.GetValueOrDefault(cluster)?.Spec, baseManifest) with
         {
             IsSuspended = findReport(cluster)?.Phase == ClusterPhase.Suspended,
             IsUnreadable = true,

@@ -72,7 +72,7 @@ internal sealed class ClusterReportStore
     /// Returns all clusters of a repository in one atomic read. With separate reads, a reconcile pass could finish in between, and an
     /// outdated report would appear to be current. The report is null for a cluster that has not been observed yet.
     /// </summary>
-    public ImmutableArray<(ClusterKey Cluster, ClusterReport? StoreReport, bool IsPending)> TakeSnapshot(string repository)
+    public ImmutableArray<(ClusterKey Cluster, ClusterReport? Report, bool IsPending)> TakeSnapshot(string repository)
     {
         lock (_lock)
         {
@@ -99,7 +99,7 @@ internal sealed class ClusterReportStore
     }
 
     /// <summary>Returns a cluster's report and repository, or null if no repository has a report for the cluster.</summary>
-    public (string Repository, ClusterReport StoreReport)? Find(ClusterKey cluster)
+    public (string Repository, ClusterReport Report)? Find(ClusterKey cluster)
     {
         lock (_lock)
         {

@@ -74,7 +74,7 @@ public sealed partial class OwnedObjects(IKubernetes client, KubernetesView view
             {
                 // The object is already deleted, but the planner used a watch cache that still contains the object. Wait for the cache to
                 // catch up.
-                await _watches.WaitForDeletionAsync(kind.Cache, key, uid, cancellationToken, force: true);
+                await _watches.WaitForDeletionAsync(kind.Cache, key, uid, cancellationToken, waitsUntilDeleted: true);
             }
 
             return;

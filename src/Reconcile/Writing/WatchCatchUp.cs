@@ -27,7 +27,7 @@ public sealed class WatchCatchUp(TimeProvider time)
         );
 
     /// <summary>Waits until the cache shows that an object is deleted, replaced or terminating.</summary>
-    /// <param name="force">
+    /// <param name="waitsUntilDeleted">
     /// Whether to keep waiting while the object is terminating. Use this option if the object was already terminating before the write.
     /// </param>
     public Task WaitForDeletionAsync<T>(
@@ -35,11 +35,11 @@ public sealed class WatchCatchUp(TimeProvider time)
         ObjectKey key,
         string uid,
         CancellationToken cancellationToken,
-        bool force = false
+        bool waitsUntilDeleted = false
     )
         where T : class, IKubernetesObject<V1ObjectMeta>
     {
-        bool CountsAsDeleted(T item) => !force && item.Metadata.DeletionTimestamp is not null;
+        bool CountsAsDeleted(T item) => !waitsUntilDeleted && item.Metadata.DeletionTimestamp is not null;
         return WaitAsync(cache, key, item => item is null || item.Metadata.Uid != uid || CountsAsDeleted(item), cancellationToken);
     }
 

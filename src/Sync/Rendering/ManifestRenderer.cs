@@ -27,7 +27,10 @@ public sealed class ManifestRenderer(ImmutableArray<DocumentKind> kinds, TimePro
 
     internal RevisionFiles Render(SourceTree tree, Repository repository, RenderRequest request)
     {
-        if (TreePath.ListFromRoot(request.Path).FirstOrDefault(step => tree.Find(step)?.Kind == SourceEntryKind.SymbolicLink) is { } link)
+        if (
+            TreePath.ListFromRoot(request.Path).FirstOrDefault(prefix => tree.Find(prefix)?.Kind == SourceEntryKind.SymbolicLink) is
+            { } link
+        )
         {
             var message =
                 $"the configured path uses a symbolic link to {DisplayText.Quote(tree.Find(link)!.ReadLink())}. "
@@ -35,7 +38,7 @@ public sealed class ManifestRenderer(ImmutableArray<DocumentKind> kinds, TimePro
             return new RevisionFiles.BuildFailed(new(FindingSeverity.Error, tree.GetStart(link), "", message, RevisionFiles.LinkRule));
         }
 
-        tree.IsFirstVersion = request.Mode == RenderMode.KustomizeV1;
+        tree.IsKustomizeV1 = request.Mode == RenderMode.KustomizeV1;
         using var scanner = new FolderScanner(tree, repository, request.Name, request.MissingIsCorrupt);
         if (request.Mode == RenderMode.Plain)
         {

@@ -75,7 +75,7 @@ internal sealed class SourceRenderer(SourceTree tree, FolderScanner scanner, Bui
         [
             .. from part in DocumentSplitter.Split(text)
             where MayBeNeeded(part.Text)
-            from manifest in YamlTrees.Flatten(DeliveryManifests.Parse(tree.ToDisplay(file.Path), part, isTemplate, !tree.IsFirstVersion))
+            from manifest in YamlTrees.Flatten(DeliveryManifests.Parse(tree.ToDisplay(file.Path), part, isTemplate, !tree.IsKustomizeV1))
             where DeliveryManifests.IsDelivery(manifest) || manifest.GetText("kind") is "ConfigMap" or "Secret" or TemplatedSources.HelmKind
             select new DeliveryManifest(DefaultNamespace.Apply(manifest, defaultNamespace), [file.Path], []),
         ];

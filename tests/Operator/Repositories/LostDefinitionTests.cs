@@ -79,7 +79,7 @@ public sealed class LostDefinitionTests : IDisposable
 
         Assert.DoesNotContain("etcd/orders kept", await repository.PassAsync());
         Assert.DoesNotContain(repository.Errors, error => error.Subject == Orders);
-        Assert.Equal(ClusterPhase.Orphaned, life.Known.Find(Orders)?.StoreReport.Phase);
+        Assert.Equal(ClusterPhase.Orphaned, life.Known.Find(Orders)?.Report.Phase);
     }
 
     [Fact]
@@ -186,7 +186,7 @@ public sealed class LostDefinitionTests : IDisposable
 
         Assert.Empty(await repository.PassAsync());
 
-        Assert.Equal("document-unread", life.Known.Find(Orders)?.StoreReport.Blocker?.Rule);
+        Assert.Equal("document-unread", life.Known.Find(Orders)?.Report.Blocker?.Rule);
         Define("orders.yaml");
         Assert.Equal(["etcd/orders with size 1"], await repository.PassAsync());
         Assert.Null(life.Known.Find(Orders));

@@ -68,10 +68,10 @@ internal readonly record struct TlsSettings(SpecNode Tls, SpecNode Defaults, boo
         }
     }
 
-    private static void AddAsset(ConfigMapping rendered, RenderingContext context, string namespaceName, string key, SpecNode choice)
+    private static void AddAsset(ConfigMapping rendered, RenderingContext context, string namespaceName, string key, SpecNode reference)
     {
-        var isSecret = choice["secret"].Exists;
-        var selector = isSecret ? choice["secret"] : choice["configMap"];
+        var isSecret = reference["secret"].Exists;
+        var selector = isSecret ? reference["secret"] : reference["configMap"];
         if (selector.Exists)
         {
             AddValue(rendered, context, key, isSecret, namespaceName, selector);

@@ -42,7 +42,7 @@ internal static class PrometheusLosses
 
         // Compare with the longest retention in use, so that the reported data loss does not change until the last process has applied the
         // new retention.
-        var before = longerRetentions
+        var oldRetention = longerRetentions
             .Select(entry => entry.Retention)
             .MaxBy(retention => (retention.Time ?? TimeSpan.MaxValue, retention.Bytes ?? long.MaxValue))!;
         var estimates = longerRetentions
@@ -50,10 +50,10 @@ internal static class PrometheusLosses
             .Select(entry => DescribeHistory(entry.Name, entry.History!, desired))
             .Distinct()
             .ToArray();
-        var verb = before == Live.Retention.Unknown ? "changing" : "reducing";
+        var verb = oldRetention == Live.Retention.Unknown ? "changing" : "reducing";
         var details = estimates.Length > 0 ? $" ({string.Join("; ", estimates)})" : "";
-        var message = $"{verb} the retention from {before.Text} to {desired.Text} deletes all data beyond the new limit{details}";
-        yield return new(desired.Effect, before.Text, message);
+        var message = $"{verb} the retention from {oldRetention.Text} to {desired.Text} deletes all data beyond the new limit{details}";
+        yield return new(desired.Effect, oldRetention.Text, message);
     }
 
     /// <summary>

@@ -5,7 +5,6 @@ using GitOpsOperator.Operator.Commands.Running;
 using GitOpsOperator.Operator.Configuration;
 using GitOpsOperator.Operator.Hosting;
 using GitOpsOperator.Reconcile.Commands;
-using GitOpsOperator.Reconcile.Reviews;
 using k8s;
 
 namespace GitOpsOperator.Operator.Commands.Checking;

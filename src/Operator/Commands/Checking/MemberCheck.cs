@@ -2,7 +2,6 @@ using GitOpsOperator.Drift.Owners;
 using GitOpsOperator.Operator.Configuration;
 using GitOpsOperator.Operator.Hosting;
 using GitOpsOperator.Reconcile.Connecting;
-using GitOpsOperator.Reconcile.Reviews;
 using GitOpsOperator.Reconcile.Pods;
 using k8s;
 using k8s.Autorest;

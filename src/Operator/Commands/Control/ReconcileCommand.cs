@@ -5,7 +5,6 @@ using GitOpsOperator.Operator.Requests;
 using GitOpsOperator.Reconcile.Commands;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Reporting;
-using GitOpsOperator.Reconcile.Reviews;
 
 namespace GitOpsOperator.Operator.Commands.Running;
 

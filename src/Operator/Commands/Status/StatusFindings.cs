@@ -1,7 +1,6 @@
 using GitOpsOperator.Operator.Outputs.Reports;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Reporting;
-using GitOpsOperator.Reconcile.Reviews;
 
 namespace GitOpsOperator.Operator.Commands.Running;
 

@@ -31,7 +31,7 @@ internal sealed class MirroredObject(
     /// <summary>
     /// The cluster report that was last written to the custom resource, and a copy of the resource from before that write.
     /// </summary>
-    private (ClusterReport StoreReport, CustomObject? Live)? _lastWrite;
+    private (ClusterReport Report, CustomObject? Live)? _lastWrite;
 
     /// <summary>The manual edits to the resource. Any thread may read this property.</summary>
     public ImmutableArray<DriftEntry> ManualEdits => _ledger.Entries;

@@ -15,7 +15,7 @@ namespace GitOpsOperator.Operator.Outputs.StatusBranch;
 internal sealed class StatusTree(string repository, ClusterReportStore reports, Func<ClusterKey, ImmutableArray<DriftEntry>> getExtraDrifts)
 {
     private readonly SortedDictionary<ClusterKey, RenderedCluster> _clusters = [];
-    private (RepositoryReport StoreReport, ImmutableArray<ClusterKey> Unseen, ImmutableSortedDictionary<string, string> Files)? _files;
+    private (RepositoryReport Report, ImmutableArray<ClusterKey> Unseen, ImmutableSortedDictionary<string, string> Files)? _files;
     private EarlierFiles _earlierFiles = EarlierFiles.None;
 
     /// <summary>The most recently rendered content of each cluster, in sorted order.</summary>

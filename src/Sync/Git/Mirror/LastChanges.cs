@@ -107,7 +107,7 @@ internal sealed class LastChanges(int maxCommits)
     /// <summary>Returns the paths that differ between two commits. The diff skips folders that are identical.</summary>
     private static HashSet<string> ListChangedPaths(Repository repository, Commit parent, Commit commit)
     {
-        var options = new CompareOptions { Similarity = SimilarityOptions.None };
+        var options = new LibGit2Sharp.CompareOptions { Similarity = SimilarityOptions.None };
         using var changes = repository.Diff.Compare<TreeChanges>(parent.Tree, commit.Tree, options);
         return [.. changes.Select(change => change.Path)];
     }

@@ -21,7 +21,7 @@ internal sealed class ApplicationSet(SourceTree tree, SourceMatcher matcher)
         }
 
         var spec = set.Manifest.Find("spec");
-        if (tree.IsFirstVersion)
+        if (tree.IsKustomizeV1)
         {
             matcher.Skip(set.Manifest, "", "the render mode kustomizeV1 does not support ApplicationSets. Set render: kustomizeV2");
             return [];

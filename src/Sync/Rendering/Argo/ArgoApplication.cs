@@ -39,7 +39,7 @@ internal sealed class ArgoApplication(SourceTree tree, SourceMatcher matcher)
 
         // Generated Applications can share a name if the operator cannot evaluate it.
         var id = ++_applicationCount;
-        return [.. sources.Select((source, index) => tree.IsFirstVersion ? source : source with { ArgoSource = (id, index) })];
+        return [.. sources.Select((source, index) => tree.IsKustomizeV1 ? source : source with { ArgoSource = (id, index) })];
     }
 
     /// <summary>A path that starts with a reference to another source, such as <c>$values/</c>, is relative to the root.</summary>
@@ -93,7 +93,7 @@ internal sealed class ArgoApplication(SourceTree tree, SourceMatcher matcher)
     private bool IsThisCluster(string destination)
     {
         var names = matcher.Identity.ArgoDestinations.DefaultIfEmpty(InCluster).ToList();
-        var acceptsInCluster = tree.IsFirstVersion ? names.Contains(InCluster) : names.Exists(IsInCluster);
+        var acceptsInCluster = tree.IsKustomizeV1 ? names.Contains(InCluster) : names.Exists(IsInCluster);
         return names.Contains(destination) || (acceptsInCluster && IsInCluster(destination));
     }
 
@@ -135,7 +135,7 @@ internal sealed class ArgoApplication(SourceTree tree, SourceMatcher matcher)
 
     private ManifestSource? ReadFolderSource(YamlMapping application, YamlNode source, string path, string folder)
     {
-        var entry = tree.Find(tree.IsFirstVersion ? folder : tree.Resolve("", folder, []).Path);
+        var entry = tree.Find(tree.IsKustomizeV1 ? folder : tree.Resolve("", folder, []).Path);
         var hasKustomization = entry is not null && Kustomization.FindFileName(entry) is not null;
         var isDirectory = HasSettings(source.Find("directory"));
         var isHelmChart = !hasKustomization && !isDirectory && entry?.FindChild("Chart.yaml") is not null;

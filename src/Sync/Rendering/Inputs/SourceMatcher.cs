@@ -98,7 +98,7 @@ internal sealed partial class SourceMatcher(SourceTree tree, RepositoryIdentity 
         if (FindSubfolder(path) is { } folder)
         {
             var manifestFile = TreePath.Join(tree.DisplayRoot, manifest.Location.Path) ?? "";
-            claims.Add(folder, appliesToFirstVersion: !TreePath.IsWithin(manifestFile, folder));
+            claims.Add(folder, appliesToKustomizeV1: !TreePath.IsWithin(manifestFile, folder));
         }
 
         return Skip(manifest, path, reason);

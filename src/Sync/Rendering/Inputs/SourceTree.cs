@@ -39,7 +39,7 @@ internal sealed class SourceTree(SourceEntry root, RepositoryLimits limits, Mani
     public bool IsRootUnknown { get; init; }
 
     /// <summary>True for <see cref="RenderMode.KustomizeV1"/>.</summary>
-    public bool IsFirstVersion { get; set; }
+    public bool IsKustomizeV1 { get; set; }
 
     /// <summary>The folders that may be the repository's root, starting with the nearest.</summary>
     public IEnumerable<string> PossibleRoots => IsRootUnknown ? TreePath.ListFromRoot(DisplayRoot).Skip(1).Reverse() : [""];
@@ -48,7 +48,7 @@ internal sealed class SourceTree(SourceEntry root, RepositoryLimits limits, Mani
     public string Decode(ReadOnlySpan<byte> content) =>
         content switch
         {
-            _ when IsFirstVersion => Encoding.UTF8.GetString(content),
+            _ when IsKustomizeV1 => Encoding.UTF8.GetString(content),
             [0xFF, 0xFE, .. var rest] => Encoding.Unicode.GetString(rest),
             [0xFE, 0xFF, .. var rest] => Encoding.BigEndianUnicode.GetString(rest),
             _ => Encoding.UTF8.GetString(content).TrimStart('\uFEFF'),

@@ -134,7 +134,7 @@ internal sealed class BuildInput
 
         // Replacements can depend on each other, so they are removed only if none of them matters.
         var needsReplacements =
-            _tree.IsFirstVersion || Root.All.SelectMany(part => part.Fields.GetItems("replacements")).Any(MayAffectManifests);
+            _tree.IsKustomizeV1 || Root.All.SelectMany(part => part.Fields.GetItems("replacements")).Any(MayAffectManifests);
         return needsReplacements ? fields : fields.With("replacements", null);
     }
 
@@ -164,7 +164,7 @@ internal sealed class BuildInput
     /// </summary>
     private bool NeedsTarget(string kind)
     {
-        var isFollowedSet = kind == "ApplicationSet" && !_tree.IsFirstVersion;
+        var isFollowedSet = kind == "ApplicationSet" && !_tree.IsKustomizeV1;
         var isCriticalKind = _tree.Filter.IsClusterKind(kind) || kind is "Kustomization" or "Application" || isFollowedSet;
         return isCriticalKind && _resources.Any(file => DefinesKind(file, kind));
     }

@@ -181,14 +181,21 @@ public sealed partial class EtcdObserver(
     {
         var (names, objects, history, _, grace) = observation;
         var snapshotLimits = new WaitLimits(grace, history.EstimateDatabaseBytes([], live.Record));
-        var snapshot = await ObserveToolPodAsync(names.SnapshotPod, objects.Snapshot, objects, history, snapshotLimits, cancellationToken);
+        var snapshotPod = await ObserveToolPodAsync(
+            names.SnapshotPod,
+            objects.Snapshot,
+            objects,
+            history,
+            snapshotLimits,
+            cancellationToken
+        );
         var restoreLimits = new WaitLimits(grace, EstimateRestoreBytes(live.Record));
-        var restore = await ObserveToolPodAsync(names.RestorePod, objects.Restore, objects, history, restoreLimits, cancellationToken);
+        var restorePod = await ObserveToolPodAsync(names.RestorePod, objects.Restore, objects, history, restoreLimits, cancellationToken);
         var restoredAt = objects.Restore is { State: SnapshotState.Verified } verified ? verified.Taken : null;
         return live with
         {
-            Snapshot = snapshot,
-            Restore = restore,
+            Snapshot = snapshotPod,
+            Restore = restorePod,
             IsSnapshotOld = history.StoredSnapshotAge.IsOld(live.Record?.Snapshot?.TakenAt, time),
             IsRestoreOld = history.RestoreAge.IsOld(restoredAt, time),
             SnapshotClaim = objects.SnapshotClaim,

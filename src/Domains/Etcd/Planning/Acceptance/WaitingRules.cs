@@ -44,18 +44,18 @@ internal static class WaitingRules
     private static AcceptedSpec FindOldestInUse(EtcdPlanningContext context, WaitingMembers waiting)
     {
         var versions = context.Live.Members.Select(member => context.GetTarget(member).LastVersion).ToArray();
-        var sources = context
+        var manifests = context
             .Live.Members.Where(member => RunsPreviousManifest(context, member.Index))
             .Select(member => context.GetTarget(member).KnownManifest)
             .ToArray();
-        var isSuperseded = sources.All(source => source is not null && source.Commit != waiting.Previous.Commit);
+        var isSuperseded = manifests.All(source => source is not null && source.Commit != waiting.Previous.Commit);
         var isPreviousInUse = !isSuperseded && versions.Contains(waiting.Previous.Spec.Version);
         if (isPreviousInUse || versions.Any(version => version is null))
         {
             return waiting.Previous;
         }
 
-        var oldest = sources
+        var oldest = manifests
             .Where(source => source is not null && versions.Contains(source.Spec.Version))
             .MinBy(source => source!.Spec.Version);
 
