@@ -68,12 +68,12 @@ public sealed class RealClusterTests
         await StepAsync("Receive Watchdog", migration.UntilWatchdogAsync);
         await StepAsync("Migrate", () => migration.MigrateAsync(followsChart));
         await StepAsync("Receive Watchdog", migration.UntilWatchdogAsync);
-        await StepAsync("Change the configuration", migration.ChangeConfigurationAsync);
         if (followsChart)
         {
             await StepAsync("Upgrade the chart", migration.UpgradeChartAsync);
         }
 
+        await StepAsync("Change the configuration", migration.ChangeConfigurationAsync);
         await MigrationScenario.AssertWatchdogNeverStoppedAsync(TimeSpan.FromSeconds(maxGapInSeconds));
         await OperatorChart.UninstallAsync();
         await StackRelease.ClearAsync();
