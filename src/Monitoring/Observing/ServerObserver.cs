@@ -96,9 +96,14 @@ public sealed class ServerObserver<TLive>(
         var sets = new List<FoundSet>();
         foreach (var (index, set) in ShardSets.IndexByShard(desired, cachedSets ?? []).OrderBy(entry => entry.Key))
         {
-            var upstream = desired.Names.Upstream.IsCreator(set.Metadata)
-                ? await _upstream.ReadAsync(desired.Names, kind, set.Metadata.Name, cancellationToken)
-                : null;
+            var isUpstream = desired.Names.Upstream.IsCreator(set.Metadata);
+            var upstream = isUpstream ? await _upstream.ReadAsync(desired.Names, kind, set.Metadata.Name, cancellationToken) : null;
+            if (isUpstream && upstream is null && !objects.IsOwned(set))
+            {
+                // A takeover has deleted the workload, but the cache still contains it.
+                continue;
+            }
+
             sets.Add(new(index, upstream?.Set ?? set, upstream, IsForeign: upstream is null && !objects.IsOwned(set)));
         }
 

@@ -8,7 +8,9 @@ using GitOpsOperator.Domains.Alertmanager.Steps;
 using GitOpsOperator.Drift.Comparison;
 using GitOpsOperator.Monitoring.Observing;
 using GitOpsOperator.Monitoring.Tests;
+using GitOpsOperator.TestKit;
 using GitOpsOperator.TestKit.Drift;
+using k8s;
 using static GitOpsOperator.Domains.Alertmanager.Tests.AlertmanagerScene;
 
 namespace GitOpsOperator.Domains.Alertmanager.Tests.Live;
@@ -100,15 +102,36 @@ public sealed class ObservationTests : IAsyncLifetime
         Assert.Equal((hasLoaded ? live.Confirmed!.LoadedHash : 0, hasLoaded), (process.LoadedHash, process.HasSettled));
     }
 
+    [Fact]
+    public async Task Cached_StatefulSet_that_a_takeover_has_deleted_is_no_conflict()
+    {
+        const string Name = "alertmanager-main";
+        var namespaceName = _desired.Cluster.Namespace;
+        var set = await _cluster.Client.AppsV1.ReadNamespacedStatefulSetAsync(Name, namespaceName, cancellationToken: Token);
+        set.Metadata.Labels = new Dictionary<string, string> { ["app.kubernetes.io/managed-by"] = "prometheus-operator" };
+        await _cluster.Client.AppsV1.ReplaceNamespacedStatefulSetAsync(set, Name, namespaceName, cancellationToken: Token);
+        await Eventually.TrueAsync(
+            () => _cluster.View.StatefulSets.Find(namespaceName, Name)?.Metadata.Labels?.Count == 1,
+            () => "the cache lacks the new label",
+            Token
+        );
+        await using var afterDeletion = await ObservedCluster.StartAsync(_desired, Token);
+
+        var live = (await ObserveAsync(_desired, afterDeletion.Client)).Live;
+
+        Assert.Empty(live.ForeignObjects);
+        Assert.Null(live.Set);
+    }
+
     private AlertmanagerObjects Objects(AlertmanagerComparison context) =>
         new(context, new(_cluster.View, ConfigurationFiles.ConfigurationKey, SensitiveConfigValues.MaskIn));
 
-    private async Task<AlertmanagerComparison> ObserveAsync(AlertmanagerDesired desired)
+    private async Task<AlertmanagerComparison> ObserveAsync(AlertmanagerDesired desired, IKubernetes? client = null)
     {
         using var endpoints = new AlertmanagerEndpoints(TimeProvider.System);
         var replicas = new ReplicaObserver(_cluster.View, endpoints, ObservedCluster.NoCertificates, TimeProvider.System);
         var observer = new ServerObserver<AlertmanagerLive>(
-            _cluster.Client,
+            client ?? _cluster.Client,
             _cluster.View,
             new AlertmanagerCodec(),
             replicas,
