@@ -30,7 +30,13 @@ internal sealed class MemberDrift(KubernetesView view, MemberTarget target, Memb
         var volumeFacts = CompareVolume(_current, target.Accepted, member, _names);
         if (!IsExpectedToRun())
         {
-            return member is { StatefulSet: null, Boot: null, Pod: null } ? volumeFacts : SkipMember(_names, member.Index);
+            if (member is not { StatefulSet: null, Boot: null, Pod: null })
+            {
+                return SkipMember(_names, member.Index);
+            }
+
+            // Without hibernation, the PVC belongs to a removed member, and may have the size from an earlier manifest.
+            return _record.Hibernates ? volumeFacts : [];
         }
 
         var set = view.StatefulSets.Find(Namespace, _names.GetMemberName(member.Index));
