@@ -68,6 +68,7 @@ internal sealed class MigrationScenario(ClusterRun run)
                 + $"| gitops-operator plan clusters --chart-output - --kubeconfig '{Kubeconfig}'; test $? = 4"
         );
         Assert.Contains("to 3d", plan);
+        await UpgradeAsync("retention=10d", "--for=condition=Reconciled");
 
         static async Task UpgradeAsync(string value, string condition)
         {
