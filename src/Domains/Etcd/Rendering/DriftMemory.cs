@@ -21,10 +21,14 @@ internal sealed class DriftMemory
     /// <summary>True from hibernation until every member has a pod again. Quorum can return before the last member exists.</summary>
     public bool IsResuming { get; private set; }
 
+    /// <summary>True from a deletion until every member has a pod again. A deletion also removes the shared objects.</summary>
+    public bool IsRecreating { get; private set; }
+
     public void Observe(EtcdLive live)
     {
         var isComplete = live.Membership is not null && live.Members.All(member => member is { Entry: null } or { Pod: not null });
         IsResuming = live.Record is { Hibernates: true } || (IsResuming && !isComplete);
+        IsRecreating = live.Record is { Deleted: not null } || (IsRecreating && !isComplete);
         var shouldRun = live.Record is { ClusterId: not null, Hibernates: false, Deleted: null, Successor: not { IsRestored: true } };
         HasServed = shouldRun && (HasServed || live.Membership is not null);
         if (live.Record is { HasAuth: false })

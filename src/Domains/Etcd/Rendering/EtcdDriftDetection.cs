@@ -41,7 +41,7 @@ internal sealed class EtcdDriftDetection(KubernetesView view, DateTimeOffset sta
             .Find(desired, accepted)
             .Concat(CompareLiveState(desired, live, record, memory))
             .Where(fact => !PruneProtection.IsProtectionPath(fact.Path));
-        return [.. isImportStarting ? facts.Select(MemberDrift.MarkMissingAsUnchecked) : facts];
+        return [.. isImportStarting || memory.IsRecreating ? facts.Select(MemberDrift.MarkMissingAsUnchecked) : facts];
     }
 
     private DriftFact[] CompareLiveState(EtcdDesired desired, EtcdLive live, EtcdRecord record, DriftMemory memory)
