@@ -75,7 +75,7 @@ internal static class StackRelease
 
     /// <summary>Deletes the objects of the release that are outside its namespace.</summary>
     public static Task ClearAsync() =>
-        KubectlAsync(["-n", "kube-system", "delete", $"service/{Name}-kubelet", .. ListDefinitions(), WaitLimit]);
+        KubectlAsync(["-n", "kube-system", "delete", "--ignore-not-found", $"service/{Name}-kubelet", .. ListDefinitions(), WaitLimit]);
 
     private static IEnumerable<string> ListDefinitions() =>
         Definitions.Select(text => $"crd/{JsonElement.Parse(text).GetProperty("metadata").GetProperty("name")}");
