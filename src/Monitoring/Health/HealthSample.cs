@@ -1,6 +1,6 @@
-using GitOpsOperator.Reconcile.Health;
 using GitOpsOperator.Monitoring.Access;
 using GitOpsOperator.Monitoring.Live;
+using GitOpsOperator.Reconcile.Health;
 
 namespace GitOpsOperator.Monitoring.Health;
 

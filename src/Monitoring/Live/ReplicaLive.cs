@@ -1,7 +1,7 @@
 using System.Net;
 using System.Text.Json.Serialization;
-using GitOpsOperator.Reconcile.Health;
 using GitOpsOperator.Monitoring.Access;
+using GitOpsOperator.Reconcile.Health;
 using GitOpsOperator.Reconcile.Pods;
 
 namespace GitOpsOperator.Monitoring.Live;

@@ -1,5 +1,5 @@
-using GitOpsOperator.Monitoring.Pods;
 using GitOpsOperator.Monitoring.Live;
+using GitOpsOperator.Monitoring.Pods;
 using k8s.Models;
 
 namespace GitOpsOperator.Monitoring.Observing;

@@ -1,5 +1,5 @@
-using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Monitoring.Steps;
+using GitOpsOperator.Reconcile.Deciding;
 
 namespace GitOpsOperator.Monitoring.Planning;
 

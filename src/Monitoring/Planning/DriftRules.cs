@@ -1,6 +1,6 @@
 using GitOpsOperator.Drift.Comparison;
-using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Monitoring.Steps;
+using GitOpsOperator.Reconcile.Deciding;
 using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Monitoring.Steps.ServerStep>;
 
 namespace GitOpsOperator.Monitoring.Planning;

@@ -1,7 +1,7 @@
-using GitOpsOperator.Reconcile.Deciding;
-using GitOpsOperator.Reconcile.Recording;
 using GitOpsOperator.Monitoring.Live;
 using GitOpsOperator.Monitoring.Steps;
+using GitOpsOperator.Reconcile.Deciding;
+using GitOpsOperator.Reconcile.Recording;
 
 namespace GitOpsOperator.Monitoring.Planning;
 

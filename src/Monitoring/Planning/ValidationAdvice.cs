@@ -1,5 +1,5 @@
-using GitOpsOperator.Reconcile.Checking;
 using GitOpsOperator.Monitoring.Steps;
+using GitOpsOperator.Reconcile.Checking;
 
 namespace GitOpsOperator.Monitoring.Planning;
 

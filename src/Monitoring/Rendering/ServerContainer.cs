@@ -1,6 +1,6 @@
-using GitOpsOperator.Reconcile.Rendering;
-using GitOpsOperator.Monitoring.Pods;
 using GitOpsOperator.Monitoring.Live;
+using GitOpsOperator.Monitoring.Pods;
+using GitOpsOperator.Reconcile.Rendering;
 using GitOpsOperator.Specs.Kubernetes;
 using k8s.Models;
 using static GitOpsOperator.Reconcile.Rendering.KubernetesFields;

@@ -1,6 +1,6 @@
 using GitOpsOperator.Drift.Owners;
-using GitOpsOperator.Reconcile.Steps;
 using GitOpsOperator.Monitoring.Live;
+using GitOpsOperator.Reconcile.Steps;
 
 namespace GitOpsOperator.Monitoring.Steps;
 

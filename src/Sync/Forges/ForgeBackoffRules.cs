@@ -34,8 +34,8 @@ internal sealed class ForgeBackoffRules(ForgeOptions options, string rateLimitHe
 
         // GitHub uses status 403 both for rate limits and for missing permissions.
         bool IndicatesRateLimit(ReadOnlySpan<byte> text) => delay is not null || text.IndexOf("rate limit"u8) >= 0;
-        var isGitHubRateLimit = status == 403 && IndicatesRateLimit(body);
-        if (status == 429 || isGitHubRateLimit)
+        var isRateLimitAs403 = status == 403 && IndicatesRateLimit(body);
+        if (status == 429 || isRateLimitAs403)
         {
             return new(BackoffCause.RateLimited, $"exceeded the API rate limit for {host}", delay);
         }

@@ -39,7 +39,7 @@ public sealed class TimeLimitTests
 
     [Fact]
     public void Every_tool_pod_is_observed_with_a_time_limit() =>
-        Assert.Equal(ListPods(@"= ToolPod\(\s*desired,\s*names\.(\w+)"), ListPods(@"ObserveToolPodAsync\(\s*names\.(\w+)"));
+        Assert.Equal(ListPods(@"= RenderToolPod\(\s*desired,\s*names\.(\w+)"), ListPods(@"ObserveToolPodAsync\(\s*names\.(\w+)"));
 
     private static string[] Find(string pattern)
     {

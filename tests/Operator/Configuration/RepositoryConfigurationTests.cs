@@ -164,7 +164,7 @@ public sealed partial class RepositoryConfigurationTests
             .ToHashSet(StringComparer.Ordinal);
 
         // These are fields of Flux, Argo CD and Kustomize.
-        named.ExceptWith(["kubeConfig", "postBuild", "secretGenerator", "sourceHydrator"]);
+        named.ExceptWith(["kubeConfig", "postBuild", "secretGenerator", "sourceHydrator", "templatePatch", "basenameNormalized"]);
 
         Assert.Contains("caFile", named);
         Assert.Contains("limits.maxMemoryBytes", named);

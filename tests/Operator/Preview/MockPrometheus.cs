@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using System.Text.Json;
-using GitOpsOperator.Operator.Tests.Tenants;
 using GitOpsOperator.Monitoring.Access;
+using GitOpsOperator.Operator.Tests.Tenants;
 using Microsoft.AspNetCore.Http;
 
 namespace GitOpsOperator.Operator.Tests.Preview;

@@ -1,9 +1,9 @@
 using GitOpsOperator.Domains.Prometheus.Live;
 using GitOpsOperator.Domains.Prometheus.Preview;
 using GitOpsOperator.Domains.Prometheus.Spec;
-using GitOpsOperator.Reconcile.Preview;
 using GitOpsOperator.Monitoring.Access;
 using GitOpsOperator.Monitoring.Live;
+using GitOpsOperator.Reconcile.Preview;
 using GitOpsOperator.Specs;
 using GitOpsOperator.TestKit;
 

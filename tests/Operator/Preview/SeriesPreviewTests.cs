@@ -1,8 +1,8 @@
 using System.Diagnostics;
+using GitOpsOperator.Monitoring.Access;
 using GitOpsOperator.Operator.PullRequests;
 using GitOpsOperator.Reconcile.Preview;
 using GitOpsOperator.Reconcile.Reviews;
-using GitOpsOperator.Monitoring.Access;
 using GitOpsOperator.TestKit;
 using Microsoft.Extensions.Time.Testing;
 using static GitOpsOperator.Operator.Tests.Preview.PreviewManifests;

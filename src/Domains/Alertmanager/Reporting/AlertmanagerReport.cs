@@ -1,11 +1,11 @@
 using GitOpsOperator.Domains.Alertmanager.Live;
 using GitOpsOperator.Domains.Alertmanager.Rendering;
 using GitOpsOperator.Domains.Alertmanager.Steps;
+using GitOpsOperator.Monitoring.Access;
+using GitOpsOperator.Monitoring.Reporting;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Health;
 using GitOpsOperator.Reconcile.Reporting;
-using GitOpsOperator.Monitoring.Access;
-using GitOpsOperator.Monitoring.Reporting;
 
 namespace GitOpsOperator.Domains.Alertmanager.Reporting;
 

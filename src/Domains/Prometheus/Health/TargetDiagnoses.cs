@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using GitOpsOperator.Domains.Prometheus.Configuration;
 using GitOpsOperator.Domains.Prometheus.Live;
 using GitOpsOperator.Domains.Prometheus.Live.Access;
+using GitOpsOperator.Domains.Prometheus.Spec;
 using GitOpsOperator.Monitoring.Access;
 using GitOpsOperator.Monitoring.Health;
 using GitOpsOperator.Reconcile.Health;

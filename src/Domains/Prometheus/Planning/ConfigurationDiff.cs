@@ -1,6 +1,7 @@
 using DiffPlex.Renderer;
 using GitOpsOperator.Domains.Prometheus.Configuration;
 using GitOpsOperator.Domains.Prometheus.Live;
+using GitOpsOperator.Domains.Prometheus.Spec;
 using GitOpsOperator.Reconcile.Plans;
 
 namespace GitOpsOperator.Domains.Prometheus.Planning;

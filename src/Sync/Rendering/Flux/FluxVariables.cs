@@ -65,7 +65,7 @@ internal static class FluxVariables
                 .ConvertAll(use => (use.Field, use.Scalar.Location));
             var lacksValue = problem.Kind is VariableProblemKind.Undefined or VariableProblemKind.DefaultUsed;
             var isOnlyInAnnotations = fields.Count > 0 && fields.TrueForAll(use => IsAlertAnnotation(use.Field));
-            if (manifest.GetText("kind") == "PrometheusRule" && lacksValue && isOnlyInAnnotations)
+            if (lacksValue && isOnlyInAnnotations)
             {
                 var displayed = problem.Kind == VariableProblemKind.DefaultUsed ? "its default" : "the expression";
                 var warning = $"cannot read the value of {DisplayText.Shorten(problem.Expression)}, so alert annotations show {displayed}";

@@ -4,8 +4,8 @@ using GitOpsOperator.Domains.Alertmanager.Live;
 using GitOpsOperator.Domains.Alertmanager.Rendering;
 using GitOpsOperator.Domains.Alertmanager.Spec;
 using GitOpsOperator.Domains.Alertmanager.Steps;
-using GitOpsOperator.Reconcile.References;
 using GitOpsOperator.Monitoring.Reporting;
+using GitOpsOperator.Reconcile.References;
 using GitOpsOperator.Specs;
 using static GitOpsOperator.Domains.Alertmanager.Tests.AlertmanagerScene;
 

@@ -5,10 +5,10 @@ using GitOpsOperator.Domains.Alertmanager.Live.Access;
 using GitOpsOperator.Domains.Alertmanager.Planning;
 using GitOpsOperator.Domains.Alertmanager.Rendering;
 using GitOpsOperator.Domains.Alertmanager.Steps;
+using GitOpsOperator.Monitoring.Health;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Health;
 using GitOpsOperator.Reconcile.Tests.Serving;
-using GitOpsOperator.Monitoring.Health;
 using Microsoft.Extensions.Time.Testing;
 using static GitOpsOperator.Domains.Alertmanager.Tests.AlertmanagerScene;
 

@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
-using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Monitoring.Tests.ModelChecks;
+using GitOpsOperator.Reconcile.Deciding;
 
 namespace GitOpsOperator.Domains.Alertmanager.Tests.ModelChecks;
 

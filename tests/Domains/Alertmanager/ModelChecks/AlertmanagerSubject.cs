@@ -6,9 +6,9 @@ using GitOpsOperator.Domains.Alertmanager.Rendering;
 using GitOpsOperator.Domains.Alertmanager.Spec;
 using GitOpsOperator.Domains.Alertmanager.Steps;
 using GitOpsOperator.Drift.Owners;
+using GitOpsOperator.Monitoring.Tests.ModelChecks;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Plans;
-using GitOpsOperator.Monitoring.Tests.ModelChecks;
 using GitOpsOperator.Specs;
 using GitOpsOperator.Specs.Tests;
 

@@ -4,8 +4,8 @@ using GitOpsOperator.Domains.Alertmanager.Live;
 using GitOpsOperator.Domains.Alertmanager.Planning;
 using GitOpsOperator.Domains.Alertmanager.Rendering;
 using GitOpsOperator.Domains.Alertmanager.Steps;
-using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Monitoring.Tests.ModelChecks;
+using GitOpsOperator.Reconcile.Deciding;
 
 namespace GitOpsOperator.Domains.Alertmanager.Tests.ModelChecks;
 

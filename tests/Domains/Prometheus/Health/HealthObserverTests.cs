@@ -1,8 +1,8 @@
 using System.Collections.Immutable;
 using GitOpsOperator.Domains.Prometheus.Live;
-using GitOpsOperator.Reconcile.Health;
 using GitOpsOperator.Monitoring.Access;
 using GitOpsOperator.Monitoring.Health;
+using GitOpsOperator.Reconcile.Health;
 using Microsoft.Extensions.Time.Testing;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.Health;

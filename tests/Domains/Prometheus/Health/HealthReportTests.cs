@@ -1,9 +1,9 @@
 using GitOpsOperator.Domains.Prometheus.Live;
 using GitOpsOperator.Domains.Prometheus.Planning;
 using GitOpsOperator.Domains.Prometheus.Reporting;
+using GitOpsOperator.Monitoring.Health;
 using GitOpsOperator.Reconcile.Health;
 using GitOpsOperator.Reconcile.Reporting;
-using GitOpsOperator.Monitoring.Health;
 using static GitOpsOperator.Domains.Prometheus.Tests.Health.HealthScene;
 using static GitOpsOperator.Domains.Prometheus.Tests.Planning.PrometheusScene;
 

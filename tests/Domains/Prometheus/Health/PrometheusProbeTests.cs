@@ -3,9 +3,9 @@ using System.Text.Json;
 using GitOpsOperator.Domains.Prometheus.Health;
 using GitOpsOperator.Domains.Prometheus.Live;
 using GitOpsOperator.Domains.Prometheus.Live.Access;
+using GitOpsOperator.Monitoring.Health;
 using GitOpsOperator.Reconcile.Health;
 using GitOpsOperator.Reconcile.Tests.Serving;
-using GitOpsOperator.Monitoring.Health;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.Health;
 

@@ -1,5 +1,5 @@
-using GitOpsOperator.Domains.Prometheus.Configuration;
 using GitOpsOperator.Domains.Prometheus.Health;
+using GitOpsOperator.Domains.Prometheus.Spec;
 using static GitOpsOperator.Domains.Prometheus.Tests.Planning.PrometheusScene;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.Health;

@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using GitOpsOperator.Domains.Prometheus.Live;
-using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Monitoring.Tests.ModelChecks;
+using GitOpsOperator.Reconcile.Deciding;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.ModelChecks;
 

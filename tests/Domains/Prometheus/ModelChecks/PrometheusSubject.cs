@@ -10,9 +10,9 @@ using GitOpsOperator.Domains.Prometheus.Spec;
 using GitOpsOperator.Domains.Prometheus.Steps;
 using GitOpsOperator.Domains.Prometheus.Tests.Planning;
 using GitOpsOperator.Drift.Owners;
+using GitOpsOperator.Monitoring.Tests.ModelChecks;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Plans;
-using GitOpsOperator.Monitoring.Tests.ModelChecks;
 using GitOpsOperator.Specs;
 using GitOpsOperator.Specs.Tests;
 

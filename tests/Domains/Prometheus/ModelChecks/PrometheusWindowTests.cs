@@ -1,5 +1,5 @@
-using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Monitoring.Tests.ModelChecks;
+using GitOpsOperator.Reconcile.Deciding;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.ModelChecks;
 

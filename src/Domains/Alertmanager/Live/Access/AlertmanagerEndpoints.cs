@@ -1,7 +1,7 @@
 using System.Net;
 using System.Text.Json;
-using GitOpsOperator.Reconcile.Connecting;
 using GitOpsOperator.Monitoring.Access;
+using GitOpsOperator.Reconcile.Connecting;
 
 namespace GitOpsOperator.Domains.Alertmanager.Live.Access;
 

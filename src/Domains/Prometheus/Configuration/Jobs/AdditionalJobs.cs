@@ -11,7 +11,7 @@ internal static class AdditionalJobs
     public static IEnumerable<ConfigNode> Render(RenderingContext context)
     {
         context.Job = "additionalScrapeConfigs";
-        foreach (var job in ConfigReader.ReadMappings(context, "additionalScrapeConfigs", context.Input.AdditionalScrapeConfigs))
+        foreach (var job in FragmentReader.ReadMappings(context, "additionalScrapeConfigs", context.Input.AdditionalScrapeConfigs))
         {
             yield return context.Shards == 1 ? job : WithSharding(context, job);
         }

@@ -17,7 +17,7 @@ internal static class AlertingSection
         }
 
         var alertmanagers = new ConfigSequence(alerting["alertmanagers"].Items.Select(alertmanager => Render(context, alertmanager)));
-        alertmanagers.AddRange(ConfigReader.ReadMappings(context, "additionalAlertManagerConfigs", input.AdditionalAlertManagerConfigs));
+        alertmanagers.AddRange(FragmentReader.ReadMappings(context, "additionalAlertManagerConfigs", input.AdditionalAlertManagerConfigs));
         var rules = new ConfigSequence();
         if (GlobalSection.GetReplicaLabel(context.Spec) is { Length: > 0 } replicaLabel)
         {
@@ -25,7 +25,7 @@ internal static class AlertingSection
             rules.Add(new ConfigMapping { { "action", "labeldrop" }, { "regex", EscapeRegex(replicaLabel) } });
         }
 
-        rules.AddRange(ConfigReader.ReadMappings(context, "additionalAlertRelabelConfigs", input.AdditionalAlertRelabelConfigs));
+        rules.AddRange(FragmentReader.ReadMappings(context, "additionalAlertRelabelConfigs", input.AdditionalAlertRelabelConfigs));
         configuration.Add("alerting", new ConfigMapping { { "alert_relabel_configs", rules }, { "alertmanagers", alertmanagers } });
     }
 

@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using GitOpsOperator.Domains.Prometheus.Live;
+using GitOpsOperator.Domains.Prometheus.Spec;
 
 namespace GitOpsOperator.Domains.Prometheus.Configuration;
 

@@ -1,0 +1,38 @@
+namespace GitOpsOperator.Domains.Prometheus.Configuration;
+
+/// <summary>Parses the configuration fragments that users store in Secrets in the native Prometheus format.</summary>
+internal static class FragmentReader
+{
+    /// <param name="field">
+    /// The manifest field that refers to the fragment. Error messages name this field and do not quote the fragment, because the fragment
+    /// may contain passwords.
+    /// </param>
+    public static IEnumerable<ConfigMapping> ReadMappings(RenderingContext context, string field, string? text)
+    {
+        if (string.IsNullOrWhiteSpace(text))
+        {
+            return [];
+        }
+
+        try
+        {
+            return ConfigParser.Parse(text) switch
+            {
+                null => [],
+                ConfigSequence list when list.All(item => item is ConfigMapping) => [.. list.Cast<ConfigMapping>()],
+                ConfigScalar { IsText: false, Text: "" or "~" or "null" } => [],
+                _ => RejectFragment(context, $"{field} must be a list of mappings"),
+            };
+        }
+        catch (InvalidDataException exception)
+        {
+            return RejectFragment(context, $"{field} {exception.Message}");
+        }
+    }
+
+    private static ConfigMapping[] RejectFragment(RenderingContext context, string message)
+    {
+        context.Refuse(message);
+        return [];
+    }
+}
