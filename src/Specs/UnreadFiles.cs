@@ -59,7 +59,7 @@ public sealed class UnreadFiles(ImmutableSortedSet<string> unread, ImmutableHash
         return [.. current.Concat(retained).OrderBy(manifest => manifest.Key)];
     }
 
-    public static ImmutableArray<ClusterKey> AddRetainedKeys<T>(
+    public static ImmutableArray<ClusterKey> ListInvalidOrRetainedKeys<T>(
         ImmutableArray<ClusterKey> invalidKeys,
         ImmutableArray<T> current,
         ImmutableArray<T> retained

@@ -41,13 +41,13 @@ public abstract class ServerDrift(ServerComparison context, ServerRendering rend
         return
         [
             .. FindDesiredChange(),
-            .. CompareService(),
-            .. ListShards().Where(IsExpected).SelectMany(shard => CompareShard(shard, startedAt)),
+            .. DetectGoverningServiceDrift(),
+            .. ListShards().Where(ShouldHaveWorkload).SelectMany(shard => CompareShard(shard, startedAt)),
             .. context
                 .Pods.RunningShards.Where(context.Desired.IsLeaving)
                 .SelectMany(shard => CompareShard(shard, startedAt))
                 .Where(fact => fact.IsAddition),
-            .. context.Pods.Active.SelectMany(CompareBudget),
+            .. context.Pods.Active.SelectMany(CompareDisruptionBudget),
             .. ListFiles().SelectMany(CompareFiles),
             .. context.Pods.RunningShards.SelectMany(shard => shard.Replicas.SelectMany(replica => CompareReplica(shard, replica))),
         ];
@@ -61,7 +61,7 @@ public abstract class ServerDrift(ServerComparison context, ServerRendering rend
     protected virtual IEnumerable<MountedFiles> ListFiles() =>
         from shard in ListShards()
         let wasDeployed = context.Pods.IsRolledOut || !shard.Replicas.IsEmpty
-        let isRequired = shard.Set is not null || (IsExpected(shard) && wasDeployed)
+        let isRequired = shard.Set is not null || (ShouldHaveWorkload(shard) && wasDeployed)
         select new MountedFiles(V1Secret.KubeKind, context.Names.GetSecretName(shard.Index), shard.ConfigurationDigest, isRequired);
 
     /// <summary>Returns the identifiers of the published configuration and of the configuration that a replica runs instead.</summary>
@@ -117,12 +117,12 @@ public abstract class ServerDrift(ServerComparison context, ServerRendering rend
     }
 
     /// <summary>In <c>report</c> mode, the shared Service keeps the form that an earlier release or another cluster rendered.</summary>
-    private ImmutableArray<DriftFact> CompareService()
+    private ImmutableArray<DriftFact> DetectGoverningServiceDrift()
     {
-        var isKept = context.Pods.IsRolledOut && context.Desired.RepositoryMode == DriftMode.Report;
+        var keepsEarlierRendering = context.Pods.IsRolledOut && context.Desired.RepositoryMode == DriftMode.Report;
         return context.Live.IsServiceUpstream
             ? []
-            : ObjectDrift.DetectDrift(rendering.GoverningService, view.Services, "reapplied", _ => isKept);
+            : ObjectDrift.DetectDrift(rendering.GoverningService, view.Services, "reapplied", _ => keepsEarlierRendering);
     }
 
     private IEnumerable<ShardLive> ListShards() =>
@@ -131,7 +131,7 @@ public abstract class ServerDrift(ServerComparison context, ServerRendering rend
             .Concat(context.Live.Shards.Where(shard => shard.Index >= context.Desired.Shards));
 
     /// <summary>Returns true if a shard should have a workload now. A shard that the plan has yet to create is not drift.</summary>
-    private bool IsExpected(ShardLive shard) => shard.Set is null ? SetRules.IsLost(context, shard) : !context.Desired.IsLeaving(shard);
+    private bool ShouldHaveWorkload(ShardLive shard) => shard.Set is null ? SetRules.IsLost(context, shard) : !context.Desired.IsLeaving(shard);
 
     private IEnumerable<DriftFact> CompareShard(ShardLive shard, DateTimeOffset startedAt)
     {
@@ -146,9 +146,9 @@ public abstract class ServerDrift(ServerComparison context, ServerRendering rend
                 : ObjectDrift.DetectDrift(set, view.StatefulSets, "recreated with the existing volumes", _ => pods.IsRolledOut);
         var expectedPodCount = Math.Min(context.Desired.Replicas, shard.Set?.Replicas ?? 0);
         return facts
-            .Concat(Enumerable.Range(0, expectedPodCount).SelectMany(ordinal => ComparePod(set, shard, ordinal)))
+            .Concat(Enumerable.Range(0, expectedPodCount).SelectMany(ordinal => ComparePodPresenceAndMetadata(set, shard, ordinal)))
             .Select(fact => pods.IsRolledOut ? fact : AttributeToRollout(fact))
-            .Concat(shard.Replicas.SelectMany(replica => CompareRunningPod(set, facts, shard, replica, startedAt)));
+            .Concat(shard.Replicas.SelectMany(replica => ComparePodSpecAndClaims(set, facts, shard, replica, startedAt)));
     }
 
     /// <summary>A rollout deletes pods, and recreates a workload in order to change its immutable fields.</summary>
@@ -165,7 +165,7 @@ public abstract class ServerDrift(ServerComparison context, ServerRendering rend
         };
 
     /// <summary>A pod that holds its own data is never restarted for drift, because that would delete the data without a commit.</summary>
-    private IEnumerable<DriftFact> CompareRunningPod(
+    private IEnumerable<DriftFact> ComparePodSpecAndClaims(
         V1StatefulSet set,
         ImmutableArray<DriftFact> workloadFacts,
         ShardLive shard,
@@ -200,7 +200,7 @@ public abstract class ServerDrift(ServerComparison context, ServerRendering rend
             Live = "being deleted",
         };
 
-    private IEnumerable<DriftFact> ComparePod(V1StatefulSet set, ShardLive shard, int ordinal)
+    private IEnumerable<DriftFact> ComparePodPresenceAndMetadata(V1StatefulSet set, ShardLive shard, int ordinal)
     {
         var name = context.Live.GetPodName(shard.Index, ordinal);
         var recovery = $"recreated by the {(context.Desired.OnEachNode ? NodeSet.Kind : V1StatefulSet.KubeKind)} controller";
@@ -226,7 +226,7 @@ public abstract class ServerDrift(ServerComparison context, ServerRendering rend
         return facts.Where(fact => fact is not { Class: DriftClass.Foreign, Path: "spec" });
     }
 
-    private IEnumerable<DriftFact> CompareBudget(ShardLive shard) =>
+    private IEnumerable<DriftFact> CompareDisruptionBudget(ShardLive shard) =>
         (shard.DisruptionBudgetHash is not null || context.Pods.IsRolledOut) && context.Pods.NeedsDisruptionBudget(shard)
             ? ObjectDrift.DetectDrift(rendering.RenderBudget(shard.Index), view.DisruptionBudgets, "reapplied")
             : [];

@@ -49,7 +49,7 @@ internal sealed class ClusterSupervisor(
                 return true;
             }
 
-            if (TryManage(document.Key, repository) is not { } managed)
+            if (GetOrStartLoop(document.Key, repository) is not { } managed)
             {
                 return false;
             }
@@ -146,7 +146,7 @@ internal sealed class ClusterSupervisor(
         lock (_lock)
         {
             var canManage = !_isDisposed && shard.Contains(cluster) && _domains.ContainsKey(cluster.Domain);
-            if (canManage && TryManage(cluster, repository) is { } managed)
+            if (canManage && GetOrStartLoop(cluster, repository) is { } managed)
             {
                 managed.HasDesiredState = managed.Control.KeepAccepted(source);
                 if (managed is { HasDesiredState: true, Control.IsCurrent: false })
@@ -343,7 +343,7 @@ internal sealed class ClusterSupervisor(
             [.. ListRunning(repository).Select(entry => entry.Key).Where(cluster => !_clusters.ContainsKey(cluster))]
         );
 
-    private ManagedCluster? TryManage(ClusterKey key, string repository)
+    private ManagedCluster? GetOrStartLoop(ClusterKey key, string repository)
     {
         if (_clusters.TryGetValue(key, out var existing))
         {
@@ -351,7 +351,7 @@ internal sealed class ClusterSupervisor(
         }
 
         ManagedCluster? managed = null;
-        var control = _domains[key.Domain].CreateControl(key, () => StoreReport(key, managed));
+        var control = _domains[key.Domain].CreateControl(key, () => StoreReportIfManaged(key, managed));
         managed = new(key, repository, control, scopes.FindServiceAccount(repository), new());
         _clusters[key] = managed;
         reports.MarkManaged(repository, key);
@@ -363,7 +363,7 @@ internal sealed class ClusterSupervisor(
     /// Stores a cluster's report only if the cluster is still managed. Without this check, a reconcile loop that is shutting down could
     /// store a report after the operator has stopped managing the cluster.
     /// </summary>
-    private void StoreReport(ClusterKey key, ManagedCluster? managed)
+    private void StoreReportIfManaged(ClusterKey key, ManagedCluster? managed)
     {
         lock (_lock)
         {

@@ -12,10 +12,10 @@ internal abstract partial class EssentialService(IHostApplicationLifetime lifeti
 
     protected abstract Task RunAsync(CancellationToken cancellationToken);
 
-    protected sealed override Task ExecuteAsync(CancellationToken stoppingToken) => SuperviseAsync(RunAsync, stoppingToken);
+    protected sealed override Task ExecuteAsync(CancellationToken stoppingToken) => RunOrShutDownAsync(RunAsync, stoppingToken);
 
     /// <summary>Runs a task, and shuts the operator down if the task ends before it is canceled. This method never throws.</summary>
-    protected async Task SuperviseAsync(Func<CancellationToken, Task> task, CancellationToken cancellationToken)
+    protected async Task RunOrShutDownAsync(Func<CancellationToken, Task> task, CancellationToken cancellationToken)
     {
         try
         {

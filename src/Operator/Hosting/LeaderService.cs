@@ -64,10 +64,10 @@ internal sealed partial class LeaderService(
         _scheduler = await schedulers.GetScheduler(cancellationToken);
         await _scheduler.Start(cancellationToken);
         await Task.WhenAll(
-            SuperviseAsync(ExitWhenSupersededAsync, cancellationToken),
-            SuperviseAsync(requests.RunAsync, cancellationToken),
-            SuperviseAsync(rollouts.RunAsync, cancellationToken),
-            SuperviseAsync(orphans.RunAsync, cancellationToken)
+            RunOrShutDownAsync(ExitWhenSupersededAsync, cancellationToken),
+            RunOrShutDownAsync(requests.RunAsync, cancellationToken),
+            RunOrShutDownAsync(rollouts.RunAsync, cancellationToken),
+            RunOrShutDownAsync(orphans.RunAsync, cancellationToken)
         );
     }
 

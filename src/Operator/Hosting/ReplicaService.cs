@@ -11,6 +11,6 @@ internal sealed class ReplicaService(
     protected override async Task RunAsync(CancellationToken cancellationToken)
     {
         await report.LogAndConnectAsync(cancellationToken);
-        await Task.WhenAll(work.Watches.Concat(work.Outputs).Select(task => SuperviseAsync(task, cancellationToken)));
+        await Task.WhenAll(work.Watches.Concat(work.Outputs).Select(task => RunOrShutDownAsync(task, cancellationToken)));
     }
 }

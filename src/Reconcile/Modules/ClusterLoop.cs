@@ -187,7 +187,7 @@ internal sealed class ClusterLoop<TDesired, TLive, TStep> : IClusterControl
             var requestedPass = Interlocked.Exchange(ref _requestedPass, null);
             try
             {
-                ScheduleNext(await RunPassAsync(target, cancellationToken));
+                ScheduleNextPass(await RunPassAsync(target, cancellationToken));
             }
             catch (Exception error) when (!cancellationToken.IsCancellationRequested)
             {
@@ -216,7 +216,7 @@ internal sealed class ClusterLoop<TDesired, TLive, TStep> : IClusterControl
     private async Task<Pass<TDesired, TLive, TStep>> RunPassAsync(PassTarget<TDesired> target, CancellationToken cancellationToken)
     {
         var pass = await ObserveAndDecideAsync(target, cancellationToken);
-        using (var permit = await AcquirePermitAsync(pass, cancellationToken))
+        using (var permit = await AcquireStepPermitAsync(pass, cancellationToken))
         {
             if (permit is { HasWaited: true })
             {
@@ -270,7 +270,7 @@ internal sealed class ClusterLoop<TDesired, TLive, TStep> : IClusterControl
     }
 
     /// <summary>Waits until the concurrency limiter allows a step. Returns null if the pass has no step.</summary>
-    private async Task<StepConcurrencyLimiter.Permit?> AcquirePermitAsync(
+    private async Task<StepConcurrencyLimiter.Permit?> AcquireStepPermitAsync(
         Pass<TDesired, TLive, TStep> pass,
         CancellationToken cancellationToken
     ) => pass.Decision is Decision<TStep>.Act ? await _services.StepLimiter.AcquireAsync(cancellationToken) : null;
@@ -283,7 +283,7 @@ internal sealed class ClusterLoop<TDesired, TLive, TStep> : IClusterControl
         _status.Publish(report);
     }
 
-    private void ScheduleNext(Pass<TDesired, TLive, TStep> pass)
+    private void ScheduleNextPass(Pass<TDesired, TLive, TStep> pass)
     {
         if (pass.Outcome is StepOutcome.Done)
         {

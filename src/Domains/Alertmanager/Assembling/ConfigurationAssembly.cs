@@ -130,7 +130,7 @@ internal sealed class ConfigurationAssembly(
         {
             var baseWithoutTemplates = formerBase ?? await RenderBaseAsync();
             var @base = await MountedTemplates.AddToAsync(baseWithoutTemplates, document, contents, cancellationToken);
-            var files = await new ValidatedMerge(document, ledger, @base, live, ValidateAsync).CreateFilesAsync();
+            var files = await new ValidatedMerge(document, ledger, @base, live, ValidateAsync).MergeOrRejectConfigsAsync();
             ledger.AddWarnings(ListWarnings(@base, ledger.ListMerged(@base)));
             return new(files, null, ledger.Selection, ledger.Notes) { MissingBase = @base.Missing, Validation = validation };
         }

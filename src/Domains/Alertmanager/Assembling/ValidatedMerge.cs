@@ -21,7 +21,7 @@ internal sealed class ValidatedMerge(
     private static readonly string SizeLimit = $"the Secret size limit of {ConfigurationSize.MaxBytes >> 10} KiB";
 
     /// <exception cref="InvalidDataException">The base configuration cannot be used.</exception>
-    public async Task<ConfigurationFiles> CreateFilesAsync()
+    public async Task<ConfigurationFiles> MergeOrRejectConfigsAsync()
     {
         if (await ValidateAsync([]) is { } error)
         {
@@ -38,10 +38,10 @@ internal sealed class ValidatedMerge(
             }
 
             var files = CreateFiles(merged);
-            var excess = ConfigurationSize.ComputeExcessBytes(files);
-            if (excess > 0)
+            var excessBytes = ConfigurationSize.ComputeExcessBytes(files);
+            if (excessBytes > 0)
             {
-                RejectLargest(merged, excess);
+                RejectMostGrown(merged, excessBytes);
             }
             else if (!TryRejectSuspects(merged, files))
             {
@@ -84,10 +84,10 @@ internal sealed class ValidatedMerge(
     }
 
     /// <summary>Rejects the resources that have grown the most. If none has grown, the base configuration is too large.</summary>
-    private void RejectLargest(IReadOnlyList<ConfigRendering> merged, long excess)
+    private void RejectMostGrown(IReadOnlyList<ConfigRendering> merged, long excessBytes)
     {
         var size = new ConfigurationSize(MergedConfiguration.Create(document), @base.Files, merged);
-        var heldBackConfigs = size.ChooseToHoldBack(config => ledger.FindLastKnownGood(config, @base), excess);
+        var heldBackConfigs = size.ChooseToHoldBack(config => ledger.FindLastKnownGood(config, @base), excessBytes);
         if (heldBackConfigs.Count == 0)
         {
             throw new InvalidDataException(

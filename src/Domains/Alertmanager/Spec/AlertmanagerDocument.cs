@@ -97,7 +97,7 @@ public sealed record AlertmanagerDocument(
     public override ClusterDocument WithLastKnownGood(ClusterDocument before)
     {
         var configs = Unread.KeepLastKnownGood(Configs, ((AlertmanagerDocument)before).Configs, BrokenConfigs);
-        return this with { Configs = configs, BrokenConfigs = UnreadFiles.AddRetainedKeys(BrokenConfigs, Configs, configs) };
+        return this with { Configs = configs, BrokenConfigs = UnreadFiles.ListInvalidOrRetainedKeys(BrokenConfigs, Configs, configs) };
     }
 
     public override ClusterDocument WithSpecFrom(ClusterDocument other) =>

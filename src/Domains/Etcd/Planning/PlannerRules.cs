@@ -134,7 +134,7 @@ internal static class PlannerRules
         new("voters-answer", RepairRules.AwaitHealthyVoters),
         new(EtcdBlockers.AuthorityUnusable.Id, AuthorityRules.ReportUnusableAuthority),
         new("release-volume", RetentionRules.DeleteRetainedVolumes, Routine),
-        new("maintain", MaintenanceRules.DefragmentOnSchedule, Routine),
+        new("maintain", MaintenanceRules.AdvanceScheduledMaintenance, Routine),
         new("certificate-of-nobody", CertificateRules.DeleteOrphanedCertificate, Routine),
         new("certificate-not-shown", CertificateRules.AwaitCertificateReload),
         new("retire-authority", AuthorityRules.RetireAuthority, Routine),

@@ -128,7 +128,7 @@ internal readonly record struct MemberTarget(EtcdTarget Accepted, EtcdLive Live,
                 return Accepted;
             }
 
-            if (IsNew(waiting))
+            if (IsNewMember(waiting))
             {
                 return IsUpgradePending() ? WithPreviousRelease() : Accepted;
             }
@@ -138,7 +138,7 @@ internal readonly record struct MemberTarget(EtcdTarget Accepted, EtcdLive Live,
                 return Accepted;
             }
 
-            var source = FindPodManifest() ?? ChoosePrevious(waiting);
+            var source = FindPodManifest() ?? ChoosePreviousManifest(waiting);
             var previous = WithRepairs(source, GetQuotaRepair(source));
 
             // If Kubernetes rejects the previous manifest, use the accepted settings, because only a newer commit can fix the error.
@@ -146,12 +146,12 @@ internal readonly record struct MemberTarget(EtcdTarget Accepted, EtcdLive Live,
         }
     }
 
-    private bool IsNew(WaitingMembers waiting) => Intent is EtcdIntent.Add || !waiting.Indexes.Contains(Index);
+    private bool IsNewMember(WaitingMembers waiting) => Intent is EtcdIntent.Add || !waiting.Indexes.Contains(Index);
 
     /// <param name="trust">The CA certificates with which to compare the hashes, or null for the current certificates.</param>
     private EtcdTarget? FindSetManifest(StatefulSetLive set, string? trust)
     {
-        foreach (var candidate in ListCandidates().Prepend(Accepted).Select(desired => desired.WithStorageFrom(set)))
+        foreach (var candidate in ListEarlierTargets().Prepend(Accepted).Select(desired => desired.WithStorageFrom(set)))
         {
             var isOtherTrust = trust is not null && candidate.Transport.Trust is not null;
             var compared = isOtherTrust ? candidate with { Transport = candidate.Transport with { Trust = trust } } : candidate;
@@ -175,8 +175,8 @@ internal readonly record struct MemberTarget(EtcdTarget Accepted, EtcdLive Live,
             return null;
         }
 
-        var storages = ListEarlier(waiting).Select(source => source.Spec.Storage).Distinct().ToArray();
-        foreach (var candidate in ListCandidates().Append(Accepted).SelectMany(desired => storages.Select(desired.WithStorage)))
+        var storages = ListEarlierManifests(waiting).Select(source => source.Spec.Storage).Distinct().ToArray();
+        foreach (var candidate in ListEarlierTargets().Append(Accepted).SelectMany(desired => storages.Select(desired.WithStorage)))
         {
             if (Hashes.Desired(candidate, Index) == hash)
             {
@@ -188,9 +188,9 @@ internal readonly record struct MemberTarget(EtcdTarget Accepted, EtcdLive Live,
     }
 
     /// <summary>Lists every earlier manifest with every combination of repairs that a member may have received.</summary>
-    private IEnumerable<EtcdTarget> ListCandidates()
+    private IEnumerable<EtcdTarget> ListEarlierTargets()
     {
-        foreach (var earlier in Waiting is { } waiting ? ListEarlier(waiting) : [])
+        foreach (var earlier in Waiting is { } waiting ? ListEarlierManifests(waiting) : [])
         {
             foreach (var repairs in PendingRepairs.Combinations)
             {
@@ -213,7 +213,7 @@ internal readonly record struct MemberTarget(EtcdTarget Accepted, EtcdLive Live,
     private EtcdTarget GetRepairedTarget(WaitingMembers waiting)
     {
         var knownManifest = KnownManifest is { } manifest && manifest.Spec.Version == LastVersion ? manifest : null;
-        var source = knownManifest ?? ChoosePrevious(waiting);
+        var source = knownManifest ?? ChoosePreviousManifest(waiting);
         if (LastVersion is { } version && version != source.Spec.Version)
         {
             return Accepted;
@@ -221,7 +221,7 @@ internal readonly record struct MemberTarget(EtcdTarget Accepted, EtcdLive Live,
 
         // A member with unknown settings may depend on the pod settings of an intermediate commit, such as a node selector.
         var isUnknown = knownManifest is null && Member.StatefulSet is not null;
-        var isJoining = IsNew(waiting) && Member.Entry is not { IsLearner: false };
+        var isJoining = IsNewMember(waiting) && Member.Entry is not { IsLearner: false };
         var isRetryingJoin = isJoining && Live.Record!.FailedJoins > 0;
         var podRepair = isUnknown || isRetryingJoin ? RepairSettings.Pod : RepairSettings.None;
         var repairs = podRepair | PendingRepairs.FindNeeded(Member) | GetQuotaRepair(source);
@@ -232,9 +232,9 @@ internal readonly record struct MemberTarget(EtcdTarget Accepted, EtcdLive Live,
     private RepairSettings GetQuotaRepair(AcceptedSpec earlier) => PendingRepairs.FindNeeded(Live, earlier.Spec, Accepted);
 
     /// <summary>Returns the previous manifest. If the data has outgrown its quota, prefers a quota that other members use.</summary>
-    private AcceptedSpec ChoosePrevious(WaitingMembers waiting)
+    private AcceptedSpec ChoosePreviousManifest(WaitingMembers waiting)
     {
-        var previous = ListPrevious(waiting);
+        var previous = ListPreviousQuotaVariants(waiting);
         foreach (var source in previous)
         {
             if (GetQuotaRepair(source) == RepairSettings.None)
@@ -247,7 +247,7 @@ internal readonly record struct MemberTarget(EtcdTarget Accepted, EtcdLive Live,
     }
 
     /// <summary>Lists the previous manifest, first with its own quota and then with the quota of each intermediate manifest.</summary>
-    private List<AcceptedSpec> ListPrevious(WaitingMembers waiting)
+    private List<AcceptedSpec> ListPreviousQuotaVariants(WaitingMembers waiting)
     {
         var accepted = Accepted;
         var previousSpec = Accepted.PreviousSpec;
@@ -258,8 +258,8 @@ internal readonly record struct MemberTarget(EtcdTarget Accepted, EtcdLive Live,
     }
 
     /// <summary>Lists every manifest other than the accepted one that a member may have been created from, without later repairs.</summary>
-    private List<AcceptedSpec> ListEarlier(WaitingMembers waiting) =>
-        [.. ListPrevious(waiting), .. waiting.Intermediate ?? [], WithPreviousRelease().Source];
+    private List<AcceptedSpec> ListEarlierManifests(WaitingMembers waiting) =>
+        [.. ListPreviousQuotaVariants(waiting), .. waiting.Intermediate ?? [], WithPreviousRelease().Source];
 
     /// <summary>
     /// Returns true if the rollout of the new release has not started, because the release is untested or restarts are postponed. Members

@@ -63,7 +63,7 @@ public sealed record PrometheusDocument(
             : this with
             {
                 Objects = objects,
-                BrokenObjects = UnreadFiles.AddRetainedKeys(BrokenObjects, Objects, objects),
+                BrokenObjects = UnreadFiles.ListInvalidOrRetainedKeys(BrokenObjects, Objects, objects),
                 _fields = new(() => CollectFields(Prometheus, objects)),
             };
     }

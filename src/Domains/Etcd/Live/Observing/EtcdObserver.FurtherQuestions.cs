@@ -2,7 +2,7 @@ namespace GitOpsOperator.Domains.Etcd.Live;
 
 public sealed partial class EtcdObserver
 {
-    private async Task<EtcdLive> RunAdditionalQueriesAsync(
+    private async Task<EtcdLive> QueryAuthAlarmsAndPeersAsync(
         EtcdLive live,
         EtcdRecord? record,
         MemberQueries queries,

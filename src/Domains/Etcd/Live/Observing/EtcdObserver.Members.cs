@@ -16,7 +16,7 @@ public sealed partial class EtcdObserver
         {
             var withRefusal = await WithPodRefusalAsync(live.Cluster, member, observation.History, cancellationToken);
             var response = observation.Responses.GetValueOrDefault(member.Index);
-            var node = await ReadNodeAsync(member.Pod, responds: response is not null, cancellationToken);
+            var node = await ReadNodeIfUnresponsiveAsync(member.Pod, responds: response is not null, cancellationToken);
             var memberLimits = live.Record?.Defragmenting == member.Index ? limits.ExtendForDefragmentation() : limits;
             return EvaluateMember(withRefusal, response, node, observation.History, memberLimits);
         });
@@ -45,7 +45,7 @@ public sealed partial class EtcdObserver
     /// Returns the state of an unresponsive member's node. The node's state indicates whether the member could still be running. Returns
     /// null if the member responds or its pod is not scheduled.
     /// </summary>
-    private async Task<NodeState?> ReadNodeAsync(PodLive? pod, bool responds, CancellationToken cancellationToken) =>
+    private async Task<NodeState?> ReadNodeIfUnresponsiveAsync(PodLive? pod, bool responds, CancellationToken cancellationToken) =>
         !responds && pod is { Node: { } node } ? await nodes.ReadAsync(node, cancellationToken) : null;
 
     private MemberLive EvaluateMember(MemberLive member, EndpointLive? response, NodeState? node, EtcdHistory history, WaitLimits limits)

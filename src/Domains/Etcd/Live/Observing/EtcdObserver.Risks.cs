@@ -10,7 +10,7 @@ public sealed partial class EtcdObserver
 
     private NodeZones Zones => field ??= new(nodes, time);
 
-    private async Task<EtcdLive> WithRisksAsync(EtcdLive live, EtcdHistory history, CancellationToken cancellationToken)
+    private async Task<EtcdLive> WithZonesAndRescueErrorAsync(EtcdLive live, EtcdHistory history, CancellationToken cancellationToken)
     {
         var members = live.Members;
         var canTolerateFailure = members.Length >= 3;

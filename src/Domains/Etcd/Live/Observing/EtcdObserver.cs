@@ -72,10 +72,10 @@ public sealed partial class EtcdObserver(
         var runningIndexes = objects.Indexes.Where(index => pods[index] is { Phase: PodPhase.Running });
         var responses = await queries.GetEndpointsAsync([.. runningIndexes], cancellationToken);
         var observation = new Observation(names, objects, history, responses, grace);
-        var live = await QueryMembershipAsync(observation, queries, requestedImport, mayStartImport, cancellationToken);
+        var live = await ReadRecordAndMembershipAsync(observation, queries, requestedImport, mayStartImport, cancellationToken);
         var runningUrls = runningIndexes.Select(index => names.GetClientUrl(index));
         CloseStaleConnections(endpoints, history, runningUrls.Concat(live.ForeignVoters.Select(member => member.Url)));
-        var successor = await RefreshExternalSecretsAsync(live, history, managesSecrets: certificates is not null, cancellationToken);
+        var successorSecrets = await RefreshExternalSecretsAsync(live, history, managesSecrets: certificates is not null, cancellationToken);
 
         live = ReadObjects(live, observation, pods);
         var limits = new WaitLimits(grace, history.EstimateDatabaseBytes(responses.Values, live.Record));
@@ -87,12 +87,12 @@ public sealed partial class EtcdObserver(
                 live.Record?.Accepted?.Spec.Tls,
                 history.ExternalSecrets,
                 observation.GetPresentedSerial,
-                successor
+                successorSecrets
             ),
         };
         live = await ObserveSnapshotsAsync(live, observation, cancellationToken);
         live = await EvaluateMembersAsync(live, observation, limits, cancellationToken);
-        live = await WithRisksAsync(TrackDueWork(live, history), history, cancellationToken);
+        live = await WithZonesAndRescueErrorAsync(TrackDueWork(live, history), history, cancellationToken);
 
         foreach (var (index, _) in live.Certificates?.Members.Where(member => !member.Value.IsLoaded) ?? [])
         {
@@ -102,10 +102,10 @@ public sealed partial class EtcdObserver(
 
         var settlesIn = history.Settling.MeasureTimeToSettle(live, options.Settle, time);
         live = RetainedClaims.SeparateVolumes(live) with { Settled = settlesIn is null, SettlesIn = settlesIn };
-        return await RunAdditionalQueriesAsync(live, live.Record, queries, history, cancellationToken);
+        return await QueryAuthAlarmsAndPeersAsync(live, live.Record, queries, history, cancellationToken);
     }
 
-    private async Task<EtcdLive> QueryMembershipAsync(
+    private async Task<EtcdLive> ReadRecordAndMembershipAsync(
         Observation observation,
         MemberQueries queries,
         RequestedImport? requestedImport,
@@ -200,11 +200,11 @@ public sealed partial class EtcdObserver(
             IsRestoreOld = history.RestoreAge.IsOld(restoredAt, time),
             SnapshotClaim = objects.SnapshotClaim,
             RefusedClientService = history.Refusals.FindServiceRefusal(),
-            RequestedSnapshot = FindRequestedSnapshot(live.Record, objects, history),
+            RequestedSnapshot = FindRequestedOrDueSnapshot(live.Record, objects, history),
         };
     }
 
-    private string? FindRequestedSnapshot(EtcdRecord? record, EtcdObjects objects, EtcdHistory history)
+    private string? FindRequestedOrDueSnapshot(EtcdRecord? record, EtcdObjects objects, EtcdHistory history)
     {
         var requestedFile = objects.RequestedSnapshot;
         if (requestedFile is not null && requestedFile != record?.LastRequestResult?.File)

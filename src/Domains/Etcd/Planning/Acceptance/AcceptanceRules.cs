@@ -20,7 +20,7 @@ internal static class AcceptanceRules
     {
         var isRunning = context.Record is { ClusterId: not null, Hibernates: false };
         var hasNewManifest = context.Record.Accepted != context.Desired.Source && context.Desired.IsFromGit;
-        if (!isRunning || !hasNewManifest || IsQuorumAwaited(context) || IsHistoryInDoubt(context))
+        if (!isRunning || !hasNewManifest || MustWaitForQuorum(context) || IsHistoryInDoubt(context))
         {
             return null;
         }
@@ -66,7 +66,7 @@ internal static class AcceptanceRules
     /// with their previous configuration, and the operator makes no other change at the same time. The operator does not wait if the
     /// previous configuration is rejected or cannot be applied. In that case, only a newer manifest can recover the members.
     /// </summary>
-    private static bool IsQuorumAwaited(EtcdPlanningContext context)
+    private static bool MustWaitForQuorum(EtcdPlanningContext context)
     {
         var hasQuorum = context.Live.Membership is not null && context.HasHealthyQuorum;
         return !hasQuorum && !IsConfigurationRejected(context) && !HasStuckMember(context);
@@ -95,10 +95,10 @@ internal static class AcceptanceRules
     public static AcceptedSpec GetAcceptableSpec(EtcdPlanningContext context)
     {
         var requested = context.Desired.Spec;
-        var spec = CanAcceptVersion(context) ? requested : WithVersion(context, GetInterimVersion(context));
+        var spec = CanAcceptVersion(context) ? requested : WithVersion(context, GetVersionWhileDeferred(context));
         if (!CanAcceptStorage(context))
         {
-            spec = spec with { Storage = GetInterimStorage(context) };
+            spec = spec with { Storage = GetStorageWhileDeferred(context) };
         }
 
         if (context.Record.Import is not null)
@@ -124,7 +124,7 @@ internal static class AcceptanceRules
         var requested = context.Desired.Spec.Version;
         bool IsVersionOfRestart() =>
             context.Intent is EtcdIntent.Update update && (requested == update.From || requested == context.Accepted.Spec.Version);
-        return requested == GetInterimVersion(context) || IsVersionOfRestart() || CanValidateNewVersion(context);
+        return requested == GetVersionWhileDeferred(context) || IsVersionOfRestart() || CanValidateNewVersion(context);
     }
 
     private static bool CanValidateNewVersion(EtcdPlanningContext context) =>
@@ -138,7 +138,7 @@ internal static class AcceptanceRules
     /// manifest. If a member fails to restart with that version, the result is the member's previous version. The same applies if the
     /// member was already down before the rollout.
     /// </summary>
-    private static EtcdVersion GetInterimVersion(EtcdPlanningContext context)
+    private static EtcdVersion GetVersionWhileDeferred(EtcdPlanningContext context)
     {
         var accepted = context.Accepted.Spec.Version;
         if (context.Intent is EtcdIntent.Update { Index: var index } && context.FindMember(index) is { } restarted)
@@ -177,7 +177,7 @@ internal static class AcceptanceRules
     /// </summary>
     private static bool CanAcceptStorage(EtcdPlanningContext context)
     {
-        var previous = GetInterimStorage(context);
+        var previous = GetStorageWhileDeferred(context);
         var requested = context.Desired.Spec.Storage;
         bool CanReplaceMembers() => context.Live.Membership is not null && HasNoMemberChange(context) && !context.StoppedVoters.Any();
         return previous == requested || IsExpansion(previous, requested) || CanReplaceMembers();
@@ -192,7 +192,7 @@ internal static class AcceptanceRules
     /// Returns the storage settings to restart members with while a storage change is deferred. Stopped members keep their current
     /// settings, because the PVC template of a StatefulSet is immutable.
     /// </summary>
-    private static EtcdStorage GetInterimStorage(EtcdPlanningContext context)
+    private static EtcdStorage GetStorageWhileDeferred(EtcdPlanningContext context)
     {
         var templates = context.StoppedVoters.Select(member => (member.StatefulSet?.ClaimSize, member.StatefulSet?.StorageClass));
         return templates.Distinct().ToArray() is [({ } size, var storageClass)]

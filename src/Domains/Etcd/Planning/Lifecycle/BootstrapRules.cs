@@ -35,8 +35,8 @@ internal static class BootstrapRules
         }
 
         // Skip the member indexes of earlier clusters with this name, because their retained PVCs still use those indexes.
-        var seed = context.Live.Record is { Former: not null } record ? record.NextIndex : SeedIndex;
-        var intent = new EtcdIntent.Bootstrap(seed) { From = context.Desired.Spec.Restore };
+        var seedIndex = context.Live.Record is { Former: not null } record ? record.NextIndex : SeedIndex;
+        var intent = new EtcdIntent.Bootstrap(seedIndex) { From = context.Desired.Spec.Restore };
         var newRecord = CreateInitialRecord(
             context,
             context.Desired.Source,
@@ -46,7 +46,7 @@ internal static class BootstrapRules
         );
         return context.Desired.Spec.ImportFrom is { } source
             ? ImportRules.StartImport(context, source, newRecord)
-            : new Act(new EtcdStep.WriteRecord(newRecord, $"{reason}. The first member is {context.GetName(seed)}"));
+            : new Act(new EtcdStep.WriteRecord(newRecord, $"{reason}. The first member is {context.GetName(seedIndex)}"));
     }
 
     public static EtcdRecord CreateInitialRecord(
@@ -93,12 +93,12 @@ internal static class BootstrapRules
         }
 
         var seed = GetSeed(context, bootstrap);
-        var seedUpdate = HasStarted(seed, bootstrap) ? RestartSeed(context, seed) : DeleteOutdatedSeed(context, seed, bootstrap);
+        var seedUpdate = MayHaveStarted(seed, bootstrap) ? RestartUnreachableOutdatedSeed(context, seed) : DeleteOutdatedSeed(context, seed, bootstrap);
         var decision =
             seedUpdate
             ?? RestoreSeed(context, seed, bootstrap)
             ?? ToolPod.ForRestore(context).DeleteAndWait()
-            ?? StartSeed(context, seed, bootstrap);
+            ?? AdvanceSeedStartup(context, seed, bootstrap);
 
         // A newer manifest might fix the problem, so also report why that manifest is rejected.
         return decision is Blocked blocked && bootstrap.IsSuccessor && VersionChangeRules.FindRefusal(context) is { Cause: var rejection }
@@ -109,7 +109,7 @@ internal static class BootstrapRules
     private static Decision<EtcdStep>? RestoreSeed(EtcdPlanningContext context, MemberLive seed, EtcdIntent.Bootstrap bootstrap)
     {
         // Never restore over a running member. A stale cluster record may show a pending restore although the member serves clients.
-        bool MayHoldData() => seed.Claim is not null && HasStarted(seed, bootstrap);
+        bool MayHoldData() => seed.Claim is not null && MayHaveStarted(seed, bootstrap);
         if (bootstrap is not { From: { } source, IsRestored: false } || MayHoldData())
         {
             return null;
@@ -130,7 +130,7 @@ internal static class BootstrapRules
     /// <summary>A cluster that replaces an existing cluster keeps its approved snapshot, even if the manifest no longer names it.</summary>
     private static bool IsRestoreWithdrawn(EtcdIntent.Bootstrap bootstrap, EtcdSpec spec) => !bootstrap.IsSuccessor && spec.Restore is null;
 
-    private static Decision<EtcdStep> StartSeed(EtcdPlanningContext context, MemberLive seed, EtcdIntent.Bootstrap bootstrap) =>
+    private static Decision<EtcdStep> AdvanceSeedStartup(EtcdPlanningContext context, MemberLive seed, EtcdIntent.Bootstrap bootstrap) =>
         seed switch
         {
             { StatefulSet.Terminating: true } => AwaitRecreation(context, seed),
@@ -153,7 +153,7 @@ internal static class BootstrapRules
         new(
             EtcdBlockers.SeedDoesNotStart,
             $"{context.GetName(seed.Index)} did not respond within the grace period{MemberDiagnostics.DescribeCauses([seed])}",
-            HasStarted(seed, bootstrap)
+            MayHaveStarted(seed, bootstrap)
                 ? "Allow the operator to reach the member (check network policies and routes). If labels or settings in the manifest "
                     + "block access, correct them in Git. The operator then restarts the member and keeps its volume"
                 : $"{MemberDiagnostics.SuggestFix(seed)}. The cluster has no data yet, so the operator recreates the member as soon as "
@@ -182,7 +182,7 @@ internal static class BootstrapRules
     /// data if it responds, its pod is ready, or its boot ConfigMap is sealed. A sealed ConfigMap allows a start only from existing data.
     /// The operator seals the ConfigMap only after the member has formed its cluster or received a snapshot.
     /// </summary>
-    private static bool HasStarted(MemberLive seed, EtcdIntent.Bootstrap bootstrap)
+    private static bool MayHaveStarted(MemberLive seed, EtcdIntent.Bootstrap bootstrap)
     {
         var isRunning = !MemberHealth.IsUnresponsive(seed) || seed.Pod is { Ready: true };
         var hasFormedCluster = seed.Boot is { Sealed: true } && bootstrap.From is null;
@@ -211,7 +211,7 @@ internal static class BootstrapRules
 
         var seed = GetSeed(context, bootstrap);
         var manifest = $"the manifest from commit {PlanText.ShortenCommit(context.Desired.Source.Commit)}";
-        if (HasStarted(seed, bootstrap))
+        if (MayHaveStarted(seed, bootstrap))
         {
             var acceptable = IsUnsealedAndUnresponsive(seed) ? AcceptanceRules.GetAcceptableSpec(context) : null;
             if (acceptable is null || acceptable.Spec == context.Accepted.Spec)
@@ -286,7 +286,7 @@ internal static class BootstrapRules
         }
 
         var seed = GetSeed(context, bootstrap);
-        var isEmpty = seed.Claim is not null && !bootstrap.IsRestored && !HasStarted(seed, bootstrap);
+        var isEmpty = seed.Claim is not null && !bootstrap.IsRestored && !MayHaveStarted(seed, bootstrap);
         return isEmpty ? bootstrap with { EmptyClaim = seed.Claim!.Uid } : bootstrap;
     }
 
@@ -300,7 +300,7 @@ internal static class BootstrapRules
     private static bool IsUnsealedAndUnresponsive(MemberLive seed) =>
         MemberHealth.IsUnresponsiveForLong(seed) && seed.Boot is not { Sealed: true };
 
-    private static Decision<EtcdStep>? RestartSeed(EtcdPlanningContext context, MemberLive seed) =>
+    private static Decision<EtcdStep>? RestartUnreachableOutdatedSeed(EtcdPlanningContext context, MemberLive seed) =>
         IsUnsealedAndUnresponsive(seed) && context.IsOutdated(seed)
             ? ObjectRules.DeleteObjects(context, seed, withClaim: false, "must be restarted")
             : null;

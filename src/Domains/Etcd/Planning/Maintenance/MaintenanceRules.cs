@@ -82,7 +82,7 @@ internal static class MaintenanceRules
     /// Defragments members one at a time, according to the maintenance schedule in the manifest. Before the leader is defragmented,
     /// leadership moves to another voter if a healthy one exists.
     /// </summary>
-    public static Decision<EtcdStep>? DefragmentOnSchedule(EtcdPlanningContext context)
+    public static Decision<EtcdStep>? AdvanceScheduledMaintenance(EtcdPlanningContext context)
     {
         bool IsUnresponsive(int memberIndex) => context.FindMember(memberIndex) is { } member && MemberHealth.IsUnresponsive(member);
         if (context.Record.Defragmenting is { } index && !IsUnresponsive(index))

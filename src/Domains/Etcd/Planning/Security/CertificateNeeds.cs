@@ -21,7 +21,7 @@ internal sealed class CertificateNeeds(EtcdPlanningContext context, Certificates
     [
         new CertificateHolder.Operator(),
         new CertificateHolder.Clients(),
-        .. ListUsers(context).Select(user => new CertificateHolder.User(user, IsAnonymous(context, certificates, user))),
+        .. ListUsers(context).Select(user => new CertificateHolder.User(user, MustBeAnonymous(context, certificates, user))),
     ];
 
     /// <summary>Returns the cluster's needs, or null if the cluster uses no TLS or its CA has not been observed.</summary>
@@ -49,7 +49,7 @@ internal sealed class CertificateNeeds(EtcdPlanningContext context, Certificates
     /// Returns whether a user's certificate must omit the user name. A user that switches to a password keeps its identity until etcd has
     /// the password, so that an unusable Secret does not lock the user out.
     /// </summary>
-    private static bool IsAnonymous(EtcdPlanningContext context, CertificatesLive certificates, string name)
+    private static bool MustBeAnonymous(EtcdPlanningContext context, CertificatesLive certificates, string name)
     {
         var wantsPassword = context.Accepted.Spec.Auth!.Users.Any(user => user.Name == name && user.Password is not null);
         var hasIdentity = certificates.Users.GetValueOrDefault(name) is { IsAnonymous: false, Serial.Length: > 0 };
@@ -65,7 +65,7 @@ internal sealed class CertificateNeeds(EtcdPlanningContext context, Certificates
         );
 
     /// <summary>Whether every member and client has a certificate from the CA that should sign it now.</summary>
-    public bool AreAllCurrent => Holders.All(holder => holder.FindCertificate(certificates) is not null && !IsFromPreviousCa(holder));
+    public bool AreAllCurrent => Holders.All(holder => holder.FindCertificate(certificates) is not null && !IsSuperseded(holder));
 
     public CertificateHolder.Member? FirstWithoutCertificate =>
         _members.FirstOrDefault(member => member.FindCertificate(certificates) is null);
@@ -77,7 +77,7 @@ internal sealed class CertificateNeeds(EtcdPlanningContext context, Certificates
     /// Returns the step that writes the next certificate Secret. Returns null if all Secrets are up to date or if members must restart
     /// first.
     /// </summary>
-    public EtcdStep.IssueCertificate? FindNextStep() => PlanMissingCertificate() ?? PlanClientTrustUpdate() ?? PlanReplacement();
+    public EtcdStep.IssueCertificate? FindNextStep() => PlanNeededCertificate() ?? PlanClientTrustUpdate() ?? PlanReplacement();
 
     /// <summary>Returns renewals for expiring certificates. Each renewal uses a CA that is already trusted.</summary>
     public IEnumerable<EtcdStep.IssueCertificate> ListRenewals() =>
@@ -86,11 +86,11 @@ internal sealed class CertificateNeeds(EtcdPlanningContext context, Certificates
     private bool IsRenewalDue(CertificateHolder holder) =>
         holder.FindCertificate(certificates) is { } certificate && (_external is null ? certificate.IsDue : CanReplace(holder));
 
-    private EtcdStep.IssueCertificate? PlanMissingCertificate() =>
+    private EtcdStep.IssueCertificate? PlanNeededCertificate() =>
         Holders.Where(NeedsNewCertificate).Select(PlanTrustedCertificate).FirstOrDefault(step => step is not null);
 
     private EtcdStep.IssueCertificate? PlanClientTrustUpdate() =>
-        authority.Error is null && _clients.FirstOrDefault(HasOutdatedTrust) is { } client ? new(client) { TrustAlone = true } : null;
+        authority.Error is null && _clients.FirstOrDefault(HasOutdatedTrustOrRotation) is { } client ? new(client) { TrustAlone = true } : null;
 
     /// <summary>Replaces a certificate from a previous CA with one from the current CA. Member certificates are replaced last.</summary>
     private EtcdStep.IssueCertificate? PlanReplacement() =>
@@ -101,7 +101,7 @@ internal sealed class CertificateNeeds(EtcdPlanningContext context, Certificates
     /// replaced only afterward, because an externally issued certificate does not identify an etcd user.
     /// </summary>
     private bool CanReplace(CertificateHolder holder) =>
-        IsFromPreviousCa(holder)
+        IsSuperseded(holder)
         && IsIssuerTrusted(GetIssuer(holder), holder)
         && (holder is CertificateHolder.Member || !AuthenticationRules.MustDisable(context));
 
@@ -159,17 +159,17 @@ internal sealed class CertificateNeeds(EtcdPlanningContext context, Certificates
         return certificate.IsDue || hasWrongSubject || !holder.CreateRequest(context.Accepted).IsMetBy(certificate.Names);
     }
 
-    private bool HasOutdatedTrust(CertificateHolder holder)
+    private bool HasOutdatedTrustOrRotation(CertificateHolder holder)
     {
         var certificate = holder.FindCertificate(certificates);
-        var missesRotation = holder is CertificateHolder.Operator && certificate?.Rotation != authority.Rotation;
-        return certificate is not null && (certificate.Trusted != authority.Trusted || missesRotation);
+        var hasOutdatedRotation = holder is CertificateHolder.Operator && certificate?.Rotation != authority.Rotation;
+        return certificate is not null && (certificate.Trusted != authority.Trusted || hasOutdatedRotation);
     }
 
     private bool UsesOverlapSigner(CertificateHolder holder) =>
         holder is CertificateHolder.Member && certificates.OverlapSigner is not null;
 
-    private bool IsFromPreviousCa(CertificateHolder holder)
+    private bool IsSuperseded(CertificateHolder holder)
     {
         if (UsesOverlapSigner(holder) || holder.FindCertificate(certificates) is not { } certificate)
         {

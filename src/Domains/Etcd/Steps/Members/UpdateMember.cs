@@ -39,7 +39,7 @@ public abstract partial record EtcdStep
                 Symbol = StepSymbol.Change,
                 Subject = GetNames(before).GetMemberName(Index),
                 Sentence =
-                    $"{DescribeAction(GetNames(before).GetMemberName(Index), From ?? FindPodVersion(before))}{DescribeRollback(before)}",
+                    $"{DescribeAction(GetNames(before).GetMemberName(Index), From ?? FindPodVersion(before))}{DescribeClusterVersionChange(before)}",
                 ClientImpact = before.Voters.Count() switch
                 {
                     1 => "reads and writes fail until the cluster's only member has restarted",
@@ -64,7 +64,7 @@ public abstract partial record EtcdStep
                 return new StepOutcome.NotYet($"{names.GetMemberName(Index)} has no StatefulSet");
             }
 
-            if (await RecheckMemberAsync(member, execution, cancellationToken) is { } postponed)
+            if (await PostponeIfRestartIsUnsafeAsync(member, execution, cancellationToken) is { } postponed)
             {
                 return postponed;
             }
@@ -108,7 +108,7 @@ public abstract partial record EtcdStep
             return await TerminatePodAsync(member, pod, execution, cancellationToken);
         }
 
-        private async Task<StepOutcome?> RecheckMemberAsync(MemberLive member, EtcdExecution execution, CancellationToken cancellationToken)
+        private async Task<StepOutcome?> PostponeIfRestartIsUnsafeAsync(MemberLive member, EtcdExecution execution, CancellationToken cancellationToken)
         {
             var names = execution.Names;
 
@@ -265,7 +265,7 @@ public abstract partial record EtcdStep
                 _ => $"restart {name} with {To}",
             };
 
-        private string DescribeRollback(EtcdLive before)
+        private string DescribeClusterVersionChange(EtcdLive before)
         {
             if (EndsDowngrade(before))
             {
