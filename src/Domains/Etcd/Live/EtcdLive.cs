@@ -250,7 +250,8 @@ public sealed record DeletedRecord(string Incarnation, int NextIndex)
     /// if the cluster is hibernating or deleted. A rebuild is also impossible if a restore is about to replace the cluster, or if the
     /// record lists the volumes of an earlier cluster with the same name.
     /// </summary>
-    public EtcdRecord? Whole { get; init; }
+    [JsonPropertyName("Whole")]
+    public EtcdRecord? FullRecord { get; init; }
 }
 
 /// <summary>

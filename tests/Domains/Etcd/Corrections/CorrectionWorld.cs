@@ -82,7 +82,7 @@ internal sealed class CorrectionWorld(EtcdLive start, Func<EtcdSpec, Effect?> ge
             return Truth;
         }
 
-        if (Truth.Snapshot is { State: SnapshotState.UnderWay } && FindSnapshotFailure() is { } error)
+        if (Truth.Snapshot is { State: SnapshotState.InProgress } && FindSnapshotFailure() is { } error)
         {
             return Truth with { Snapshot = error };
         }

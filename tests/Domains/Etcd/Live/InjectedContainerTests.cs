@@ -38,7 +38,7 @@ public sealed class InjectedContainerTests
         for (var done = 0; done < commands.Count; done++)
         {
             var running = SnapshotLive.Read(Run(kind, injection, done, Running()));
-            Assert.Equal((SnapshotState.UnderWay, null), (running.State, running.WaitingReason));
+            Assert.Equal((SnapshotState.InProgress, null), (running.State, running.WaitingReason));
             Assert.Equal(done < commands.Count - 1 ? commands[done] : null, running.Running?.Container);
         }
 
@@ -82,7 +82,7 @@ public sealed class InjectedContainerTests
             var running = SnapshotLive.Read(WithInjected(Run(Kind, injection, all - 1, Running()), state));
             var finished = SnapshotLive.Read(WithInjected(Run(Kind, injection, all), state));
 
-            Assert.Equal((SnapshotState.UnderWay, null), (running.State, running.WaitingReason));
+            Assert.Equal((SnapshotState.InProgress, null), (running.State, running.WaitingReason));
             Assert.Equal((SnapshotState.Verified, null), (finished.State, finished.WaitingReason));
         }
     }

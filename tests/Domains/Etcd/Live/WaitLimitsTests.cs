@@ -64,7 +64,7 @@ public sealed class WaitLimitsTests
     [Fact]
     public void Snapshot_pod_is_provisioning_for_fifteen_minutes()
     {
-        var pod = new SnapshotLive("u", "a.db", SnapshotState.UnderWay, Terminating: false)
+        var pod = new SnapshotLive("u", "a.db", SnapshotState.InProgress, Terminating: false)
         {
             WaitingReason = "its pod cannot be scheduled",
             IsProvisioning = true,
@@ -92,7 +92,7 @@ public sealed class WaitLimitsTests
     public void Running_tool_pod_fails_after_a_limit_that_grows_with_the_database()
     {
         Assert.Equal(
-            [SnapshotState.UnderWay, SnapshotState.UnderWay, SnapshotState.Failed],
+            [SnapshotState.InProgress, SnapshotState.InProgress, SnapshotState.Failed],
             [ObserveAfter(0), ObserveAfter(100), ObserveAfter(30)]
         );
 
@@ -100,7 +100,7 @@ public sealed class WaitLimitsTests
         {
             _time.Advance(TimeSpan.FromMinutes(minutes));
             return _history
-                .Pods.MarkIfStuck("orders-restore", new("uid", "a.db", SnapshotState.UnderWay, Terminating: false), SixGibibytes, _time)!
+                .Pods.MarkIfStuck("orders-restore", new("uid", "a.db", SnapshotState.InProgress, Terminating: false), SixGibibytes, _time)!
                 .State;
         }
     }

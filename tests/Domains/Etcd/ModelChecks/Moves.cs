@@ -88,7 +88,7 @@ internal static class Moves
             }
         }
 
-        if (world.Truth.Snapshot is { State: SnapshotState.UnderWay })
+        if (world.Truth.Snapshot is { State: SnapshotState.InProgress })
         {
             yield return ("the snapshot goes on", world with { Truth = EtcdModel.AdvanceSnapshot(world.Truth) });
             if (!world.Disturbed)

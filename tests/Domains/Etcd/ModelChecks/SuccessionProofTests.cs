@@ -98,7 +98,7 @@ public sealed class SuccessionProofTests(ITestOutputHelper output)
                 case 2 when live.Record!.Incarnation == before.Record!.Incarnation:
                     live = Toggle(before, lost, live, random.Next(1, 3));
                     continue;
-                case 3 when live.Restore is { State: SnapshotState.UnderWay } restoring:
+                case 3 when live.Restore is { State: SnapshotState.InProgress } restoring:
                     live = live with { Restore = restoring with { State = SnapshotState.Failed } };
                     continue;
                 case 4 when live.Restore is { State: SnapshotState.Failed }:

@@ -153,7 +153,7 @@ public sealed record SnapshotLive(
         {
             "Succeeded" => SnapshotState.Verified,
             "Failed" => SnapshotState.Failed,
-            _ => SnapshotState.UnderWay,
+            _ => SnapshotState.InProgress,
         };
     }
 
@@ -169,7 +169,8 @@ public sealed record RunningTool(string Container, DateTimeOffset Since);
 
 public enum SnapshotState
 {
-    UnderWay,
+    [JsonStringEnumMemberName("UnderWay")]
+    InProgress,
 
     /// <summary>
     /// etcd's snapshot tool has opened the saved snapshot, verified the checksum and restored the data to a temporary directory. If

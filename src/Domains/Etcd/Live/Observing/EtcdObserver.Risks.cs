@@ -38,7 +38,7 @@ public sealed partial class EtcdObserver
 
         // The rescue also waits for a backup that is in progress, because the cluster has only one snapshot pod.
         var isAwaitedFile = live.Snapshot?.File == file || live.Snapshot?.File == live.RequestedSnapshot;
-        if (live.Snapshot is not { State: SnapshotState.UnderWay } || !isAwaitedFile)
+        if (live.Snapshot is not { State: SnapshotState.InProgress } || !isAwaitedFile)
         {
             return history.Refusals.FindSnapshotError(file);
         }

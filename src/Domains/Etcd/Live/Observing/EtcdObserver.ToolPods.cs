@@ -18,7 +18,7 @@ public sealed partial class EtcdObserver
         CancellationToken cancellationToken
     )
     {
-        var nodeName = pod is { State: SnapshotState.UnderWay, Terminating: false } ? objects.FindNode(name) : null;
+        var nodeName = pod is { State: SnapshotState.InProgress, Terminating: false } ? objects.FindNode(name) : null;
         if (nodeName is not null && await nodes.ReadAsync(nodeName, cancellationToken) is { Uid: not null, NotReadyReason: { } reason })
         {
             pod = pod! with { WaitingReason = reason, IsProvisioning = false };

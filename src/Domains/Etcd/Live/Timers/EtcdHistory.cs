@@ -97,7 +97,7 @@ internal sealed class EtcdHistory
         }
 
         var cannotBeRebuilt = record is { Hibernates: true } or { Deleted: not null } or { Successor: not null } or { Former: not null };
-        _lastRecord = new(record.Incarnation, record.NextIndex) { Whole = cannotBeRebuilt ? record : null };
+        _lastRecord = new(record.Incarnation, record.NextIndex) { FullRecord = cannotBeRebuilt ? record : null };
         return null;
     }
 

@@ -59,7 +59,7 @@ internal sealed class PodHistory
     public SnapshotLive? MarkIfStuck(string name, SnapshotLive? pod, WaitLimits limits, TimeProvider time)
     {
         var isWaiting = pod is { WaitingReason: not null } or { Terminating: true };
-        var isRunning = !isWaiting && pod is { State: SnapshotState.UnderWay };
+        var isRunning = !isWaiting && pod is { State: SnapshotState.InProgress };
         var runTime = _running.Measure(name, isRunning ? pod!.Uid : null, time);
         if (runTime > limits.ToolPod)
         {

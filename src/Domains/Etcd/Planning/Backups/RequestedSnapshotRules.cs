@@ -111,7 +111,7 @@ internal static class RequestedSnapshotRules
         }
 
         // Deleting the pod would cancel the request for a new node.
-        if (pod is { State: SnapshotState.UnderWay, IsProvisioning: true })
+        if (pod is { State: SnapshotState.InProgress, IsProvisioning: true })
         {
             return pod.CannotStart ? KeptSnapshots.ReplaceClaim(context) : null;
         }

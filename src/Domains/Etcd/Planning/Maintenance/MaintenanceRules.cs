@@ -116,7 +116,7 @@ internal static class MaintenanceRules
     /// locks and serves no clients until the snapshot is saved.
     /// </summary>
     private static bool IsSnapshotRunning(EtcdPlanningContext context) =>
-        context.Live.Snapshot is { State: SnapshotState.UnderWay, Taken: null, CannotStart: false, Terminating: false };
+        context.Live.Snapshot is { State: SnapshotState.InProgress, Taken: null, CannotStart: false, Terminating: false };
 
     private static MemberLive? ChooseNextVoter(EtcdPlanningContext context, Func<MemberLive, bool> isDue) =>
         context

@@ -134,7 +134,7 @@ internal static class RescueRules
         }
 
         var endedRescue = rescue with { HasSnapshotEnded = true };
-        var isProvisioning = context.Live.Snapshot is { State: SnapshotState.UnderWay, IsProvisioning: true };
+        var isProvisioning = context.Live.Snapshot is { State: SnapshotState.InProgress, IsProvisioning: true };
         var podError = isRescuePod && !isProvisioning ? pod.Error : null;
         if ((podError ?? context.Live.RescueSnapshotError) is { } error)
         {

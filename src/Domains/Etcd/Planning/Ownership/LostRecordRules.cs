@@ -24,7 +24,7 @@ internal static class LostRecordRules
     /// </summary>
     public static Decision<EtcdStep>? RebuildLostRecord(EtcdPlanningContext context)
     {
-        var mustRebuild = context.Live.Record is null && context.Live.DeletedRecord?.Whole is null;
+        var mustRebuild = context.Live.Record is null && context.Live.DeletedRecord?.FullRecord is null;
         if (!mustRebuild || context.Live.Membership is not { } membership)
         {
             return null;
@@ -130,7 +130,7 @@ internal static class LostRecordRules
             return null;
         }
 
-        if (context.Live.DeletedRecord?.Whole is { } lastRecord)
+        if (context.Live.DeletedRecord?.FullRecord is { } lastRecord)
         {
             return WriteRecord(
                 context,

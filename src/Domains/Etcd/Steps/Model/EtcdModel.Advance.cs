@@ -65,10 +65,10 @@ public sealed partial record EtcdModel
     internal static EtcdLive AdvanceSnapshot(EtcdLive live) =>
         live switch
         {
-            { Restore: { State: SnapshotState.UnderWay } pod } => live with { Restore = pod with { State = SnapshotState.Verified } },
+            { Restore: { State: SnapshotState.InProgress } pod } => live with { Restore = pod with { State = SnapshotState.Verified } },
             { Snapshot.Terminating: true } => live with { Snapshot = null },
             { Snapshot: null, SnapshotClaim.Terminating: true } => live with { SnapshotClaim = null },
-            { Snapshot: { State: SnapshotState.UnderWay } pod } => live with { Snapshot = pod with { State = SnapshotState.Verified } },
+            { Snapshot: { State: SnapshotState.InProgress } pod } => live with { Snapshot = pod with { State = SnapshotState.Verified } },
             _ => live,
         };
 

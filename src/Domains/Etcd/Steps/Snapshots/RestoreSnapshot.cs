@@ -86,7 +86,7 @@ public abstract partial record EtcdStep
             var source = live.Record?.Successor?.Accepted ?? accepted.Source;
             return EtcdModel.ChangeMember(live, Index, member => member with { Claim = claim }) with
             {
-                Restore = new("pod-restore", restoreKey, SnapshotState.UnderWay, Terminating: false) { Commit = source.Commit },
+                Restore = new("pod-restore", restoreKey, SnapshotState.InProgress, Terminating: false) { Commit = source.Commit },
             };
         }
     }

@@ -91,7 +91,7 @@ public abstract partial record EtcdStep
         internal override EtcdLive ApplyTo(EtcdLive live, EtcdModel model) =>
             live with
             {
-                Snapshot = new("pod-snapshot", File, SnapshotState.UnderWay, Terminating: false) { Location = Location },
+                Snapshot = new("pod-snapshot", File, SnapshotState.InProgress, Terminating: false) { Location = Location },
                 SnapshotClaim = live.SnapshotClaim ?? new("claim-snapshots", Terminating: false),
             };
     }

@@ -27,7 +27,7 @@ public sealed class RequestedSnapshotTests
         // A snapshot in progress does not block convergence, and the operator does not cancel it.
         var inProgress = Requested with
         {
-            Snapshot = new("pod", File, SnapshotState.UnderWay, Terminating: false),
+            Snapshot = new("pod", File, SnapshotState.InProgress, Terminating: false),
         };
         Assert.IsType<Decision<EtcdStep>.Converged>(Scene.Next(Scene.Desired(3), inProgress));
 
@@ -75,7 +75,7 @@ public sealed class RequestedSnapshotTests
     [Fact]
     public void Scheduled_snapshot_waits_for_a_new_node_until_the_provisioning_limit()
     {
-        var pod = new SnapshotLive("pod", Due, SnapshotState.UnderWay, Terminating: false)
+        var pod = new SnapshotLive("pod", Due, SnapshotState.InProgress, Terminating: false)
         {
             WaitingReason = "its pod cannot be scheduled",
             CannotStart = true,
@@ -211,7 +211,7 @@ public sealed class RequestedSnapshotTests
         {
             RequestedSnapshot = Due,
             SnapshotClaim = new("claim", Terminating: false),
-            Snapshot = new("pod", Due, SnapshotState.UnderWay, Terminating: false)
+            Snapshot = new("pod", Due, SnapshotState.InProgress, Terminating: false)
             {
                 CannotStart = true,
                 WaitingReason = "no node takes its pod",

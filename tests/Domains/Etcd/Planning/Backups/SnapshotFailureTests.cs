@@ -198,7 +198,7 @@ public sealed class SnapshotFailureTests
             SnapshotClaim = new("claim", Terminating: false),
             Snapshot = hasStarted
                 ? new("pod", file, SnapshotState.Failed, Terminating: false, cause)
-                : new("pod", file, SnapshotState.UnderWay, Terminating: false)
+                : new("pod", file, SnapshotState.InProgress, Terminating: false)
                 {
                     CannotStart = true,
                     WaitingReason = cause,

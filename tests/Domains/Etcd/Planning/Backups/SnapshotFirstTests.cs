@@ -48,7 +48,7 @@ public sealed class SnapshotFirstTests
     /// <summary>The operator tests the new image on a copy of the data, so it detects failures before any member runs that image.</summary>
     [Theory]
     [InlineData(SnapshotState.Failed, "serve: panic: invalid downgrade", null)]
-    [InlineData(SnapshotState.UnderWay, null, "its container is not started: ErrImagePull")]
+    [InlineData(SnapshotState.InProgress, null, "its container is not started: ErrImagePull")]
     public void Version_that_fails_on_a_copy_of_the_data_is_not_rolled_out(SnapshotState state, string? error, string? waiting)
     {
         var held = Waiting(heldUp: true);
@@ -191,7 +191,7 @@ public sealed class SnapshotFirstTests
         return accepted with
         {
             SnapshotClaim = new("claim", Terminating: false),
-            Snapshot = new("pod", "c0ffee03-before-3.5.30.db", SnapshotState.UnderWay, Terminating: false)
+            Snapshot = new("pod", "c0ffee03-before-3.5.30.db", SnapshotState.InProgress, Terminating: false)
             {
                 Location = "snapshot-1.db",
                 WaitingReason = NoNode,

@@ -175,8 +175,8 @@ public sealed class DeletionTests
     {
         var live = Scene.Running(3) with
         {
-            Snapshot = new("snapshot-1", "snapshot-1.db", SnapshotState.UnderWay, Terminating: false),
-            Restore = new("restore-1", "snapshot-1.db", SnapshotState.UnderWay, Terminating: false),
+            Snapshot = new("snapshot-1", "snapshot-1.db", SnapshotState.InProgress, Terminating: false),
+            Restore = new("restore-1", "snapshot-1.db", SnapshotState.InProgress, Terminating: false),
         };
 
         var (end, steps) = Walk(Dead(3, volumes: true), live);

@@ -127,7 +127,7 @@ public sealed class MaintenanceTests
         {
             MaintenanceDue = Night,
             RequestedSnapshot = "asked.db",
-            Snapshot = new("pod", "asked.db", SnapshotState.UnderWay, Terminating: false),
+            Snapshot = new("pod", "asked.db", SnapshotState.InProgress, Terminating: false),
         };
 
         Assert.IsNotType<Decision<EtcdStep>.Act>(Scene.Next(Maintained, live));

@@ -97,7 +97,7 @@ public sealed partial class RestoreTests
 
     /// <summary>The restore pod can be stuck because of a missing image, a lack of suitable nodes or a wrong Secret name.</summary>
     [Theory]
-    [InlineData(SnapshotState.UnderWay)]
+    [InlineData(SnapshotState.InProgress)]
     [InlineData(SnapshotState.Failed)]
     public void Newer_manifest_unblocks_a_stuck_initial_restore(SnapshotState state)
     {
