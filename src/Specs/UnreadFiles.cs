@@ -62,10 +62,14 @@ public sealed class UnreadFiles(ImmutableSortedSet<string> unread, ImmutableHash
     public static ImmutableArray<ClusterKey> ListInvalidOrRetainedKeys<T>(
         ImmutableArray<ClusterKey> invalidKeys,
         ImmutableArray<T> current,
-        ImmutableArray<T> retained
+        ImmutableArray<T> currentAndRetained
     )
-        where T : ClusterDocument =>
-        [.. invalidKeys.Union(retained.Select(manifest => manifest.Key).Except(current.Select(manifest => manifest.Key))).Order()];
+        where T : ClusterDocument
+    {
+        var currentKeys = current.Select(manifest => manifest.Key);
+        var retainedKeys = currentAndRetained.Select(manifest => manifest.Key).Except(currentKeys);
+        return [.. invalidKeys.Union(retainedKeys).Order()];
+    }
 
     public bool Equals(UnreadFiles? other) => other is not null && unread.SetEquals(other.Unread) && present.SetEquals(other.Present);
 

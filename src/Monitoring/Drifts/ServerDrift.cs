@@ -119,10 +119,13 @@ public abstract class ServerDrift(ServerComparison context, ServerRendering rend
     /// <summary>In <c>report</c> mode, the shared Service keeps the form that an earlier release or another cluster rendered.</summary>
     private ImmutableArray<DriftFact> DetectGoverningServiceDrift()
     {
+        if (context.Live.IsServiceUpstream)
+        {
+            return [];
+        }
+
         var keepsEarlierRendering = context.Pods.IsRolledOut && context.Desired.RepositoryMode == DriftMode.Report;
-        return context.Live.IsServiceUpstream
-            ? []
-            : ObjectDrift.DetectDrift(rendering.GoverningService, view.Services, "reapplied", _ => keepsEarlierRendering);
+        return ObjectDrift.DetectDrift(rendering.GoverningService, view.Services, "reapplied", _ => keepsEarlierRendering);
     }
 
     private IEnumerable<ShardLive> ListShards() =>

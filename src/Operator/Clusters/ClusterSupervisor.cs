@@ -191,21 +191,22 @@ internal sealed class ClusterSupervisor(
             if (inactiveClusters?.Contains(cluster) == false)
             {
                 KeepAccepted(cluster, repository, source with { HoldReason = acceptedBlocker });
-                continue;
             }
-
-            lock (_lock)
+            else
             {
-                if (!_clusters.ContainsKey(cluster))
-                {
-                    reports.StoreReport(
-                        repository,
-                        ClusterReport.CreateUnobserved(cluster, revision: null).WithBlocker(inactiveBlocker) with
-                        {
-                            Certificates = reports.Find(repository, cluster)?.Certificates ?? [],
-                        }
-                    );
-                }
+                ReportBlockerIfUnmanaged(repository, cluster, inactiveBlocker);
+            }
+        }
+    }
+
+    private void ReportBlockerIfUnmanaged(string repository, ClusterKey cluster, Blocker blocker)
+    {
+        lock (_lock)
+        {
+            if (!_clusters.ContainsKey(cluster))
+            {
+                var report = ClusterReport.CreateUnobserved(cluster, revision: null).WithBlocker(blocker);
+                reports.StoreReport(repository, report with { Certificates = reports.Find(repository, cluster)?.Certificates ?? [] });
             }
         }
     }
@@ -257,6 +258,11 @@ internal sealed class ClusterSupervisor(
 
         await ManagedCluster.StopAsync(releasedClusters);
         RefreshOrphans(repository);
+        NotifyOrphaned(repository, releasedClusters);
+    }
+
+    private void NotifyOrphaned(string repository, List<ManagedCluster> releasedClusters)
+    {
         var runningClusters = ListRunning(repository).Select(entry => entry.Key).ToHashSet();
         foreach (var orphan in releasedClusters.Select(cluster => cluster.Key).Where(runningClusters.Contains))
         {

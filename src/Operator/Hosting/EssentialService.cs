@@ -20,7 +20,8 @@ internal abstract partial class EssentialService(IHostApplicationLifetime lifeti
         try
         {
             await Task.Run(() => task(cancellationToken), cancellationToken);
-            if (!cancellationToken.IsCancellationRequested && !lifetime.ApplicationStopping.IsCancellationRequested)
+            var isStopping = cancellationToken.IsCancellationRequested || lifetime.ApplicationStopping.IsCancellationRequested;
+            if (!isStopping)
             {
                 throw new InvalidOperationException("A background task stopped unexpectedly");
             }

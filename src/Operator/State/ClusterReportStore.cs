@@ -108,9 +108,9 @@ internal sealed class ClusterReportStore
                 : _reports.Keys.Order(StringComparer.Ordinal).ToArray();
             foreach (var repository in repositories)
             {
-                if (_reports.TryGetValue(repository, out var reports) && reports.TryGetValue(cluster, out var report))
+                if (Find(repository, cluster) is { } report)
                 {
-                    return (repository, WithFindings(repository, report));
+                    return (repository, report);
                 }
             }
 

@@ -215,23 +215,24 @@ internal sealed class ClusterLoop<TDesired, TLive, TStep> : IClusterControl
 
     private async Task<Pass<TDesired, TLive, TStep>> RunPassAsync(PassTarget<TDesired> target, CancellationToken cancellationToken)
     {
-        var pass = await ObserveAndDecideAsync(target, cancellationToken);
-        using (var permit = await AcquireStepPermitAsync(pass, cancellationToken))
+        var decidedPass = await ObserveAndDecideAsync(target, cancellationToken);
+        Pass<TDesired, TLive, TStep> executedPass;
+        using (var permit = await AcquireStepPermitAsync(decidedPass, cancellationToken))
         {
             if (permit is { HasWaited: true })
             {
-                // Observe the cluster again. The cluster or its manifest may have changed while the pass waited for the concurrency
-                // limiter.
-                pass = await ObserveAndDecideAsync(_target ?? target, cancellationToken);
+                // The cluster or its manifest may have changed while the pass waited for the concurrency limiter.
+                var latestTarget = _target ?? target;
+                decidedPass = await ObserveAndDecideAsync(latestTarget, cancellationToken);
             }
 
-            pass = _admission.Admit(pass);
-            pass = await _runner.ExecuteAsync(pass, cancellationToken);
-            _admission.UpdateSlot(pass);
+            var admittedPass = _admission.Admit(decidedPass);
+            executedPass = await _runner.ExecuteAsync(admittedPass, cancellationToken);
+            _admission.UpdateSlot(executedPass);
         }
 
-        ReportPass(pass);
-        return pass;
+        ReportPass(executedPass);
+        return executedPass;
     }
 
     private async Task<Pass<TDesired, TLive, TStep>> ObserveAndDecideAsync(PassTarget<TDesired> target, CancellationToken cancellationToken)

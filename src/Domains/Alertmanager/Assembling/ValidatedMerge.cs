@@ -28,26 +28,33 @@ internal sealed class ValidatedMerge(
             throw new InvalidDataException($"amtool rejected the base configuration: {error}");
         }
 
-        while (true)
+        ConfigurationFiles? files = null;
+        while (files is null)
         {
-            var merged = ledger.ListMerged(@base);
-            if (await ValidateAsync(merged) is { } mergeError)
-            {
-                await RejectInvalidAsync(merged, mergeError);
-                continue;
-            }
-
-            var files = CreateFiles(merged);
-            var excessBytes = ConfigurationSize.ComputeExcessBytes(files);
-            if (excessBytes > 0)
-            {
-                RejectMostGrown(merged, excessBytes);
-            }
-            else if (!TryRejectSuspects(merged, files))
-            {
-                return files;
-            }
+            files = await CreateFilesOrRejectAsync(ledger.ListMerged(@base));
         }
+
+        return files;
+    }
+
+    /// <summary>Returns null after rejecting at least one resource in the ledger. The merge must then be repeated.</summary>
+    private async Task<ConfigurationFiles?> CreateFilesOrRejectAsync(IReadOnlyList<ConfigRendering> merged)
+    {
+        if (await ValidateAsync(merged) is { } mergeError)
+        {
+            await RejectInvalidAsync(merged, mergeError);
+            return null;
+        }
+
+        var files = CreateFiles(merged);
+        var excessBytes = ConfigurationSize.ComputeExcessBytes(files);
+        if (excessBytes > 0)
+        {
+            RejectMostGrown(merged, excessBytes);
+            return null;
+        }
+
+        return TryRejectSuspects(merged, files) ? null : files;
     }
 
     /// <summary>Validates each resource separately, and rejects at least one resource or the base configuration.</summary>

@@ -138,16 +138,24 @@ internal static class AcceptanceRules
     /// manifest. If a member fails to restart with that version, the result is the member's previous version. The same applies if the
     /// member was already down before the rollout.
     /// </summary>
-    private static EtcdVersion GetVersionWhileDeferred(EtcdPlanningContext context)
+    private static EtcdVersion GetVersionWhileDeferred(EtcdPlanningContext context) =>
+        FindVersionBeforeOutage(context) ?? context.Accepted.Spec.Version;
+
+    private static EtcdVersion? FindVersionBeforeOutage(EtcdPlanningContext context)
     {
-        var accepted = context.Accepted.Spec.Version;
-        if (context.Intent is EtcdIntent.Update { Index: var index } && context.FindMember(index) is { } restarted)
+        if (context.Intent is EtcdIntent.Update update && context.FindMember(update.Index) is { } restartingMember)
         {
-            return MemberHealth.IsUnresponsiveForLong(restarted) ? context.GetTarget(restarted).DataVersion ?? accepted : accepted;
+            var hasRestartFailed = MemberHealth.IsUnresponsiveForLong(restartingMember);
+            return hasRestartFailed ? context.GetTarget(restartingMember).DataVersion : null;
         }
 
-        var lastVersions = context.Live.Members.Select(member => context.GetTarget(member).LastVersion).Distinct();
-        return context.StoppedVoters.Any() && lastVersions.ToArray() is [{ } commonVersion] ? commonVersion : accepted;
+        if (!context.StoppedVoters.Any())
+        {
+            return null;
+        }
+
+        var lastVersions = context.Live.Members.Select(member => context.GetTarget(member).LastVersion).Distinct().ToArray();
+        return lastVersions is [var commonVersion] ? commonVersion : null;
     }
 
     public static EtcdSpec WithVersion(EtcdPlanningContext context, EtcdVersion version)

@@ -92,19 +92,27 @@ internal static class BootstrapRules
             );
         }
 
+        var decision = DecideNextSeedStep(context, bootstrap);
+        return bootstrap.IsSuccessor ? WithManifestRejection(context, decision) : decision;
+    }
+
+    private static Decision<EtcdStep> DecideNextSeedStep(EtcdPlanningContext context, EtcdIntent.Bootstrap bootstrap)
+    {
         var seed = GetSeed(context, bootstrap);
-        var seedUpdate = MayHaveStarted(seed, bootstrap) ? RestartUnreachableOutdatedSeed(context, seed) : DeleteOutdatedSeed(context, seed, bootstrap);
-        var decision =
-            seedUpdate
+        var seedUpdate = MayHaveStarted(seed, bootstrap)
+            ? RestartUnreachableOutdatedSeed(context, seed)
+            : DeleteOutdatedSeed(context, seed, bootstrap);
+        return seedUpdate
             ?? RestoreSeed(context, seed, bootstrap)
             ?? ToolPod.ForRestore(context).DeleteAndWait()
             ?? AdvanceSeedStartup(context, seed, bootstrap);
+    }
 
-        // A newer manifest might fix the problem, so also report why that manifest is rejected.
-        return decision is Blocked blocked && bootstrap.IsSuccessor && VersionChangeRules.FindRefusal(context) is { Cause: var rejection }
+    /// <summary>A newer manifest might fix a blocked bootstrap, so also report why that manifest is rejected.</summary>
+    private static Decision<EtcdStep> WithManifestRejection(EtcdPlanningContext context, Decision<EtcdStep> decision) =>
+        decision is Blocked blocked && VersionChangeRules.FindRefusal(context) is { Cause: var rejection }
             ? new Refused(rejection with { Reason = $"{blocked.Cause.Reason}. The latest manifest was rejected: {rejection.Reason}" })
             : decision;
-    }
 
     private static Decision<EtcdStep>? RestoreSeed(EtcdPlanningContext context, MemberLive seed, EtcdIntent.Bootstrap bootstrap)
     {

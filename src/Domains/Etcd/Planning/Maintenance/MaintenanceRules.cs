@@ -102,13 +102,19 @@ internal static class MaintenanceRules
             return WriteRecord(context, record, "no more members need defragmentation in this maintenance run");
         }
 
+        return MoveLeaderOrDefragment(context, target);
+    }
+
+    private static Decision<EtcdStep>? MoveLeaderOrDefragment(EtcdPlanningContext context, MemberLive target)
+    {
         var otherHealthyVoters = context.Voters.Where(member => member.Index != target.Index && MemberHealth.IsHealthyVoter(member));
-        return target.Index == context.Leader?.Index && otherHealthyVoters.FirstOrDefault() is { } nextLeader
-            ? RunIfSafe(
-                context,
-                new EtcdStep.MoveLeader(target.Index, target.Entry!.Id, nextLeader.Index, nextLeader.Entry!.Id) { IsMaintenance = true }
-            )
-            : RunIfSafe(context, new EtcdStep.Defragment(target.Index));
+        if (target.Index == context.Leader?.Index && otherHealthyVoters.FirstOrDefault() is { } nextLeader)
+        {
+            var moveLeader = new EtcdStep.MoveLeader(target.Index, target.Entry!.Id, nextLeader.Index, nextLeader.Entry!.Id);
+            return RunIfSafe(context, moveLeader with { IsMaintenance = true });
+        }
+
+        return RunIfSafe(context, new EtcdStep.Defragment(target.Index));
     }
 
     /// <summary>

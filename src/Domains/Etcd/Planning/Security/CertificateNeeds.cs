@@ -90,7 +90,9 @@ internal sealed class CertificateNeeds(EtcdPlanningContext context, Certificates
         Holders.Where(NeedsNewCertificate).Select(PlanTrustedCertificate).FirstOrDefault(step => step is not null);
 
     private EtcdStep.IssueCertificate? PlanClientTrustUpdate() =>
-        authority.Error is null && _clients.FirstOrDefault(HasOutdatedTrustOrRotation) is { } client ? new(client) { TrustAlone = true } : null;
+        authority.Error is null && _clients.FirstOrDefault(HasOutdatedTrustOrRotation) is { } client
+            ? new(client) { TrustAlone = true }
+            : null;
 
     /// <summary>Replaces a certificate from a previous CA with one from the current CA. Member certificates are replaced last.</summary>
     private EtcdStep.IssueCertificate? PlanReplacement() =>
@@ -161,9 +163,13 @@ internal sealed class CertificateNeeds(EtcdPlanningContext context, Certificates
 
     private bool HasOutdatedTrustOrRotation(CertificateHolder holder)
     {
-        var certificate = holder.FindCertificate(certificates);
-        var hasOutdatedRotation = holder is CertificateHolder.Operator && certificate?.Rotation != authority.Rotation;
-        return certificate is not null && (certificate.Trusted != authority.Trusted || hasOutdatedRotation);
+        if (holder.FindCertificate(certificates) is not { } certificate)
+        {
+            return false;
+        }
+
+        var hasOutdatedRotation = holder is CertificateHolder.Operator && certificate.Rotation != authority.Rotation;
+        return certificate.Trusted != authority.Trusted || hasOutdatedRotation;
     }
 
     private bool UsesOverlapSigner(CertificateHolder holder) =>

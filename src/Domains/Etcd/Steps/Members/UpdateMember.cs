@@ -108,7 +108,11 @@ public abstract partial record EtcdStep
             return await TerminatePodAsync(member, pod, execution, cancellationToken);
         }
 
-        private async Task<StepOutcome?> PostponeIfRestartIsUnsafeAsync(MemberLive member, EtcdExecution execution, CancellationToken cancellationToken)
+        private async Task<StepOutcome?> PostponeIfRestartIsUnsafeAsync(
+            MemberLive member,
+            EtcdExecution execution,
+            CancellationToken cancellationToken
+        )
         {
             var names = execution.Names;
 
@@ -117,17 +121,22 @@ public abstract partial record EtcdStep
             var status = MemberHealth.IsHealthyVoter(member)
                 ? await execution.GetEndpoint(Index).GetStatusAsync(cancellationToken)
                 : await execution.QueryStatusAsync(Index, cancellationToken);
-            if (CountVoters(execution.Live) != 1 && status is not null && status.LeaderId == status.MemberId)
+            if (status is null)
+            {
+                return null;
+            }
+
+            if (CountVoters(execution.Live) != 1 && status.LeaderId == status.MemberId)
             {
                 return new StepOutcome.NotYet($"{names.GetMemberName(Index)} is now the leader");
             }
 
-            if (status is not null && MemberHealth.HasNoProcess(member))
+            if (MemberHealth.HasNoProcess(member))
             {
                 return new StepOutcome.NotYet($"{names.GetMemberName(Index)} is running again");
             }
 
-            if (status is not null && IsDataTooNew(status, wasUnresponsive: MemberHealth.IsUnresponsive(member)))
+            if (IsDataTooNew(status, wasUnresponsive: MemberHealth.IsUnresponsive(member)))
             {
                 return new StepOutcome.NotYet(
                     $"{names.GetMemberName(Index)} runs etcd {status.Version}, and its data may not be compatible with {To.MinorRelease}"
