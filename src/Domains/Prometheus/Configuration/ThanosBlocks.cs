@@ -18,7 +18,6 @@ internal enum Compaction
 
 /// <summary>
 /// Coordinates compaction with the Thanos sidecar, which uploads only uncompacted blocks (https://thanos.io/tip/components/sidecar.md/).
-/// Thanos 0.41 has the flag for delayed compaction, but never becomes ready with it.
 /// </summary>
 internal static class ThanosBlocks
 {
@@ -53,7 +52,7 @@ internal static class ThanosBlocks
         }
 
         var canPrometheusDelay = (prometheus.Major, prometheus.Minor).CompareTo((3, 9)) >= 0;
-        var canThanosDelay = (thanos.Major, thanos.Minor).CompareTo((0, 42)) >= 0;
+        var canThanosDelay = (thanos.Major, thanos.Minor).CompareTo(ThanosReleases.FirstWithDelayedCompaction) >= 0;
         return canPrometheusDelay && canThanosDelay ? Compaction.AfterUpload : Compaction.Never;
     }
 

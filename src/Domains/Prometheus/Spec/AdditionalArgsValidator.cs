@@ -155,12 +155,13 @@ internal static class AdditionalArgsValidator
 
     /// <summary>
     /// Returns true if Prometheus compacts blocks after the sidecar has uploaded them. This requires at least Prometheus 3.9 and Thanos
-    /// 0.41. If the manifest specifies no Prometheus version, a version before 3.9 is assumed.
+    /// 0.42. If the manifest specifies no Prometheus version, a version before 3.9 is assumed.
     /// </summary>
     private static bool CompactsAfterUpload(SpecNode spec)
     {
         var sidecarRelease = ParseRelease(spec["thanos"]["version"]) ?? PrometheusFlags.Sidecar.Newest;
-        var isSupported = ParseRelease(spec["version"])?.CompareTo((3, 9)) >= 0 && sidecarRelease.CompareTo((0, 41)) >= 0;
+        var canThanosDelay = sidecarRelease.CompareTo(ThanosReleases.FirstWithDelayedCompaction) >= 0;
+        var isSupported = ParseRelease(spec["version"])?.CompareTo((3, 9)) >= 0 && canThanosDelay;
         return isSupported && UploadsBlocks(spec) && spec["disableCompaction"].Boolean != true;
     }
 
