@@ -134,7 +134,8 @@ public abstract class ServerDrift(ServerComparison context, ServerRendering rend
             .Concat(context.Live.Shards.Where(shard => shard.Index >= context.Desired.Shards));
 
     /// <summary>Returns true if a shard should have a workload now. A shard that the plan has yet to create is not drift.</summary>
-    private bool ShouldHaveWorkload(ShardLive shard) => shard.Set is null ? SetRules.IsLost(context, shard) : !context.Desired.IsLeaving(shard);
+    private bool ShouldHaveWorkload(ShardLive shard) =>
+        shard.Set is null ? SetRules.IsLost(context, shard) : !context.Desired.IsLeaving(shard);
 
     private IEnumerable<DriftFact> CompareShard(ShardLive shard, DateTimeOffset startedAt)
     {

@@ -75,7 +75,8 @@ public sealed partial class EtcdObserver(
         var live = await ReadRecordAndMembershipAsync(observation, queries, requestedImport, mayStartImport, cancellationToken);
         var runningUrls = runningIndexes.Select(index => names.GetClientUrl(index));
         CloseStaleConnections(endpoints, history, runningUrls.Concat(live.ForeignVoters.Select(member => member.Url)));
-        var successorSecrets = await RefreshExternalSecretsAsync(live, history, managesSecrets: certificates is not null, cancellationToken);
+        var managesSecrets = certificates is not null;
+        var successorSecrets = await RefreshExternalSecretsAsync(live, history, managesSecrets, cancellationToken);
 
         live = ReadObjects(live, observation, pods);
         var limits = new WaitLimits(grace, history.EstimateDatabaseBytes(responses.Values, live.Record));

@@ -105,7 +105,7 @@ internal static class MaintenanceRules
         return MoveLeaderOrDefragment(context, target);
     }
 
-    private static Decision<EtcdStep>? MoveLeaderOrDefragment(EtcdPlanningContext context, MemberLive target)
+    private static Decision<EtcdStep> MoveLeaderOrDefragment(EtcdPlanningContext context, MemberLive target)
     {
         var otherHealthyVoters = context.Voters.Where(member => member.Index != target.Index && MemberHealth.IsHealthyVoter(member));
         if (target.Index == context.Leader?.Index && otherHealthyVoters.FirstOrDefault() is { } nextLeader)

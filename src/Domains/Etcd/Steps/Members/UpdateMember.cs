@@ -39,7 +39,8 @@ public abstract partial record EtcdStep
                 Symbol = StepSymbol.Change,
                 Subject = GetNames(before).GetMemberName(Index),
                 Sentence =
-                    $"{DescribeAction(GetNames(before).GetMemberName(Index), From ?? FindPodVersion(before))}{DescribeClusterVersionChange(before)}",
+                    DescribeAction(GetNames(before).GetMemberName(Index), From ?? FindPodVersion(before))
+                    + DescribeClusterVersionChange(before),
                 ClientImpact = before.Voters.Count() switch
                 {
                     1 => "reads and writes fail until the cluster's only member has restarted",
