@@ -180,6 +180,8 @@ public sealed class AdditionalArgumentTests
     [InlineData("version: v3.9.0", "", true)]
     [InlineData("version: v3.8.0", "", false)]
     [InlineData("version: v3.9.0", ", version: v0.40.1", false)]
+    [InlineData("version: v3.9.0", ", version: v0.41.0", false)]
+    [InlineData("version: v3.9.0", ", version: v0.42.0", true)]
     [InlineData("version: v3.9.0\ndisableCompaction: true", "", false)]
     [InlineData("replicas: 1", "", false)]
     public void Sidecar_flag_is_rejected_only_if_the_operator_also_sets_it(string spec, string thanos, bool isSet)
