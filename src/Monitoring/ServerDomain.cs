@@ -274,15 +274,15 @@ public abstract class ServerDomain<TDesired, TLive, TContext>(
     /// <param name="note">The reason why the chosen step is incomplete, or null if there is no incomplete step.</param>
     protected abstract ClusterReport CreateReport(TDesired desired, TLive live, Decision<ServerStep> decision, string? note);
 
-    protected sealed override string Explain(TDesired desired, TLive live) =>
+    protected sealed override string Explain(TDesired desired, TLive live, Predicate<string> omitsWarning) =>
         string.Join(
             '\n',
             [
-                .. SelectionExplanation.FormatLines(live.Outcome),
+                .. SelectionExplanation.FormatLines(live.Outcome with { Notes = live.Outcome.Notes.RemoveAll(omitsWarning) }),
                 .. new ClusterHealth(desired, live, HealthCheck.All).ExplainProblems(),
                 .. ExplainConfiguration(desired, live),
                 "",
-                base.Explain(desired, live),
+                base.Explain(desired, live, omitsWarning),
             ]
         );
 

@@ -103,8 +103,20 @@ public sealed class FailureTests : IAsyncDisposable
             Assert.DoesNotContain(Secret, view.Text + view.Markdown + view.Json, StringComparison.Ordinal);
         }
 
-        Assert.Contains("[plan-failed]", _domain.Explain(NumberDomain.Cluster), StringComparison.Ordinal);
+        Assert.Contains("[plan-failed]", _domain.Explain(NumberDomain.Cluster, _ => false), StringComparison.Ordinal);
         Assert.Single(_log.Lines, line => line.Level >= LogLevel.Warning);
+    }
+
+    [Fact]
+    public async Task Explanation_omits_the_specified_warnings()
+    {
+        _control.SetDesired(NumberDomain.Document("0"), Source);
+        await UntilAsync(report => report.Phase == ClusterPhase.Converged);
+        _analysisThrows = true;
+        var warning = Assert.Single(_domain.Plan(NumberDomain.Cluster)!.Forecast.Warnings);
+
+        Assert.Contains(warning, _domain.Explain(NumberDomain.Cluster, _ => false), StringComparison.Ordinal);
+        Assert.DoesNotContain(warning, _domain.Explain(NumberDomain.Cluster, text => text == warning), StringComparison.Ordinal);
     }
 
     [Fact]

@@ -18,6 +18,14 @@ public sealed class RemainingStepsTests
     private readonly RemainingSteps<NumberDesired, NumberLive, NumberStep> _remaining = new();
 
     [Fact]
+    public void Step_matches_the_plan_regardless_of_its_wording()
+    {
+        _remaining.TrackPlan(Waiting("a pod"), [PlannedStep.FromStep(new NumberStep("a"), Live, []) with { Sentence = "reworded" }]);
+
+        Assert.Equal("reworded", Continue(Done("a")));
+    }
+
+    [Fact]
     public void Planned_steps_shorten_the_list_without_a_new_plan()
     {
         Begin(Done("a"), "a", "b", "c");

@@ -123,5 +123,6 @@ public sealed class ReportEqualityTests
             ],
             Skipped = [new("orders.yaml:9: a rule is skipped")],
             Findings = ["orders.yaml:1:1: a finding"],
+            FindingDetails = [new(default, default, "", "a finding", "a-rule")],
         };
 }

@@ -115,7 +115,7 @@ public sealed partial class EtcdDomain : ClusterDomain<EtcdDesired, EtcdLive, Et
         _observer.FindRecord(document.Key, Services.Owner) is { Accepted: not null } record
         && !record.IsAlreadyApplied((EtcdClusterDocument)document);
 
-    protected override string Explain(EtcdDesired desired, EtcdLive live) =>
+    protected override string Explain(EtcdDesired desired, EtcdLive live, Predicate<string> omitsWarning) =>
         EtcdExplanation.Write(desired, live, DescribeUnresponsive(live));
 
     protected override EtcdLive AssumeStable(EtcdLive live) => live with { Settled = true };

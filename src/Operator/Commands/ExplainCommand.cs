@@ -115,7 +115,9 @@ internal sealed class ExplainCommand(string clusterName, ParseResult parsed, Ter
             var shard = await shards.FindShardAsync(cluster, cancellationToken);
             var status = await shard.ReadAsync(cancellationToken);
             var report = selection.Select(status).Single();
-            var explanation = WithoutFindings($"{await shard.ExplainAsync(cluster, cancellationToken)}", report.Findings ?? []);
+            var response = $"{await shard.ExplainAsync(cluster, cancellationToken)}";
+            var isOlderOperator = report.FindingDetails is null;
+            var explanation = isOlderOperator ? WithoutFindings(response, report.Findings ?? []) : response;
             return $"{StatusText.Format(status, report, colors, showWarnings: true)}\n{explanation}";
         }
         catch (CommandException exception) when (options.HasFile(parsed))
@@ -143,8 +145,8 @@ internal sealed class ExplainCommand(string clusterName, ParseResult parsed, Ter
     }
 
     /// <summary>
-    /// Removes duplicate warnings from an explanation. A warning is a duplicate if it appears in the cluster status, which is printed above
-    /// the explanation.
+    /// Removes the warnings that the cluster status already shows. Only older operators include them, because they ignore
+    /// <c>omitFindings</c>.
     /// </summary>
     internal static string WithoutFindings(string explanation, IEnumerable<string> findings)
     {

@@ -15,6 +15,7 @@ internal sealed class ClusterReportStore
     private readonly Dictionary<string, SortedDictionary<ClusterKey, ClusterReport>> _reports = [];
 
     private readonly Dictionary<string, (ImmutableArray<Finding> All, ILookup<ClusterKey, string> Texts)> _findings = [];
+    private readonly Dictionary<string, ILookup<ClusterKey?, Finding>> _findingDetails = [];
 
     /// <summary>The clusters that have received a new desired state and have not been reconciled against it yet.</summary>
     private readonly HashSet<ClusterKey> _pending = [];
@@ -206,6 +207,7 @@ internal sealed class ClusterReportStore
                 .Where(finding => finding.Subject is not null)
                 .ToLookup(finding => finding.Subject!.Value, finding => $"{finding}");
             _findings[repository] = (findings, texts);
+            _findingDetails[repository] = findings.ToLookup(finding => finding.Subject);
             changedClusters =
             [
                 .. GetOrAddReports(repository).Keys.Where(cluster => !texts[cluster].SequenceEqual(before.Texts?[cluster] ?? [])),
@@ -313,6 +315,7 @@ internal sealed class ClusterReportStore
             ? report with
             {
                 Findings = [.. findings.Texts[report.Cluster], .. report.Findings],
+                FindingDetails = [.. _findingDetails[repository][report.Cluster], .. report.FindingDetails],
             }
             : report;
 

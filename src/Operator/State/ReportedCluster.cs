@@ -75,6 +75,7 @@ public sealed record ReportedCluster(string Repository, ForgeLinks? Links, Clust
                 $"Correct {firstError.Location} in Git"
             ),
             Findings = [.. findings.Select(finding => finding.ToString())],
+            FindingDetails = findings,
         };
     }
 }

@@ -331,15 +331,19 @@ public abstract class ClusterDomain<TDesired, TLive, TStep>(DomainServices servi
     public async Task<string> ExplainAsync(ClusterDocument document, DocumentSource source, CancellationToken cancellationToken)
     {
         var desired = await BuildProposalAsync(document, source, cancellationToken);
-        return Explain(desired, AssumeStable(await ObserveForCommandAsync(desired, cancellationToken)));
+        return Explain(desired, AssumeStable(await ObserveForCommandAsync(desired, cancellationToken)), _ => false);
     }
 
-    public string? Explain(ClusterKey cluster) => FindControl(cluster)?.Explain();
+    public string? Explain(ClusterKey cluster, Predicate<string> omitsWarning) => FindControl(cluster)?.Explain(omitsWarning);
 
     public PlanView? Plan(ClusterKey cluster) => FindControl(cluster)?.Plan();
 
     /// <summary>Explains the cluster's observed state. The default implementation returns the plan as text.</summary>
-    protected internal virtual string Explain(TDesired desired, TLive live) => PlanText.Write(PlanWithNote(desired, live));
+    protected internal virtual string Explain(TDesired desired, TLive live, Predicate<string> omitsWarning)
+    {
+        var plan = PlanWithNote(desired, live);
+        return PlanText.Write(plan with { Warnings = plan.Warnings.RemoveAll(omitsWarning) });
+    }
 
     /// <summary>
     /// Marks the live state as stable. A CLI command observes the cluster only once, so it cannot measure how long the cluster has been

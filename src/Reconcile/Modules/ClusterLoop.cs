@@ -146,9 +146,9 @@ internal sealed class ClusterLoop<TDesired, TLive, TStep> : IClusterControl
     }
 
     /// <summary>Explains the cluster's state as of the last reconcile pass. Returns null if no pass is available.</summary>
-    public string? Explain() =>
+    public string? Explain(Predicate<string> omitsWarning) =>
         _target is { } target && _lastPass is { } lastPass
-            ? _explainer.Explain(target.ChoosePlannableTarget(lastPass.Target), lastPass)
+            ? _explainer.Explain(target.ChoosePlannableTarget(lastPass.Target), lastPass, omitsWarning)
             : null;
 
     /// <summary>Plans the remaining steps as of the last reconcile pass. Returns null if no pass is available.</summary>

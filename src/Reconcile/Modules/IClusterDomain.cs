@@ -80,7 +80,7 @@ public interface IClusterDomain
     /// Returns the same explanation as <see cref="ExplainAsync"/>, based on the cluster's last reconcile pass. Returns null if no pass is
     /// available.
     /// </summary>
-    string? Explain(ClusterKey cluster) => null;
+    string? Explain(ClusterKey cluster, Predicate<string> omitsWarning) => null;
 
     /// <summary>Plans the remaining steps based on the cluster's last reconcile pass. Returns null if no pass is available.</summary>
     PlanView? Plan(ClusterKey cluster) => null;

@@ -10,9 +10,9 @@ internal sealed class PassExplainer<TDesired, TLive, TStep>(ClusterDomain<TDesir
     where TLive : class
     where TStep : class, IStep<TLive>
 {
-    public string Explain(PassTarget<TDesired> target, Pass<TDesired, TLive, TStep> lastPass)
+    public string Explain(PassTarget<TDesired> target, Pass<TDesired, TLive, TStep> lastPass, Predicate<string> omitsWarning)
     {
-        var text = domain.Explain(target.Desired, lastPass.Live);
+        var text = domain.Explain(target.Desired, lastPass.Live, omitsWarning);
         var postponedNote = lastPass.IsPostponed ? DescribePostponed(lastPass) : "";
         var pendingNote = target.HoldReason is { } blocker ? DescribePendingChange(blocker) : "";
         return postponedNote.Length + pendingNote.Length > 0 ? $"{text.TrimEnd('\n')}{postponedNote}{pendingNote}\n" : text;

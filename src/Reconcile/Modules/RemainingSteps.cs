@@ -20,7 +20,7 @@ internal sealed class RemainingSteps<TDesired, TLive, TStep>
         _expected = pass switch
         {
             { IsPostponed: true } => null,
-            { Decision: Decision<TStep>.Progress progress } => new(pass.Target, steps, progress.Expected),
+            { Decision: Decision<TStep>.Progress progress } => new(pass.Target, steps, progress),
             _ when !StartsWithPassStep(steps, pass) => null,
             { Outcome: StepOutcome.Done } => new(pass.Target, steps[1..], Awaited: null),
             _ => new(pass.Target, steps, Awaited: null),
@@ -41,7 +41,7 @@ internal sealed class RemainingSteps<TDesired, TLive, TStep>
             return null;
         }
 
-        var isSameWait = pass.Decision is Decision<TStep>.Progress progress && progress.Expected == expected.Awaited;
+        var isSameWait = pass.Decision is Decision<TStep>.Progress progress && progress == expected.Awaited;
         return isSameWait || StartsWithPassStep(expected.Steps, pass) ? TrackPlan(pass, expected.Steps) : null;
     }
 
@@ -55,13 +55,12 @@ internal sealed class RemainingSteps<TDesired, TLive, TStep>
             return false;
         }
 
-        // The sentence of a minor step can contain a value that a plan cannot predict, such as a new ID.
+        // The arguments of a minor step can contain a value that a plan cannot predict, such as a new ID.
         var description = step.Describe(pass.Live);
-        return firstStep.Minor
-            ? description.IsMinor && description.Subject == firstStep.Subject
-            : description.Sentence == firstStep.Sentence;
+        return description.Subject == firstStep.Subject
+            && (firstStep.Minor ? description.IsMinor : step.GetHashCode() == firstStep.ArgumentsHash);
     }
 
     /// <param name="Awaited">The event that the previous pass waited for, or null if that pass ran a step.</param>
-    private sealed record Expectation(PassTarget<TDesired> Target, ImmutableArray<PlannedStep> Steps, string? Awaited);
+    private sealed record Expectation(PassTarget<TDesired> Target, ImmutableArray<PlannedStep> Steps, Decision<TStep>.Progress? Awaited);
 }

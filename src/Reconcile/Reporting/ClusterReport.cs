@@ -215,6 +215,7 @@ public sealed record ClusterReport
             History = other.History,
             Drifts = other.Drifts,
             Findings = other.Findings,
+            FindingDetails = other.FindingDetails,
             Skipped = other.Skipped,
         } == other;
 
@@ -357,4 +358,7 @@ public sealed record ClusterReport
     /// The validation errors and warnings for the manifest and its selected resources, in the format <c>path:line:column: …</c>.
     /// </summary>
     public ImmutableArray<string> Findings { get; init; } = [];
+
+    /// <summary>The entries of <see cref="Findings"/> that have a severity and a location. The other entries are notes.</summary>
+    public ImmutableArray<Finding> FindingDetails { get; init; } = [];
 }

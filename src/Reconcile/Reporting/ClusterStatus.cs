@@ -45,6 +45,7 @@ internal sealed class ClusterStatus(ClusterKey cluster, Action<ClusterEvent> not
         _storedReport = storedReport with
         {
             Findings = [],
+            FindingDetails = [],
         };
         if (storedReport.Phase == ClusterPhase.Progressing)
         {

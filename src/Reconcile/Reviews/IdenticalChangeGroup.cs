@@ -5,36 +5,65 @@ namespace GitOpsOperator.Reconcile.Reviews;
 internal sealed record IdenticalChangeGroup(ClusterReview First, ImmutableArray<ClusterReview> Others)
 {
     /// <summary>Groups the clusters that have identical changes. The groups are ordered by their first cluster.</summary>
-    public static IEnumerable<IdenticalChangeGroup> Group(IEnumerable<ClusterReview> reviews) =>
-        reviews
-            .GroupBy(ComputeGroupKey, StringComparer.Ordinal)
-            .Select(group => new IdenticalChangeGroup(group.First(), [.. group.Skip(1)]));
-
-    private static string ComputeGroupKey(ClusterReview review)
+    public static IEnumerable<IdenticalChangeGroup> Group(IEnumerable<ClusterReview> reviews)
     {
-        var needsOwnSection = review is { Drift.IsEmpty: false } or { Plan.Diffs.IsEmpty: false } or { Approved: not null };
-        if (needsOwnSection)
+        List<List<ComparedChange>> groups = [];
+        foreach (var change in reviews.Select(review => new ComparedChange(review, ComputeExactKey(review), ListWords(review))))
         {
-            return $"alone {review.Cluster}";
+            if (groups.Find(group => group[0].Matches(change)) is { } matchingGroup)
+            {
+                matchingGroup.Add(change);
+            }
+            else
+            {
+                groups.Add([change]);
+            }
         }
 
-        var fields = review.Fields.Where(field => field.Path != "metadata.name").Select(field => $"{field}");
+        return groups.Select(group => new IdenticalChangeGroup(group[0].Review, [.. group.Skip(1).Select(change => change.Review)]));
+    }
+
+    private static string ComputeExactKey(ClusterReview review)
+    {
+        // Field values must be equal. Two clusters that each use an image named after the cluster do not have the same change.
+        var fields = review.Fields.Where(field => field.Path != "metadata.name");
+        var steps = (review.Plan?.Steps ?? []).Select(step => (step.Kind, step.Symbol, step.Risk, step.Minor));
+        var needsOwnSection = review is { Drift.IsEmpty: false } or { Plan.Diffs.IsEmpty: false } or { Approved: not null };
+        return needsOwnSection
+            ? $"alone {review.Cluster}"
+            : $"{review.Cluster.Domain} {review.Change} {review.Verdict} {string.Join(' ', steps)}\n{string.Join('\n', fields)}";
+    }
+
+    private static string[] ListWords(ClusterReview review)
+    {
         var steps = (review.Plan?.Steps ?? []).Select(step =>
-            $"{step.Kind} {step.Symbol} {step.Sentence} {step.ClientImpact} {step.Rollback} "
+            $"{step.Sentence} {step.ClientImpact} {step.Rollback} "
             + string.Join(' ', step.Figures.Select(figure => $"{figure.Before}>{figure.After}"))
         );
         string?[] details =
         [
-            review.Cluster.Domain,
-            $"{review.Change} {review.Verdict}",
             review.Error,
             $"{review.Plan?.Verdict} {review.Plan?.Stop} {review.Plan?.Faults?.Verdict}",
             .. review.Plan?.Warnings ?? [],
+            .. review.Plan?.Change ?? [],
             .. steps,
         ];
+        return string.Join(" \n ", details).Split(' ');
+    }
 
-        // Do not mask the cluster's name in field values. For example, two clusters that each use an image named after the cluster do not
-        // have the same change.
-        return $"{string.Join('\n', details).Replace(review.Cluster.Name, "*", StringComparison.Ordinal)}\n{string.Join('\n', fields)}";
+    private sealed record ComparedChange(ClusterReview Review, string ExactKey, string[] Words)
+    {
+        /// <summary>A name such as <c>etcd</c> is also an ordinary word, so it counts as a name only where the two plans differ.</summary>
+        public bool Matches(ComparedChange other) =>
+            ExactKey == other.ExactKey
+            && Words.Length == other.Words.Length
+            && Words
+                .Zip(other.Words)
+                .All(pair =>
+                    pair.First == pair.Second || Rename(pair.First, other) == pair.Second || other.Rename(pair.Second, this) == pair.First
+                );
+
+        private string Rename(string word, ComparedChange target) =>
+            word.Replace(Review.Cluster.Name, target.Review.Cluster.Name, StringComparison.Ordinal);
     }
 }

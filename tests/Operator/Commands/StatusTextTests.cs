@@ -34,6 +34,18 @@ public sealed class StatusTextTests
     private string Page => StatusText.Format(Status, _main, TerminalColors.Disabled);
 
     [Fact]
+    public void Severity_of_a_cluster_finding_does_not_depend_on_its_text()
+    {
+        _main.Findings = ["reworded", "a.yaml:1:1: error: only a note"];
+        _main.FindingDetails = [new("reworded", "error", "a.yaml", 1, 1, "invalid size", "field-value")];
+
+        var (errors, notes, _) = StatusFindings.SplitBySeverity(_main);
+
+        Assert.Contains("reworded", errors);
+        Assert.Equal(_main.Findings[1], Assert.Single(notes));
+    }
+
+    [Fact]
     public void Table_counts_and_lists_the_skipped_resources_of_a_converged_cluster()
     {
         Assert.StartsWith($"{SkipMessage}\n\nCLUSTER ", Table, StringComparison.Ordinal);

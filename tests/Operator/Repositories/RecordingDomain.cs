@@ -77,7 +77,7 @@ internal sealed class RecordingDomain : IClusterDomain
     /// <summary>Returns the plan for a cluster, or null if the cluster has not been observed.</summary>
     public Func<ClusterKey, PlanView?> Plans { get; init; } = _ => null;
 
-    public string? Explain(ClusterKey cluster) => $"{cluster} is recorded";
+    public string? Explain(ClusterKey cluster, Predicate<string> omitsWarning) => $"{cluster} is recorded";
 
     public PlanView? Plan(ClusterKey cluster) => Plans(cluster);
 

@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using GitOpsOperator.Domains.Prometheus.Configuration;
 using GitOpsOperator.Domains.Prometheus.Live;
 using GitOpsOperator.Domains.Prometheus.Rendering;
 using GitOpsOperator.Domains.Prometheus.Spec;
@@ -137,7 +138,10 @@ internal static partial class UpgradeAdvice
             {
                 var expression = groupRule["expr"].ScalarText ?? "";
                 var field = $"spec.groups[{groupIndex}].rules[{index}].expr";
-                if (HoltWinters().IsMatch(expression))
+                var phrases = ListPhrases(expression);
+                var matchers = phrases.Where(phrase => phrase.Value is not null).ToList();
+                var bounds = matchers.Where(matcher => matcher.First is "le" or "quantile").ToList();
+                if (phrases.Any(phrase => phrase is { First: "holt_winters", Second: "(" }))
                 {
                     yield return FormatWarning(
                         rule,
@@ -147,36 +151,37 @@ internal static partial class UpgradeAdvice
                     );
                 }
 
-                foreach (Match bound in IntegerBound().Matches(expression))
+                foreach (var bound in bounds.Where(matcher => matcher.Second == "=" && IsInteger(matcher.Value!)))
                 {
                     yield return FormatWarning(
                         rule,
                         field,
-                        $"Prometheus 3 appends .0 to integer le and quantile values, so {bound.Value} does not match newly scraped series. "
-                            + $"Use {bound.Groups[1].Value}=\"{bound.Groups[2].Value}.0\""
+                        $"Prometheus 3 appends .0 to integer le and quantile values, so {bound.Text} does not match newly scraped series. "
+                            + $"Use {bound.First}=\"{bound.Value}.0\""
                     );
                 }
 
-                foreach (Match bound in IntegerBoundInRegex().Matches(expression))
+                foreach (var bound in bounds.Where(matcher => matcher.IsRegex && FindInteger(matcher.Value!) is not null))
+                {
+                    var integer = FindInteger(bound.Value!);
+                    yield return FormatWarning(
+                        rule,
+                        field,
+                        $"Prometheus 3 appends .0 to integer le and quantile values, so {bound.Text} does not match those values. Use "
+                            + $"{integer}(\\.0)? instead of {integer}"
+                    );
+                }
+
+                foreach (var subquery in phrases.Where(phrase => phrase.IsSingleStepSubquery))
                 {
                     yield return FormatWarning(
                         rule,
                         field,
-                        $"Prometheus 3 appends .0 to integer le and quantile values, so {bound.Value} does not match those values. Use "
-                            + $"{bound.Groups[2].Value}(\\.0)? instead of {bound.Groups[2].Value}"
+                        $"{subquery.Text} returns one fewer sample in Prometheus 3, because ranges now exclude their start time"
                     );
                 }
 
-                foreach (Match subquery in Subquery().Matches(expression).Where(match => match.Groups[1].Value == match.Groups[2].Value))
-                {
-                    yield return FormatWarning(
-                        rule,
-                        field,
-                        $"{subquery.Value} returns one fewer sample in Prometheus 3, because ranges now exclude their start time"
-                    );
-                }
-
-                if (DotInRegex().IsMatch(expression))
+                if (matchers.Any(matcher => matcher.IsRegex && UnescapedDot().IsMatch(matcher.Value!)))
                 {
                     yield return FormatWarning(
                         rule,
@@ -201,21 +206,40 @@ internal static partial class UpgradeAdvice
     private static string FormatWarning(MonitoringDocument document, string field, string message) =>
         $"{document.Location.Path}:{document.Location.Line}: {document.Kind} {document.Key.Name} {field}: {message}";
 
-    [GeneratedRegex(@"\bholt_winters\s*\(")]
-    private static partial Regex HoltWinters();
+    private static List<Phrase> ListPhrases(string expression)
+    {
+        List<(PromqlToken Kind, int Start, int End, string Text)> tokens = [];
+        for (var start = 0; start < expression.Length; start = tokens[^1].End)
+        {
+            var (kind, end) = PromqlTokenizer.Read(expression, start);
+            tokens.Add((kind, start, end, expression[start..end]));
+        }
 
-    [GeneratedRegex("\\b(le|quantile)\\s*=\\s*[\"'](\\d+)[\"']")]
-    private static partial Regex IntegerBound();
+        tokens.RemoveAll(token => token.Kind == PromqlToken.Blank);
+        return
+        [
+            .. from index in Enumerable.Range(0, Math.Max(0, tokens.Count - 2))
+            let first = tokens[index]
+            let last = tokens[first.Text == "[" ? Math.Max(index, tokens.FindIndex(index, token => token.Text == "]")) : index + 2]
+            let content = last.Kind == PromqlToken.Quoted ? last.Text[1..^1] : null
+            select new Phrase(first.Text, tokens[index + 1].Text, content, expression[first.Start..last.End]),
+        ];
+    }
 
-    /// <summary>
-    /// Matches a histogram bucket bound that is written as an integer in a regex matcher, such as the <c>1</c> in <c>le=~"0.1|1"</c>.
-    /// </summary>
-    [GeneratedRegex("\\b(le|quantile)\\s*[=!]~\\s*[\"'](?:[^\"']*\\|)?\\(?(\\d+)\\)?(?:\\|[^\"']*)?[\"']")]
-    private static partial Regex IntegerBoundInRegex();
+    private static bool IsInteger(string text) => text.Length > 0 && text.All(char.IsAsciiDigit);
 
-    [GeneratedRegex(@"\[\s*(\w+)\s*:\s*(\w+)\s*\]")]
-    private static partial Regex Subquery();
+    /// <summary>Finds an integer among the alternatives of a regex, such as the <c>1</c> in <c>0.1|1</c>.</summary>
+    private static string? FindInteger(string regex) => regex.Split('|').Select(part => part.Trim('(', ')')).LastOrDefault(IsInteger);
 
-    [GeneratedRegex("[=!]~\\s*(\"[^\"]*(?<!\\\\)\\.[^\"]*\"|'[^']*(?<!\\\\)\\.[^']*')")]
-    private static partial Regex DotInRegex();
+    [GeneratedRegex(@"(?<!\\)\.")]
+    private static partial Regex UnescapedDot();
+
+    /// <summary>Three consecutive tokens, or a range in brackets. <c>Value</c> is the content of a string at the end.</summary>
+    private sealed record Phrase(string First, string Second, string? Value, string Text)
+    {
+        public bool IsRegex => Second is "=~" or "!~";
+
+        public bool IsSingleStepSubquery =>
+            First == "[" && Text.Trim('[', ']').Split(':', StringSplitOptions.TrimEntries) is [var range, var step] && range == step;
+    }
 }

@@ -187,7 +187,7 @@ internal sealed partial class OperatorClient(string operatorName, Uri? server, s
     /// Returns the operator's explanation of a cluster's state, or null if the operator has not observed the cluster successfully.
     /// </summary>
     public Task<string?> ExplainAsync(ClusterKey cluster, CancellationToken cancellationToken) =>
-        QueryAsync(CommandRoutes.GetPath(cluster, CommandRoutes.Explanation), cancellationToken);
+        QueryAsync(CommandRoutes.GetPath(cluster, CommandRoutes.Explanation) + "?omitFindings=true", cancellationToken);
 
     /// <summary>
     /// Returns the operator settings that affect plans, as YAML. Returns null if the operator's version does not support this query.

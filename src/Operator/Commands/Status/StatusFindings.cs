@@ -1,6 +1,5 @@
 using GitOpsOperator.Operator.Outputs.Reports;
 using GitOpsOperator.Reconcile.Deciding;
-using GitOpsOperator.Reconcile.Reporting;
 
 namespace GitOpsOperator.Operator.Commands.Running;
 
@@ -37,12 +36,13 @@ internal static class StatusFindings
     /// The errors, the first few notes, and all remaining warnings. A note has no severity and may mean that alerts are not delivered, so
     /// it must not be reduced to a count.
     /// </returns>
-    public static (List<string> Errors, List<string> Notes, List<string> Warnings) SplitBySeverity(ClusterReport report)
+    public static (List<string> Errors, List<string> Notes, List<string> Warnings) SplitBySeverity(ClusterReportDto cluster)
     {
-        var errorLines = report.Findings.Where(finding => FindingLine.Parse(finding).Severity == FindingSeverity.Error);
-        var errors = errorLines.Concat(report.Skipped.Select(resource => resource.Message)).Distinct().ToList();
-        var warnings = report.Findings.Where(finding => !errors.Contains(finding) && !errors.Contains(finding.TrimEnd('.'))).ToList();
-        var notes = warnings.Where(finding => FindingLine.IsNote(finding)).Take(MaxNotes).ToList();
+        var findings = cluster.Findings ?? [];
+        var errorLines = findings.Where(finding => cluster.FindSeverity(finding) == FindingSeverity.Error);
+        var errors = errorLines.Concat(cluster.LeftOut ?? []).Distinct().ToList();
+        var warnings = findings.Where(finding => !errors.Contains(finding) && !errors.Contains(finding.TrimEnd('.'))).ToList();
+        var notes = warnings.Where(finding => cluster.FindSeverity(finding) is null).Take(MaxNotes).ToList();
         return (errors, notes, [.. warnings.Except(notes)]);
     }
 

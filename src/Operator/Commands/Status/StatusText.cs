@@ -62,7 +62,7 @@ internal static class StatusText
             AppendRow("", blocker.Remediation);
         }
 
-        var (errors, notes, warnings) = StatusFindings.SplitBySeverity(report);
+        var (errors, notes, warnings) = StatusFindings.SplitBySeverity(cluster);
         errors.ForEach(error => AppendRow("error", error));
         AppendRow("data at risk", report.DataRisk?.Message);
         foreach (var (check, condition) in report.Checks.Where(entry => entry.Condition.Status != true))

@@ -54,10 +54,8 @@ internal sealed class CommandRoutes(
         routes.MapGet(Settings, (HttpContext context) => Results.Text(RenderSettings(ViewerFilter.GetViewer(context)), "application/yaml"));
         routes.MapGet(
             $"{Cluster}/{Explanation}",
-            (HttpContext context, string domain, string @namespace, string name) =>
-                FindVisibleDomain(context, new(domain, @namespace, name))?.Explain(new(domain, @namespace, name)) is { } text
-                    ? Results.Text(text)
-                    : NotFound
+            (HttpContext context, string domain, string @namespace, string name, bool? omitFindings) =>
+                Explain(context, new(domain, @namespace, name), omitFindings == true) is { } text ? Results.Text(text) : NotFound
         );
         routes.MapGet(
             $"{Cluster}/{Plan}",
@@ -79,6 +77,13 @@ internal sealed class CommandRoutes(
     private static IResult NotFound => Results.Text("not found\n", statusCode: StatusCodes.Status404NotFound);
 
     private static IResult ToJsonResult(CommandResponse response) => Results.Json(response, OperatorStatusDto.Json);
+
+    private string? Explain(HttpContext context, ClusterKey cluster, bool omitFindings)
+    {
+        var findings = omitFindings && state.Clusters.Find(cluster) is var (_, report) ? report.Findings : [];
+        var omitted = findings.Select(finding => finding.TrimEnd('.')).ToHashSet();
+        return FindVisibleDomain(context, cluster)?.Explain(cluster, warning => omitted.Contains(warning.TrimEnd('.')));
+    }
 
     private string RenderSettings(Viewer viewer) =>
         renderSettings(viewer.CanView, viewer.Repositories is { } names ? ListNamespaces(names) : null);

@@ -68,6 +68,9 @@ internal sealed class ClusterReportDto
 
     public List<string>? LeftOut { get; set; }
 
+    /// <summary>The fields of each entry in <see cref="Findings"/> that is not a note. Older operators omit this list.</summary>
+    public List<RepositoryFindingDto>? FindingDetails { get; set; }
+
     public BackupReportDto? Backup { get; set; }
 
     public List<DriftEntryDto>? Drifts { get; set; }
@@ -174,6 +177,7 @@ internal sealed class ClusterReportDto
     public static ClusterReportDto FromFullReport(ClusterReport report)
     {
         var dto = FromReport(report);
+        dto.FindingDetails = [.. report.FindingDetails.Select(RepositoryFindingDto.FromFinding)];
         dto.LeftOut = report.Skipped.IsEmpty ? null : [.. report.Skipped.Select(resource => resource.Message)];
         dto.Backup = report.Backup is { } backup
             ? new() { Kept = DriftTime.ToText(backup.Kept), Due = DriftTime.ToText(backup.Due) }
@@ -260,6 +264,12 @@ internal sealed class ClusterReportDto
             ],
         };
     }
+
+    /// <summary>Returns the severity of an entry in <see cref="Findings"/>, or null for a note.</summary>
+    public FindingSeverity? FindSeverity(string finding) =>
+        FindingDetails is null && !FindingLine.IsNote(finding)
+            ? FindingLine.Parse(finding).Severity
+            : FindingDetails?.Find(detail => detail.Text == finding)?.ToFinding().Severity;
 
     private static Condition ReadCondition(ConditionDto condition) =>
         new(

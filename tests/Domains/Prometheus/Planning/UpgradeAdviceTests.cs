@@ -31,6 +31,7 @@ public sealed class UpgradeAdviceTests
             - {record: "a:d", expr: "max_over_time(up[1m:1m])"}
             - {record: "a:e", expr: "up{job=~\"api.+\"}"}
             - {record: "a:f", expr: "up{job=~\"api\\\\.x\"} + http_bucket{le=\"0.5\"} + max_over_time(up[5m:1m])"}
+            - {record: "a:g", expr: "up{note='holt_winters(up[1m:1m])'} # le='1'"}
         """;
 
     [Fact]

@@ -1,0 +1,24 @@
+using GitOpsOperator.Reconcile.Plans;
+using GitOpsOperator.Reconcile.Reviews;
+
+namespace GitOpsOperator.Reconcile.Tests;
+
+public sealed class IdenticalChangeGroupTests
+{
+    [Theory]
+    [InlineData("restart etcd-0 with etcd 3.6", "restart orders-0 with etcd 3.6", 1)]
+    [InlineData("snapshot etcd/etcd", "snapshot etcd/orders", 1)]
+    [InlineData("restart etcd-0 with etcd 3.6", "restart orders-1 with etcd 3.6", 2)]
+    [InlineData("restart etcd-0 with etcd 3.6", "restart orders-0 with etcd 3.5", 2)]
+    [InlineData("grant access to etcd", "grant access to *", 2)]
+    public void Grouped_plans_differ_only_in_the_cluster_name(string etcdStep, string ordersStep, int groups) =>
+        Assert.Equal(groups, IdenticalChangeGroup.Group([CreateReview("etcd", etcdStep), CreateReview("orders", ordersStep)]).Count());
+
+    private static ClusterReview CreateReview(string name, string sentence)
+    {
+        var cluster = NumberDomain.Cluster with { Name = name };
+        var step = PlannedStep.FromStep(new NumberStep(sentence), new NumberLive(0), []);
+        var plan = new PlanForecast(cluster, "", "", [], [step], default, [], PlanVerdict.Changes, null) { Noun = "member" };
+        return new(cluster, default, [], plan);
+    }
+}
