@@ -73,6 +73,23 @@ public sealed class PullRequestIsolationTests
     }
 
     [GitHubFact]
+    [Tier(Tier.Test)]
+    public async Task Failed_review_withdraws_the_earlier_status_until_a_retry_succeeds()
+    {
+        await using var repository = await TwoAsync();
+        await repository.PassAsync();
+        repository.Clusters.RecordsFailure = new("connection refused");
+        await PassesAsync(repository, 3);
+        repository.Clusters.RecordsFailure = null;
+        await PassesAsync(repository, 5);
+
+        Assert.Equal(
+            ["success", "success", "pending", "pending", "success", "success"],
+            repository.Forge.Statuses.Select(status => status.State)
+        );
+    }
+
+    [GitHubFact]
     public async Task Rate_limit_without_a_reset_time_pauses_requests_for_a_minute()
     {
         await using var repository = await TwoAsync();

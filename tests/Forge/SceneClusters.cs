@@ -31,7 +31,10 @@ internal sealed class SceneClusters : ILiveClusters
 
     public string? HeldAt { get; set; }
 
-    public Task<string?> FindHeldRevisionAsync(CancellationToken cancellationToken) => Task.FromResult(HeldAt);
+    public IOException? RecordsFailure { get; set; }
+
+    public Task<string?> FindHeldRevisionAsync(CancellationToken cancellationToken) =>
+        RecordsFailure is null ? Task.FromResult(HeldAt) : throw RecordsFailure;
 
     /// <summary>Called before each plan.</summary>
     public Action BeforePlan { get; set; } = () => { };

@@ -116,7 +116,7 @@ internal sealed class MergedPulls(
         }
 
         var progress = new Progress(mirror, proposals, clusters, cache.Review).Evaluate(commit, cache.FullProposal ?? cache.Proposal!);
-        await comments.WriteCommentAsync(
+        await comments.UpsertIfChangedAsync(
             number,
             cache,
             comments.Render(maxLength => ProgressMarkdown.Write(progress, cache.ReviewText, maxLength)),

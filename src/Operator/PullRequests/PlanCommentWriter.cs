@@ -37,7 +37,7 @@ internal sealed class PlanCommentWriter(IForge forge, string markerPrefix, TimeP
     }
 
     /// <summary>Writes the operator's comment, unless the pull request's conversation is locked.</summary>
-    public async Task WriteCommentAsync(
+    public async Task UpsertIfChangedAsync(
         int number,
         PullRequestCache cache,
         PlanComment comment,

@@ -1,5 +1,4 @@
 using GitOpsOperator.Operator.State;
-using GitOpsOperator.Reconcile.Reviews;
 using GitOpsOperator.Sync.Forges;
 using GitOpsOperator.Sync.Git;
 using GitOpsOperator.Sync.Git.Mirror;
@@ -40,9 +39,6 @@ internal sealed partial class PullRequestPass(
     private readonly OptionalRequest _mergedSearch = new(settings.Repository, "the merged pull requests", time, logger);
     private readonly OptionalRequest _activitySearch = new(settings.Repository, "the pipelines", time, logger);
 
-    /// <summary>Comments have their own backoff, so that the commit status stays current while they fail.</summary>
-    private readonly PullRequestTracker _commentAttempts = new(settings.Repository, time, logger);
-
     private bool _hasUnreadableRows;
     private string? _error;
     private bool _isListTruncated;
@@ -52,6 +48,8 @@ internal sealed partial class PullRequestPass(
 
     /// <summary>Adds an alert preview to the reviews of trusted pull requests. Null if reviews have no preview.</summary>
     public ProposalPreviewer? Previewer { get; init; }
+
+    private ReviewPublisher Publisher => field ??= new(settings, forge, reviewedPlans, _tracker, _comments, time, logger);
 
     private MergedPulls Merged => field ??= new(settings, forge, mirror, proposals, clusters, reviewedPlans, _tracker, _comments);
 
@@ -95,7 +93,7 @@ internal sealed partial class PullRequestPass(
         await _queue.ReviewQueuedMergesAsync(target, cancellationToken);
         await _mergedSearch.RunAsync(() => Merged.ResumeTrackingAsync(target, cancellationToken));
         var pulls = await ListOpenAsync(cancellationToken);
-        await CheckOldestCommentAsync(pulls, cancellationToken);
+        await Publisher.CheckOldestCommentAsync(pulls, cancellationToken);
         await ReviewAllAsync(pulls, target, cancellationToken);
         openPullRequests.Set(
             settings.Repository,
@@ -108,23 +106,8 @@ internal sealed partial class PullRequestPass(
         );
         foreach (var number in _tracker.ListNumbersExcept(pulls.Select(pull => pull.Number)))
         {
-            _commentAttempts.Remove(number);
+            Publisher.Forget(number);
             await _tracker.RunWithBackoffAsync(number, null, cache => Merged.UpdateClosedPullAsync(number, cache, cancellationToken));
-        }
-    }
-
-    private async Task CheckOldestCommentAsync(IReadOnlyList<PullRequest> pulls, CancellationToken cancellationToken)
-    {
-        var duePulls = pulls.Where(pull =>
-            _tracker.Find(pull.Number) is { } cache && _comments.IsCheckDue(cache) && !_commentAttempts.IsPaused(pull)
-        );
-        if (duePulls.MinBy(pull => _tracker.Find(pull.Number)!.CommentCheckedAt) is { } oldest)
-        {
-            await _commentAttempts.RunWithBackoffAsync(
-                oldest.Number,
-                oldest.Head,
-                _ => _comments.DetectEditAsync(oldest.Number, _tracker.Find(oldest.Number)!, cancellationToken)
-            );
         }
     }
 
@@ -156,7 +139,7 @@ internal sealed partial class PullRequestPass(
 
                     if (!AwaitsMergeNotice(pull, cache.Proposal, target))
                     {
-                        await ReviewAsync(pull, cache, target, cancellationToken);
+                        await ReviewOrReportFailureAsync(pull, cache, target, cancellationToken);
                     }
                 }
             );
@@ -191,12 +174,30 @@ internal sealed partial class PullRequestPass(
         return listing.ListByTarget(settings.Branch);
     }
 
+    private async Task ReviewOrReportFailureAsync(
+        PullRequest pull,
+        PullRequestCache cache,
+        string target,
+        CancellationToken cancellationToken
+    )
+    {
+        try
+        {
+            await ReviewAsync(pull, cache, target, cancellationToken);
+        }
+        catch (Exception error) when (error is not (ForgeException or OperationCanceledException))
+        {
+            await Publisher.PublishFailureAsync(pull, cache, cancellationToken);
+            throw;
+        }
+    }
+
     private async Task ReviewAsync(PullRequest pull, PullRequestCache cache, string target, CancellationToken cancellationToken)
     {
         var proposal = await RefreshProposalAsync(pull, cache, target, cancellationToken);
         if (proposal is null)
         {
-            LogHeadChanged(settings.Repository, pull.Number);
+            Publisher.LogHeadChanged(settings.Repository, pull.Number);
             return;
         }
 
@@ -211,7 +212,7 @@ internal sealed partial class PullRequestPass(
             review = review with { Alerts = await Previewer.PreviewAsync(proposal, cache, time.GetUtcNow(), cancellationToken) };
         }
 
-        await PublishReviewAsync(pull, cache, proposal, review, cancellationToken);
+        await Publisher.PublishAsync(pull, cache, proposal, review, cancellationToken);
     }
 
     /// <returns>Null if the head commit has changed in the meantime.</returns>
@@ -243,68 +244,6 @@ internal sealed partial class PullRequestPass(
         return cache.Proposal;
     }
 
-    private async Task PublishReviewAsync(
-        PullRequest pull,
-        PullRequestCache cache,
-        Proposal proposal,
-        Review review,
-        CancellationToken cancellationToken
-    )
-    {
-        var links = new ReviewLinks(location => settings.Links?.GetLineUrl(pull.Head, location.Path, location.Line), settings.PageUrl);
-        var comment = _comments.Render(maxLength => ReviewMarkdown.Write(review, maxLength, links));
-        var status = CreateStatus();
-        var canSkipComment = comment.Digest == cache.Digest || _commentAttempts.IsPaused(pull);
-        if (canSkipComment && cache.Status == (pull.Head, status))
-        {
-            // A commit to the target branch can change the merged manifests without changing the comment.
-            StorePlans();
-            return;
-        }
-
-        // The pull request may have changed during planning. In that case, discard the review. The next poll reviews the new head commit.
-        var latest = await forge.FindAsync(pull.Number, cancellationToken);
-        if (latest is not { State: PullRequestState.Open } || latest.Head != pull.Head)
-        {
-            LogHeadChanged(settings.Repository, pull.Number);
-            return;
-        }
-
-        cache.Review = review;
-        cache.ReviewText = comment.Text;
-        var needsComment = !review.Clusters.IsEmpty || !review.Findings.IsEmpty || review.Blocker is not null;
-        var wasMuted = cache.IsMuted;
-        if (_commentAttempts.Find(pull.Number)?.Backoff is not null)
-        {
-            // Another server error for the comment would end this poll before the status is set.
-            StorePlans();
-            await SetStatusAsync(pull, cache, status, cancellationToken);
-        }
-
-        await _commentAttempts.RunWithBackoffAsync(
-            pull.Number,
-            pull.Head,
-            _ => _comments.WriteCommentAsync(pull.Number, cache, comment, needsComment, cancellationToken)
-        );
-
-        if (cache.IsMuted && !wasMuted)
-        {
-            LogLocked(settings.Repository, pull.Number);
-        }
-
-        StorePlans();
-        await SetStatusAsync(pull, cache, CreateStatus(), cancellationToken);
-
-        void StorePlans() =>
-            reviewedPlans.Set(pull.Number, PullOutcome.ListReviewedPlans(pull.Number, proposal, review, reviewedPlans.Find));
-
-        CommitStatus CreateStatus() =>
-            PullOutcome.CreateStatus(settings.StatusContext, review, cache.Comment?.Url) with
-            {
-                Findings = forge.ShowsFindings ? review.Findings : [],
-            };
-    }
-
     /// <summary>
     /// Extends the pull request's changes with any changes on the target branch that are still blocked by the bulk change limit. After the
     /// merge, both sets of changes are either applied together or blocked together.
@@ -313,22 +252,6 @@ internal sealed partial class PullRequestPass(
         proposal.Blocker is null && await clusters.FindHeldRevisionAsync(cancellationToken) is { } revision && mirror.HasCommit(revision)
             ? proposals.IncludeChangesSince(revision, proposal)
             : proposal;
-
-    private async Task SetStatusAsync(PullRequest pull, PullRequestCache cache, CommitStatus status, CancellationToken cancellationToken)
-    {
-        if (cache.Status == (pull.Head, status))
-        {
-            return;
-        }
-
-        var isSet = await forge.SetStatusAsync(pull, status, cancellationToken);
-        if (!isSet && cache.Status is null)
-        {
-            LogNoStatus(settings.Repository, pull.Number);
-        }
-
-        cache.Status = (pull.Head, status);
-    }
 
     private void ReportErrorChange(string? error)
     {
@@ -347,22 +270,4 @@ internal sealed partial class PullRequestPass(
         Message = "repository {Repository}: too many open pull requests. Only the oldest {Count} are reviewed. Close any you do not need"
     )]
     private partial void LogTooManyPulls(string repository, int count);
-
-    [LoggerMessage(
-        Level = LogLevel.Information,
-        Message = "repository {Repository}: cannot comment on locked pull request {Number}. Only the commit status is updated"
-    )]
-    private partial void LogLocked(string repository, int number);
-
-    [LoggerMessage(
-        Level = LogLevel.Information,
-        Message = "repository {Repository}: cannot set the commit status on pull request {Number}: no write access to the source branch"
-    )]
-    private partial void LogNoStatus(string repository, int number);
-
-    [LoggerMessage(
-        Level = LogLevel.Information,
-        Message = "repository {Repository}: pull request {Number} changed during the review. The operator retries automatically"
-    )]
-    private partial void LogHeadChanged(string repository, int number);
 }

@@ -1,0 +1,142 @@
+using GitOpsOperator.Operator.State;
+using GitOpsOperator.Reconcile.Reviews;
+using GitOpsOperator.Sync.Forges;
+
+namespace GitOpsOperator.Operator.PullRequests;
+
+/// <summary>Publishes the review of an open pull request as a comment and a commit status.</summary>
+internal sealed partial class ReviewPublisher(
+    PullRequestSettings settings,
+    IForge forge,
+    ReviewedPlans reviewedPlans,
+    PullRequestTracker tracker,
+    PlanCommentWriter comments,
+    TimeProvider time,
+    ILogger logger
+)
+{
+    /// <summary>Comments have their own backoff, so that the commit status stays current while they fail.</summary>
+    private readonly PullRequestTracker _commentAttempts = new(settings.Repository, time, logger);
+
+    public void Forget(int number) => _commentAttempts.Remove(number);
+
+    public async Task CheckOldestCommentAsync(IReadOnlyList<PullRequest> pulls, CancellationToken cancellationToken)
+    {
+        var duePulls = pulls.Where(pull =>
+            tracker.Find(pull.Number) is { } cache && comments.IsCheckDue(cache) && !_commentAttempts.IsPaused(pull)
+        );
+        if (duePulls.MinBy(pull => tracker.Find(pull.Number)!.CommentCheckedAt) is { } oldest)
+        {
+            await _commentAttempts.RunWithBackoffAsync(
+                oldest.Number,
+                oldest.Head,
+                _ => comments.DetectEditAsync(oldest.Number, tracker.Find(oldest.Number)!, cancellationToken)
+            );
+        }
+    }
+
+    public async Task PublishAsync(
+        PullRequest pull,
+        PullRequestCache cache,
+        Proposal proposal,
+        Review review,
+        CancellationToken cancellationToken
+    )
+    {
+        var links = new ReviewLinks(location => settings.Links?.GetLineUrl(pull.Head, location.Path, location.Line), settings.PageUrl);
+        var comment = comments.Render(maxLength => ReviewMarkdown.Write(review, maxLength, links));
+        var status = CreateStatus();
+        var canSkipComment = comment.Digest == cache.Digest || _commentAttempts.IsPaused(pull);
+        if (canSkipComment && cache.Status == (pull.Head, status))
+        {
+            // A commit to the target branch can change the merged manifests without changing the comment.
+            StorePlans();
+            return;
+        }
+
+        // The pull request may have changed during planning. In that case, discard the review. The next poll reviews the new head commit.
+        var latest = await forge.FindAsync(pull.Number, cancellationToken);
+        if (latest is not { State: PullRequestState.Open } || latest.Head != pull.Head)
+        {
+            LogHeadChanged(settings.Repository, pull.Number);
+            return;
+        }
+
+        cache.Review = review;
+        cache.ReviewText = comment.Text;
+        var needsComment = !review.Clusters.IsEmpty || !review.Findings.IsEmpty || review.Blocker is not null;
+        var wasMuted = cache.IsMuted;
+        if (_commentAttempts.Find(pull.Number)?.Backoff is not null)
+        {
+            // Another server error for the comment would end this poll before the status is set.
+            StorePlans();
+            await SetStatusAsync(pull, cache, status, cancellationToken);
+        }
+
+        await _commentAttempts.RunWithBackoffAsync(
+            pull.Number,
+            pull.Head,
+            _ => comments.UpsertIfChangedAsync(pull.Number, cache, comment, needsComment, cancellationToken)
+        );
+
+        if (cache.IsMuted && !wasMuted)
+        {
+            LogLocked(settings.Repository, pull.Number);
+        }
+
+        StorePlans();
+        await SetStatusAsync(pull, cache, CreateStatus(), cancellationToken);
+
+        void StorePlans() =>
+            reviewedPlans.Set(pull.Number, PullOutcome.ListReviewedPlans(pull.Number, proposal, review, reviewedPlans.Find));
+
+        CommitStatus CreateStatus() =>
+            PullOutcome.CreateStatus(settings.StatusContext, review, cache.Comment?.Url) with
+            {
+                Findings = forge.ShowsFindings ? review.Findings : [],
+            };
+    }
+
+    /// <summary>Replaces the status of an earlier review, which may describe another target revision or live state.</summary>
+    public Task PublishFailureAsync(PullRequest pull, PullRequestCache cache, CancellationToken cancellationToken) =>
+        SetStatusAsync(
+            pull,
+            cache,
+            new(settings.StatusContext, CommitState.Pending, "Unknown: the review failed. See the operator's log", null),
+            cancellationToken
+        );
+
+    private async Task SetStatusAsync(PullRequest pull, PullRequestCache cache, CommitStatus status, CancellationToken cancellationToken)
+    {
+        if (cache.Status == (pull.Head, status))
+        {
+            return;
+        }
+
+        var isSet = await forge.SetStatusAsync(pull, status, cancellationToken);
+        if (!isSet && cache.Status is null)
+        {
+            LogNoStatus(settings.Repository, pull.Number);
+        }
+
+        cache.Status = (pull.Head, status);
+    }
+
+    [LoggerMessage(
+        Level = LogLevel.Information,
+        Message = "repository {Repository}: cannot comment on locked pull request {Number}. Only the commit status is updated"
+    )]
+    private partial void LogLocked(string repository, int number);
+
+    [LoggerMessage(
+        Level = LogLevel.Information,
+        Message = "repository {Repository}: cannot set the commit status on pull request {Number}: no write access to the source branch"
+    )]
+    private partial void LogNoStatus(string repository, int number);
+
+    [LoggerMessage(
+        Level = LogLevel.Information,
+        Message = "repository {Repository}: pull request {Number} changed during the review. The operator retries automatically"
+    )]
+    public partial void LogHeadChanged(string repository, int number);
+}
