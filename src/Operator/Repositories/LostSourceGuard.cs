@@ -11,10 +11,11 @@ namespace GitOpsOperator.Operator.Repositories;
 internal sealed class LostSourceGuard(RepositoryScope scope, GitMirror mirror, RepositoryRecords records)
 {
     private SourceSummary? _appliedSources;
+    private RevisionFiles.Unusable? _baselineFailure;
 
     /// <summary>
-    /// Loads the Flux, Argo CD and Kustomize sources of the revision that was applied before the restart. Only the first call has an
-    /// effect.
+    /// Loads the Flux, Argo CD and Kustomize sources of the revision that was applied before the restart. A failed build is
+    /// retried by the next call.
     /// </summary>
     /// <exception cref="IOException">The API server does not respond, or the local Git mirror is damaged.</exception>
     public async Task LoadSourcesAsync(string head, CancellationToken cancellationToken)
@@ -26,11 +27,34 @@ internal sealed class LostSourceGuard(RepositoryScope scope, GitMirror mirror, R
 
         var baseline = await records.ReadAsync(AdmittedDocuments.GetRecordKey(scope.Name), cancellationToken);
         var files = baseline is not null && baseline != head && mirror.HasCommit(baseline) ? mirror.ReadFiles(baseline) : null;
-        _appliedSources = (files as RevisionFiles.Read)?.Sources ?? SourceSummary.Empty;
+        _baselineFailure = files is RevisionFiles.BuildFailed or RevisionFiles.TooLarge ? (RevisionFiles.Unusable)files : null;
+        if (_baselineFailure is null)
+        {
+            _appliedSources = (files as RevisionFiles.Read)?.Sources ?? SourceSummary.Empty;
+        }
     }
 
-    public RevisionFiles RejectLostSources(string revision, RevisionFiles files) =>
-        files.RejectLostSource(_appliedSources ?? SourceSummary.Empty, path => mirror.HasPath(revision, path));
+    public RevisionFiles RejectLostSources(string revision, RevisionFiles files)
+    {
+        if (_appliedSources is not null)
+        {
+            return files.RejectLostSource(_appliedSources, path => mirror.HasPath(revision, path));
+        }
+
+        if (
+            _baselineFailure is null
+            || files is not RevisionFiles.Read { Sources.Skipped: [var skipped, ..] }
+            || mirror.IsEmptyCommit(revision)
+        )
+        {
+            return files;
+        }
+
+        var message =
+            "cannot check whether this skipped source used to provide manifests, because the last applied revision is unreadable. "
+            + $"If no manifest is missing, confirm with git commit --allow-empty. Cause: {_baselineFailure.Message}";
+        return new RevisionFiles.BuildFailed(skipped.Warning with { Severity = FindingSeverity.Error, Message = message });
+    }
 
     public void MarkApplied(RevisionFiles.Read files) => _appliedSources = files.Sources;
 }

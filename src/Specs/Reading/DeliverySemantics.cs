@@ -1,3 +1,5 @@
+using System.Text;
+
 namespace GitOpsOperator.Specs.Reading;
 
 /// <summary>Applies the rules of Argo CD and Flux that depend on parsed manifests.</summary>
@@ -41,22 +43,33 @@ internal static class DeliverySemantics
         foreach (var application in applications)
         {
             var lastDefinitions = new Dictionary<ClusterKey, SourceLocation>();
-            var unreadable = application.FirstOrDefault(file => contents[file.Index].Findings.Any(finding => finding.IsOfUnknownDocument));
+            var laterUnreadable = new List<(SourceFile File, int Source)>();
             foreach (var (index, _, source) in application)
             {
-                var laterUnreadablePath = source.Index < unreadable.Source.Index ? unreadable.Path : null;
-                contents[index] = RemoveOverridden(contents[index], lastDefinitions, laterUnreadablePath);
+                contents[index] = RemoveOverridden(contents[index], lastDefinitions, FindUnreadableOverride);
+                if (contents[index].Findings.Any(finding => finding.IsOfUnknownDocument))
+                {
+                    laterUnreadable.Add((files[index], source.Index));
+                }
+
+                // Overrides within one source are rare, so a broken file there holds only the resources that it names.
+                string? FindUnreadableOverride(ClusterKey key) =>
+                    laterUnreadable
+                        .Find(later =>
+                            later.Source > source.Index || later.File.Content.Span.IndexOf(Encoding.UTF8.GetBytes($"name: {key.Name}")) >= 0
+                        )
+                        .File?.Path;
             }
         }
 
         return contents;
     }
 
-    /// <param name="unreadablePath">A file of a later source that may contain overrides, or null.</param>
+    /// <param name="findUnreadableOverride">Returns a later file that is unreadable and may override a resource.</param>
     private static FileContent RemoveOverridden(
         FileContent content,
         Dictionary<ClusterKey, SourceLocation> lastDefinitions,
-        string? unreadablePath
+        Func<ClusterKey, string?> findUnreadableOverride
     )
     {
         var findings = content.Findings.RemoveAll(finding => finding.Subject is { } key && lastDefinitions.ContainsKey(key));
@@ -72,9 +85,9 @@ internal static class DeliverySemantics
                     new(FindingSeverity.Warning, document.Location, "", message, DocumentRules.DefinedTwice.Id, key) { Cause = "" }
                 );
             }
-            else if (unreadablePath is not null)
+            else if (findUnreadableOverride(key) is { } unreadablePath)
             {
-                var message = $"cannot check whether {unreadablePath} in a later source overrides {key}. Correct that file";
+                var message = $"cannot check whether {unreadablePath} overrides {key}. Correct that file";
                 findings = findings.Add(new(FindingSeverity.Error, document.Location, "", message, DocumentRules.DefinedTwice.Id, key));
             }
         }

@@ -117,6 +117,19 @@ public sealed class ArgoTests : IDisposable
     }
 
     [Fact]
+    public void Unreadable_override_in_the_same_source_does_not_activate_the_earlier_definition()
+    {
+        _folder.Write(
+            ("root/app.yaml", Application("live")),
+            ("live/a.yaml", Etcd()),
+            ("live/b.yaml", Etcd("other")),
+            ("live/c.yaml", $"[{Etcd(size: "5")}")
+        );
+
+        Assert.Equal(["shop/other"], _folder.Read("root").Names);
+    }
+
+    [Fact]
     public void Two_Applications_cannot_override_each_other()
     {
         _folder.Write(("root/apps.yaml", $"{Application("a")}---\n{Application("b")}"), ("a/a.yaml", Etcd()), ("b/b.yaml", Etcd()));

@@ -212,6 +212,24 @@ public sealed class FollowedOverlayTests : IDisposable
     }
 
     [Fact]
+    public async Task Skipped_source_needs_a_confirmation_if_the_applied_revision_cannot_be_built()
+    {
+        await using var kept = await KeptRecords.StartAsync();
+        var applied = _git.Commit("Unbuildable", ("base/a.yaml", null));
+        await kept.Open().WriteAsync(AdmittedDocuments.GetRecordKey("platform"), applied, Token);
+        CommitApplications(Application("base", "targetRevision: v1", url: _git.FileUrl));
+        await using var repository = Follow(new(), records: kept.Open());
+
+        await repository.PassAsync();
+        Assert.Contains("--allow-empty", repository.Follower.Report.Error, StringComparison.Ordinal);
+
+        _git.Git(_git.Work, "commit", "--quiet", "--allow-empty", "-m", "Confirm");
+        _git.Git(_git.Work, "push", "--quiet", "origin", "main");
+        await repository.PassAsync();
+        Assert.Null(repository.Follower.Report.Error);
+    }
+
+    [Fact]
     public async Task Pull_request_is_blocked_for_replacing_a_base_with_a_remote_one_not_for_adding()
     {
         const string Remote = "https://git.example/platform.git//base?ref=v1";

@@ -86,6 +86,14 @@ public sealed class RenderCommandTests : IDisposable
         Assert.Equal((0, 2), (code, result["clusters"]!.AsArray().Count));
     }
 
+    [Theory, InlineData("", "chart: kube-prometheus-stack"), InlineData("generated", "")]
+    public async Task Only_source_fails_the_validation_if_it_needs_another_tool(string path, string fields)
+    {
+        _folder.Write(("argocd/a.yaml", Application(path, fields)), ("generated/main.jsonnet", "{}"));
+
+        Assert.Equal(2, (await ValidateAsync("argocd")).Code);
+    }
+
     [Theory, InlineData("."), InlineData("linked"), InlineData("live")]
     public async Task Configured_path_that_is_a_link_is_an_error(string folder)
     {

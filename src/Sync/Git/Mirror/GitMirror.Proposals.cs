@@ -115,6 +115,11 @@ public sealed partial class GitMirror
     public string? FindParent(string commit) =>
         _repository.Read(repository => repository.Lookup<Commit>(commit)?.Parents.FirstOrDefault()?.Sha);
 
+    public bool IsEmptyCommit(string revision) =>
+        _repository.Read(repository =>
+            repository.Lookup<Commit>(revision) is { } commit && commit.Parents.FirstOrDefault()?.Tree.Id == commit.Tree.Id
+        );
+
     /// <summary>Returns the newest common ancestor. Returns null if there is none, or if a commit is not in the mirror.</summary>
     public string? FindMergeBase(string first, string second) =>
         _repository.Read(repository =>

@@ -165,14 +165,16 @@ internal sealed class ArgoApplication(SourceTree tree, SourceMatcher matcher)
     private void WarnOfUnsupportedFiles(YamlMapping application, string folder)
     {
         var names = tree.Find(folder)?.Entries.Take(tree.Limits.MaxFiles).Select(entry => entry.Name) ?? [];
-        var unsupported = names.FirstOrDefault(name =>
-            name.StartsWith(".argocd-source", StringComparison.Ordinal) || name.EndsWith(".jsonnet", StringComparison.Ordinal)
-        );
-        if (unsupported is not null)
+        if (names.Any(name => name.EndsWith(".jsonnet", StringComparison.Ordinal)))
+        {
+            matcher.Skip(application, $"{folder}/*.jsonnet", "the operator does not run Jsonnet", part: "the Jsonnet files of ");
+        }
+
+        if (names.FirstOrDefault(name => name.StartsWith(".argocd-source", StringComparison.Ordinal)) is { } overrides)
         {
             matcher.Warn(
                 application,
-                $"is rendered without {DisplayText.Quote(unsupported)}, because Jsonnet and parameter override files are not supported"
+                $"is rendered without {DisplayText.Quote(overrides)}, because parameter override files are not supported"
             );
         }
     }

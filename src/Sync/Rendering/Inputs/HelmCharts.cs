@@ -22,7 +22,13 @@ internal static class HelmCharts
             "Application" => [.. sources.Select(source => source.GetText("chart") is { Length: > 0 } chart ? chart : GetHelmPath(source))],
             _ => [],
         };
-        return AdviseMigration(manifest.Location, names, filter);
+        var advice = AdviseMigration(manifest.Location, names, filter);
+        return advice is not null && manifest.GetText("kind") == "HelmRelease"
+            ? advice with
+            {
+                Cause = RenderRules.ForeignKindCause,
+            }
+            : advice;
     }
 
     /// <summary>Removes duplicate migration warnings, so that each chart is reported once per repository.</summary>

@@ -2,6 +2,9 @@ namespace GitOpsOperator.Sync.Rendering.Inputs;
 
 public static class RenderRules
 {
+    /// <summary>Marks advice about a manifest that is not a source, such as a HelmRelease.</summary>
+    internal const string ForeignKindCause = "foreign kind";
+
     public static readonly Rule BuildFailed = new("build-failed", "A Kustomize build failed, so no changes are applied.");
 
     public static readonly Rule RemoteBase = new("remote-base", "A Kustomize build skipped a remote base or a Git submodule.");
@@ -30,7 +33,10 @@ public static class RenderRules
 
     /// <summary>Returns true if the finding names a source or file that was not read.</summary>
     public static bool IsOmission(Finding finding) =>
-        ((Rule[])[SourceSkipped, RemoteBase, HelmSkipped, PluginSkipped, ManifestOmitted]).Any(rule => rule.Id == finding.Rule);
+        finding.Cause != ForeignKindCause
+        && ((Rule[])[SourceSkipped, RemoteBase, HelmSkipped, HelmMigration, PluginSkipped, ManifestOmitted]).Any(rule =>
+            rule.Id == finding.Rule
+        );
 
     /// <param name="cause">Distinguishes warnings of one rule that need different fixes.</param>
     internal static Finding CreateWarning(Rule rule, SourceLocation location, string message, string cause = "") =>

@@ -131,10 +131,10 @@ internal sealed partial class SourceMatcher(SourceTree tree, RepositoryIdentity 
     }
 
     /// <returns>Always null.</returns>
-    public string? Skip(YamlMapping manifest, string path, string reason, string? cause = null)
+    public string? Skip(YamlMapping manifest, string path, string reason, string? cause = null, string part = "")
     {
         cause ??= QuotedValuePattern().Replace(reason, "");
-        var message = $"skipped {Describe(manifest)}: {reason}";
+        var message = $"skipped {part}{Describe(manifest)}: {reason}";
         var warning = RenderRules.CreateWarning(RenderRules.SourceSkipped, manifest.Location, message, cause);
         warnings.Add(warning);
         Skipped.Add(new(GetId(manifest), path, warning));
