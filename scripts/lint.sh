@@ -66,7 +66,7 @@ if [ "${ACTIONLINT:-}" != none ]; then
   actionlint=${ACTIONLINT:-$(command -v actionlint || echo "$cached")}
   [ "$actionlint" != "$cached" ] || scripts/binaries.sh actionlint >&2
   if [ "$actionlint" != "$cached" ] || [ -x "$cached" ]; then
-    "$actionlint" -shellcheck "${shellcheck:-}" .github/workflows/*.yaml >&2 || wrong=1
+    "$actionlint" -shellcheck "${shellcheck:-}" .github/workflows/*.yaml examples/ci/github-preview.yaml >&2 || wrong=1
   else
     echo "skipped: actionlint is missing. Install actionlint or micromamba, or set ACTIONLINT to the path of actionlint" >&2
     [ -z "${TEST_REQUIRE_TOOLS:-}" ] || wrong=1
