@@ -20,6 +20,7 @@ if (args is [GitServerProcess.Command, var root])
     ("commit", CommitBench.RunAsync),
     ("change", ChangeBench.RunAsync),
     ("prometheus", PrometheusBench.RunAsync),
+    ("preview", PreviewBench.RunAsync),
     ("overlay", OverlayBench.RunAsync),
     ("large", LargeRepositoryBench.RunAsync),
 ];

@@ -46,6 +46,7 @@ public static partial class LocalDemo
         ("Commit an invalid PrometheusRule, which the operator skips", PrometheusSteps.BadRuleAsync),
         ("Restart every Alertmanager replica without losing or duplicating a notification", AlertmanagerSteps.RunAsync),
         ("Preview the alerts of a pull request on the live Prometheus", AlertPreviewStep.RunAsync),
+        ("Backtest the same alerts as a CI job would, without the operator", AlertPreviewStep.BacktestAsync),
         ("View the status in Git", EndAsync),
     ];
 
@@ -79,8 +80,8 @@ public static partial class LocalDemo
             terminal.Print($"Web UI (available once the operator starts in step 1): {page}");
             terminal.Print(
                 options.All
-                    ? "The demo has thirteen steps and takes about six minutes."
-                    : "The demo has four steps and takes about two minutes. Use `make demo ALL=1` to run all thirteen steps, "
+                    ? "The demo has fourteen steps and takes about six minutes."
+                    : "The demo has four steps and takes about two minutes. Use `make demo ALL=1` to run all fourteen steps, "
                         + "or `make demo KEEP=1` to keep the demo running afterward."
             );
             terminal.Print(

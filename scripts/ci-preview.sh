@@ -6,8 +6,8 @@
 set -euo pipefail
 shopt -s inherit_errexit
 
-marker='<!-- gitops-operator preview -->'
 path=${PREVIEW_PATH:-.}
+marker="<!-- gitops-operator preview ${path//[^A-Za-z0-9_.\/]/_} -->"
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 
@@ -125,8 +125,8 @@ else
   id=$(find_comment)
   if [ -n "$id" ]; then
     send_comment "$update_method" "$update_url/$id"
-  # A routing change has exit code 0, but prints a table of the rerouted alerts.
-  elif ((validate_code || preview_code)) || grep -q '^|' "$work/result"; then
+  # A routing change has exit code 0, but a longer first line.
+  elif ((validate_code || preview_code)) || ! grep -qxF '**No rule has changed.**' "$work/result"; then
     send_comment POST "$comments_url"
   fi
 fi

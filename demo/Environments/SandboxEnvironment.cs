@@ -27,6 +27,7 @@ internal sealed class SandboxEnvironment : IAsyncDisposable
     private readonly TimeSpan _writerPause;
     private readonly string _folder;
     private readonly string _kubectl;
+    private readonly string _binaries;
     private readonly ImageBinaries _images;
     private readonly Action<string> _heard;
     private readonly BackgroundProgram _sandbox;
@@ -41,6 +42,7 @@ internal sealed class SandboxEnvironment : IAsyncDisposable
         _writerPause = options.WriterPause;
         _folder = options.Folder;
         _kubectl = KubectlIn(options.Binaries);
+        _binaries = options.Binaries;
         _images = new(options.Binaries);
         _heard = heard;
         HasRealKubernetes = options.KubeAssets is not null;
@@ -344,6 +346,12 @@ internal sealed class SandboxEnvironment : IAsyncDisposable
 
     public Task<ProgramRun.Result> PlanAsync(IReadOnlyList<string> arguments, CancellationToken cancellationToken) =>
         ProgramRun.RunAsync(Inside([_programs.Operator, "plan", .. arguments, "--config", Configuration]), null, cancellationToken);
+
+    public Task<ProgramRun.Result> PreviewAsync(IReadOnlyList<string> arguments, CancellationToken cancellationToken) =>
+        RunAsync(
+            [_programs.Operator, "preview", .. arguments, $"--promtool={_binaries}/prometheus", $"--amtool={_binaries}/alertmanager"],
+            cancellationToken
+        );
 
     /// <summary>Runs kubectl as an administrator from outside the sandbox.</summary>
     public Task<string> KubectlAsync(IReadOnlyList<string> arguments, CancellationToken cancellationToken) =>

@@ -32,20 +32,50 @@ internal static class AlertPreviewStep
         context.Terminal.Print($"$ gitops-operator plan {string.Join(' ', revision)} --output markdown");
         context.Terminal.Quote(await context.PlanAsync(revision, "markdown", cancellationToken));
         Verify(context.Terminal, await context.PlanAsync(revision, "json", cancellationToken));
+    }
 
+    /// <summary>Previews the same branch as a CI job would, with only the checkout and two URLs.</summary>
+    public static async Task BacktestAsync(DemoContext context, CancellationToken cancellationToken)
+    {
+        string[] flags =
+        [
+            "--base=main",
+            "--history=10m",
+            $"--prometheus-url={await FindUrlAsync(PrometheusSteps.Pod, 9090)}",
+            $"--alertmanager-url={await FindUrlAsync("alertmanager-main-0", 9093)}",
+        ];
+        context.Terminal.Print($"$ gitops-operator preview {PrometheusSteps.Folder} {string.Join(' ', flags)}");
+        context.Terminal.Quote(await PreviewAsync("text"));
+        Verify(context.Terminal, await PreviewAsync("json"));
         context.Terminal.Print("The reviewer asks for corrections, so the branch is not merged.");
         await context.Clone.SwitchAsync("main", cancellationToken);
+
+        async Task<string> FindUrlAsync(string pod, int port)
+        {
+            var address = await context.Environment.KubectlAsync(["get", "pod", pod, "-o", "jsonpath={.status.podIP}"], cancellationToken);
+            return $"http://{address}:{port}";
+        }
+
+        async Task<string> PreviewAsync(string format)
+        {
+            var result = await context.Environment.PreviewAsync(
+                [Path.Combine(context.Clone.Folder, PrometheusSteps.Folder), .. flags, "--output", format],
+                cancellationToken
+            );
+            return result.ExitCode == 1 ? result.Output : throw new DemoFailedException($"`preview` failed: {result.Error}{result.Output}");
+        }
     }
 
     private static void Verify(Terminal terminal, string json)
     {
-        var rules = JsonSerializer.Deserialize<Plan>(json, JsonSerializerOptions.Web)?.AlertPreview?.Rules ?? [];
-        if (Find("OrdersHasMembers") is not { Series: > 1, FormerSeries: 1, Route.Receivers: var receivers } changed)
+        var output = JsonSerializer.Deserialize<Preview>(json, JsonSerializerOptions.Web);
+        var rules = (output?.AlertPreview ?? output)?.Rules ?? [];
+        if (Find("OrdersHasMembers") is not { Firings: > 1, FormerSeries: 1, Route.Receivers: var receivers } changed)
         {
-            throw Failure("the series counts of the changed rule");
+            throw Failure("the firings of the changed rule");
         }
 
-        terminal.Good($"Prometheus returns {changed.Series} series for the changed rule, and {changed.FormerSeries} for the old rule");
+        terminal.Good($"the changed rule would have fired {changed.Firings} times");
         var receiver = Array.Find(receivers, candidate => candidate.HasIntegrations) ?? throw Failure("the receiver of the changed rule");
         terminal.Good($"amtool routes the changed rule to the receiver {receiver.Name}");
         if (Find("MemberHasNoLeader") is not { MissingMetrics: [Misspelt] } || Find("OrdersHasNoQuorum") is not { Route.Undelivered: true })
@@ -60,11 +90,10 @@ internal static class AlertPreviewStep
         DemoFailedException Failure(string missing) => new($"The alert preview lacks {missing}:\n{json}");
     }
 
-    private sealed record Plan(Preview? AlertPreview);
+    /// <summary><c>plan</c> nests the same fields that <c>preview</c> prints.</summary>
+    private sealed record Preview(Rule[]? Rules, Preview? AlertPreview);
 
-    private sealed record Preview(Rule[] Rules);
-
-    private sealed record Rule(string Alert, long? Series, long? FormerSeries, string[] MissingMetrics, Route Route);
+    private sealed record Rule(string Alert, long? Firings, long? FormerSeries, string[] MissingMetrics, Route Route);
 
     private sealed record Route(Receiver[] Receivers, bool Undelivered);
 

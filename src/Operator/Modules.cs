@@ -6,6 +6,7 @@ using GitOpsOperator.Domains.Prometheus;
 using GitOpsOperator.Monitoring.Migration;
 using GitOpsOperator.Reconcile.Commands;
 using GitOpsOperator.Reconcile.Modules;
+using GitOpsOperator.Reconcile.Preview;
 
 namespace GitOpsOperator.Operator;
 
@@ -26,6 +27,9 @@ internal static class Modules
     /// <summary>Creates the converters of the <c>convert</c> command, in the order in which the command tries them.</summary>
     public static ImmutableArray<IManifestConverter> CreateConverters() =>
         [new StackConverter(AllKinds, new SilenceApproval()), new EtcdConverter(new EtcdModule().ForeignKinds)];
+
+    public static (ICheckoutReader<RuleChange> Rules, ICheckoutReader<RouteChange> Routes) CreateCheckoutReaders() =>
+        (PrometheusModule.CreateCheckoutReader(), AlertmanagerModule.CreateCheckoutReader());
 
     /// <inheritdoc cref="ChartOutput.AddRenderedSpec"/>
     public static Func<ClusterDocument, DesiredState> ReadChartOutput(SourceFile file) => new ChartOutput(AllKinds, file).AddRenderedSpec;

@@ -3,6 +3,7 @@ using GitOpsOperator.Domains.Alertmanager.Preview;
 using GitOpsOperator.Domains.Alertmanager.Spec;
 using GitOpsOperator.Reconcile.Checking;
 using GitOpsOperator.Reconcile.Modules;
+using GitOpsOperator.Reconcile.Preview;
 
 namespace GitOpsOperator.Domains.Alertmanager;
 
@@ -28,4 +29,6 @@ public sealed class AlertmanagerModule : IDomainModule
     public IDocumentExplainer Explainer { get; } = new RouteExplainer(new AlertmanagerOptions().Amtool);
 
     public IClusterDomain CreateDomain(DocumentKind clusterKind, DomainServices services) => new AlertmanagerDomain(services, _options);
+
+    public static ICheckoutReader<RouteChange> CreateCheckoutReader() => new CheckoutRoutes(new AlertmanagerOptions().Amtool);
 }

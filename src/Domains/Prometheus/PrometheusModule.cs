@@ -2,6 +2,7 @@ using GitOpsOperator.Domains.Prometheus.Cli;
 using GitOpsOperator.Domains.Prometheus.Spec;
 using GitOpsOperator.Reconcile.Checking;
 using GitOpsOperator.Reconcile.Modules;
+using GitOpsOperator.Reconcile.Preview;
 
 namespace GitOpsOperator.Domains.Prometheus;
 
@@ -31,4 +32,6 @@ public sealed class PrometheusModule : IDomainModule
 
     public IClusterDomain CreateDomain(DocumentKind clusterKind, DomainServices services) =>
         new PrometheusDomain(services, _options, clusterKind);
+
+    public static ICheckoutReader<RuleChange> CreateCheckoutReader() => new CheckoutRules(new PrometheusOptions().Promtool);
 }

@@ -45,7 +45,7 @@ public sealed class ServerSession
     }
 
     /// <exception cref="IOException">The session's responses exceed the size limit.</exception>
-    public async Task<JsonElement> GetJsonAsync(string path, CancellationToken cancellationToken)
+    public async Task<ReadOnlyMemory<byte>> GetBytesAsync(string path, CancellationToken cancellationToken)
     {
         using var response = await GetAsync(path, cancellationToken);
         response.EnsureSuccessStatusCode();
@@ -58,8 +58,14 @@ public sealed class ServerSession
             text.Write(buffer, 0, length);
         }
 
+        return text.GetBuffer().AsMemory(0, (int)text.Length);
+    }
+
+    /// <inheritdoc cref="GetBytesAsync"/>
+    public async Task<JsonElement> GetJsonAsync(string path, CancellationToken cancellationToken)
+    {
         // Count the parser's memory too. JSON such as [0,0,0] needs several times its own length after parsing.
-        var json = text.GetBuffer().AsMemory(0, (int)text.Length);
+        var json = await GetBytesAsync(path, cancellationToken);
         await ReserveBytesAsync(Math.Max(0, (CountTokens(json.Span) * BytesPerToken) - json.Length), cancellationToken);
         using var document = JsonDocument.Parse(json);
         return document.RootElement.Clone();
@@ -90,7 +96,7 @@ public sealed class ServerSession
         _bytes += addedBytes;
         if (_bytes > MaxBytes)
         {
-            throw new IOException($"{_root} returned more than {MaxBytes >> 20} MiB");
+            throw new HttpIOException(HttpRequestError.ConfigurationLimitExceeded, $"{_root} returned more than {MaxBytes >> 20} MiB");
         }
 
         return _memory.ReserveAsync(_reservation, _bytes, cancellationToken);

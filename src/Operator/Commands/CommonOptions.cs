@@ -50,9 +50,9 @@ internal static class CommonOptions
     public static Option<TimeSpan> AddQueryTimeout(this Command command) =>
         command.AddTimeout(KubernetesAccess.Timeout, "How long to wait for a response");
 
-    public static Option<TimeSpan> AddTimeout(this Command command, TimeSpan defaultTimeout, string description)
+    public static Option<TimeSpan> AddTimeout(this Command command, TimeSpan defaultTimeout, string description, string name = "--timeout")
     {
-        var option = command.AddOption<TimeSpan>("--timeout", $"{description}, in seconds or as a duration such as 90s or 15m");
+        var option = command.AddOption<TimeSpan>(name, $"{description}, in seconds or as a duration such as 90s or 15m");
         option.CustomParser = result =>
         {
             var text = result.Tokens[0].Value;
@@ -60,7 +60,7 @@ internal static class CommonOptions
             var timeout = !isNumber && Duration.TryParse(text, out var duration) ? duration : TimeSpan.FromSeconds(seconds);
             if (timeout <= TimeSpan.Zero || timeout > TimeSpan.FromDays(1))
             {
-                result.AddError($"--timeout: invalid duration '{text}'. Use a positive value up to one day, such as 90, 90s or 15m");
+                result.AddError($"{name}: invalid duration '{text}'. Use a positive value up to one day, such as 90, 90s or 15m");
             }
 
             return timeout;

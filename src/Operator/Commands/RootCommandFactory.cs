@@ -44,6 +44,7 @@ internal static class RootCommandFactory
             RunCommand.Create(modules),
             SyncCommand.Create(modules),
             PlanCommand.Create(modules),
+            PreviewCommand.Create(modules),
             DiffCommand.Create(modules),
             ExplainCommand.Create(modules),
             InitCommand.Create(modules),

@@ -46,14 +46,7 @@ internal static class ValidateCommand
         );
         var output = command.AddOutput();
         var render = command.AddOption(new RenderOption());
-        var destinations = command.AddOption<string[]>(
-            "--argo-destination",
-            "Name or server URL of your Kubernetes cluster in Argo CD. Can be repeated. Defaults to in-cluster"
-        );
-        var urls = command.AddOption<string[]>(
-            "--repository-url",
-            "Another URL that Flux or Argo CD uses for this repository. Can be repeated"
-        );
+        var identity = new IdentityOptions(command);
         var verbose = command.AddOption<bool>("--verbose", "List each warning, instead of one warning for each cause");
         command.AddColor();
         checks.SelectMany(check => check.Options).ToList().ForEach(command.Options.Add);
@@ -64,7 +57,7 @@ internal static class ValidateCommand
         {
             var folder = new LocalFolder(parsed.GetRequiredValue(pathArgument), allModules, render.Read(parsed))
             {
-                Identity = new([.. parsed.GetValue(urls) ?? []], Ref: null) { ArgoDestinations = parsed.GetValue(destinations) ?? [] },
+                Identity = identity.Read(parsed),
             };
             var request = new Request(
                 folder,

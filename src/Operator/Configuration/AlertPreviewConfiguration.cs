@@ -1,4 +1,5 @@
 using GitOpsOperator.Operator.PullRequests;
+using GitOpsOperator.Reconcile.Preview;
 
 namespace GitOpsOperator.Operator.Configuration;
 
@@ -14,10 +15,13 @@ public sealed class AlertPreviewConfiguration
     public bool Enabled { get; set; } = true;
 
     /// <summary>
-    /// Maximum number of queries. A new alerting rule needs two queries, and a changed expression needs three. Each query runs on one
+    /// Maximum number of queries. A rule needs one query per version, and two per selector. Each query runs on one
     /// replica of every shard. Use 0 to preview only the receivers.
     /// </summary>
     public int MaxQueries { get; set; } = 60;
+
+    /// <summary>Length of the period on which changed rules are replayed, from 1m to 365d.</summary>
+    public TimeSpan History { get; set; } = PreviewLimits.DefaultHistory;
 
     /// <summary>Time limit for one query, from 1s to 10m.</summary>
     public TimeSpan QueryTimeout { get; set; } = TimeSpan.FromSeconds(5);
@@ -28,10 +32,15 @@ public sealed class AlertPreviewConfiguration
     /// <summary>How long the operator reuses the preview of a pull request if its commits and its target branch are unchanged.</summary>
     public TimeSpan RefreshInterval { get; set; } = TimeSpan.FromMinutes(10);
 
-    internal AlertPreviewSettings Settings => new(Enabled, new(MaxQueries, QueryTimeout, Timeout), RefreshInterval);
+    internal AlertPreviewSettings Settings => new(Enabled, new(MaxQueries, QueryTimeout, Timeout) { History = History }, RefreshInterval);
 
     internal IEnumerable<string> Validate()
     {
+        if (!PreviewLimits.IsValidHistory(History))
+        {
+            yield return "alertPreview.history: invalid duration. Use a duration from 1m to 365d";
+        }
+
         if (MaxQueries < 0)
         {
             yield return $"alertPreview.maxQueries: invalid value {MaxQueries}. Use a positive number, or 0 to disable queries";

@@ -1,5 +1,6 @@
 using System.Collections;
 using System.IO.Enumeration;
+using GitOpsOperator.Reconcile.Preview;
 using GitOpsOperator.Specs.Configuration;
 
 namespace GitOpsOperator.Operator.Configuration;
@@ -96,7 +97,8 @@ internal static class PlanSettings
         section switch
         {
             OperatorConfiguration => ExportedOperatorOptions.Contains(option),
-            // Commands of earlier releases reject this option, so it is exported only if it is set.
+            // Commands of earlier releases reject these two options, so they are exported only if they are set.
+            AlertPreviewConfiguration preview when option == "history" => preview.History != PreviewLimits.DefaultHistory,
             RepositoryConfiguration repository when option == "argoDestinations" => repository.ArgoDestinations.Count > 0,
             RepositoryConfiguration => ExportedRepositoryOptions.Contains(option),
             LeaderElectionConfiguration => option is "namespace" or "name",

@@ -57,6 +57,20 @@ public static partial class ConfigurationTool
     /// <summary>Exit codes of this value or higher mean that a signal terminated the process before it produced a result.</summary>
     private const int MinSignalExitCode = 128;
 
+    /// <summary>Returns the path of a program, or null if it is not installed.</summary>
+    /// <param name="location">The program, or a folder with <c>PROGRAM</c> or <c>VERSION/PROGRAM</c>. Null to search the PATH.</param>
+    /// <param name="imageFolder">The folder in the container image, which is searched after the PATH.</param>
+    public static string? FindProgram(string program, string? location, string imageFolder)
+    {
+        var searchPath = (Environment.GetEnvironmentVariable("PATH") ?? "").Split(Path.PathSeparator).Where(Path.IsPathRooted);
+        var folder = location ?? imageFolder;
+        var versions = ListVersionFolders(folder, program)
+            .OrderByDescending(name => Version.TryParse(name, out var version) ? version : null);
+        var folders = (location is null ? searchPath : [location]).Concat(versions.Select(version => Path.Combine(folder, version)));
+        var fileName = OperatingSystem.IsWindows() ? $"{program}.exe" : program;
+        return folders.Select(candidate => Path.Combine(candidate, fileName)).Prepend(location).FirstOrDefault(File.Exists);
+    }
+
     internal static IEnumerable<string> ListVersionFolders(string folder, string program) =>
         Directory.Exists(folder)
             ? Directory

@@ -18,6 +18,8 @@ public sealed class AlertLabels
 
     public ImmutableDictionary<string, string> Known { get; }
 
+    public bool HasUnknownLabels => _isOpen || _names.Count > Known.Count;
+
     /// <summary>Returns true if only the series can tell whether the alert has the label, and with which value.</summary>
     public bool IsUnknown(string name) => !Known.ContainsKey(name) && MayHave(name);
 

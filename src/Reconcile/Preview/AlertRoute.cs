@@ -4,7 +4,7 @@ namespace GitOpsOperator.Reconcile.Preview;
 public readonly record struct AlertReceiver(string Name, bool HasIntegrations);
 
 /// <summary>The receivers of the alerts that one rule fires.</summary>
-/// <param name="Receivers">The receivers that get every alert of the rule.</param>
+/// <param name="Receivers">The receivers that certainly get an alert.</param>
 public sealed record AlertRoute(ImmutableArray<AlertReceiver> Receivers)
 {
     /// <summary>The receivers that get an alert only if its series has certain labels.</summary>
@@ -22,17 +22,24 @@ public sealed record AlertRoute(ImmutableArray<AlertReceiver> Receivers)
     /// <summary>The reasons why the receivers may be incomplete or wrong, as sentences without periods.</summary>
     public ImmutableArray<string> Caveats { get; init; } = [];
 
+    /// <summary>True if relabeling drops an alert before it is routed.</summary>
+    public bool IsDropped { get; init; }
+
+    /// <summary>True if at least one of the replayed alerts causes no notification.</summary>
+    public bool LosesAlerts { get; init; }
+
     /// <summary>True if it is certain that the alert causes no notification.</summary>
     public bool IsUndelivered => Caveats.IsEmpty && !Receivers.Concat(Conditional).Any(receiver => receiver.HasIntegrations);
 
     public static AlertRoute CreateUnknown(string reason) => new([]) { Caveats = [reason] };
 
-    /// <summary>Combines the routes of an alert that is sent to several clusters.</summary>
+    /// <summary>Combines the routes of several alerts or destinations.</summary>
     public static AlertRoute Combine(IReadOnlyCollection<AlertRoute> routes) =>
         new([.. routes.SelectMany(route => route.Receivers).Distinct()])
         {
             Conditional = [.. routes.SelectMany(route => route.Conditional).Except(routes.SelectMany(route => route.Receivers))],
             DependsOn = [.. routes.SelectMany(route => route.DependsOn).Distinct()],
+            IsDropped = routes.Any(route => route.IsDropped),
             Conditions = string.Concat(routes.Select(route => route.Conditions)),
             MissingLabels = [.. routes.SelectMany(route => route.MissingLabels).Distinct()],
             Caveats = [.. routes.SelectMany(route => route.Caveats).Distinct()],

@@ -23,6 +23,13 @@ public interface IOfflineAlertRouter
 /// <param name="Active">The last known good routes, or null for a new cluster.</param>
 public sealed record AlertRouterState(IAlertRoutes? Proposed, IAlertRoutes? Active);
 
+/// <summary>The routes of one server before and after a change. A version is null if it is unknown.</summary>
+/// <param name="UnknownReason">Explains a missing version, as a sentence without a period.</param>
+public sealed record RouteChange(IAlertRoutes? Before, IAlertRoutes? After, string UnknownReason)
+{
+    public bool IsChanged => After is not null && After.Digest != Before?.Digest;
+}
+
 /// <summary>The routing tree of one configuration.</summary>
 public interface IAlertRoutes
 {
@@ -34,4 +41,7 @@ public interface IAlertRoutes
 }
 
 /// <param name="message">The cause, as a sentence without a period. It must not quote the configuration.</param>
-public sealed class AlertRoutingException(string message) : Exception(message);
+public sealed class AlertRoutingException(string message) : Exception(message)
+{
+    public AlertRoute ToRoute() => AlertRoute.CreateUnknown($"receivers are unknown, because {Message}");
+}

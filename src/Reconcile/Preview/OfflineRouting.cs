@@ -15,7 +15,7 @@ public static class OfflineRouting
     )
     {
         // A Service's selector cannot be read offline, so every Service in the cluster's namespace is assumed to select its pods.
-        var senders = sources.Where(source => source.Rules.Destinations.Any(destination => destination.Namespace == router.Namespace));
+        var senders = sources.Where(source => source.Rules.Deliveries.Any(IsToRouter));
         List<string> lines = [];
         try
         {
@@ -24,7 +24,9 @@ public static class OfflineRouting
                 lines.Add($"Receivers of the alerts from {cluster}:");
                 foreach (var (title, rule, _) in RuleComparison.PairRules(AlertRuleSet.Empty, rules))
                 {
-                    lines.AddRange(Describe(title, await routes.RouteAsync(rule.Labels, cancellationToken)));
+                    lines.AddRange(
+                        Describe(title, await rules.Deliveries.First(IsToRouter).RouteAsync(rule!.Labels, routes, cancellationToken))
+                    );
                 }
 
                 lines.AddRange(rules.Caveats.Select(caveat => $"! {caveat}"));
@@ -38,6 +40,8 @@ public static class OfflineRouting
         return lines.Count == 0
             ? $"No alerting rule in these manifests sends alerts to {router}."
             : string.Join('\n', lines.Select(MarkdownText.ToPrintable));
+
+        bool IsToRouter(AlertDelivery delivery) => delivery.Destination.Namespace == router.Namespace;
     }
 
     private static IEnumerable<string> Describe(string alert, AlertRoute route)

@@ -10,30 +10,61 @@ public static class PreviewJson
         JsonSerializer.SerializeToNode(
             new
             {
-                Rules = preview.Rules.Select(rule => new
-                {
-                    Cluster = $"{rule.Cluster}",
-                    rule.Alert,
-                    Change = rule.IsNew ? "new" : "changed",
-                    rule.Location?.Path,
-                    rule.Location?.Line,
-                    Series = rule.Series.Count,
-                    FormerSeries = rule.Series.FormerCount,
-                    rule.Series.MissingMetrics,
-                    Route = Describe(rule.Route),
-                }),
+                Rules = preview.Rules.Select(Describe),
+                HistorySeconds = preview.History.TotalSeconds,
+                CoveredSeconds = FiringText.FindCovered(preview)?.TotalSeconds,
                 Rerouted = preview.Rerouted.Select(alert => new
                 {
-                    Cluster = $"{alert.Cluster}",
+                    Cluster = alert.Cluster?.ToString(),
                     alert.Alert,
                     Before = Describe(alert.Before),
                     After = Describe(alert.After),
                 }),
                 Warnings = PreviewMessages.ListWarnings(preview, int.MaxValue),
-                Notes = PreviewMessages.ListNotes(preview),
+                Notes = PreviewMessages.ListNotes(preview, int.MaxValue),
             },
             JsonSerializerOptions.Web
         );
+
+    private static object Describe(RulePreview rule) =>
+        new
+        {
+            Cluster = rule.Cluster?.ToString(),
+            rule.Alert,
+            rule.Name,
+            rule.Change,
+            rule.Location?.Path,
+            rule.Location?.Line,
+            Firings = rule.After is null ? 0 : rule.After.History.Firings?.Count,
+            rule.After?.History.Failure?.Reason,
+            Receivers = ListReceivers(rule.Latest.Route),
+            Findings = PreviewMessages
+                .ListWarnings(rule, int.MaxValue)
+                .Concat(PreviewMessages.ListNotes(rule))
+                .Concat(rule.Latest.Route.Caveats),
+            Before = rule.Before is null ? null : Describe(rule.Before),
+            After = rule.After is null ? null : Describe(rule.After),
+            Series = rule.After?.History.LastSeriesCount,
+            FormerSeries = rule.Before?.History.LastSeriesCount,
+            rule.Latest.History.MissingMetrics,
+            Route = Describe(rule.Latest.Route),
+        };
+
+    private static object Describe(RuleOutcome outcome) =>
+        new
+        {
+            Firings = outcome.History.Firings?.Count,
+            outcome.History.Failure?.Reason,
+            outcome.History.Firings?.AlreadyFiring,
+            FiringSeconds = outcome.History.Firings?.Duration.TotalSeconds,
+            outcome.History.Firings?.Timeline,
+            Receivers = ListReceivers(outcome.Route),
+        };
+
+    private static IEnumerable<string>? ListReceivers(AlertRoute route) =>
+        route is { Receivers: [], Conditional: [], Caveats: not [] }
+            ? null
+            : route.Receivers.Concat(route.Conditional).Select(receiver => receiver.Name);
 
     private static object Describe(AlertRoute route) =>
         new

@@ -20,8 +20,8 @@ public static partial class PreviewMarkdown
             ? ""
             : RowLimits.Select(rows => WriteRows(preview, rows, findUrl)).FirstOrDefault(text => text.Length <= maxLength, "");
 
-    /// <summary>Removes the series counts from a comment, so that comments that differ only in their counts compare as equal.</summary>
-    public static string RemoveCounts(string comment) => SeriesCountRegex().Replace(comment, "");
+    /// <summary>Removes the counts and timelines of a comment, so that comments that differ only in them compare as equal.</summary>
+    public static string RemoveCounts(string comment) => CountRegex().Replace(comment, "");
 
     private static string WriteRows(AlertPreview preview, int maxRows, Func<SourceLocation, string?> findUrl)
     {
@@ -30,7 +30,7 @@ public static partial class PreviewMarkdown
             .Concat(preview.Rerouted.Select(alert => alert.Cluster))
             .Distinct()
             .ToList();
-        var scope = clusters is [var onlyCluster] ? $" for {Escape($"{onlyCluster}")}" : "";
+        var scope = clusters is [{ } onlyCluster] ? $" for {Escape($"{onlyCluster}")}" : "";
         var text = new StringBuilder($"\n**Alert preview**{scope}\n");
         var omitted = 0;
         var rulesWithWarningsFirst = preview.Rules.OrderByDescending(rule => PreviewMessages.ListWarnings(rule, MaxNames).Any());
@@ -38,13 +38,22 @@ public static partial class PreviewMarkdown
             .GroupRerouted(preview, MaxNames)
             .Select(row => $"| {EscapeCell(row.Alerts)} | {EscapeCell(row.Before)} | {EscapeCell(row.After)} |");
         var warnings = PreviewMessages.ListWarnings(preview, MaxNames).Select(warning => $"- **Warning:** {EscapeCell(warning)}");
-        var notes = PreviewMessages.ListNotes(preview).Select(note => $"- {EscapeCell(note)}");
-        AppendSection("| alert | rule | series now | receivers |\n|---|---|---|---|\n", rulesWithWarningsFirst.Select(RenderRuleRow));
+        var notes = PreviewMessages.ListNotes(preview, MaxNames).Select(note => $"- {EscapeCell(note)}");
+        AppendSection(
+            "| alert | rule | fires before | fires after | receivers |\n|---|---|---|---|---|\n",
+            rulesWithWarningsFirst.Select(RenderRuleRow)
+        );
         AppendSection("| existing alerts | receivers before | receivers after |\n|---|---|---|\n", reroutedRows);
-        AppendSection("", warnings.Concat(notes));
+        AppendSection("", warnings);
+        AppendSection("", notes);
+        if (!preview.Rules.IsEmpty)
+        {
+            text.Append($"\n<samp>{FiringText.DescribePeriod(preview)}</samp>\n");
+        }
+
         if (omitted > 0)
         {
-            text.Append($"\nOmitted lines: {omitted}. The text output of `gitops-operator plan` has the full preview.\n");
+            text.Append($"\nOmitted lines: {omitted}. The text output of the CLI has the full preview.\n");
         }
 
         return text.ToString();
@@ -66,14 +75,23 @@ public static partial class PreviewMarkdown
                     ? $"[{EscapeCell(rule.Alert)}]({url})"
                     : EscapeCell(rule.Alert);
             var cluster = clusters.Count > 1 ? $" in {Escape($"{rule.Cluster}")}" : "";
-            var series = PreviewMessages.DescribeSeries(rule, count => $"<samp>{count}</samp>");
-            var receivers = EscapeCell(PreviewMessages.DescribeRoute(rule.Route, MaxNames));
-            return $"| {name}{cluster} | {(rule.IsNew ? "new" : "changed")} | {series} | {receivers} |";
+            var receivers = EscapeCell(PreviewMessages.DescribeReceivers(rule, MaxNames));
+            var firings = $"{RenderFirings(rule.Before, rule)} | {RenderFirings(rule.After, rule)}";
+            return $"| {name}{cluster} | {rule.Change} | {firings} | {receivers} |";
         }
     }
 
+    private static string RenderFirings(RuleOutcome? outcome, RulePreview rule) =>
+        outcome switch
+        {
+            null => "",
+            { History.Firings: { } firings } =>
+                $"<samp>{FiringText.Describe(firings)}</samp><br><samp>{FiringText.DrawTimeline(firings, rule)}</samp>",
+            _ => PreviewMessages.Unknown,
+        };
+
     private static string EscapeCell(string text) => Escape(text, MaxCellLength);
 
-    [GeneratedRegex("<samp>[0-9]+</samp>", RegexOptions.CultureInvariant)]
-    private static partial Regex SeriesCountRegex();
+    [GeneratedRegex("<samp>[^<]+</samp>", RegexOptions.CultureInvariant)]
+    private static partial Regex CountRegex();
 }

@@ -1,7 +1,7 @@
 namespace GitOpsOperator.Reconcile.Preview;
 
 /// <summary>
-/// Builds the sentences that all formats of a preview share. The text is not escaped. No sentence may depend on a series count, because a
+/// Builds the sentences that all formats of a preview share. The text is not escaped. No sentence may depend on a count, because a
 /// changing count must not cause an update of the pull request comment.
 /// </summary>
 internal static class PreviewMessages
@@ -24,37 +24,50 @@ internal static class PreviewMessages
 
     public static IEnumerable<string> ListWarnings(RulePreview rule, int maxNames)
     {
-        if (rule.Series.MissingMetrics is { IsEmpty: false } metrics)
+        if (rule.After is not { } after)
         {
-            yield return $"no series exist for {JoinNames(metrics, maxNames)}. Check the spelling, and that the metric is scraped";
+            return [];
         }
 
-        if (rule.Series.Fails)
-        {
-            yield return "the expression fails on the live data. Run it as a query to see the error";
-        }
+        return after.Route.LosesAlerts
+            ? after.History.Warnings.Add(DescribeUndelivered(rule.Cluster, after.Route, maxNames))
+            : after.History.Warnings;
+    }
 
-        if (rule.Route.IsUndelivered)
-        {
-            yield return DescribeUndelivered(rule.Cluster, rule.Route, maxNames);
-        }
+    public static IEnumerable<string> ListNotes(RulePreview rule)
+    {
+        var reasons = rule
+            .Outcomes.Select(outcome => outcome.History.Failure)
+            .OfType<ReplayFailure>()
+            .Select(failure => $"firings are unknown, because {failure.Reason}");
+        return reasons.Union(rule.Outcomes.SelectMany(outcome => outcome.History.Notes));
+    }
+
+    /// <summary>Describes the receivers, and the previous receivers if they differ.</summary>
+    public static string DescribeReceivers(RulePreview rule, int maxNames)
+    {
+        var receivers = DescribeRoute(rule.Latest.Route, maxNames, rule.Before?.Route);
+        return rule is { Before.Route: var before, After.Route: var after } && !before.HasSameReceivers(after)
+            ? $"{receivers} (before: {DescribeRoute(before, maxNames, after)})"
+            : receivers;
     }
 
     /// <summary>Lists the notes as sentences with periods.</summary>
-    public static IEnumerable<string> ListNotes(AlertPreview preview) =>
-        preview
-            .Rules.SelectMany(rule => rule.Series.Notes.Concat(rule.Route.Caveats))
-            .Concat(preview.Notes)
-            .Distinct()
-            .Select(note => $"{char.ToUpperInvariant(note[0])}{note[1..]}.");
-
-    public static string DescribeSeries(RulePreview rule, Func<long, string> format)
+    public static IEnumerable<string> ListNotes(AlertPreview preview, int maxNames)
     {
-        var (count, formerCount) = (rule.Series.Count, rule.Series.FormerCount);
-        var areBothUnknown = count is null && formerCount is null;
-        return rule.IsNew || areBothUnknown ? Describe(count) : $"{Describe(count)} (old rule: {Describe(formerCount)})";
+        var ruleNotes =
+            from rule in preview.Rules
+            from note in ListNotes(rule)
+            group rule.Alert by note into alerts
+            select $"{JoinNames(alerts, maxNames)}: {alerts.Key}.";
+        var routes = preview.Rules.SelectMany(rule => rule.Outcomes, (_, outcome) => outcome.Route).ToList();
+        var generalNotes = routes.SelectMany(route => route.Caveats).Union(preview.Notes);
+        if (routes.Exists(route => route.Receivers.Length + route.Conditional.Length > 0))
+        {
+            generalNotes = generalNotes.Append("routing ignores silences, inhibition, time intervals and grouping");
+        }
 
-        string Describe(long? value) => value is { } number ? format(number) : Unknown;
+        return generalNotes.Select(note => $"{char.ToUpperInvariant(note[0])}{note[1..]}.").Concat(ruleNotes);
     }
 
     /// <param name="other">A route to compare with. Receivers that only one route has come first, so a shortened list shows them.</param>
@@ -101,8 +114,18 @@ internal static class PreviewMessages
             ? $"the same receivers, with different conditions on the series {FormatLabels(alert.After.DependsOn, maxNames)}"
             : DescribeRoute(alert.After, maxNames, alert.Before);
 
-    private static string DescribeUndelivered(ClusterKey cluster, AlertRoute route, int maxNames)
+    private static string DescribeUndelivered(ClusterKey? cluster, AlertRoute route, int maxNames)
     {
+        if (!route.IsUndelivered)
+        {
+            return "some of the alerts cause no notification, because they reach no receiver with integrations";
+        }
+
+        if (route is { IsDropped: true, Receivers: [], Conditional: [] })
+        {
+            return "no notification will be sent, because relabeling drops the alert, so it reaches no receiver";
+        }
+
         if (route.Receivers.IsEmpty && route.Conditional.IsEmpty)
         {
             return $"no notification will be sent, because {cluster} has no destination for alerts. Set spec.alerting";

@@ -12,9 +12,7 @@ public static class PreviewText
         List<string> lines = ["Alert preview"];
         foreach (var rule in preview.Rules)
         {
-            lines.Add($"  {(rule.IsNew ? '+' : '~')} {rule.Alert} in {rule.Cluster}");
-            lines.Add($"      series now: {PreviewMessages.DescribeSeries(rule, count => $"{count}")}");
-            lines.Add($"      receivers: {PreviewMessages.DescribeRoute(rule.Route, AllNames)}");
+            lines.AddRange(DescribeRule(rule));
         }
 
         foreach (var (alerts, before, after) in PreviewMessages.GroupRerouted(preview, AllNames))
@@ -23,7 +21,36 @@ public static class PreviewText
         }
 
         lines.AddRange(PreviewMessages.ListWarnings(preview, AllNames).Select(warning => $"  ! {warning}"));
-        lines.AddRange(PreviewMessages.ListNotes(preview).Select(note => $"  {note}"));
+        if (!preview.Rules.IsEmpty)
+        {
+            lines.Add($"  {FiringText.DescribePeriod(preview)}");
+        }
+
+        lines.AddRange(PreviewMessages.ListNotes(preview, AllNames).Select(note => $"  {note}"));
         return string.Join('\n', lines.Select(MarkdownText.ToPrintable));
+    }
+
+    private static IEnumerable<string> DescribeRule(RulePreview rule)
+    {
+        var symbol = rule switch
+        {
+            { Before: null } => '+',
+            { After: null } => '-',
+            _ => '~',
+        };
+        yield return rule.Cluster is { } cluster ? $"  {symbol} {rule.Alert} in {cluster}" : $"  {symbol} {rule.Alert}";
+        if (rule.Before is { } before)
+        {
+            yield return $"      fires before: {Describe(before.History.Firings)}";
+        }
+
+        if (rule.After is { } after)
+        {
+            yield return $"      fires after:  {Describe(after.History.Firings)}";
+        }
+
+        yield return $"      receivers: {PreviewMessages.DescribeReceivers(rule, AllNames)}";
+
+        string Describe(FiringSummary? firings) => $"{FiringText.DrawTimeline(firings, rule)} {FiringText.Describe(firings)}".TrimStart();
     }
 }

@@ -33,20 +33,27 @@ internal static class RuleComparison
             unpaired = candidates.Values.SelectMany(matches => matches);
         }
 
-        var nameCounts = after.Rules.CountBy(rule => rule.Name).ToDictionary();
+        var ambiguousNames = ListRepeatedNames(before).Union(ListRepeatedNames(after)).ToHashSet();
         return
         [
-            .. after.Rules.Zip(formerRules, (rule, former) => new RulePair(FormatTitle(rule, nameCounts[rule.Name] > 1), rule, former)),
+            .. after.Rules.Zip(formerRules, (rule, former) => new RulePair(GetTitle(rule), rule, former)),
+            .. unpaired.Select(former => new RulePair(GetTitle(former), null, former)),
         ];
+
+        string GetTitle(AlertRule rule) => FormatTitle(rule, ambiguousNames.Contains(rule.Name));
     }
+
+    private static IEnumerable<string> ListRepeatedNames(AlertRuleSet rules) =>
+        rules.Rules.CountBy(rule => rule.Name).Where(name => name.Value > 1).Select(name => name.Key);
 
     private static string FormatTitle(AlertRule rule, bool isAmbiguous) =>
         isAmbiguous && rule.Labels.Known.TryGetValue(Severity, out var severity) ? $"{rule.Name} ({severity})" : rule.Name;
 }
 
 /// <param name="Title">See <see cref="RulePreview.Alert"/>.</param>
+/// <param name="Rule">Null if the rule is removed.</param>
 /// <param name="Former">The previous version of the rule, or null if the rule is new.</param>
-internal sealed record RulePair(string Title, AlertRule Rule, AlertRule? Former)
+internal sealed record RulePair(string Title, AlertRule? Rule, AlertRule? Former)
 {
-    public bool IsChanged => Former?.Definition != Rule.Definition;
+    public bool IsChanged => Former?.Definition != Rule?.Definition;
 }

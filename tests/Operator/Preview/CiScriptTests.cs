@@ -12,7 +12,7 @@ namespace GitOpsOperator.Operator.Tests.Preview;
 [Tier(Tier.Test)]
 public sealed class CiScriptTests : IAsyncLifetime
 {
-    private const string Marker = "<!-- gitops-operator preview -->";
+    private const string Marker = "<!-- gitops-operator preview rules -->";
     private const string Secret = "secret-4711";
     private const string RuleFile = "rules/alerts.yaml";
 

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Globalization;
 using System.Text.Json;
 using GitOpsOperator.Monitoring.Access;
 using GitOpsOperator.Operator.Tests.Tenants;
@@ -14,20 +15,22 @@ internal sealed class MockPrometheus : IAsyncDisposable
 
     private PodServer _server = null!;
 
-    /// <summary>The number of series of each expression. Any other expression has no series.</summary>
+    /// <summary>The number of series of each expression, at the last ten steps of a query. Any other expression has no series.</summary>
     public Dictionary<string, int> Counts { get; } = [];
 
     /// <summary>The metrics that have series.</summary>
     public HashSet<string> Metrics { get; } = ["up"];
 
-    /// <summary>The expressions and selectors of all queries.</summary>
+    /// <summary>The expressions and selectors of all queries, except for the searches for gaps.</summary>
     public ConcurrentQueue<string> Queries { get; } = [];
 
-    /// <summary>Returns the HTTP status for an instant query.</summary>
+    /// <summary>Returns the HTTP status for a range query.</summary>
     public Func<int> Status { get; set; } = () => StatusCodes.Status200OK;
 
     /// <summary>True to abort each connection instead of responding.</summary>
     public bool IsDown { get; set; }
+
+    public ConcurrentQueue<string> Requests { get; } = [];
 
     public int Port => _server.Port;
 
@@ -50,9 +53,13 @@ internal sealed class MockPrometheus : IAsyncDisposable
             return Task.CompletedTask;
         }
 
-        object data = context.Request.Path.Value switch
+        var request = context.Request;
+        Requests.Enqueue(
+            $"{request.Method} {request.Path}{request.QueryString} {request.Headers.Authorization} {request.Headers["X-Scope-OrgID"]}"
+        );
+        object data = $"{request.Path}".Replace("/prefix", "", StringComparison.Ordinal) switch
         {
-            "/api/v1/query" => Count(context),
+            "/api/v1/query_range" => QueryRange(context),
             "/api/v1/label/__name__/values" => ListMetrics($"{context.Request.Query["match[]"]}"),
             _ => new
             {
@@ -65,19 +72,34 @@ internal sealed class MockPrometheus : IAsyncDisposable
         return context.Response.WriteAsync(JsonSerializer.Serialize(new { data, error = LabelValue }), context.RequestAborted);
     }
 
-    private object Count(HttpContext context)
+    private object QueryRange(HttpContext context)
     {
-        var expression = $"{context.Request.Query["query"]}"["count(".Length..^"\n)".Length];
+        var expression = $"{context.Request.Query["query"]}";
+        var (start, end, step) = (Read("start"), Read("end"), Read("step"));
+        var values = Enumerable.Range(0, (int)((end - start) / step) + 1).Select(index => new object[] { start + (index * step), "1" });
+        if (expression.StartsWith("count(", StringComparison.Ordinal))
+        {
+            return new { result = new[] { new { values } } };
+        }
+
         Queries.Enqueue(expression);
         context.Response.StatusCode = Status();
-        var count = Counts.GetValueOrDefault(expression);
-        var sample = new { metric = new { customer = LabelValue }, value = new object[] { 1, $"{count}" } };
-        return new { result = Enumerable.Repeat(sample, Math.Min(count, 1)) };
+        return new
+        {
+            result = Enumerable
+                .Range(0, Counts.GetValueOrDefault(expression))
+                .Select(id => new { metric = new { customer = $"{LabelValue}-{id}" }, values = values.TakeLast(10) }),
+        };
+
+        decimal Read(string name) => decimal.Parse($"{context.Request.Query[name]}", CultureInfo.InvariantCulture);
     }
 
     private string[] ListMetrics(string selectors)
     {
         Queries.Enqueue(selectors);
-        return [.. Metrics.Where(metric => selectors.Contains($"\"{metric}\"", StringComparison.Ordinal))];
+        return
+        [
+            .. Metrics.Where(metric => selectors.Split('{')[0] == metric || selectors.Contains($"\"{metric}\"", StringComparison.Ordinal)),
+        ];
     }
 }

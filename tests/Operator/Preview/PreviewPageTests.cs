@@ -48,7 +48,10 @@ public sealed class PreviewPageTests
         var builder = new AlertPreviewBuilder(
             [(new(after, before), server)],
             [(new(alertmanager, alertmanager), new Router())],
-            server.Limits,
+            server.Limits with
+            {
+                End = BackfilledPrometheus.Start,
+            },
             TimeProvider.System
         );
 

@@ -55,7 +55,7 @@ public sealed class RoutingPreviewTests : IDisposable
             var preview = await PreviewAsync(Rules(rule), routes, routes, isNew: true, role: role);
 
             Assert.Contains($"receivers: {receivers}\n", PreviewText.Write(preview), StringComparison.Ordinal);
-            Assert.Equal(receivers == "drop (no integrations)", Assert.Single(preview.Rules).Route.IsUndelivered);
+            Assert.Equal(receivers == "drop (no integrations)", Assert.Single(preview.Rules).Latest.Route.IsUndelivered);
         }
     }
 
@@ -83,7 +83,7 @@ public sealed class RoutingPreviewTests : IDisposable
     {
         var preview = await PreviewAsync(Rules(Page), Critical, Critical, formerRules: Rules(Page, "alert: Gone, expr: vector(1)"));
 
-        Assert.EndsWith("prometheus/team-a/main: Gone", Assert.Single(preview.Notes), StringComparison.Ordinal);
+        Assert.Equal([("Gone", "removed")], preview.Rules.Select(rule => (rule.Alert, rule.Change)));
     }
 
     [Theory]
@@ -207,7 +207,7 @@ public sealed class RoutingPreviewTests : IDisposable
                 new AlertSourceState(
                     RuleSetReader.ReadOffline((PrometheusDocument)document),
                     AlertRuleSet.Empty,
-                    new UnavailableCounter("none runs")
+                    new UnavailableReplayer("none runs")
                 )
             );
 

@@ -33,7 +33,9 @@ public sealed class SeriesPreviewTests : IAsyncLifetime
 
         Assert.Equal(
             [("Down", true, 1, null), ("Slow (critical)", false, 14, 2)],
-            preview.Rules.Select(rule => (rule.Alert, rule.IsNew, rule.Series.Count, rule.Series.FormerCount))
+            preview.Rules.Select(rule =>
+                (rule.Alert, rule.Before is null, rule.Latest.History.LastSeriesCount, rule.Before?.History.LastSeriesCount)
+            )
         );
         Assert.DoesNotContain("up > 1", _mock.Queries);
     }
@@ -52,9 +54,9 @@ public sealed class SeriesPreviewTests : IAsyncLifetime
             Prometheus() + Rules($"alert: A, expr: '{expression}'", "record: 'job:up:sum', expr: sum(up)")
         );
 
-        var series = Assert.Single(preview.Rules).Series;
+        var series = Assert.Single(preview.Rules).Latest.History;
         Assert.Equal(missing, string.Join(' ', series.MissingMetrics));
-        Assert.Equal(expression.StartsWith("job:", StringComparison.Ordinal) ? null : 0, series.Count);
+        Assert.Equal(expression.StartsWith("job:", StringComparison.Ordinal) ? null : 0, series.LastSeriesCount);
     }
 
     [Fact]
@@ -64,10 +66,7 @@ public sealed class SeriesPreviewTests : IAsyncLifetime
 
         await server.PreviewAsync(Prometheus(Enforced) + Rules("""alert: Down, expr: 'up{namespace="team-b"} == 1'"""));
 
-        Assert.Equal(
-            ["""{__name__="up",namespace="team-a"}""", """up{namespace="team-a"} == 1""", """up{namespace="team-a"} == 0"""],
-            _mock.Queries
-        );
+        Assert.Equal(["""up{namespace="team-a"} == 1""", """up{namespace="team-a"}""", """up{namespace="team-a"} == 0"""], _mock.Queries);
     }
 
     [Theory]
@@ -94,9 +93,9 @@ public sealed class SeriesPreviewTests : IAsyncLifetime
         (_mock.Counts["up == 0"], second.Counts["up == 0"]) = (2, 3);
         using var server = new PreviewedPrometheus(Prometheus("shards: 2"), [_mock.Address, _mock.Address], [down.Address, second.Address]);
 
-        var series = Assert.Single((await server.PreviewAsync(Prometheus("shards: 2") + Rules(Down))).Rules).Series;
+        var series = Assert.Single((await server.PreviewAsync(Prometheus("shards: 2") + Rules(Down))).Rules).Latest.History;
 
-        Assert.Equal(5, series.Count);
+        Assert.Equal(5, series.LastSeriesCount);
         Assert.Empty(series.MissingMetrics);
     }
 
@@ -114,7 +113,7 @@ public sealed class SeriesPreviewTests : IAsyncLifetime
     }
 
     [Theory]
-    [InlineData(422, "the expression fails on the live data")]
+    [InlineData(422, "the expression fails on the stored data")]
     [InlineData(503, "timed out")]
     [InlineData(401, "HTTP status 401")]
     public async Task Failed_query_is_reported_without_the_error_text(int status, string reason)
@@ -129,10 +128,10 @@ public sealed class SeriesPreviewTests : IAsyncLifetime
     }
 
     [Theory]
-    [InlineData(0, 0, 0, "alertPreview.maxQueries")]
-    [InlineData(4, 0, 4, "alertPreview.maxQueries")]
-    [InlineData(100, 61, 2, "alertPreview.timeout")]
-    public async Task Queries_stop_at_the_limits(int maxQueries, int minutesPerCount, int expected, string option)
+    [InlineData(0, 0, 0, 0, "alertPreview.maxQueries")]
+    [InlineData(5, 0, 3, 2, "alertPreview.maxQueries")]
+    [InlineData(100, 31, 3, 2, "alertPreview.timeout")]
+    public async Task Queries_stop_at_the_limits(int maxQueries, int minutesPerCount, int expected, int replayed, string option)
     {
         var time = new FakeTimeProvider();
         _mock.Status = () =>
@@ -151,7 +150,7 @@ public sealed class SeriesPreviewTests : IAsyncLifetime
         );
 
         Assert.Equal(expected, _mock.Queries.Count);
-        Assert.Equal(expected / 2, preview.Rules.Count(rule => rule.Series.Count is not null));
+        Assert.Equal(replayed, preview.Rules.Count(rule => rule.Latest.History.LastSeriesCount is not null));
         Assert.Contains(option, PreviewText.Write(preview), StringComparison.Ordinal);
     }
 
@@ -224,8 +223,12 @@ public sealed class SeriesPreviewTests : IAsyncLifetime
                 async () =>
                     Assert.Equal(
                         [(2, "", false), (0, "upp", false), (1, "", false), (null, "", true)],
-                        (await server.PreviewAsync(Prometheus(Enforced) + rules)).Rules.Select(rule =>
-                            (rule.Series.Count, string.Join(' ', rule.Series.MissingMetrics), rule.Series.Fails)
+                        (await server.PreviewAsync(Prometheus(Enforced, "evaluationInterval: 2s") + rules)).Rules.Select(rule =>
+                            (
+                                rule.Latest.History.LastSeriesCount,
+                                string.Join(' ', rule.Latest.History.MissingMetrics),
+                                rule.Latest.History.Failure?.Kind == ReplayFailureKind.EvaluationError
+                            )
                         )
                     ),
                 () => "Prometheus scrapes itself",
@@ -242,10 +245,10 @@ public sealed class SeriesPreviewTests : IAsyncLifetime
 
     private static void AssertUnknown(AlertPreview preview, string reason)
     {
-        var series = Assert.Single(preview.Rules).Series;
-        Assert.Null(series.Count);
+        var series = Assert.Single(preview.Rules).Latest.History;
+        Assert.Null(series.LastSeriesCount);
         Assert.Empty(series.MissingMetrics);
-        Assert.Contains("series now: unknown", PreviewText.Write(preview), StringComparison.Ordinal);
+        Assert.Contains("fires after:  unknown", PreviewText.Write(preview), StringComparison.Ordinal);
         Assert.Contains(reason, PreviewText.Write(preview), StringComparison.Ordinal);
     }
 

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using GitOpsOperator.Operator.Clusters;
 using GitOpsOperator.Operator.PullRequests;
 using GitOpsOperator.Operator.Records;
+using GitOpsOperator.Operator.Repositories;
 using GitOpsOperator.Operator.State;
 using GitOpsOperator.Operator.Tests.Repositories;
 using GitOpsOperator.Reconcile.Modules;

@@ -7,9 +7,9 @@ using GitOpsOperator.Reconcile.Preview;
 namespace GitOpsOperator.Domains.Alertmanager.Preview;
 
 /// <summary>Runs <c>amtool config routes test</c>, and caches the results by content.</summary>
-/// <param name="folder">The directory that contains <c>VERSION/amtool</c>.</param>
-/// <param name="setting">The option or flag that sets the directory.</param>
-internal sealed class AmtoolRouting(string folder, string setting)
+/// <param name="findProgram">Returns the path of an amtool version, or null if amtool is not installed.</param>
+/// <param name="installAdvice">The fix for a missing amtool.</param>
+internal sealed class AmtoolRouting(Func<AlertmanagerVersion?, string?> findProgram, string installAdvice)
 {
     private const int MaxCachedCharacters = 2 << 20;
 
@@ -17,6 +17,14 @@ internal sealed class AmtoolRouting(string folder, string setting)
 
     private readonly ConcurrentDictionary<string, string> _cache = [];
     private int _cachedCharacters;
+
+    /// <param name="folder">The directory that contains <c>VERSION/amtool</c>.</param>
+    /// <param name="setting">The option or flag that sets the directory.</param>
+    public AmtoolRouting(string folder, string setting)
+        : this(
+            version => version is null ? null : Path.Combine(folder, $"{version}", "amtool"),
+            $"Set {setting} to a directory that contains VERSION/amtool"
+        ) { }
 
     /// <summary>Returns the names of the receivers for a set of labels. Receiver names must not contain commas.</summary>
     /// <param name="version">The amtool version to run, or null if amtool is not installed.</param>
@@ -29,21 +37,19 @@ internal sealed class AmtoolRouting(string folder, string setting)
         CancellationToken cancellationToken
     )
     {
-        var toolVersion =
-            version
-            ?? throw new AlertRoutingException($"amtool is not installed. Set {setting} to a directory that contains VERSION/amtool");
-        var key = ContentDigest.Compute([$"{toolVersion}", configuration, .. labels]);
+        var program = findProgram(version) ?? throw new AlertRoutingException($"amtool is not installed. {installAdvice}");
+        var key = ContentDigest.Compute([program, configuration, .. labels]);
         if (!_cache.TryGetValue(key, out var output))
         {
             // Do not report amtool's error, because it can quote a configuration that is stored in a Secret.
             output =
                 await ConfigurationTool.ReadOutputAsync(
-                    Path.Combine(folder, $"{toolVersion}", "amtool"),
+                    program,
                     configuration,
                     ["config", "routes", "test", .. labels, "--config.file"],
                     Limits,
                     cancellationToken
-                ) ?? throw new AlertRoutingException($"amtool {toolVersion} cannot evaluate the routes");
+                ) ?? throw new AlertRoutingException("amtool cannot evaluate the routes");
             Store(key, output);
         }
 

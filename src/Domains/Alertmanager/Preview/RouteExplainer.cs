@@ -18,7 +18,7 @@ namespace GitOpsOperator.Domains.Alertmanager.Preview;
 internal sealed class RouteExplainer(string defaultAmtool) : IDocumentExplainer, IOfflineAlertRouter
 {
     /// <summary>Replaces an unknown base configuration. It has an integration, because the real one may deliver alerts.</summary>
-    private const string UnknownBase = """
+    internal const string UnknownBase = """
         route: {receiver: (base configuration)}
         receivers: [{name: (base configuration), webhook_configs: [{}]}]
         """;

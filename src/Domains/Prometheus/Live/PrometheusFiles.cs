@@ -93,7 +93,8 @@ public sealed record PrometheusFiles(ImmutableArray<MarkedText> Shards, Immutabl
 
     /// <summary>Whether the configuration sets the retention, which Prometheus supports since version 3.11.</summary>
     public bool SetsRetention =>
-        ConfigReader.ReadStorage(Shards[0].Text)?["tsdb"] is ConfigMapping tsdb && tsdb["retention"] is ConfigMapping { Count: > 0 };
+        ConfigReader.ReadSection(Shards[0].Text, "storage")?["tsdb"] is ConfigMapping tsdb
+        && tsdb["retention"] is ConfigMapping { Count: > 0 };
 
     public override int ShardCount => Shards.Length;
 

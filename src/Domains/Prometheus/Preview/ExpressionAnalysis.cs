@@ -1,19 +1,8 @@
+using GitOpsOperator.Domains.Prometheus.Spec;
 using GitOpsOperator.Reconcile.Preview;
 using static GitOpsOperator.Domains.Prometheus.Preview.ExpressionTokens;
 
 namespace GitOpsOperator.Domains.Prometheus.Preview;
-
-/// <param name="Labels">The labels of the series that the expression returns.</param>
-/// <param name="Metrics">All metrics that the expression selects by name.</param>
-/// <param name="RequiredMetrics">The metrics that are selected outside <c>absent()</c> and <c>absent_over_time()</c>.</param>
-/// <param name="NamedLabels">The labels that the expression matches, groups by or computes.</param>
-internal sealed record ExpressionFacts(
-    AlertLabels Labels,
-    bool IsScalar,
-    ImmutableArray<string> Metrics,
-    ImmutableArray<string> RequiredMetrics,
-    ImmutableHashSet<string> NamedLabels
-);
 
 /// <summary>
 /// Finds the metrics that a PromQL expression reads and the labels that it returns
@@ -25,6 +14,7 @@ internal sealed class ExpressionAnalysis
 
     /// <summary>The nesting limit, which prevents a stack overflow.</summary>
     private const int MaxDepth = 100;
+    private const int MaxOffsetDays = 3650;
 
     private static readonly HashSet<string> Aggregations =
     [
@@ -34,7 +24,8 @@ internal sealed class ExpressionAnalysis
     private static readonly Operand Scalar = new(AlertLabels.None) { IsScalar = true };
 
     private readonly ExpressionTokens _tokens;
-    private readonly List<(string Name, bool IsRequired)> _metrics = [];
+    private readonly List<Selector> _selectors = [];
+    private readonly HashSet<string> _functions = [];
     private readonly HashSet<string> _namedLabels = [];
     private int _depth;
     private int _insideAbsent;
@@ -52,9 +43,9 @@ internal sealed class ExpressionAnalysis
             return new(
                 result.Labels,
                 result.IsScalar,
-                [.. analysis._metrics.Select(metric => metric.Name).Distinct()],
-                [.. analysis._metrics.Where(metric => metric.IsRequired).Select(metric => metric.Name).Distinct()],
-                [.. analysis._namedLabels]
+                [.. analysis._selectors.Distinct()],
+                [.. analysis._namedLabels],
+                [.. analysis._functions]
             );
         }
         catch (FormatException)
@@ -100,6 +91,7 @@ internal sealed class ExpressionAnalysis
 
     private Operand ReadRightSide(Operand left, string operation, int minPrecedence)
     {
+        _functions.Add(operation);
         _tokens.TryTake("bool");
         var isOn = _tokens.Keyword == "on";
         var matchLabels = _tokens.TryTake("on", "ignoring") ? ReadLabelNames() : [];
@@ -127,6 +119,7 @@ internal sealed class ExpressionAnalysis
     /// <summary>Reads an operand together with its range, subquery, <c>offset</c> and <c>@</c> modifiers.</summary>
     private Operand ReadOperandWithModifiers()
     {
+        var firstSelector = _selectors.Count;
         var operand = ReadOperand();
         while (true)
         {
@@ -135,7 +128,20 @@ internal sealed class ExpressionAnalysis
                 var isSubquery = _tokens.Take().Contains(':', StringComparison.Ordinal);
                 operand = operand with { IsSelector = operand.IsSelector && !isSubquery };
             }
-            else if (_tokens.TryTake("offset", "@"))
+            else if (_tokens.TryTake("offset"))
+            {
+                var offset =
+                    PrometheusDuration.TryParse(_tokens.Next, out var duration) && duration.TotalDays < MaxOffsetDays
+                        ? duration
+                        : TimeSpan.Zero;
+                for (var index = firstSelector; index < _selectors.Count; index++)
+                {
+                    _selectors[index] = _selectors[index] with { Offset = _selectors[index].Offset + offset };
+                }
+
+                ReadOperand();
+            }
+            else if (_tokens.TryTake("@"))
             {
                 ReadOperand();
             }
@@ -193,7 +199,9 @@ internal sealed class ExpressionAnalysis
 
     private Operand ReadSelector(string? metric)
     {
+        var start = _tokens.Position;
         var matchers = _tokens.Next == "{" ? _tokens.TakeList("{", "}", ReadMatcher) : [];
+        var text = metric + _tokens.JoinFrom(start);
         var labels = AlertLabels.Any;
         foreach (var labelMatchers in matchers.GroupBy(matcher => matcher.Label))
         {
@@ -212,10 +220,7 @@ internal sealed class ExpressionAnalysis
             }
         }
 
-        if (metric is { Length: > 0 })
-        {
-            _metrics.Add((metric, IsRequired: _insideAbsent == 0));
-        }
+        _selectors.Add(new(text, metric is "" ? null : metric, IsRequired: _insideAbsent == 0));
 
         return new(labels) { IsSelector = true };
     }
@@ -252,6 +257,7 @@ internal sealed class ExpressionAnalysis
 
     private Operand ReadCall(string function)
     {
+        _functions.Add(function);
         var isAbsent = function is "absent" or "absent_over_time";
         _insideAbsent += isAbsent ? 1 : 0;
         var arguments = _tokens.TakeList("(", ")", ReadExpression);

@@ -15,6 +15,13 @@ internal sealed partial class ExpressionTokens(string expression)
     /// <summary>The next token in lowercase, because PromQL keywords are case-insensitive.</summary>
     public string Keyword => Next.ToLowerInvariant();
 
+    public int Position => _position;
+
+    public string JoinFrom(int start) => string.Concat(_tokens[start.._position]);
+
+    /// <summary>Removes the differences in whitespace and comments.</summary>
+    public static string Normalize(string expression) => string.Join(' ', Split(expression));
+
     public static bool IsWord(string token) => token is [var first, ..] && PromqlTokenizer.StartsWord(first);
 
     public static bool IsString(string token) => token is ['"' or '\'' or '`', _, ..];

@@ -14,7 +14,7 @@ internal sealed class LiveRules(TimeProvider time, PodConnections? connections) 
 
     /// <summary>The state of an agent, which evaluates no rules.</summary>
     public static AlertSourceState AgentState { get; } =
-        new(AlertRuleSet.Empty, AlertRuleSet.Empty, new UnavailableCounter("an agent cannot be queried"));
+        new(AlertRuleSet.Empty, AlertRuleSet.Empty, new UnavailableReplayer("an agent cannot be queried"));
 
     public AlertSourceState Read(PrometheusDocument document, PrometheusLive live)
     {
@@ -22,23 +22,23 @@ internal sealed class LiveRules(TimeProvider time, PodConnections? connections) 
         var proposedRules = live.Rendered.Files is { } files ? new RuleSetReader(document, spec).Read(files) : null;
         var activeSpec = live.Confirmed?.Settings?.Spec ?? spec;
         var activeRules = live.Confirmed is { } confirmed ? new RuleSetReader(document, activeSpec).Read(confirmed) : AlertRuleSet.Empty;
-        return new(proposedRules, activeRules, CreateCounter(document, live));
+        return new(proposedRules, activeRules, CreateReplayer(document, live));
     }
 
     public void Dispose() => _client.Dispose();
 
-    private ISeriesCounter CreateCounter(PrometheusDocument document, PrometheusLive live)
+    private IRuleReplayer CreateReplayer(PrometheusDocument document, PrometheusLive live)
     {
         // The manifest of a pull request can name any Prometheus. Only a stored spec proves that this operator runs the Prometheus, and
         // shows which restrictions apply to its rules.
         if (live.Confirmed?.Settings?.Spec is not { } activeSpec)
         {
-            return new UnavailableCounter($"the operator has not applied a configuration to {document.Key} yet");
+            return new UnavailableReplayer($"the operator has not applied a configuration to {document.Key} yet");
         }
 
         if (activeSpec["listenLocal"].Boolean == true)
         {
-            return new UnavailableCounter($"{document.Key} listens only on localhost (spec.listenLocal)");
+            return new UnavailableReplayer($"{document.Key} listens only on localhost (spec.listenLocal)");
         }
 
         // A shard that is retained after a scale-down has a higher index and scrapes nothing.
@@ -50,6 +50,9 @@ internal sealed class LiveRules(TimeProvider time, PodConnections? connections) 
                     .Select(replica => replica.Address)
                     .OfType<ServerAddress>()
             );
-        return new SeriesCounter(document.Key, activeSpec, document.Prometheus.Spec, new(document.Key, [.. shardAddresses], _client, time));
+        return new RuleReplayer(
+            new ShardQueries(document.Key, [.. shardAddresses], _client, time),
+            new TenantRestriction(document.Key, activeSpec, document.Prometheus.Spec).Apply
+        );
     }
 }

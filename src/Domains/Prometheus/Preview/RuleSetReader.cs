@@ -13,7 +13,6 @@ namespace GitOpsOperator.Domains.Prometheus.Preview;
 /// <param name="spec">The spec of the Prometheus that loads the files.</param>
 internal sealed class RuleSetReader(PrometheusDocument document, SpecNode spec)
 {
-    private readonly Dictionary<string, string> _externalLabels = ListExternalLabels(document.Key, spec);
     private readonly Dictionary<ClusterKey, MonitoringDocument> _manifests = document.Objects.ToDictionary(manifest => manifest.Key);
 
     /// <summary>Reads the rules that the Prometheus selects from its own repository, without access to Kubernetes.</summary>
@@ -24,7 +23,8 @@ internal sealed class RuleSetReader(PrometheusDocument document, SpecNode spec)
             from rule in document.Objects
             where rule.Kind == MonitoringKind.PrometheusRule.Name
             where MonitorSelection.Evaluate(document.Prometheus, rule, NamespaceLabels.GetBuiltIn(rule.Key.Namespace)).IsSelected
-            select ((ClusterKey?)rule.Key, RuleFile.Render(rule, input))
+            select ((ClusterKey?)rule.Key, RuleFile.Render(rule, input)),
+            alerting: null
         );
     }
 
@@ -34,78 +34,47 @@ internal sealed class RuleSetReader(PrometheusDocument document, SpecNode spec)
         return Read(
             from file in files.Rules.SelectMany(map => map.Files).OrderBy(file => file.Key, StringComparer.Ordinal)
             where file.Key != RuleFile.MarkerFile
-            select (resources.TryGetValue(file.Key, out var resource) ? resource : (ClusterKey?)null, file.Value)
+            select (resources.TryGetValue(file.Key, out var resource) ? resource : (ClusterKey?)null, file.Value),
+            ConfigReader.ReadSection(files.Shards[0].Text, "alerting")
         );
     }
 
-    private AlertRuleSet Read(IEnumerable<(ClusterKey? Resource, string Text)> files)
+    /// <param name="alerting">The rendered section, which includes the relabeling rules from a Secret. Null if it is unknown.</param>
+    private AlertRuleSet Read(IEnumerable<(ClusterKey? Resource, string Text)> files, ConfigMapping? alerting)
     {
-        var alerts = ImmutableArray.CreateBuilder<AlertRule>();
-        var recordings = ImmutableHashSet.CreateBuilder<(string, string)>();
-        foreach (var (resource, text) in files)
+        var destinations =
+            from endpoint in spec["alerting"]["alertmanagers"].Items
+            let ownRules = Relabeling.FromDocument(endpoint["alertRelabelings"]).OfType<ConfigMapping>()
+            select (ReadDestination(endpoint), ConfigReader.ListItems(alerting, "alert_relabel_configs").Concat(ownRules).ToArray());
+        var settings = new ServerSettings(
+            ReadDuration("evaluationInterval") ?? TimeSpan.FromSeconds(30),
+            ReadDuration("ruleQueryOffset") ?? default,
+            ListExternalLabels(document.Key, spec).ToImmutableDictionary(),
+            [.. destinations]
+        )
         {
-            var locations = resource is { } key ? _manifests.GetValueOrDefault(key)?.ExpressionLocations : null;
-            foreach (var (groupIndex, group) in ListItems(ConfigParser.Parse(text), "groups").Index())
-            {
-                foreach (var (index, rule) in ListItems(group, "rules").Index())
-                {
-                    var labels = ListLabels(group, rule);
-                    var definition = ConfigWriter.Write(rule.With("labels", ConfigMapping.FromTexts(labels)));
-                    if (GetText(rule["alert"]) is { Length: > 0 } name)
-                    {
-                        var expression = GetText(rule["expr"]);
-                        var alert = new AlertRule(name, resource, expression, definition, PredictLabels(name, expression, labels));
-                        alerts.Add(alert with { Location = locations?.Find(groupIndex, index) });
-                    }
-                    else
-                    {
-                        recordings.Add((GetText(rule["record"]), definition));
-                    }
-                }
-            }
-        }
-
-        ImmutableArray<AlertDestination> destinations = [.. spec["alerting"]["alertmanagers"].Items.Select(ReadDestination).Distinct()];
-        return new(alerts.ToImmutable(), recordings.ToImmutable(), destinations)
-        {
-            DeliverySettings = $"{string.Join(',', destinations)} {string.Join(',', _externalLabels)}",
-            Caveats = [.. ListCaveats()],
+            Caveats = [.. ListCaveats(hasRenderedAlerting: alerting is not null)],
         };
+        return new RuleFileParser(settings).Parse(
+            files.Select(file => new RuleFileText(
+                file.Resource,
+                file.Text,
+                _manifests.GetValueOrDefault(file.Resource ?? default)?.ExpressionLocations
+            ))
+        );
     }
+
+    private TimeSpan? ReadDuration(string field) =>
+        PrometheusDuration.TryParse(spec[field].Text, out var duration) && duration > TimeSpan.Zero ? duration : null;
 
     private AlertDestination ReadDestination(SpecNode endpoint) =>
         new(endpoint["namespace"].NonEmptyText ?? document.Key.Namespace, endpoint["name"].Text ?? "");
 
-    /// <summary>Applies the rule's labels to the labels of the series. External labels fill in only the labels that are not set.</summary>
-    private AlertLabels PredictLabels(string alert, string expression, SortedDictionary<string, string> ruleLabels)
+    private IEnumerable<string> ListCaveats(bool hasRenderedAlerting)
     {
-        var facts = ExpressionAnalysis.Analyze(expression);
-        var labels = facts?.Labels ?? AlertLabels.Any;
-        foreach (var (name, value) in ruleLabels)
+        if (!hasRenderedAlerting && spec["additionalAlertRelabelConfigs"].Exists)
         {
-            labels = value.Contains("{{", StringComparison.Ordinal) ? labels.WithUnknown(name) : labels.With(name, value);
-        }
-
-        // A series label overrides an external label. The preview assumes that a series has such a label only if the expression names it.
-        foreach (var (name, value) in _externalLabels)
-        {
-            var isSeriesLabel = labels.IsUnknown(name) && facts?.NamedLabels.Contains(name) == true;
-            var isSet = labels.Known.ContainsKey(name) || !string.IsNullOrEmpty(ruleLabels.GetValueOrDefault(name));
-            if (!isSeriesLabel && !isSet)
-            {
-                labels = value.Contains('$', StringComparison.Ordinal) ? labels.WithUnknown(name) : labels.With(name, value);
-            }
-        }
-
-        return labels.With("alertname", alert);
-    }
-
-    private IEnumerable<string> ListCaveats()
-    {
-        var hasRelabelings = spec["alerting"]["alertmanagers"].Items.Any(entry => entry["alertRelabelings"].Count > 0);
-        if (hasRelabelings || spec["additionalAlertRelabelConfigs"].Exists)
-        {
-            yield return $"the receivers may differ, because the preview does not apply the alert relabeling of {document.Key}";
+            yield return $"the receivers may differ, because the additionalAlertRelabelConfigs of {document.Key} are unknown";
         }
 
         if (spec["additionalAlertManagerConfigs"].Exists)
@@ -151,21 +120,4 @@ internal sealed class RuleSetReader(PrometheusDocument document, SpecNode spec)
 
         return resources;
     }
-
-    /// <summary>Lists the labels of a rule, which take precedence over the labels of its group.</summary>
-    private static SortedDictionary<string, string> ListLabels(ConfigMapping group, ConfigMapping rule)
-    {
-        var labels = new SortedDictionary<string, string>(StringComparer.Ordinal);
-        foreach (var (name, value) in (group["labels"] as ConfigMapping ?? []).Concat(rule["labels"] as ConfigMapping ?? []))
-        {
-            labels[name] = GetText(value);
-        }
-
-        return labels;
-    }
-
-    private static IEnumerable<ConfigMapping> ListItems(ConfigNode? parent, string key) =>
-        ((parent as ConfigMapping)?[key] as ConfigSequence ?? []).OfType<ConfigMapping>();
-
-    private static string GetText(ConfigNode? node) => (node as ConfigScalar)?.Text ?? "";
 }

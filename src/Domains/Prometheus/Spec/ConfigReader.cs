@@ -17,13 +17,22 @@ internal static partial class ConfigReader
         }
     }
 
-    /// <summary>Parses only the storage section of a rendered configuration, because the scrape jobs can take a megabyte.</summary>
-    public static ConfigMapping? ReadStorage(string text)
+    /// <summary>Parses only one section of a rendered configuration, because the scrape jobs can take a megabyte.</summary>
+    public static ConfigMapping? ReadSection(string text, string name)
     {
-        var section = StorageRegex().Match(text);
-        return section.Success && Read(section.Value) is ConfigMapping root ? root["storage"] as ConfigMapping : null;
+        var section = SectionRegex().Matches(text).FirstOrDefault(match => match.Groups[1].Value == name);
+        return section is not null && Read(section.Value) is ConfigMapping root ? root[name] as ConfigMapping : null;
     }
 
-    [GeneratedRegex(@"^storage:(?:\n .*)+", RegexOptions.Multiline)]
-    private static partial Regex StorageRegex();
+    public static IEnumerable<ConfigMapping> ListItems(ConfigNode? parent, string key) =>
+        ((parent as ConfigMapping)?[key] as ConfigSequence ?? []).OfType<ConfigMapping>();
+
+    /// <summary>Returns null for a missing value and for YAML's null.</summary>
+    public static string? GetText(ConfigNode? node) =>
+        node is ConfigScalar scalar && (scalar.IsText || scalar.Text is not ("" or "null" or "~")) ? scalar.Text : null;
+
+    public static TimeSpan? GetDuration(ConfigNode? node) => PrometheusDuration.TryParse(GetText(node), out var duration) ? duration : null;
+
+    [GeneratedRegex(@"^(storage|global|alerting):.*(?:\n .*)*", RegexOptions.Multiline)]
+    private static partial Regex SectionRegex();
 }

@@ -1,6 +1,7 @@
 using System.Text;
 using GitOpsOperator.Operator.Configuration;
 using GitOpsOperator.Reconcile.Modules;
+using GitOpsOperator.Reconcile.Preview;
 using GitOpsOperator.Specs.Reading;
 using GitOpsOperator.Sync.Files;
 using GitOpsOperator.Sync.Rendering;
@@ -64,6 +65,32 @@ internal sealed class LocalFolder(string path, ImmutableArray<IDomainModule> mod
         return new([.. trackedFiles, .. plainDocuments.Files.Where(file => IsUncovered(file.Path))], [.. findings]);
 
         bool IsUncovered(string file) => !folders.Exists(folder => folder.Covers(location!.ToRepositoryPath(file), file));
+    }
+
+    /// <summary>Reads the path at the base commit and on disk. Paths in the result start at the root of the checkout.</summary>
+    /// <exception cref="IOException">The path is not in a checkout, or the base is missing.</exception>
+    public (CheckoutVersion Before, CheckoutVersion After) ReadVersions(string baseRef)
+    {
+        var checkout = _checkout ?? throw new IOException($"{path} is not in a Git checkout. Specify a folder of your clone");
+        var identity = Identity with { Urls = Identity.Urls.AddRange(checkout.ReadRemotes()) };
+        using var scratch = new ScratchFolder();
+        var versions = new CheckoutVersions(
+            checkout.Root,
+            checkout.GetRelativePath(path),
+            new(_kinds, TimeProvider.System),
+            mode ?? RenderMode.Kustomize,
+            identity
+        ).Read(baseRef, scratch.Path);
+        var reader = new DocumentReader(Modules.ListKinds(modules));
+        var filter = new ManifestFilter(_kinds);
+        return (Interpret(versions.Before), Interpret(versions.After));
+
+        CheckoutVersion Interpret(FolderVersion version)
+        {
+            var documents = version.Rendered is RevisionFiles.PathMissing ? new([], []) : ToDocuments(version.Rendered);
+            var manifestFiles = documents.Files.RemoveAll(file => !filter.MentionsOwnKind(Encoding.UTF8.GetString(file.Content.Span)));
+            return new((documents with { Files = manifestFiles }).Interpret(reader), version.Texts);
+        }
     }
 
     private LocalDocuments ReadStandalone(RenderMode defaultMode, RepositoryConfiguration? repository = null)

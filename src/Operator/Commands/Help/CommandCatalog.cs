@@ -23,6 +23,12 @@ internal static class CommandCatalog
         new(Manifests, "plan", "Preview the steps needed to apply the manifests", "gitops-operator plan clusters"),
         new(
             Manifests,
+            "preview",
+            "Show how often changed alerts would have fired, and for whom",
+            "gitops-operator preview rules --base main --prometheus-url http://localhost:9090"
+        ),
+        new(
+            Manifests,
             "convert",
             "Convert kube-prometheus-stack or etcd-operator manifests",
             "gitops-operator convert --release monitoring/kps"

@@ -1,0 +1,146 @@
+using System.CommandLine;
+using System.Net;
+using System.Text.Json;
+using GitOpsOperator.Domains.Prometheus.Preview;
+using GitOpsOperator.Domains.Prometheus.Spec;
+using GitOpsOperator.Monitoring.Access;
+using GitOpsOperator.Reconcile.Commands;
+using GitOpsOperator.Reconcile.Preview;
+using static GitOpsOperator.Domains.Prometheus.Spec.ConfigReader;
+
+namespace GitOpsOperator.Domains.Prometheus.Cli;
+
+/// <summary>Reads the settings for <c>preview</c> from the flags and the server. Thanos and Mimir report no configuration.</summary>
+internal sealed class RemoteSettings
+{
+    private const string RelabelKey = "alert_relabel_configs";
+
+    private readonly Option<string?> _interval = new("--evaluation-interval")
+    {
+        Description = "Interval of the groups that set none. Defaults to the server's setting, or to 1m",
+        HelpName = "DURATION",
+    };
+    private readonly Option<string[]> _labels = new("--external-label")
+    {
+        Description = "External label to add to alerts. Can be repeated",
+        HelpName = "NAME=VALUE",
+    };
+    private readonly Option<string?> _file = new("--prometheus-config")
+    {
+        Description = "File with the global and alerting sections to use instead of the server's, including alert relabeling",
+        HelpName = "FILE",
+    };
+
+    public IEnumerable<Option> Options => [_interval, _labels, _file];
+
+    public async Task<ServerSettings> ReadAsync(
+        RemoteServer server,
+        CheckoutComparison checkout,
+        ParseResult parsed,
+        CancellationToken cancellationToken
+    )
+    {
+        var file = RemoteServerOptions.ReadFile(parsed, _file);
+        var configuration = file is null
+            ? await DownloadAsync(server, checkout, cancellationToken)
+            : Read(file) as ConfigMapping
+                ?? throw new CommandException($"{_file.Name}: the file is not a valid YAML mapping. Use the format of prometheus.yml");
+        var global = configuration?["global"] as ConfigMapping ?? [];
+        var labels = (global["external_labels"] as ConfigMapping ?? [])
+            .ToImmutableDictionary(label => label.Key, label => GetText(label.Value) ?? "")
+            .SetItems((parsed.GetValue(_labels) ?? []).Select(ParseLabel));
+        var interval = ParseInterval(parsed) ?? GetDuration(global["evaluation_interval"]);
+        var entries = ListItems(configuration?["alerting"], "alertmanagers").ToList();
+        var destinations = entries
+            .DefaultIfEmpty([])
+            .Select(entry =>
+                (
+                    default(AlertDestination),
+                    ListItems(configuration?["alerting"], RelabelKey)
+                        .Concat(ListItems(entry, RelabelKey))
+                        .Select(rule => file is null ? RestoreEmptyValues(rule) : rule)
+                        .ToArray()
+                )
+            );
+        var settings = new ServerSettings(
+            interval > TimeSpan.Zero ? interval.Value : TimeSpan.FromMinutes(1),
+            GetDuration(global["rule_query_offset"]) ?? default,
+            labels,
+            [.. destinations]
+        );
+        if (configuration is null && checkout.ServerErrors.Count == 0)
+        {
+            checkout.Notes.Add(
+                $"the server reports no configuration, so the preview assumes an interval of {Duration.Format(settings.Interval)}, "
+                    + $"{Plural.Format(labels.Count, "external label")}, no query offset and no alert relabeling. "
+                    + $"To change this, set {_file.Name}"
+            );
+        }
+        else if (configuration is not null && file is null && entries.Count != 1)
+        {
+            checkout.Notes.Add(
+                entries.Count == 0
+                    ? "this Prometheus sends no alerts, because its configuration lists no Alertmanager"
+                    : "the preview assumes that all Alertmanagers of this Prometheus have the same routes"
+            );
+        }
+
+        return checkout.ServerErrors.Count == 0
+            ? settings
+            : settings with
+            {
+                Caveats = ["the receivers may differ, because the external labels and the alert relabeling are unknown"],
+            };
+    }
+
+    private static async Task<ConfigMapping?> DownloadAsync(
+        RemoteServer server,
+        CheckoutComparison checkout,
+        CancellationToken cancellationToken
+    )
+    {
+        try
+        {
+            return (await server.QueryAsync("api/v1/status/config", ParseResponse, checkout.RequestTimeout, cancellationToken))[0];
+        }
+        catch (QueryException error)
+        {
+            // Proxies often hide this endpoint. If the URL is wrong, the queries report it.
+            if (
+                error.Status
+                is not (HttpStatusCode.NotFound or HttpStatusCode.Forbidden or HttpStatusCode.BadRequest or HttpStatusCode.NotImplemented)
+            )
+            {
+                checkout.ServerErrors.Add(error.Message);
+            }
+
+            return null;
+        }
+    }
+
+    private static ConfigMapping? ParseResponse(ReadOnlyMemory<byte> json)
+    {
+        var hasData = JsonElement.Parse(json.Span).TryGetProperty("data", out var data) && data.ValueKind == JsonValueKind.Object;
+        var text = hasData && data.TryGetProperty("yaml", out var yaml) ? $"{yaml}" : "";
+        return ReadSection(text, "global") is { } global
+            ? new() { { "global", global }, { "alerting", ReadSection(text, "alerting") ?? [] } }
+            : null;
+    }
+
+    /// <summary>Prometheus prints the defaults of these two fields, and omits a field that is empty.</summary>
+    private static ConfigMapping RestoreEmptyValues(ConfigMapping rule) =>
+        rule.With("separator", rule["separator"] ?? "").With("replacement", rule["replacement"] ?? "");
+
+    private TimeSpan? ParseInterval(ParseResult parsed) =>
+        parsed.GetValue(_interval) switch
+        {
+            null => null,
+            var text when PrometheusDuration.TryParse(text, out var interval) && interval > TimeSpan.Zero => interval,
+            var text => throw new CommandException($"{_interval.Name}: invalid duration '{text}'. Use a value such as 30s"),
+        };
+
+    private KeyValuePair<string, string> ParseLabel(string text) =>
+        text.Split('=', 2) is [{ Length: > 0 } name, var value]
+            ? new(name, value)
+            : throw new CommandException($"{_labels.Name}: invalid label '{text}'. Use NAME=VALUE");
+}

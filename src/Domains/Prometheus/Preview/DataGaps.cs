@@ -1,0 +1,99 @@
+using GitOpsOperator.Monitoring.Access;
+using GitOpsOperator.Reconcile.Preview;
+
+namespace GitOpsOperator.Domains.Prometheus.Preview;
+
+/// <summary>The periods in which a server has no sample at all, because of its retention or an outage.</summary>
+/// <param name="Failure">The reason why the gaps are unknown, or null.</param>
+internal sealed record DataGaps(IReadOnlyList<(DateTimeOffset Start, DateTimeOffset End)> Periods, ReplayFailure? Failure = null)
+{
+    private const int MaxQueriesPerWitness = 5;
+    private const string AllSeries = """{__name__=~".+"}""";
+
+    /// <summary>Reading all series is safe only on a tiny server, such as one with backfilled data.</summary>
+    private const int MaxMetricsToScan = 50;
+    private static readonly TimeSpan Step = TimeSpan.FromMinutes(1);
+
+    /// <summary>By default, a query still finds a sample for five minutes, so an outage starts before it becomes visible.</summary>
+    private static readonly TimeSpan Lookback = TimeSpan.FromMinutes(5);
+
+    /// <summary>Series that prove that the server was running, cheapest first. Each is queried only for the remaining gaps.</summary>
+    private static readonly string[] Witnesses = ["prometheus_build_info", "up", AllSeries];
+
+    public static async Task<DataGaps> FindAsync(
+        HistoryQueries queries,
+        DateTimeOffset start,
+        DateTimeOffset end,
+        CancellationToken cancellationToken
+    )
+    {
+        // The last step is after the end, so that it sees the first samples of a server that has just started.
+        var grid = StepGrid.Align(start, end + Step, Step);
+        var hasData = new bool[grid.Count];
+        try
+        {
+            foreach (var witness in Witnesses)
+            {
+                var gaps = ListGaps(hasData);
+                if (
+                    gaps.Count == 0
+                    || (
+                        witness == AllSeries
+                        && await queries.CountMetricsAsync(selector: null, TimeSpan.Zero, cancellationToken) > MaxMetricsToScan
+                    )
+                )
+                {
+                    break;
+                }
+
+                foreach (var gap in gaps.Count > MaxQueriesPerWitness ? [new(gaps[0].Start, gaps[^1].End)] : gaps)
+                {
+                    var matrix = await queries.QueryRangeAsync($"count({witness})", grid, gap, cancellationToken);
+                    matrix.SelectMany(series => series.Ranges).ToList().ForEach(range => hasData.AsSpan(range.Start..range.End).Fill(true));
+                }
+            }
+        }
+        catch (QueryException error)
+        {
+            return new([], error.Failure);
+        }
+
+        if (!hasData.Contains(true))
+        {
+            return new([], new(ReplayFailureKind.NotReplayed, "the server has no samples of the metric up in this period"));
+        }
+
+        return new(ListGaps(hasData).ConvertAll(gap => (grid[gap.Start - 1], grid[gap.End])));
+    }
+
+    public TimeSpan MeasureCovered(DateTimeOffset start, DateTimeOffset end) =>
+        end
+        - start
+        - TimeSpan.FromTicks(
+            Periods.Sum(gap => Math.Max(0, Math.Min(gap.End.UtcTicks, end.UtcTicks) - Math.Max(gap.Start.UtcTicks, start.UtcTicks)))
+        );
+
+    /// <summary>Returns true for each step at which a series may be absent only because of a gap.</summary>
+    public bool[] MarkAffectedSteps(StepGrid grid)
+    {
+        var isAffected = new bool[grid.Count];
+        foreach (var (start, end) in Periods)
+        {
+            isAffected.AsSpan(grid.FindStepAfter(start - Lookback)..grid.FindStepAfter(end + Step)).Fill(true);
+        }
+
+        return isAffected;
+    }
+
+    private static List<StepRange> ListGaps(bool[] hasData)
+    {
+        var gaps = new List<StepRange>();
+        for (var start = Array.IndexOf(hasData, false); start >= 0; start = Array.IndexOf(hasData, false, gaps[^1].End))
+        {
+            var end = Array.IndexOf(hasData, true, start);
+            gaps.Add(new(start, end < 0 ? hasData.Length : end));
+        }
+
+        return gaps;
+    }
+}

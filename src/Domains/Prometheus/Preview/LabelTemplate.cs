@@ -1,0 +1,41 @@
+using System.Text.RegularExpressions;
+
+namespace GitOpsOperator.Domains.Prometheus.Preview;
+
+/// <summary>Expands the templates in a rule's labels that only copy another label.</summary>
+internal static partial class LabelTemplate
+{
+    /// <returns>The value, or null if the template does anything else.</returns>
+    public static string? Expand(
+        string template,
+        IReadOnlyDictionary<string, string> labels,
+        IReadOnlyDictionary<string, string> externalLabels
+    )
+    {
+        if (!IsTemplate(template))
+        {
+            return template;
+        }
+
+        return IsTemplate(ReferenceRegex().Replace(template, ""))
+            ? null
+            : ReferenceRegex()
+                .Replace(
+                    template,
+                    match => (match.Groups["external"].Success ? externalLabels : labels).GetValueOrDefault(match.Groups["name"].Value, "")
+                );
+    }
+
+    public static bool IsTemplate(string text) => text.Contains("{{", StringComparison.Ordinal);
+
+    public static bool UsesValue(string template) => ValueRegex().IsMatch(template);
+
+    [GeneratedRegex(
+        @"(?:\s*\{\{-\s|\{\{)\s*(?:index\s+)?(?:\$labels|\.Labels|(?<external>\$externalLabels|\.ExternalLabels))"
+            + @"(?:\.(?<name>\w+)|\s+""(?<name>[^""\\]+)"")\s*(?:\s-\}\}\s*|\}\})"
+    )]
+    private static partial Regex ReferenceRegex();
+
+    [GeneratedRegex(@"\{\{[^}]*(?:\$value|\.Value)\b")]
+    private static partial Regex ValueRegex();
+}

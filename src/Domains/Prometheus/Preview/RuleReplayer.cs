@@ -1,0 +1,198 @@
+using GitOpsOperator.Monitoring.Access;
+using GitOpsOperator.Reconcile.Preview;
+
+namespace GitOpsOperator.Domains.Prometheus.Preview;
+
+/// <summary>Replays alerting rules on the stored samples of a Prometheus, Thanos or Mimir. Use one instance for each preview.</summary>
+/// <param name="restrict">Restricts an expression to the series that a rule may read, or throws <see cref="QueryException"/>.</param>
+internal sealed class RuleReplayer(IQueryTransport transport, Func<AlertRule, string, string> restrict) : IRuleReplayer
+{
+    private const int MaxExpressionLength = 32 << 10;
+    private const int MaxEvaluations = 1_000_000;
+    private const int TimelineLength = 28;
+
+    private static readonly TimeSpan MaxWarmUp = TimeSpan.FromDays(365);
+
+    private readonly Dictionary<DateTimeOffset, DataGaps> _gapsByStart = [];
+    private HistoryQueries? _queries;
+
+    /// <summary>Both versions of a rule often have the same expression.</summary>
+    private ((string, StepGrid) Query, List<RangeSeries> Matrix) _last;
+
+    public async Task<RuleHistory> ReplayAsync(AlertRule rule, AlertRuleSet rules, QueryBudget budget, CancellationToken cancellationToken)
+    {
+        _queries ??= new(transport, budget);
+        try
+        {
+            return await QueryAndReplayAsync(_queries, rule, rules, budget, cancellationToken);
+        }
+        catch (QueryException error)
+        {
+            var isMistake = error.Failure.Kind is ReplayFailureKind.EvaluationError or ReplayFailureKind.InvalidExpression;
+            return new() { Failure = error.Failure, Warnings = isMistake ? ["the server cannot evaluate the rule"] : [] };
+        }
+    }
+
+    private async Task<RuleHistory> QueryAndReplayAsync(
+        HistoryQueries queries,
+        AlertRule rule,
+        AlertRuleSet rules,
+        QueryBudget budget,
+        CancellationToken cancellationToken
+    )
+    {
+        // Whole hours let similar rules share their queries.
+        var (interval, offset, pendingTime, keepFiringTime, _) = rule.Evaluation;
+        var warmUp = TimeSpan.FromHours(Math.Ceiling((offset + pendingTime + keepFiringTime + interval).TotalHours));
+        var grid = StepGrid.Align(budget.Start - warmUp, budget.End - offset, interval);
+        if (rule.Expression.Length > MaxExpressionLength || grid.Count > MaxEvaluations || warmUp > MaxWarmUp)
+        {
+            return RuleHistory.CreateUnknown("the expression is too long, or the rule needs too many evaluations");
+        }
+
+        var expression = restrict(rule, rule.Expression);
+        var matrix =
+            _last.Query == (expression, grid)
+                ? _last.Matrix
+                : await queries.QueryRangeAsync(expression, grid, new(0, grid.Count), cancellationToken);
+        _last = ((expression, grid), matrix);
+        if (ExpressionAnalysis.Analyze(rule.Expression) is not { } facts)
+        {
+            return RuleHistory.CreateUnknown("the preview cannot analyze the expression");
+        }
+
+        if (facts.UsesQueryRange)
+        {
+            return RuleHistory.CreateUnknown("start(), end(), step() and range() have other values in a range query");
+        }
+
+        var gaps = await FindGapsAsync(
+            queries,
+            budget.Start - (facts.MayFireWithoutData ? warmUp : TimeSpan.FromHours(1)),
+            budget.End,
+            cancellationToken
+        );
+        var replay = new AlertReplay(rule, rules.ExternalLabels, grid, grid.FindStepAfter(budget.Start - offset));
+        var isIgnored = facts.MayFireWithoutData ? gaps.MarkAffectedSteps(grid) : new bool[grid.Count];
+        foreach (var shard in matrix.GroupBy(series => series.Shard))
+        {
+            replay.Run(shard, isIgnored);
+        }
+
+        var firings = Summarize(replay, grid with { Start = grid.Start + offset }, gaps, budget);
+        var failure = FindMissingHistory(rule, facts, replay, gaps, firings.Covered);
+        var history = new RuleHistory
+        {
+            Firings = failure is null ? firings : null,
+            Failure = failure,
+            Alerts = [.. replay.FiredAlerts],
+            LastSeriesCount = matrix.Count(series => series.Ranges.Exists(range => range.End == grid.Count)),
+            Warnings = [.. ListWarnings(rule, replay)],
+            Notes = [.. ListNotes(facts, replay, gaps)],
+        };
+        var check = new SelectorCheck(queries, budget, gaps, selector => restrict(rule, selector));
+        return await check.ApplyAsync(history, facts, rule, rules, cancellationToken);
+    }
+
+    private async Task<DataGaps> FindGapsAsync(
+        HistoryQueries queries,
+        DateTimeOffset start,
+        DateTimeOffset end,
+        CancellationToken cancellationToken
+    )
+    {
+        if (!_gapsByStart.TryGetValue(start, out var gaps))
+        {
+            gaps = await DataGaps.FindAsync(queries, start, end, cancellationToken);
+            _gapsByStart[start] = gaps;
+        }
+
+        return gaps;
+    }
+
+    private static ReplayFailure? FindMissingHistory(
+        AlertRule rule,
+        ExpressionFacts facts,
+        AlertReplay replay,
+        DataGaps gaps,
+        TimeSpan covered
+    )
+    {
+        if (gaps.Failure is { } failure && facts.MayFireWithoutData)
+        {
+            return failure with { Reason = $"the search for gaps in the data failed: {failure.Reason}" };
+        }
+
+        var isTooShort = covered < rule.Evaluation.Interval || (gaps.Periods.Count > 0 && covered <= rule.Evaluation.For);
+        return isTooShort && replay.FiredAlerts.Count == 0
+            ? new(ReplayFailureKind.NotReplayed, "the server has too little data in this period")
+            : null;
+    }
+
+    private static FiringSummary Summarize(AlertReplay replay, StepGrid evaluations, DataGaps gaps, QueryBudget budget)
+    {
+        var width = (budget.End - budget.Start) / TimelineLength;
+        var duration = evaluations.Step * replay.FiringAlertsByStep.Sum(count => (long)count);
+        return new(
+            replay.Firings,
+            replay.AlreadyFiring,
+            duration,
+            [.. Enumerable.Range(0, TimelineLength).Select(FindPeak)],
+            gaps.MeasureCovered(budget.Start, budget.End)
+        );
+
+        int? FindPeak(int part)
+        {
+            // The last evaluation before a part still applies at its start.
+            var start = budget.Start + (width * part);
+            var peak = replay.FiringAlertsByStep[(evaluations.FindStepAfter(start) - 1)..evaluations.FindStepAfter(start + width)].Max();
+            return peak > 0 || gaps.MeasureCovered(start, start + width) > TimeSpan.Zero ? peak : null;
+        }
+    }
+
+    private static IEnumerable<string> ListWarnings(AlertRule rule, AlertReplay replay)
+    {
+        foreach (var (name, _) in rule.LabelTemplates.Where(label => LabelTemplate.UsesValue(label.Value)))
+        {
+            yield return $"the label {name} uses $value, so each new value starts a new alert and the count differs. Use an annotation";
+        }
+
+        if (replay.AlreadyFiring > 0 && replay.Firings == 0 && replay.FiringAlertsByStep[^1] > 0)
+        {
+            yield return "the rule fires during the whole period";
+        }
+
+        if (replay.HasDuplicates)
+        {
+            yield return "some evaluations fail, because the rule's labels make several series duplicates. Aggregate the series";
+        }
+
+        if (replay.ExceedsLimit)
+        {
+            yield return "some evaluations exceed the group's limit, which clears all alerts of the rule. Raise the limit";
+        }
+    }
+
+    private IEnumerable<string> ListNotes(ExpressionFacts facts, AlertReplay replay, DataGaps gaps)
+    {
+        if (gaps.Failure is not null)
+        {
+            yield return "the server may lack data for a part of the period, because the search for gaps failed";
+        }
+
+        if (replay.HasIgnoredResults)
+        {
+            yield return "the count excludes the times for which the server has no data at all";
+        }
+
+        if (facts.Metrics.Intersect(SelectorCheck.AlertMetrics).Any())
+        {
+            yield return "the count uses the alerts that really fired, not the alerts of the changed rules";
+        }
+
+        if (transport.Shards > 1)
+        {
+            yield return $"the counts are sums over {transport.Shards} shards, which evaluate rules separately";
+        }
+    }
+}

@@ -1,0 +1,117 @@
+using System.Text.Json;
+using GitOpsOperator.Monitoring.Access;
+using GitOpsOperator.Reconcile.Preview;
+
+namespace GitOpsOperator.Domains.Prometheus.Preview;
+
+/// <summary>Checks that the selectors of a rule have a history, and withdraws a count that has no basis without it.</summary>
+/// <param name="restrict">Restricts a selector to the series that the rule may read.</param>
+internal sealed class SelectorCheck(HistoryQueries queries, QueryBudget budget, DataGaps gaps, Func<string, string> restrict)
+{
+    private const int AgeProbes = 100;
+
+    /// <summary>These metrics have series only while an alert is pending or firing.</summary>
+    public static readonly string[] AlertMetrics = ["ALERTS", "ALERTS_FOR_STATE"];
+
+    public async Task<RuleHistory> ApplyAsync(
+        RuleHistory history,
+        ExpressionFacts facts,
+        AlertRule rule,
+        AlertRuleSet rules,
+        CancellationToken cancellationToken
+    )
+    {
+        try
+        {
+            foreach (var selector in facts.Selectors.Where(selector => !AlertMetrics.Contains(selector.Metric)))
+            {
+                history = await HasSeriesAsync(selector.Text, selector.Offset, cancellationToken)
+                    ? await CheckAgeAsync(history, selector, rule, cancellationToken)
+                    : await ReportEmptyAsync(history, selector, rules, cancellationToken);
+            }
+
+            return history;
+        }
+        catch (QueryException error)
+        {
+            return history.Alerts.IsEmpty
+                ? Withdraw(history, error.Message, error.Failure.Kind)
+                : history with
+                {
+                    Notes = history.Notes.Add($"the selectors were not checked, because {error.Message}"),
+                };
+        }
+    }
+
+    private async Task<RuleHistory> ReportEmptyAsync(
+        RuleHistory history,
+        Selector selector,
+        AlertRuleSet rules,
+        CancellationToken cancellationToken
+    )
+    {
+        var offset = selector.Offset == TimeSpan.Zero ? "" : $" offset {Duration.Format(selector.Offset)}";
+        var metric = selector.Metric;
+        var hasOtherSeries =
+            metric is not null && selector.Text != metric && await HasSeriesAsync(SelectMetric(metric), selector.Offset, cancellationToken);
+        var fix = hasOtherSeries ? "The metric exists, so check the labels" : "Check the spelling, and that the metric is scraped";
+        history = history with { Warnings = [.. history.Warnings.Union([$"no series match {selector.Text}{offset}. {fix}"])] };
+        if (metric is null || hasOtherSeries)
+        {
+            return history;
+        }
+
+        if (selector.IsRequired)
+        {
+            history = history with { MissingMetrics = [.. history.MissingMetrics.Union([metric])] };
+        }
+
+        var isRecorded = rules.Recordings.Any(recording => recording.Metric == metric);
+        return isRecorded || (selector.IsRequired && history.Alerts.IsEmpty)
+            ? Withdraw(history, $"the server has no history of {metric}")
+            : history;
+    }
+
+    /// <summary>A new rule often follows a new exporter, whose metrics are younger than the server's other data.</summary>
+    private async Task<RuleHistory> CheckAgeAsync(
+        RuleHistory history,
+        Selector selector,
+        AlertRule rule,
+        CancellationToken cancellationToken
+    )
+    {
+        if (selector is not { IsRequired: true, Metric: { } metric })
+        {
+            return history;
+        }
+
+        var step = TimeSpan.FromMinutes(Math.Ceiling((budget.End - budget.Start).TotalMinutes / AgeProbes));
+        var grid = StepGrid.Align(budget.Start - selector.Offset, budget.End - selector.Offset, step);
+        var firstStep = await queries.FindFirstStepAsync(restrict(SelectMetric(metric)), grid, cancellationToken);
+        var evaluations = grid with { Start = grid.Start + selector.Offset };
+        if (!gaps.MarkAffectedSteps(evaluations).Take(firstStep).Contains(false))
+        {
+            return history;
+        }
+
+        return history.Alerts.IsEmpty && budget.End - evaluations[firstStep] <= rule.Evaluation.For
+            ? Withdraw(history, $"the server has too little history of {metric}")
+            : history with
+            {
+                Notes = history.Notes.Add($"{metric} has no samples in the first part of the period"),
+            };
+    }
+
+    private async Task<bool> HasSeriesAsync(string selector, TimeSpan offset, CancellationToken cancellationToken) =>
+        await queries.CountMetricsAsync(restrict(selector), offset, cancellationToken) > 0;
+
+    private static string SelectMetric(string metric) => $"{{__name__={JsonSerializer.Serialize(metric)}}}";
+
+    private static RuleHistory Withdraw(RuleHistory history, string reason, ReplayFailureKind kind = ReplayFailureKind.NotReplayed) =>
+        history with
+        {
+            Firings = null,
+            Alerts = [],
+            Failure = history.Failure ?? new(kind, reason),
+        };
+}

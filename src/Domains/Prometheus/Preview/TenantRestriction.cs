@@ -1,0 +1,32 @@
+using GitOpsOperator.Domains.Prometheus.Configuration;
+using GitOpsOperator.Monitoring.Access;
+using GitOpsOperator.Reconcile.Preview;
+using GitOpsOperator.Specs.Kubernetes;
+
+namespace GitOpsOperator.Domains.Prometheus.Preview;
+
+/// <summary>Applies <c>enforcedNamespaceLabel</c> to the queries of a preview.</summary>
+internal sealed class TenantRestriction(ClusterKey cluster, SpecNode activeSpec, SpecNode proposedSpec)
+{
+    /// <summary>Restricts an expression to the rule's namespace. A rule of unknown origin gets a value that no namespace has.</summary>
+    /// <exception cref="QueryException">The unmerged change would widen its own access to series.</exception>
+    public string Apply(AlertRule rule, string expression)
+    {
+        if (FindEnforcedLabel(activeSpec, rule) is not { } label)
+        {
+            return expression;
+        }
+
+        return label == FindEnforcedLabel(proposedSpec, rule)
+            ? ScopedExpression.Rewrite(expression, label, rule.Resource?.Namespace ?? "-")
+            : throw new QueryException(
+                ReplayFailureKind.NotReplayed,
+                $"the change lifts the enforcedNamespaceLabel restriction of {cluster} for some rules"
+            );
+    }
+
+    private static string? FindEnforcedLabel(SpecNode spec, AlertRule rule) =>
+        rule.Resource is { } resource
+            ? Relabeling.FindEnforcedLabel(spec, resource.Namespace, resource.Name, MonitorKind.PrometheusRule)
+            : spec["enforcedNamespaceLabel"].NonEmptyText;
+}

@@ -1,0 +1,10 @@
+using GitOpsOperator.Reconcile.Preview;
+
+namespace GitOpsOperator.Domains.Prometheus.Preview;
+
+/// <summary>Reports every count as unknown, for a Prometheus that cannot be queried.</summary>
+internal sealed class UnavailableReplayer(string reason) : IRuleReplayer
+{
+    public Task<RuleHistory> ReplayAsync(AlertRule rule, AlertRuleSet rules, QueryBudget budget, CancellationToken cancellationToken) =>
+        Task.FromResult(RuleHistory.CreateUnknown(reason));
+}

@@ -1,0 +1,82 @@
+using System.Net;
+using System.Text.Json;
+using GitOpsOperator.Reconcile.Preview;
+
+namespace GitOpsOperator.Monitoring.Access;
+
+/// <summary>Reads from a server at a URL that the user specified. Errors contain neither the URL nor the response.</summary>
+/// <param name="prefix">See <see cref="RemoteServerOptions"/>.</param>
+public sealed class RemoteServer(HttpClient http, string prefix) : IQueryTransport, IDisposable
+{
+    /// <summary>Proxies reject long URLs, but some read-only proxies reject POST.</summary>
+    private const int MaxGetLength = 4000;
+
+    /// <summary>A failure that every further request would repeat.</summary>
+    private QueryException? _lastingFailure;
+
+    public int Shards => 1;
+
+    private string Name => $"the server at --{prefix}-url";
+
+    public async Task<T[]> QueryAsync<T>(
+        string path,
+        Func<ReadOnlyMemory<byte>, T> parse,
+        TimeSpan timeout,
+        CancellationToken cancellationToken
+    )
+    {
+        if (_lastingFailure is not null)
+        {
+            throw _lastingFailure;
+        }
+
+        using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        deadline.CancelAfter(timeout);
+        try
+        {
+            return [parse(await SendAsync(path, deadline.Token))];
+        }
+        catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
+        {
+            throw new QueryException(ReplayFailureKind.ServerError, $"{Name} did not respond in time (--query-timeout, --timeout)");
+        }
+        catch (HttpRequestException error) when (error.HttpRequestError == HttpRequestError.ConfigurationLimitExceeded)
+        {
+            throw QueryException.CreateTooLarge();
+        }
+        catch (HttpRequestException error)
+        {
+            var fix =
+                error.HttpRequestError == HttpRequestError.SecureConnectionError
+                    ? $"Check the scheme, and set --{prefix}-ca-file for a private CA"
+                    : "Check the URL and the network";
+            _lastingFailure = new(ReplayFailureKind.ServerError, $"{Name} is unreachable ({error.HttpRequestError}). {fix}");
+            throw _lastingFailure;
+        }
+        catch (Exception error) when (error is JsonException or InvalidOperationException or KeyNotFoundException or InvalidDataException)
+        {
+            throw new QueryException(ReplayFailureKind.ServerError, $"{Name} returned an unexpected response. Check the URL's path prefix");
+        }
+    }
+
+    public void Dispose() => http.Dispose();
+
+    private async Task<byte[]> SendAsync(string path, CancellationToken cancellationToken)
+    {
+        using var request =
+            path.Length > MaxGetLength && path.Split('?', 2) is [var endpoint and "api/v1/query_range", var form]
+                ? new HttpRequestMessage(HttpMethod.Post, endpoint)
+                {
+                    Content = new StringContent(form, null, "application/x-www-form-urlencoded"),
+                }
+                : new HttpRequestMessage(HttpMethod.Get, path);
+        using var response = await http.SendAsync(request, cancellationToken);
+        var body = await response.Content.ReadAsByteArrayAsync(cancellationToken);
+        if (response.StatusCode == HttpStatusCode.BadRequest && body.AsSpan().IndexOf("parse error"u8) >= 0)
+        {
+            throw new QueryException(ReplayFailureKind.InvalidExpression, "the server cannot parse the expression. Correct the PromQL");
+        }
+
+        return response.IsSuccessStatusCode ? body : throw QueryException.FromStatus(Name, response.StatusCode);
+    }
+}

@@ -1,0 +1,138 @@
+using System.CommandLine;
+using System.Net;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using System.Text;
+using GitOpsOperator.Reconcile.Commands;
+
+namespace GitOpsOperator.Monitoring.Access;
+
+/// <summary>The flags that give a command access to a server that the operator does not manage. No error quotes a credential.</summary>
+/// <param name="prefix">The start of each flag's name.</param>
+public sealed class RemoteServerOptions(string prefix, string description, bool isRequired)
+{
+    private readonly Option<string?> _url = new($"--{prefix}-url")
+    {
+        Description = description,
+        Required = isRequired,
+        HelpName = "URL",
+    };
+    private readonly Option<string?> _tokenFile = new($"--{prefix}-token-file")
+    {
+        Description = "File with a bearer token",
+        HelpName = "FILE",
+    };
+    private readonly Option<string?> _username = new($"--{prefix}-username")
+    {
+        Description = "User for basic authentication",
+        HelpName = "USER",
+    };
+    private readonly Option<string?> _passwordFile = new($"--{prefix}-password-file")
+    {
+        Description = "File with the password for basic authentication",
+        HelpName = "FILE",
+    };
+    private readonly Option<string?> _caFile = new($"--{prefix}-ca-file")
+    {
+        Description = "PEM file with the CAs to trust",
+        HelpName = "FILE",
+    };
+    private readonly Option<string[]> _headers = new($"--{prefix}-header")
+    {
+        Description = "Header to send, such as X-Scope-OrgID:team-a. Can be repeated",
+        HelpName = "NAME:VALUE",
+    };
+
+    public IEnumerable<Option> All => [_url, _tokenFile, _username, _passwordFile, _caFile, _headers];
+
+    /// <returns>Null if the URL is not set.</returns>
+    /// <exception cref="CommandException">A flag is invalid.</exception>
+    public RemoteServer? Connect(ParseResult parsed)
+    {
+        if (parsed.GetValue(_url) is not { } text)
+        {
+            return null;
+        }
+
+        if (
+            !Uri.TryCreate($"{text.TrimEnd('/')}/", UriKind.Absolute, out var url)
+            || url is not { Scheme: "http" or "https", Query: "", Fragment: "" }
+        )
+        {
+            throw new CommandException($"{_url.Name}: invalid URL. Use http://HOST:PORT or https://HOST/PREFIX, without a query");
+        }
+
+        // A redirect would forward the custom headers to another host.
+        var handler = new SocketsHttpHandler { AllowAutoRedirect = false, AutomaticDecompression = DecompressionMethods.GZip };
+        ReadAuthorities(parsed)?.ApplyTo(handler.SslOptions);
+        var http = new HttpClient(handler)
+        {
+            BaseAddress = url,
+            Timeout = Timeout.InfiniteTimeSpan,
+            MaxResponseContentBufferSize = ServerSession.MaxBytes,
+        };
+        foreach (var header in (parsed.GetValue(_headers) ?? []).Append(ReadAuthorization(parsed, url)).OfType<string>())
+        {
+            var isPrintable = header.All(letter => letter is >= ' ' and <= '~');
+            if (
+                !isPrintable
+                || header.Split([':', '='], 2, StringSplitOptions.TrimEntries) is not [var name, var value]
+                || !http.DefaultRequestHeaders.TryAddWithoutValidation(name, value)
+            )
+            {
+                throw new CommandException($"invalid {_headers.Name} or token. Use one line of ASCII text, and NAME:VALUE for a header");
+            }
+        }
+
+        return new(http, prefix);
+    }
+
+    /// <summary>Returns the content of the file that a flag names, or null if the flag is not set.</summary>
+    public static string? ReadFile(ParseResult parsed, Option<string?> option)
+    {
+        try
+        {
+            return parsed.GetValue(option) is { } path ? File.ReadAllText(path).TrimEnd('\r', '\n') : null;
+        }
+        catch (Exception error) when (error is IOException or UnauthorizedAccessException or ArgumentException)
+        {
+            // The user may have passed the credential instead of its path.
+            throw new CommandException($"{option.Name}: cannot read the file. Check its path and permissions");
+        }
+    }
+
+    private string? ReadAuthorization(ParseResult parsed, Uri url)
+    {
+        return (ReadFile(parsed, _tokenFile), parsed.GetValue(_username), ReadFile(parsed, _passwordFile)) switch
+        {
+            (null, null, null) => url.UserInfo.Length > 0 ? FormatBasic(Uri.UnescapeDataString(url.UserInfo)) : null,
+            ({ } token, null, null) => $"Authorization: Bearer {token.Trim()}",
+            (null, { } user, { } password) => FormatBasic($"{user}:{password}"),
+            _ => throw new CommandException($"set either {_tokenFile.Name}, or both {_username.Name} and {_passwordFile.Name}"),
+        };
+
+        static string FormatBasic(string credentials) =>
+            $"Authorization: Basic {Convert.ToBase64String(Encoding.UTF8.GetBytes(credentials))}";
+    }
+
+    private TrustedAuthorities? ReadAuthorities(ParseResult parsed)
+    {
+        if (ReadFile(parsed, _caFile) is not { } pem)
+        {
+            return null;
+        }
+
+        var invalid = new CommandException($"{_caFile.Name}: the file has no valid certificate. Use the PEM format");
+        var certificates = new X509Certificate2Collection();
+        try
+        {
+            certificates.ImportFromPem(pem);
+        }
+        catch (CryptographicException)
+        {
+            throw invalid;
+        }
+
+        return certificates.Count > 0 ? new(certificates) : throw invalid;
+    }
+}
