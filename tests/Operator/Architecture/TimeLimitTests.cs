@@ -17,6 +17,7 @@ public sealed class TimeLimitTests
         ["GitHttpClients"] = "GitNetwork",
         ["GitProgram"] = "GitNetwork",
         ["OfflineProcess"] = "KustomizeProgram",
+        ["RemoteServerOptions"] = "RemoteServer",
     };
 
     private static readonly ILookup<string, string> Sources = Directory
