@@ -56,7 +56,7 @@ internal static class ChangeBench
             DemoContext.StatusBranch,
             cancellationToken
         );
-        environment.StartOperator(OperatorProcess.Command);
+        environment.StartOperator(OperatorProcess.GetCommand());
         await TimeAsync(() => ChangeAsync(3, Older));
         return (await TimeAsync(() => ChangeAsync(5, Older)), await TimeAsync(() => ChangeAsync(5, Newer)));
 

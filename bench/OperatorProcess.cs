@@ -24,8 +24,13 @@ internal sealed class OperatorProcess : IAsyncDisposable
     public static string Executable { get; } =
         Environment.GetEnvironmentVariable("OPERATOR") is { Length: > 0 } path ? Path.GetFullPath(path) : DemoPrograms.Beside.Operator;
 
+    /// <summary>Another build to compare with, from <c>BASELINE</c>. It gets the same environment. Null if it is not set.</summary>
+    public static string? Baseline { get; } =
+        Environment.GetEnvironmentVariable("BASELINE") is { Length: > 0 } path ? Path.GetFullPath(path) : null;
+
     /// <summary>In a container with a memory limit of 1 GiB, the runtime limits the heap to 768 MiB.</summary>
-    public static IReadOnlyList<string> Command => ["env", "MALLOC_ARENA_MAX=2", "DOTNET_GCHeapHardLimit=0x30000000", Executable];
+    public static IReadOnlyList<string> GetCommand(string? executable = null) =>
+        ["env", "MALLOC_ARENA_MAX=2", "DOTNET_TC_CallCountThreshold=1000", "DOTNET_GCHeapHardLimit=0x30000000", executable ?? Executable];
 
     /// <summary>Starts an operator that polls the folder <c>clusters</c> every 2 seconds and connects with a kubeconfig.</summary>
     public static async Task<OperatorProcess> StartAsync(ApiServer api, string folder, string url)
@@ -44,7 +49,12 @@ internal sealed class OperatorProcess : IAsyncDisposable
 
     /// <param name="settings">The top-level settings of the configuration file.</param>
     /// <param name="enter">The command prefix that runs a program in the operator's Linux namespaces.</param>
-    public static async Task<OperatorProcess> StartAsync(string folder, string settings, IReadOnlyList<string> enter)
+    public static async Task<OperatorProcess> StartAsync(
+        string folder,
+        string settings,
+        IReadOnlyList<string> enter,
+        string? executable = null
+    )
     {
         var port = LoopbackPorts.Free();
         var configuration = Path.Combine(Directory.CreateDirectory(folder).FullName, "config.yaml");
@@ -59,7 +69,7 @@ internal sealed class OperatorProcess : IAsyncDisposable
         );
         var log = Path.Combine(Directory.CreateDirectory("out/bench").FullName, "operator.log");
         File.Delete(log);
-        return new(BackgroundProgram.Start([.. enter, .. Command, "run", "--config", configuration], log), enter, log, port);
+        return new(BackgroundProgram.Start([.. enter, .. GetCommand(executable), "run", "--config", configuration], log), enter, log, port);
     }
 
     /// <summary>Returns the body of an HTTP response, or null if the operator is not listening or returns an error.</summary>
@@ -97,7 +107,10 @@ internal sealed class OperatorProcess : IAsyncDisposable
         var id = _enter.Count == 0 ? _program.Pid : ProcessTree.FindOnlyChild(_program.Pid);
         using var process = Process.GetProcessById(id);
         var status = File.ReadAllLines($"/proc/{id}/status");
-        return new(process.TotalProcessorTime, Read("VmRSS:"), Read("VmRSS:") - Read("RssFile:"), Read("VmHWM:"));
+        return new(process.TotalProcessorTime, Read("VmRSS:"), Read("VmRSS:") - Read("RssFile:"), Read("VmHWM:"))
+        {
+            ChildCpu = ProcessorTime.ReadExitedChildren(id),
+        };
 
         double Read(string field) =>
             long.Parse(
@@ -117,4 +130,8 @@ internal sealed class OperatorProcess : IAsyncDisposable
 /// <param name="Resident">The resident memory in MiB.</param>
 /// <param name="Unreclaimable">The resident memory in MiB without mapped files, which the kernel can evict under memory pressure.</param>
 /// <param name="Peak">The highest resident memory in MiB since the process started.</param>
-internal readonly record struct OperatorUsage(TimeSpan Cpu, double Resident, double Unreclaimable, double Peak);
+internal readonly record struct OperatorUsage(TimeSpan Cpu, double Resident, double Unreclaimable, double Peak)
+{
+    /// <summary>The CPU time of the programs that the operator has run, such as promtool and Git.</summary>
+    public TimeSpan ChildCpu { get; init; }
+}

@@ -21,6 +21,8 @@ internal readonly record struct ProcessorTime(TimeSpan Own, TimeSpan Children)
         return new(own, children);
     }
 
+    public static TimeSpan ReadExitedChildren(int process) => Read($"{process}").Ended;
+
     public static ProcessorTime operator -(ProcessorTime after, ProcessorTime before) =>
         new(after.Own - before.Own, after.Children - before.Children);
 

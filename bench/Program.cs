@@ -1,5 +1,6 @@
 using GitOpsOperator.Bench;
 using GitOpsOperator.Bench.Fleet;
+using GitOpsOperator.Bench.Monitoring;
 using GitOpsOperator.Bench.Simulation;
 using GitOpsOperator.TestKit;
 
@@ -20,6 +21,8 @@ if (args is [GitServerProcess.Command, var root])
     ("commit", CommitBench.RunAsync),
     ("change", ChangeBench.RunAsync),
     ("prometheus", PrometheusBench.RunAsync),
+    ("monitoring", MonitoringBench.RunAsync),
+    ("validate", ValidateBench.RunAsync),
     ("preview", PreviewBench.RunAsync),
     ("overlay", OverlayBench.RunAsync),
     ("large", LargeRepositoryBench.RunAsync),

@@ -29,9 +29,11 @@ internal sealed class FleetHost(BackgroundProgram program, int process, string k
         ];
 
     /// <summary>Starts the sandbox, which runs each member as a real etcd process.</summary>
-    public static async Task<FleetHost> StartRealAsync(string folder)
+    public static Task<FleetHost> StartRealAsync(string folder) => StartSandboxAsync(folder);
+
+    public static async Task<FleetHost> StartSandboxAsync(string folder, params string[] flags)
     {
-        string[] command = [DemoPrograms.Beside.Sandbox, "up", "--directory", folder, "--binaries", Binaries.Folder];
+        string[] command = [DemoPrograms.Beside.Sandbox, "up", "--directory", folder, "--binaries", Binaries.Folder, .. flags];
         var program = await StartAsync(command, folder, () => File.Exists(SandboxState.PathIn(folder)));
         var state = SandboxState.Running(folder)!;
         return new(program, state.Pid, state.InsideKubeconfig);
@@ -53,18 +55,26 @@ internal sealed class FleetHost(BackgroundProgram program, int process, string k
         return new(program, ProcessTree.FindOnlyChild(program.Pid), Simulator.KubeconfigIn(folder));
     }
 
-    public Task ApplyAsync(string file) =>
-        ProgramRun.OutputAsync(
-            [.. Enter, Binaries.Kubectl, "--kubeconfig", kubeconfig, "apply", "--server-side", "--validate=false", "-f", file],
-            null,
-            CancellationToken.None
-        );
+    public Task ApplyAsync(string file) => RunKubectlAsync("apply", "--server-side", "--validate=false", "-f", file);
+
+    public Task<string> RunKubectlAsync(params string[] arguments) =>
+        ProgramRun.OutputAsync([.. Enter, Binaries.Kubectl, "--kubeconfig", kubeconfig, .. arguments], null, CancellationToken.None);
+
+    /// <summary>Returns the body of an HTTP response from inside the namespaces. The body is empty if the request fails.</summary>
+    public async Task<string> GetAsync(string url) =>
+        (
+            await ProgramRun.RunAsync(
+                [.. Enter, "curl", "--silent", "--fail", "--max-time", "30", "--noproxy", "*", url],
+                null,
+                CancellationToken.None
+            )
+        ).Output;
 
     /// <summary>
     /// Starts the operator with the files and variables of a pod. As in production, the operator then holds a Lease and connects directly
     /// to the members.
     /// </summary>
-    public async Task<OperatorProcess> StartOperatorAsync(string folder, string settings)
+    public async Task<OperatorProcess> StartOperatorAsync(string folder, string settings, string? executable = null)
     {
         var access = await KubernetesClientConfiguration.BuildConfigFromConfigFileAsync(new FileInfo(kubeconfig));
         var account = Directory.CreateDirectory($"/proc/{process}/root{AccountFolder}").FullName;
@@ -83,7 +93,7 @@ internal sealed class FleetHost(BackgroundProgram program, int process, string k
             $"KUBERNETES_SERVICE_HOST={server.Host}",
             $"KUBERNETES_SERVICE_PORT={server.Port}",
         ];
-        return await OperatorProcess.StartAsync(folder, settings, [.. Enter, .. inPod]);
+        return await OperatorProcess.StartAsync(folder, settings, [.. Enter, .. inPod], executable);
     }
 
     public async ValueTask DisposeAsync()

@@ -39,10 +39,13 @@ internal static partial class FleetRun
             timing: {{timing}}
             """
         );
-        await running.UntilAsync(async () => Converged().Count(await running.GetAsync("/metrics") ?? "") == clusters, ScrapeInterval);
+        await running.UntilAsync(async () => await CountConvergedAsync(running) == clusters, ScrapeInterval);
         await IdleAsync(running, clusters, WarmUpScrapes);
         return await IdleAsync(running, clusters, MeasuredScrapes);
     }
+
+    public static async Task<int> CountConvergedAsync(OperatorProcess running) =>
+        Converged().Count(await running.GetAsync("/metrics") ?? "");
 
     private static async Task<FleetUsage> IdleAsync(OperatorProcess running, int clusters, int scrapes)
     {
