@@ -83,6 +83,7 @@ public sealed class ExitRuleTests(ExitRuleTests.Situations situations, ITestOutp
         ("deleted document", "plan FOLDER/other.yaml OPERATOR", 1, "etcd/other"),
         // There are no manifests.
         ("nothing to read", "validate EMPTY", 2, "no supported manifests"),
+        ("nothing to read", "preview EMPTY --prometheus-url http://127.0.0.1:1", 2, "not in a Git checkout"),
         ("nothing to read", "plan EMPTY OPERATOR", 2, "no cluster manifests"),
         ("nothing to read", "plan OPERATOR", 2, "repository platform"),
         ("nothing to read", "diff OPERATOR", 2, "repository platform"),

@@ -33,7 +33,9 @@ internal static class HelmCharts
 
     /// <summary>Removes duplicate migration warnings, so that each chart is reported once per repository.</summary>
     public static IEnumerable<Finding> WithoutRepeatedAdvice(IEnumerable<Finding> findings) =>
-        findings.DistinctBy(finding => finding.Rule == RenderRules.HelmMigration.Id ? finding with { Location = default } : finding);
+        findings
+            .GroupBy(finding => finding.Rule == RenderRules.HelmMigration.Id ? finding with { Location = default, Cause = null } : finding)
+            .Select(duplicates => duplicates.MaxBy(RenderRules.IsOmission)!);
 
     private static Finding? AdviseMigration(SourceLocation location, string[] names, ManifestFilter filter)
     {
