@@ -12,6 +12,7 @@ help: ## list these commands
 
 build: ## build the operator to out/gitops-operator
 	@scripts/build.sh operator
+	@[ "$$(uname)" != Linux ] || scripts/compile-ahead.sh out
 
 tools: ## build the sandbox and the demo to out/tools/
 	@scripts/build.sh tools

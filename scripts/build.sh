@@ -12,7 +12,8 @@ publish() { dotnet publish "$1" -c Release -o "$2" --artifacts-path out/build --
 
 for target in "$@"; do
   case $target in
-    operator) publish src/Operator/Operator.csproj out; echo "Built out/gitops-operator" ;;
+    # A precompiled assembly is newer than its original, so publish would never replace it.
+    operator) rm -f out/*.dll; publish src/Operator/Operator.csproj out; echo "Built out/gitops-operator" ;;
     tools) publish demo/Demo.csproj out/tools; echo "Built out/tools/gitops-sandbox and out/tools/gitops-demo" ;;
     *) echo "Unknown target \"$target\": use operator or tools." >&2; exit 1 ;;
   esac

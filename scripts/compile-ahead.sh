@@ -1,11 +1,12 @@
 #!/usr/bin/env bash
-# Compiles the programs that tests start ahead of time (ReadyToRun), as the image build does. Tests start hundreds of short-lived processes,
-# which would otherwise spend most of their time in the JIT compiler. The script takes about 30 seconds and saves more time than that.
-# If crossgen2 is unavailable, the tests still work but run more slowly. The next build restores the original assemblies.
+# Compiles the CLI, or the programs that tests start, ahead of time (ReadyToRun). A short-lived process would otherwise spend most of its
+# time in the JIT compiler. The script takes about 30 seconds. If crossgen2 is unavailable, the programs still work but start more slowly.
+# The next build restores the original assemblies.
+# Usage: compile-ahead.sh [FOLDER]   (default: the output folders of all tests)
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 
-to=$PWD/out/ahead
+to=$PWD/out/ahead${1:+-cli}
 mkdir -p "$to"
 cat >"$to/compiler.proj" <<'PROJECT'
 <Project Sdk="Microsoft.NET.Sdk">
@@ -21,13 +22,14 @@ cat >"$to/compiler.proj" <<'PROJECT'
   </Target>
 </Project>
 PROJECT
-compiler=$(dotnet msbuild "$to/compiler.proj" -restore -t:Where -nologo -v:minimal | awk 'END { print $1 }')
+compiler=$(dotnet msbuild "$to/compiler.proj" -restore -t:Where -nologo -v:minimal | awk 'END { print $1 }') || compiler=
 if [ ! -x "$compiler" ]; then
-  echo "compile-ahead.sh: cannot find the ahead-of-time compiler ($compiler). The tests will run more slowly" >&2
+  echo "compile-ahead.sh: cannot find the ahead-of-time compiler ($compiler). Programs will start more slowly" >&2
   exit 0
 fi
 
-from=tests/EndToEnd/bin/Release/net10.0
+from=${1:-tests/EndToEnd/bin/Release/net10.0}
+(($# > 0)) || set -- tests/*/bin/Release/net10.0 tests/Domains/*/bin/Release/net10.0
 references=(-r "$from/*.dll")
 for framework in Microsoft.NETCore.App Microsoft.AspNetCore.App; do
   references+=(-r "$(dotnet --list-runtimes | awk -v name=$framework '$1 == name && $2 ~ /^10\./ { print substr($3, 2, length($3) - 2) "/" $2 }' | tail -n 1)/*.dll")
@@ -37,12 +39,13 @@ assemblies=(gitops-operator gitops-sandbox GitOpsOperator.{Specs,Sync,Drift,Reco
   KubernetesClient LibGit2Sharp YamlDotNet System.CommandLine Quartz OpenTelemetry Google.Protobuf dotnet-etcd Grpc.Net.Client)
 compile() {
   local sum
+  [ -f "$from/$1.dll" ] || return 0
   ! cmp -s "$from/$1.dll" "$to/$1.dll" || return 0
   sum="$compiler $(sha256sum <"$from/$1.dll")"
   [ ! -f "$to/$1.sum" ] || [ "$(cat "$to/$1.sum")" != "$sum" ] || return 0
   rm -f "$to/$1.sum" "$to/$1.dll"
   if ! "$compiler" "$from/$1.dll" -o "$to/$1.dll" -O "${references[@]}" >/dev/null; then
-    echo "compile-ahead.sh: cannot compile $1 ahead of time. The tests will run more slowly" >&2
+    echo "compile-ahead.sh: cannot compile $1 ahead of time. Programs will start more slowly" >&2
     rm -f "$to/$1.dll"
     return 0
   fi
@@ -53,7 +56,7 @@ for name in "${assemblies[@]}"; do
   compile "$name" &
 done
 wait
-for folder in tests/*/bin/Release/net10.0 tests/Domains/*/bin/Release/net10.0; do
+for folder in "$@"; do
   for assembly in "$to"/*.dll; do
     [ ! -f "$folder/${assembly##*/}" ] || cp "$assembly" "$folder/"
   done

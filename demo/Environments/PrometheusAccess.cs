@@ -6,7 +6,7 @@ namespace GitOpsOperator.Demo.Environments;
 /// </summary>
 internal static class PrometheusAccess
 {
-    private const string Yaml = """
+    public const string Yaml = """
         apiVersion: v1
         kind: ServiceAccount
         metadata: {name: prometheus, namespace: default}
