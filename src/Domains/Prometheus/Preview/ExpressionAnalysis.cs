@@ -40,13 +40,7 @@ internal sealed class ExpressionAnalysis
         {
             var result = analysis.ReadExpression();
             analysis._tokens.Expect("");
-            return new(
-                result.Labels,
-                result.IsScalar,
-                [.. analysis._selectors.Distinct()],
-                [.. analysis._namedLabels],
-                [.. analysis._functions]
-            );
+            return new(result.Labels, [.. analysis._selectors.Distinct()], [.. analysis._namedLabels], [.. analysis._functions]);
         }
         catch (FormatException)
         {

@@ -7,7 +7,6 @@ namespace GitOpsOperator.Domains.Prometheus.Preview;
 /// <param name="NamedLabels">The labels that the expression matches, groups by or computes.</param>
 internal sealed record ExpressionFacts(
     AlertLabels Labels,
-    bool IsScalar,
     ImmutableArray<Selector> Selectors,
     ImmutableHashSet<string> NamedLabels,
     ImmutableHashSet<string> Functions

@@ -99,7 +99,7 @@ internal static class RangeResponse
         {
             // A sample is [timestamp, value].
             reader.Read();
-            var seconds = reader.TryGetInt64(out var wholeSeconds) ? wholeSeconds : reader.GetDouble();
+            var seconds = reader.TryGetInt64(out var integerSeconds) ? integerSeconds : reader.GetDouble();
             reader.Read();
             reader.Skip();
             reader.Read();
