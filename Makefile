@@ -59,7 +59,7 @@ test-kube: binaries $(if $(KUBEBUILDER_ASSETS),,kube) ## run the API contract te
 	@TEST_KUBERNETES=real KUBEBUILDER_ASSETS=$${KUBEBUILDER_ASSETS:-$$(scripts/kube.sh)} scripts/test.sh \
 		--tier "$${TIER:-check,test}" EndToEnd Sandbox Operator/InstallTests
 
-bench: binaries ## build the operator as in the image and run the benchmarks (ONLY="fleet commit" selects some, see docs/performance.md)
+bench: build binaries ## build the operator as in the image and run the benchmarks (ONLY="fleet commit" selects some, see docs/performance.md)
 	$(if $(OPERATOR),,bench/publish.sh out/bench/operator)
 	OPERATOR=$(or $(OPERATOR),out/bench/operator/gitops-operator) dotnet run --project bench/Bench.csproj -c Release -- $(ONLY)
 

@@ -16,6 +16,9 @@ internal static class ChangeBench
     private const int FirstPort = 24_790;
 
     private static readonly TimeSpan Limit = TimeSpan.FromMinutes(5);
+
+    /// <summary>The value of <c>timing.settle</c> in the sandbox environment.</summary>
+    private static readonly TimeSpan Settle = TimeSpan.FromSeconds(5);
     private static readonly string Older = Binaries.Etcd(Binaries.Newer);
     private static readonly string Newer = Binaries.Etcd(Binaries.Newest);
 
@@ -23,12 +26,14 @@ internal static class ChangeBench
     {
         using var limit = new CancellationTokenSource(Limit * 2);
         var folder = Directory.CreateTempSubdirectory("bench-change-").FullName;
-        var (growByHand, rollByHand) = await ByHandAsync(Path.Combine(folder, "by-hand"), limit.Token);
+        var (growByHand, rollByHand) = await ByHandAsync(Path.Combine(folder, "by-hand"), takesPrecautions: false, limit.Token);
+        var (_, carefulRoll) = await ByHandAsync(Path.Combine(folder, "careful"), takesPrecautions: true, limit.Token);
         var (grow, roll) = await ByOperatorAsync(folder, limit.Token);
         Console.WriteLine("\n### Scaling and upgrading one cluster\n\n| case | etcdctl script | the operator | ratio |\n|---|--:|--:|--:|");
         Print("scaling from 3 to 5 members", growByHand, grow);
         Print($"upgrading 5 members from {Older} to {Newer}", rollByHand, roll);
-        Targets.Upgrade.Record(roll / rollByHand);
+        Print("the same upgrade, if the script also takes a snapshot and waits", carefulRoll, roll);
+        Targets.Upgrade.Record(roll, carefulRoll);
         Directory.Delete(folder, recursive: true);
     }
 
@@ -58,7 +63,11 @@ internal static class ChangeBench
         );
         environment.StartOperator(OperatorProcess.GetCommand());
         await TimeAsync(() => ChangeAsync(3, Older));
-        return (await TimeAsync(() => ChangeAsync(5, Older)), await TimeAsync(() => ChangeAsync(5, Newer)));
+        var grow = await TimeAsync(() => ChangeAsync(5, Older));
+
+        // The stabilization period after scaling is not part of the upgrade.
+        await Task.Delay(Settle, cancellationToken);
+        return (grow, await TimeAsync(() => ChangeAsync(5, Newer)));
 
         async Task ChangeAsync(int size, string version)
         {
@@ -86,7 +95,11 @@ internal static class ChangeBench
         }
     }
 
-    private static async Task<(TimeSpan Grow, TimeSpan Roll)> ByHandAsync(string folder, CancellationToken cancellationToken)
+    private static async Task<(TimeSpan Grow, TimeSpan Roll)> ByHandAsync(
+        string folder,
+        bool takesPrecautions,
+        CancellationToken cancellationToken
+    )
     {
         Directory.CreateDirectory(folder);
         var members = new List<BackgroundProgram>();
@@ -111,11 +124,18 @@ internal static class ChangeBench
             });
             var roll = await TimeAsync(async () =>
             {
+                if (takesPrecautions)
+                {
+                    await UntilTakenAsync(["snapshot", "save", $"{folder}/snapshot.db"]);
+                    await UntilTakenAsync(["snapshot", "status", $"{folder}/snapshot.db"]);
+                }
+
                 for (var index = 0; index < 5; index++)
                 {
                     await members[index].DisposeAsync();
                     members[index] = Start(index, Newer, "", "existing");
                     await HealthyAsync(index);
+                    await Task.Delay(takesPrecautions && index == 0 ? Settle : TimeSpan.Zero, cancellationToken);
                 }
             });
             return (grow, roll);

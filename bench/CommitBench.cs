@@ -30,21 +30,22 @@ internal static class CommitBench
             "\n### Adding 1,000 clusters in one commit\n\n"
                 + "| round | kubectl apply | the operator | operator CPU | ratio |\n|---|--:|--:|--:|--:|"
         );
-        var ratios = new List<double>();
+        var rounds = new List<(TimeSpan Elapsed, TimeSpan Baseline)>();
         for (var round = 1; round <= Rounds; round++)
         {
             var (baseline, elapsed, cpu) = await MeasureAsync();
-            ratios.Add(elapsed / baseline);
+            rounds.Add((elapsed, baseline));
             Console.WriteLine(
                 string.Create(
                     CultureInfo.InvariantCulture,
                     $"| {round} | {baseline.TotalSeconds:0.0} s | {elapsed.TotalSeconds:0.0} s | "
-                        + $"{cpu.TotalSeconds:0.0} s | {ratios[^1]:0.00} |"
+                        + $"{cpu.TotalSeconds:0.0} s | {elapsed / baseline:0.00} |"
                 )
             );
         }
 
-        Targets.Commit.Record(ratios.Order().ElementAt(Rounds / 2));
+        var median = rounds.OrderBy(round => round.Elapsed / round.Baseline).ElementAt(Rounds / 2);
+        Targets.Commit.Record(median.Elapsed, median.Baseline);
     }
 
     private static async Task<(TimeSpan Baseline, TimeSpan Elapsed, TimeSpan Cpu)> MeasureAsync()

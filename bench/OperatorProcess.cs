@@ -21,16 +21,18 @@ internal sealed class OperatorProcess : IAsyncDisposable
         (_program, _enter, _log, _port) = (program, enter, log, port);
 
     /// <summary>The program to measure. <c>make bench</c> sets <c>OPERATOR</c> to a build with the options of the image.</summary>
-    public static string Executable { get; } =
-        Environment.GetEnvironmentVariable("OPERATOR") is { Length: > 0 } path ? Path.GetFullPath(path) : DemoPrograms.Beside.Operator;
+    public static string Executable { get; } = FindPath("OPERATOR") ?? DemoPrograms.Beside.Operator;
 
-    /// <summary>Another build to compare with, from <c>BASELINE</c>. It gets the same environment. Null if it is not set.</summary>
-    public static string? Baseline { get; } =
-        Environment.GetEnvironmentVariable("BASELINE") is { Length: > 0 } path ? Path.GetFullPath(path) : null;
+    /// <summary>Another build to compare with, or null.</summary>
+    public static string? Baseline { get; } = FindPath("BASELINE");
+
+    /// <summary>Returns the absolute path in an environment variable, or null if the variable is not set.</summary>
+    public static string? FindPath(string variable) =>
+        Environment.GetEnvironmentVariable(variable) is { Length: > 0 } path ? Path.GetFullPath(path) : null;
 
     /// <summary>In a container with a memory limit of 1 GiB, the runtime limits the heap to 768 MiB.</summary>
     public static IReadOnlyList<string> GetCommand(string? executable = null) =>
-        ["env", "MALLOC_ARENA_MAX=2", "DOTNET_TC_CallCountThreshold=1000", "DOTNET_GCHeapHardLimit=0x30000000", executable ?? Executable];
+        ["env", "MALLOC_ARENA_MAX=2", "DOTNET_GCHeapHardLimit=0x30000000", executable ?? Executable];
 
     /// <summary>Starts an operator that polls the folder <c>clusters</c> every 2 seconds and connects with a kubeconfig.</summary>
     public static async Task<OperatorProcess> StartAsync(ApiServer api, string folder, string url)
@@ -67,9 +69,15 @@ internal sealed class OperatorProcess : IAsyncDisposable
             http: {listen: "127.0.0.1:{{port}}"}
             """
         );
+        return Start([.. GetCommand(executable), "run", "--config", configuration], enter, port);
+    }
+
+    /// <param name="port">The loopback port on which the command serves HTTP.</param>
+    public static OperatorProcess Start(string[] command, IReadOnlyList<string> enter, int port)
+    {
         var log = Path.Combine(Directory.CreateDirectory("out/bench").FullName, "operator.log");
         File.Delete(log);
-        return new(BackgroundProgram.Start([.. enter, .. GetCommand(executable), "run", "--config", configuration], log), enter, log, port);
+        return new(BackgroundProgram.Start([.. enter, .. command], log), enter, log, port);
     }
 
     /// <summary>Returns the body of an HTTP response, or null if the operator is not listening or returns an error.</summary>

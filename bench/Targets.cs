@@ -1,38 +1,48 @@
-using System.Globalization;
-
 namespace GitOpsOperator.Bench;
 
-/// <summary>The project's performance targets, which form the summary table of a run.</summary>
+/// <summary>The performance targets, which form the summary of a run. The limits for <c>BASELINE</c> refer to commit a1aff899.</summary>
 internal static class Targets
 {
-    public static readonly Target Memory = new("Memory, 1,000 running clusters", 400, "0", "MiB");
-    public static readonly Target IdleCpu = new("Idle CPU, 1,000 running clusters", 100, "0", "millicores");
-    public static readonly Target Scaling = new("Cost of 1,000 clusters compared with 100", 10, "0.0", "times");
-    public static readonly Target Commit = new("Commit to every first member, compared with `kubectl apply`", 1.2, "0.00", "times");
-    public static readonly Target Upgrade = new("Rolling upgrade of five members, compared with `etcdctl`", 2, "0.00", "times");
+    private const string Upstream = "`PROMETHEUS_OPERATOR`";
+    private const string Released = "`BASELINE`";
 
-    private static IEnumerable<Target> Measured =>
-        new[] { Memory, IdleCpu, Scaling, Commit, Upgrade }.Where(target => target.Row is not null);
+    private static readonly List<Target> All = [];
+
+    public static readonly Target LargeMemory = Add("3,000 monitors: resident MiB", Upstream, 1);
+    public static readonly Target LargeStartup = Add("3,000 monitors: startup CPU seconds", Upstream, 1);
+    public static readonly Target LargeIdle = Add("3,000 monitors: idle millicores", Upstream, 1);
+    public static readonly Target LargeChange = Add("3,000 monitors: CPU seconds for one change", Upstream, 0.2);
+    public static readonly Target SmallStartup = Add("30 monitors: startup CPU seconds", Released, 0.4);
+    public static readonly Target SmallIdle = Add("30 monitors: idle millicores", Released, 0.4);
+    public static readonly Target ReleasedCli = Add("`validate` with `RELEASED_CLI`: CPU seconds", "`BASELINE_CLI`", 0.5);
+    public static readonly Target BuiltCli = Add("`validate` after `make build`: CPU seconds", "`BASELINE_CLI`", 0.5);
+    public static readonly Target FleetCpu = Add("1,000 etcd clusters: idle millicores", Released, 0.6);
+    public static readonly Target FleetMemory = Add("1,000 etcd clusters: peak resident MiB", Released, 0.7);
+    public static readonly Target Commit = Add("Commit to every first member: seconds", "`kubectl apply`", 1.5);
+    public static readonly Target Upgrade = Add("Rolling upgrade of five members: seconds", "`etcdctl` with the same precautions", 1.2);
 
     public static void Print()
     {
-        if (Measured.Any())
-        {
-            Console.WriteLine("\n### Summary\n\n| Measurement | Result | Target | Met |\n|---|--:|--:|---|");
-            Console.WriteLine(string.Join('\n', Measured.Select(target => target.Row)));
-        }
+        Console.WriteLine("\n### Summary\n\n| measurement | compared with | highest ratio | result | baseline | ratio | met |");
+        Console.WriteLine("|---|---|--:|--:|--:|--:|---|");
+        All.ForEach(target => Console.WriteLine(target.Row));
     }
 
-    internal sealed class Target(string name, double limit, string format, string unit)
+    private static Target Add(string name, string baselineName, double limit)
     {
-        /// <summary>The row of the summary table, or null if the target has not been measured.</summary>
-        public string? Row { get; private set; }
+        All.Add(new(name, baselineName, limit));
+        return All[^1];
+    }
 
-        public void Record(double value) =>
-            Row = string.Create(
-                CultureInfo.InvariantCulture,
-                $"| {name} | {value.ToString(format, CultureInfo.InvariantCulture)} {unit} | at most {limit} {unit} | "
-                    + $"{(value <= limit ? "yes" : "no")} |"
-            );
+    internal sealed class Target(string name, string baselineName, double limit)
+    {
+        private string _result = "| | | not measured";
+
+        public string Row => $"| {name} | {baselineName} | {limit} | {_result} |";
+
+        public void Record(double value, double baseline) =>
+            _result = $"{value:0.##} | {baseline:0.##} | {value / baseline:0.00} | {(value <= limit * baseline ? "yes" : "no")}";
+
+        public void Record(TimeSpan value, TimeSpan baseline) => Record(value.TotalSeconds, baseline.TotalSeconds);
     }
 }

@@ -2,30 +2,29 @@ using System.Globalization;
 
 namespace GitOpsOperator.Bench.Fleet;
 
-/// <summary>Measures the operator's memory and idle CPU with 100 and 1,000 clusters, whose members are simulated.</summary>
+/// <summary>Measures the operator's memory and idle CPU with simulated members. <c>CLUSTERS</c> selects the sizes.</summary>
 internal static class FleetBench
 {
     public static async Task RunAsync()
     {
-        var large = await FleetRun.MeasureAsync(1000, FleetHost.StartSimulatedAsync);
-        var small = await FleetRun.MeasureAsync(100, FleetHost.StartSimulatedAsync);
         Console.WriteLine(
             "\n### Running clusters\n\n| clusters | idle CPU | memory | memory without program files | peak memory during creation |\n"
                 + "|---|--:|--:|--:|--:|"
         );
-        Print("100", small);
-        Print("1,000", large);
-        Targets.Memory.Record(large.Unreclaimable);
-        Targets.IdleCpu.Record(large.Millicores);
-        Targets.Scaling.Record(Math.Max(large.Millicores / small.Millicores, large.Unreclaimable / small.Unreclaimable));
+        foreach (var size in (Environment.GetEnvironmentVariable("CLUSTERS") ?? "100 1000").Split(' '))
+        {
+            var clusters = int.Parse(size, CultureInfo.InvariantCulture);
+            var usage = await FleetRun.MeasureAsync(clusters, FleetHost.StartSimulatedAsync);
+            Console.WriteLine(
+                $"| {clusters:N0} | {usage.Millicores:0} millicores | {usage.Resident:0} MiB | {usage.Unreclaimable:0} MiB "
+                    + $"| {usage.Peak:0} MiB |"
+            );
+            if (clusters == 1000 && OperatorProcess.Baseline is { } executable)
+            {
+                var baseline = await FleetRun.MeasureAsync(clusters, FleetHost.StartSimulatedAsync, executable: executable);
+                Targets.FleetCpu.Record(usage.Millicores, baseline.Millicores);
+                Targets.FleetMemory.Record(usage.Peak, baseline.Peak);
+            }
+        }
     }
-
-    private static void Print(string clusters, FleetUsage usage) =>
-        Console.WriteLine(
-            string.Create(
-                CultureInfo.InvariantCulture,
-                $"| {clusters} | {usage.Millicores:0} millicores | {usage.Resident:0} MiB | {usage.Unreclaimable:0} MiB | "
-                    + $"{usage.Peak:0} MiB |"
-            )
-        );
 }

@@ -96,6 +96,13 @@ internal sealed class FleetHost(BackgroundProgram program, int process, string k
         return await OperatorProcess.StartAsync(folder, settings, [.. Enter, .. inPod], executable);
     }
 
+    public OperatorProcess StartPrometheusOperator(string executable) =>
+        OperatorProcess.Start(
+            ["env", "--ignore-environment", $"KUBECONFIG={kubeconfig}", executable, "--web.listen-address=127.0.0.1:8080"],
+            Enter,
+            8080
+        );
+
     public async ValueTask DisposeAsync()
     {
         await program.KillAsync();

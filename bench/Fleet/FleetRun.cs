@@ -17,7 +17,12 @@ internal static partial class FleetRun
     private const int MeasuredScrapes = 4;
 
     /// <param name="timing">The operator's <c>timing</c> settings as a YAML mapping.</param>
-    public static async Task<FleetUsage> MeasureAsync(int clusters, Func<string, Task<FleetHost>> startHostAsync, string timing = "{}")
+    public static async Task<FleetUsage> MeasureAsync(
+        int clusters,
+        Func<string, Task<FleetHost>> startHostAsync,
+        string timing = "{}",
+        string? executable = null
+    )
     {
         using var repository = new TestRepository();
         var numbers = Enumerable.Range(0, clusters).ToArray();
@@ -37,7 +42,8 @@ internal static partial class FleetRun
             repositories: [{name: fleet, url: "{{repository.FileUrl}}", path: clusters}]
             etcd: {tls: true, networkPolicies: true}
             timing: {{timing}}
-            """
+            """,
+            executable
         );
         await running.UntilAsync(async () => await CountConvergedAsync(running) == clusters, ScrapeInterval);
         await IdleAsync(running, clusters, WarmUpScrapes);

@@ -14,23 +14,36 @@ internal static class MonitoringBench
         {
             var monitors = int.Parse(size, CultureInfo.InvariantCulture);
             var usage = await MonitoringRun.MeasureAsync(monitors, OperatorProcess.Executable);
-            Print(size, usage);
-            if (OperatorProcess.Baseline is { } executable)
+            Print($"{monitors:N0}", usage);
+            if (MonitoringRun.Upstream is { } upstream)
+            {
+                CompareWithUpstream(monitors, usage, await MonitoringRun.MeasureAsync(monitors, upstream));
+            }
+
+            if (monitors == 30 && OperatorProcess.Baseline is { } executable)
             {
                 var baseline = await MonitoringRun.MeasureAsync(monitors, executable);
-                Print($"{size}, baseline", baseline);
-                Console.WriteLine(
-                    $"| {size}, ratio | {usage.Startup / baseline.Startup:0.00} | {usage.IdleMillicores / baseline.IdleMillicores:0.00} "
-                        + $"| {usage.Change / baseline.Change:0.00} | {usage.Resident / baseline.Resident:0.00} "
-                        + $"| {usage.RuleDelay / baseline.RuleDelay:0.00} |"
-                );
+                Targets.SmallStartup.Record(usage.Startup, baseline.Startup);
+                Targets.SmallIdle.Record(usage.IdleMillicores, baseline.IdleMillicores);
             }
+        }
+    }
+
+    private static void CompareWithUpstream(int monitors, MonitoringUsage usage, MonitoringUsage upstream)
+    {
+        Print($"{monitors:N0}, prometheus-operator", upstream);
+        if (monitors == 3000)
+        {
+            Targets.LargeMemory.Record(usage.Resident, upstream.Resident);
+            Targets.LargeStartup.Record(usage.Startup, upstream.Startup);
+            Targets.LargeIdle.Record(usage.IdleMillicores, upstream.IdleMillicores);
+            Targets.LargeChange.Record(usage.Change, upstream.Change);
         }
     }
 
     private static void Print(string name, MonitoringUsage usage) =>
         Console.WriteLine(
-            $"| {name} | {usage.Startup.TotalSeconds:0.0} s | {usage.IdleMillicores:0} millicores | {usage.Change.TotalSeconds:0.0} s "
+            $"| {name} | {usage.Startup.TotalSeconds:0.0} s | {usage.IdleMillicores:0.0} millicores | {usage.Change.TotalSeconds:0.0} s "
                 + $"| {usage.Resident:0} MiB | {usage.RuleDelay.TotalSeconds:0.0} s |"
         );
 }

@@ -16,6 +16,17 @@ internal static class MonitoringManifests
               ruleSelector: {}
             """;
 
+    /// <summary>Adds the defaults of the upstream CRD, and the path at which the sandbox mounts the reloader.</summary>
+    public static string UpstreamPrometheus =>
+        $$"""
+            {{Prometheus}}
+              scrapeInterval: 30s
+              evaluationInterval: 30s
+              portName: web
+              containers: [{name: config-reloader, command: [/app/prometheus-config-reloader]}]
+              initContainers: [{name: init-config-reloader, command: [/app/prometheus-config-reloader]}]
+            """;
+
     public static string WriteMonitor(int index, int endpoints) =>
         $$"""
             apiVersion: monitoring.coreos.com/v1

@@ -12,30 +12,69 @@ namespace GitOpsOperator.Bench.Monitoring;
 internal sealed record MonitoringUsage(TimeSpan Startup, double IdleMillicores, TimeSpan Change, double Resident, TimeSpan RuleDelay);
 
 /// <summary>Lets one operator configure a Prometheus from monitors and rules in the cluster, and then changes one of each.</summary>
-internal sealed class MonitoringRun(FleetHost host, OperatorProcess running)
+internal sealed class MonitoringRun(FleetHost host, TestRepository repository)
 {
     private static readonly TimeSpan IdlePeriod = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan QuietPeriod = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(1);
 
-    private string _address = "";
+    /// <summary>The executable of prometheus-operator, or null. Its folder must also contain prometheus-config-reloader.</summary>
+    public static string? Upstream { get; } = OperatorProcess.FindPath("PROMETHEUS_OPERATOR");
 
     public static async Task<MonitoringUsage> MeasureAsync(int monitors, string executable)
     {
         using var repository = new TestRepository();
-        repository.Commit("Prometheus", ("clusters/main.yaml", MonitoringManifests.Prometheus));
         var assets =
             Environment.GetEnvironmentVariable("KUBEBUILDER_ASSETS")
             ?? await ProgramRun.OutputAsync(["scripts/kube.sh"], null, CancellationToken.None);
-        await using var host = await FleetHost.StartSandboxAsync(repository.Folder("host"), "--kube-assets", assets.Trim().Split('\n')[^1]);
-        await ApplyAsync(
-            PrometheusAccess.Yaml,
-            $"{MonitoringDefinitions.Of("ServiceMonitor")}",
-            $"{MonitoringDefinitions.Of("PrometheusRule")}"
+        string[] images = Upstream is null ? [] : ["--image", $"prometheus-config-reloader={Path.GetDirectoryName(Upstream)}"];
+        await using var host = await FleetHost.StartSandboxAsync(
+            repository.Folder("host"),
+            ["--kube-assets", assets.Trim().Split('\n')[^1], .. images]
         );
+        var run = new MonitoringRun(host, repository);
+        await run.CreateResourcesAsync(monitors);
+        await using var running =
+            executable == Upstream ? await run.StartUpstreamAsync(executable) : await run.StartOperatorAsync(executable);
+        return await run.MeasureAsync(running, monitors);
+    }
+
+    private async Task<MonitoringUsage> MeasureAsync(OperatorProcess running, int monitors)
+    {
+        await WaitForPrometheusAsync(running, "scrape_pools", $"serviceMonitor/default/app{monitors - 1}/0");
+        var startup = await ReadCpuWhenQuietAsync(running);
+
+        await Task.Delay(IdlePeriod);
+        var afterIdle = ReadCpu(running);
+        var resident = running.ReadUsage().Resident;
+
+        await ApplyAsync(MonitoringManifests.WriteMonitor(0, endpoints: 2));
+        await WaitForPrometheusAsync(running, "scrape_pools", "serviceMonitor/default/app0/1");
+        var change = await ReadCpuWhenQuietAsync(running) - afterIdle;
+
+        var clock = Stopwatch.StartNew();
+        await ApplyAsync(MonitoringManifests.WriteRule(0, "Renamed"));
+        await WaitForPrometheusAsync(running, "rules", "Renamed");
+        return new(startup, 1000 * ((afterIdle - startup) / IdlePeriod), change, resident, clock.Elapsed);
+    }
+
+    private async Task CreateResourcesAsync(int monitors)
+    {
+        string[] kinds = ["ServiceMonitor", "PodMonitor", "Probe", "PrometheusRule"];
+        await ApplyAsync([
+            PrometheusAccess.Yaml,
+            $"{MonitoringDefinitions.Of("Prometheus", "prometheuses")}",
+            .. kinds.Select(kind => $"{MonitoringDefinitions.Of(kind)}"),
+        ]);
         await host.RunKubectlAsync("wait", "--for=condition=Established", "crd", "--all");
         await ApplyAsync(Enumerable.Range(0, monitors).Select(index => MonitoringManifests.WriteMonitor(index, endpoints: 1)));
         await ApplyAsync(Enumerable.Range(0, monitors / 10).Select(index => MonitoringManifests.WriteRule(index, "Down")));
-        await using var running = await host.StartOperatorAsync(
+    }
+
+    private Task<OperatorProcess> StartOperatorAsync(string executable)
+    {
+        repository.Commit("Prometheus", ("clusters/main.yaml", MonitoringManifests.Prometheus));
+        return host.StartOperatorAsync(
             repository.Folder("operator"),
             $$"""
             repositories: [{name: monitoring, url: "{{repository.FileUrl}}", path: clusters}]
@@ -43,56 +82,41 @@ internal sealed class MonitoringRun(FleetHost host, OperatorProcess running)
             """,
             executable
         );
-        var run = new MonitoringRun(host, running);
-
-        await run.WaitForStartupAsync(monitors);
-        var startup = run.ReadCpu();
-        await Task.Delay(IdlePeriod);
-        var afterIdle = run.ReadCpu();
-        var resident = running.ReadUsage().Resident;
-
-        await ApplyAsync(MonitoringManifests.WriteMonitor(0, endpoints: 2));
-        await run.WaitForPrometheusAsync("scrape_pools", "serviceMonitor/default/app0/1");
-        await run.WaitUntilConvergedAsync();
-        var change = run.ReadCpu() - afterIdle;
-
-        var clock = Stopwatch.StartNew();
-        await ApplyAsync(MonitoringManifests.WriteRule(0, "Renamed"));
-        await run.WaitForPrometheusAsync("rules", "Renamed");
-        return new(startup, 1000 * ((afterIdle - startup) / IdlePeriod), change, resident, clock.Elapsed);
-
-        async Task ApplyAsync(params IEnumerable<string> manifests)
-        {
-            await File.WriteAllTextAsync(repository.Folder("objects.yaml"), string.Join("\n---\n", manifests));
-            await host.ApplyAsync(repository.Folder("objects.yaml"));
-        }
     }
 
-    /// <summary>The startup ends when Prometheus has loaded its configuration and every monitor has a status.</summary>
-    private async Task WaitForStartupAsync(int monitors)
+    private async Task<OperatorProcess> StartUpstreamAsync(string executable)
     {
-        await WaitUntilConvergedAsync();
-        _address = await host.RunKubectlAsync("get", "pod", "prometheus-main-0", "-o", "jsonpath={.status.podIP}");
-        await WaitForPrometheusAsync("scrape_pools", $"serviceMonitor/default/app{monitors - 1}/0");
-        await running.UntilAsync(
-            async () =>
-                (await host.RunKubectlAsync("get", "--raw", "/apis/monitoring.coreos.com/v1/servicemonitors"))
-                    .AsSpan()
-                    .Count("\"bindings\"") == monitors,
-            5 * PollInterval
-        );
+        await ApplyAsync(MonitoringManifests.UpstreamPrometheus);
+        return host.StartPrometheusOperator(executable);
     }
 
-    private Task WaitUntilConvergedAsync() =>
-        running.UntilAsync(async () => await FleetRun.CountConvergedAsync(running) == 1, PollInterval);
+    private async Task ApplyAsync(params IEnumerable<string> manifests)
+    {
+        await File.WriteAllTextAsync(repository.Folder("objects.yaml"), string.Join("\n---\n", manifests));
+        await host.ApplyAsync(repository.Folder("objects.yaml"));
+    }
 
-    private Task WaitForPrometheusAsync(string endpoint, string text) =>
+    private Task WaitForPrometheusAsync(OperatorProcess running, string endpoint, string text) =>
         running.UntilAsync(
-            async () => (await host.GetAsync($"http://{_address}:9090/api/v1/{endpoint}")).Contains(text, StringComparison.Ordinal),
+            async () =>
+                await host.RunKubectlAsync("get", "pods", "-o", "jsonpath={.items[*].status.podIP}") is { Length: > 0 } address
+                && (await host.GetAsync($"http://{address}:9090/api/v1/{endpoint}")).Contains(text, StringComparison.Ordinal),
             PollInterval
         );
 
-    private TimeSpan ReadCpu()
+    /// <summary>Both operators keep working after Prometheus has loaded a change. A quiet operator uses less than 50 millicores.</summary>
+    private static async Task<TimeSpan> ReadCpuWhenQuietAsync(OperatorProcess running)
+    {
+        await running.UntilAsync(async () =>
+        {
+            var before = ReadCpu(running);
+            await Task.Delay(QuietPeriod);
+            return ReadCpu(running) - before < QuietPeriod / 20;
+        });
+        return ReadCpu(running);
+    }
+
+    private static TimeSpan ReadCpu(OperatorProcess running)
     {
         var usage = running.ReadUsage();
         return usage.Cpu + usage.ChildCpu;
