@@ -82,9 +82,6 @@ COPY --from=build /app /app
 COPY --from=build --chown=1654:1654 /state /var/lib/gitops-operator
 # By default, glibc creates a malloc arena for each thread, which uses 20 MB more under load.
 ENV MALLOC_ARENA_MAX=2
-# The runtime recompiles a precompiled method after 30 calls, which dominates the CPU use of a small installation for minutes. The value
-# is hexadecimal, so only methods with 4,096 calls are recompiled.
-ENV DOTNET_TC_CallCountThreshold=1000
 USER $APP_UID
 ENTRYPOINT ["/app/gitops-operator"]
 CMD ["run", "--config", "/etc/gitops-operator/config.yaml"]

@@ -49,7 +49,7 @@ for platform in "${platforms[@]}"; do
   runtime=${platform/darwin/osx}
   program=$work/kubectl-gitops-$platform
   # The SDK gives the macOS executable an ad hoc signature, without which Apple silicon does not run it.
-  dotnet publish "$project" "${options[@]}" -r "${runtime/amd64/x64}" --self-contained -o "$program"
+  dotnet publish "$project" "${options[@]}" -r "${runtime/amd64/x64}" --self-contained -p:PublishReadyToRun=true -o "$program"
   mv "$program/gitops-operator" "$program/kubectl-gitops"
   cp LICENSE deploy/krew/kubectl_complete-gitops "$program"
   archive=kubectl-gitops-$platform.tar.gz

@@ -88,6 +88,8 @@ run_tests() {
   # The programs of an end-to-end test use about 14% less CPU if .NET never starts to count their method calls.
   [ "$area" != EndToEnd ] || settings+=(DOTNET_TC_CallCountingDelayMs=FFFFFFF)
   [ "$tiers" != check ] || settings+=(TEST_NO_PROCESSES=1)
+  # The operator compares each cached result with a fresh computation.
+  settings+=(TEST_VERIFY_CACHES=1)
 
   env "${settings[@]}" TEST_TIME_LIMIT="${TEST_TIME_LIMIT:-$test_limit}" timeout --kill-after=30 "${TEST_PROJECT_LIMIT:-$program_limit}" \
     "${launcher[@]}" dotnet "$(find_test_program "$area")" "$@" \

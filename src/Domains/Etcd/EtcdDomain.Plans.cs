@@ -16,7 +16,7 @@ public sealed partial class EtcdDomain
 
     protected override PlanForecast Plan(EtcdDesired desired, EtcdLive live)
     {
-        var plan = EtcdForecast.ComputePlan(desired, live);
+        var plan = EtcdForecast.ComputePlan(desired, live, RenderCache.For(desired).Hashes);
         var warning = live.Record is { FitsQuota: false, Deleted: null } ? EtcdSizingAdvice.DescribeUnfittedQuota(desired.Spec) : null;
         return warning is null ? plan : plan with { Warnings = plan.Warnings.Add(warning) };
     }

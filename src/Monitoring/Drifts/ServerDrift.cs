@@ -6,6 +6,7 @@ using GitOpsOperator.Monitoring.Live;
 using GitOpsOperator.Monitoring.Planning;
 using GitOpsOperator.Monitoring.Steps;
 using GitOpsOperator.Reconcile.Approvals;
+using GitOpsOperator.Reconcile.Caching;
 using k8s;
 using k8s.Models;
 
@@ -246,12 +247,26 @@ public abstract class ServerDrift(ServerComparison context, ServerRendering rend
             return files.IsRequired ? [ObjectDrift.DescribeMissing(target, "recreated")] : [];
         }
 
-        return (rendering.RenderRevertTarget(context, target, generation: null), live) switch
+        if (IsRollingOut)
         {
-            (V1Secret written, V1Secret actual) => Compare(written, actual, WithoutData, ReadData),
-            (V1ConfigMap written, V1ConfigMap actual) => Compare(written, actual, WithoutData, map => map.Data),
-            _ => [DriftFact.CreateNotChecked(target, "", "the operator no longer has the content that it wrote")],
-        };
+            return CompareContent();
+        }
+
+        var inputs = (context.Desired, context.Live.PublishedDigest, files);
+        return ResultCache.For(live).GetOrCompute(target, inputs, () => CompareContent().ToImmutableArray());
+
+        IEnumerable<DriftFact> CompareContent() =>
+            (rendering.RenderRevertTarget(context, target, generation: null), live) switch
+            {
+                (V1Secret written, V1Secret actual) => Compare(
+                    written,
+                    actual,
+                    WithoutData,
+                    HasSameData(written, actual) ? _ => null : ReadData
+                ),
+                (V1ConfigMap written, V1ConfigMap actual) => Compare(written, actual, WithoutData, map => map.Data),
+                _ => [DriftFact.CreateNotChecked(target, "", "the operator no longer has the content that it wrote")],
+            };
     }
 
     private static IEnumerable<DriftFact> Compare<T>(
@@ -288,6 +303,11 @@ public abstract class ServerDrift(ServerComparison context, ServerRendering rend
 
     private static IEnumerable<KeyValuePair<string, string>>? ReadData(V1Secret secret) =>
         secret.Data?.Select(entry => KeyValuePair.Create(entry.Key, Encoding.UTF8.GetString(entry.Value)));
+
+    /// <summary>Compares the bytes, because decoding megabytes of scrape jobs is needed only to report a difference.</summary>
+    private static bool HasSameData(V1Secret written, V1Secret live) =>
+        live.Data?.Count == written.Data.Count
+        && written.Data.All(entry => live.Data.TryGetValue(entry.Key, out var value) && entry.Value.AsSpan().SequenceEqual(value));
 
     private static V1Secret WithoutData(V1Secret secret) => new V1Secret { Metadata = secret.Metadata, Type = secret.Type }.Initialize();
 

@@ -1,5 +1,6 @@
 using GitOpsOperator.Drift.Owners;
 using GitOpsOperator.Monitoring.Live;
+using GitOpsOperator.Reconcile.Caching;
 using k8s.Models;
 
 namespace GitOpsOperator.Monitoring.Rendering;
@@ -10,9 +11,15 @@ public abstract record ServerHashes
     protected ServerHashes(Func<ServersDesired, string?, V1Service> service, Func<ServersDesired, int, Workload> workload)
     {
         Service = (desired, existing) => service(desired, existing).GetAnnotation(ObjectLabels.SpecHashAnnotation);
-        StatefulSet = (desired, shard) => workload(desired, shard).HashStatefulSet();
-        Template = (desired, shard) => workload(desired, shard).HashTemplate();
-        DisruptionBudget = (desired, shard) => workload(desired, shard).RenderBudget().GetAnnotation(ObjectLabels.SpecHashAnnotation);
+        StatefulSet = CacheHash(nameof(StatefulSet), rendered => rendered.HashStatefulSet());
+        Template = CacheHash(nameof(Template), rendered => rendered.HashTemplate());
+        DisruptionBudget = CacheHash(
+            nameof(DisruptionBudget),
+            rendered => rendered.RenderBudget().GetAnnotation(ObjectLabels.SpecHashAnnotation)
+        );
+
+        Func<ServersDesired, int, string> CacheHash(string name, Func<Workload, string> hash) =>
+            (desired, shard) => ResultCache.For(desired.Source).GetOrCompute((name, shard), desired, () => hash(workload(desired, shard)));
     }
 
     /// <summary>Hashes the governing Service. The second argument is the hash of the existing Service, if any.</summary>

@@ -28,6 +28,9 @@ public abstract class ResourceLedger(ClusterKey server, IncompleteResources inco
 
     public ImmutableArray<SelectedObject> Selection => [.. _entries.Values.Select(entry => entry.ToSelectedObject())];
 
+    /// <summary>True if the same inputs may lead to another result later, because a grace period runs or a check has timed out.</summary>
+    public bool IsProvisional { get; set; }
+
     public ImmutableArray<string> Notes => [.. Selection.Select(item => item.Skipped?.Message).OfType<string>(), .. _warnings];
 
     /// <summary>Lists the resources that have one of the given forms. The result is a snapshot.</summary>
@@ -90,6 +93,7 @@ public abstract class ResourceLedger(ClusterKey server, IncompleteResources inco
     /// </summary>
     public void RecordReferences(string name, MissingReference? reference)
     {
+        IsProvisional |= reference is not null;
         var isOverdue = incomplete.IsOverdue(server, name, reference is { IsMissing: true });
         if (reference is null || GetForm(name) != ResourceForm.Current)
         {

@@ -39,19 +39,19 @@ internal sealed partial class WebhookRoutes(
     private readonly ConcurrentDictionary<string, string?> _errors = [];
     private readonly WebhookForwarder _forwarder = new(leadership, time);
 
-    private readonly PartitionedRateLimiter<string> _requestLimiter = CreateLimiter<string>();
-    private readonly PartitionedRateLimiter<(string Repository, IPAddress? Address)> _rejectionLimiter = CreateLimiter<(
-        string,
-        IPAddress?
-    )>();
+    // Each limiter runs a timer ten times a second, which is a large part of the CPU use of a small, idle operator.
+    private readonly Lazy<PartitionedRateLimiter<string>> _requestLimiter = new(CreateLimiter<string>);
+    private readonly Lazy<PartitionedRateLimiter<(string Repository, IPAddress? Address)>> _rejectionLimiter = new(
+        CreateLimiter<(string, IPAddress?)>
+    );
 
     public void Map(IEndpointRouteBuilder routes) =>
         routes.MapPost("/webhooks/{repository}", (string repository, HttpContext context) => HandleRequestAsync(repository, context));
 
     public void Dispose()
     {
-        _requestLimiter.Dispose();
-        _rejectionLimiter.Dispose();
+        _requestLimiter.Value.Dispose();
+        _rejectionLimiter.Value.Dispose();
         _forwarder.Dispose();
     }
 
@@ -65,7 +65,7 @@ internal sealed partial class WebhookRoutes(
             return CreateResponse(StatusCodes.Status404NotFound, "not found");
         }
 
-        if (_rejectionLimiter.GetStatistics((repository, context.Connection.RemoteIpAddress)) is { CurrentAvailablePermits: 0 })
+        if (_rejectionLimiter.Value.GetStatistics((repository, context.Connection.RemoteIpAddress)) is { CurrentAvailablePermits: 0 })
         {
             return CreateRateLimitResponse();
         }
@@ -109,11 +109,11 @@ internal sealed partial class WebhookRoutes(
             : await webhook.Signature.VerifyAsync(context.Request, secrets, time.GetUtcNow(), cancellationToken);
         if (!isVerified)
         {
-            _rejectionLimiter.AttemptAcquire((webhook.Repository, context.Connection.RemoteIpAddress)).Dispose();
+            _rejectionLimiter.Value.AttemptAcquire((webhook.Repository, context.Connection.RemoteIpAddress)).Dispose();
             return CreateResponse(StatusCodes.Status401Unauthorized, webhook.Signature.RejectionMessage);
         }
 
-        using var permit = _requestLimiter.AttemptAcquire(webhook.Repository);
+        using var permit = _requestLimiter.Value.AttemptAcquire(webhook.Repository);
         if (!permit.IsAcquired)
         {
             return CreateRateLimitResponse();

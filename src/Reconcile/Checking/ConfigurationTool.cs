@@ -166,7 +166,7 @@ public static partial class ConfigurationTool
                     {
                         RedirectStandardOutput = true,
                         RedirectStandardError = true,
-                        Environment = { ["GOMEMLIMIT"] = $"{limits.Memory * 3 / 4}" },
+                        Environment = { ["GOGC"] = "400", ["GOMEMLIMIT"] = $"{limits.Memory * 3 / 4}" },
                     }
                 ) ?? throw new InvalidOperationException($"{toolName} did not start");
             return await WaitForResultAsync(process, toolName, files, limits, cancellationToken);

@@ -14,6 +14,8 @@ internal sealed class PassSchedule(
     ChangeSignal admission
 )
 {
+    private const int SlotsPerResync = 15;
+
     private int _waits;
     private bool _isPostponed;
     private (long Requests, long Cluster, long Admission) _signalCounts;
@@ -56,7 +58,15 @@ internal sealed class PassSchedule(
         SetDelay(delay, waits, isPostponed);
     }
 
-    public void ScheduleResync(bool isPostponed) => SetDelay(timing.Resync, waits: 0, isPostponed);
+    /// <summary>
+    /// Moves the pass forward to the start of a time slot, so that idle clusters run in batches. A lone pass spends most of its time on
+    /// waking threads and on CPU cache misses.
+    /// </summary>
+    public void ScheduleResync(bool isPostponed)
+    {
+        var slot = Math.Max(1, timing.Resync.Ticks / SlotsPerResync);
+        SetDelay(timing.Resync - TimeSpan.FromTicks(time.GetUtcNow().UtcTicks % slot), waits: 0, isPostponed);
+    }
 
     public void ScheduleRetry()
     {

@@ -17,8 +17,8 @@ public sealed record ReconcileTiming
     /// <summary>The delay after a failed reconcile pass. Default: 1 s, doubling up to 1 min.</summary>
     public Backoff Failure { get; init; } = new(TimeSpan.FromSeconds(1), TimeSpan.FromMinutes(1));
 
-    /// <summary>The minimum delay between a change and the reconcile pass that the change triggers. Default: 0.25 s.</summary>
-    public TimeSpan MinInterval { get; init; } = TimeSpan.FromMilliseconds(250);
+    /// <summary>The minimum delay between a change and the reconcile pass that the change triggers. Default: 0.1 s.</summary>
+    public TimeSpan MinInterval { get; init; } = TimeSpan.FromMilliseconds(100);
 
     /// <summary>The timeout for steps that do not define their own limit. Default: 30 s.</summary>
     public TimeSpan StepLimit { get; init; } = TimeSpan.FromSeconds(30);

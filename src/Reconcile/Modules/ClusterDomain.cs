@@ -228,6 +228,8 @@ public abstract class ClusterDomain<TDesired, TLive, TStep>(DomainServices servi
 
     public virtual Task WaitSyncedAsync(CancellationToken cancellationToken) => View.WaitSyncedAsync(cancellationToken);
 
+    internal PassPacer Pacer { get; } = new();
+
     internal StepTimes Times { get; } = new(services.Time);
 
     internal PlanGuard Guard { get; } = new(services.Loggers.CreateLogger<PlanGuard>());

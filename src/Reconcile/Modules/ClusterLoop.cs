@@ -177,6 +177,7 @@ internal sealed class ClusterLoop<TDesired, TLive, TStep> : IClusterControl
     {
         while (true)
         {
+            await _domain.Pacer.WaitAsync(cancellationToken);
             _schedule.BeginPass();
             if (_target is not { } target)
             {

@@ -35,4 +35,6 @@ public sealed class IncompleteResources(TimeProvider time)
 
         return time.GetElapsedTime(_missingSince.GetOrAdd((cluster, resource), _ => time.GetTimestamp())) > Grace;
     }
+
+    public bool HasAny(ClusterKey cluster) => _missingSince.Any(entry => entry.Key.Cluster == cluster);
 }

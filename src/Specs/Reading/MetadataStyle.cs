@@ -62,9 +62,6 @@ public sealed partial record MetadataStyle(
     [GeneratedRegex(@"\A[a-z](?:[-a-z0-9]*[a-z0-9])?\z", RegexOptions.CultureInvariant)]
     private static partial Regex ClusterNamePattern();
 
-    [GeneratedRegex(
-        @"\A[a-z0-9](?:[-a-z0-9]*[a-z0-9])?(?:\.[a-z0-9](?:[-a-z0-9]*[a-z0-9])?)*\z",
-        RegexOptions.CultureInvariant | RegexOptions.NonBacktracking
-    )]
+    [GeneratedRegex(@"\A(?>[a-z0-9]+(?:(?:-+|\.)[a-z0-9]+)*)\z", RegexOptions.CultureInvariant)]
     private static partial Regex DnsSubdomainPattern();
 }

@@ -1,6 +1,7 @@
 using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Domains.Etcd.Spec;
 using GitOpsOperator.Drift.Owners;
+using GitOpsOperator.Reconcile.Caching;
 
 namespace GitOpsOperator.Domains.Etcd.Rendering;
 
@@ -28,51 +29,26 @@ public sealed record EtcdHashes(
         EtcdRendering.HashSharedObjects
     );
 
-    /// <summary>The maximum number of cached hashes of each kind. A long-lived cache would otherwise grow with every new member.</summary>
-    private const int MaxCached = 64;
-
     public Func<EtcdTarget, string> NetworkPolicy { get; init; } = EtcdRendering.HashNetworkPolicy;
 
     /// <summary>Returns a thread-safe copy that caches each hash.</summary>
-    public EtcdHashes WithCache()
+    public EtcdHashes WithCache(ResultCache? cache = null)
     {
-        var statefulSets = new Dictionary<MemberInputs, string>();
-        var desired = new Dictionary<MemberInputs, string>();
-        var shared = new Dictionary<SharedInputs, SharedObjectsLive>();
-        var policies = new Dictionary<PolicyInputs, string>();
+        cache ??= new();
         return new(
-            (target, index) => GetOrCompute(statefulSets, MemberInputs.Create(target, index), () => StatefulSet(target, index)),
+            (target, index) => cache.GetOrCompute(MemberInputs.Create(target, index), inputs: null, () => StatefulSet(target, index)),
             (target, index) =>
-                GetOrCompute(desired, MemberInputs.Create(target, index) with { Index = null }, () => Desired(target, index)),
+                cache.GetOrCompute(MemberInputs.Create(target, index) with { Index = null }, inputs: null, () => Desired(target, index)),
             (target, minAvailable) =>
-                GetOrCompute(
-                    shared,
-                    new(target.Cluster, target.Owner, target.Spec.ClientService, minAvailable),
+                cache.GetOrCompute(
+                    new SharedInputs(target.Cluster, target.Owner, target.Spec.ClientService, minAvailable),
+                    inputs: null,
                     () => Shared(target, minAvailable)
                 )
         )
         {
-            NetworkPolicy = target => GetOrCompute(policies, PolicyInputs.Create(target), () => NetworkPolicy(target)),
+            NetworkPolicy = target => cache.GetOrCompute(PolicyInputs.Create(target), inputs: null, () => NetworkPolicy(target)),
         };
-    }
-
-    private static T GetOrCompute<TInputs, T>(Dictionary<TInputs, T> cache, TInputs inputs, Func<T> render)
-        where TInputs : notnull
-    {
-        lock (cache)
-        {
-            if (cache.TryGetValue(inputs, out var cached))
-            {
-                return cached;
-            }
-
-            if (cache.Count >= MaxCached)
-            {
-                cache.Clear();
-            }
-
-            return cache[inputs] = render();
-        }
     }
 
     /// <summary>

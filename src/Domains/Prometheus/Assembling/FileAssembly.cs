@@ -14,26 +14,18 @@ namespace GitOpsOperator.Domains.Prometheus.Assembling;
 /// validates each PrometheusRule separately so that an invalid one does not block the others. Finally, the class renders the configuration
 /// with the referenced Secret and ConfigMap values and validates the result with promtool.
 /// </summary>
-internal sealed class FileAssembly(PromtoolCheck promtool, IReferencedObjects? referenced, ISelectableObjects? cluster, TimeProvider time)
+internal sealed class FileAssembly(PromtoolCheck promtool, IReferencedObjects? referenced)
 {
-    private readonly IncompleteResources _incomplete = new(time);
-
-    /// <param name="shards">The number of shards that need a configuration.</param>
-    /// <param name="live">The observed state, or null if the cluster was not observed.</param>
-    /// <param name="fallback">
-    /// The last known good Prometheus settings. If set, rendering uses the Secret and ConfigMap values that were stored with those
-    /// settings. If null, the current values are read from Kubernetes.
-    /// </param>
+    /// <inheritdoc cref="CachedAssembly.RenderAsync"/>
     public async Task<RenderedFiles> RenderAsync(
         PrometheusDocument document,
+        PrometheusLedger ledger,
         int shards,
         PrometheusLive? live,
         OwnSettings? fallback,
         CancellationToken cancellationToken
     )
     {
-        var ledger = new PrometheusLedger(document.Key, live?.Confirmed, _incomplete);
-        ledger.SelectResources(document, cluster);
         var resources = ledger.ListResources(ResourceForm.Current).Select(resource => (MonitoringDocument)resource.Document!);
         var input = SelectedObjects.CreateInput(document.Prometheus, [.. resources], live?.EffectiveVersion) with
         {

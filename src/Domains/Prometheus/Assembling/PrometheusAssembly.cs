@@ -23,7 +23,7 @@ public sealed class PrometheusAssembly(
     TimeProvider? time = null
 )
 {
-    private readonly FileAssembly _files = new(promtool, referenced, cluster, time ?? TimeProvider.System);
+    private readonly CachedAssembly _files = new(promtool, referenced, cluster, time ?? TimeProvider.System);
 
     public Task<RenderedFiles> RenderAsync(PrometheusDocument document, int shards, CancellationToken cancellationToken) =>
         RenderAsync(document, shards, live: null, cancellationToken);

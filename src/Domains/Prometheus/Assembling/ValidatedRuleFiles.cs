@@ -60,6 +60,7 @@ internal static class ValidatedRuleFiles
                 // A missing promtool is reported once for the whole configuration.
                 if (result is ToolResult.NotChecked skipped && promtool.FindToolVersion(input.Version) is not null)
                 {
+                    ledger.IsProvisional = true;
                     ledger.AddWarnings([$"{rule.Name} was not validated: {skipped.Reason}"]);
                 }
 

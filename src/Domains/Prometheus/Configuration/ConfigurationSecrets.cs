@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Collections.Frozen;
 using System.Text.RegularExpressions;
 using GitOpsOperator.Domains.Prometheus.Spec;
@@ -38,12 +39,17 @@ public static partial class ConfigurationSecrets
         StringComparer.Ordinal
     );
 
+    private static readonly SearchValues<string> SecretNames = SearchValues.Create(
+        [.. SecretFields, .. SecretSections],
+        StringComparison.Ordinal
+    );
+
     public static ConfigNode Mask(ConfigNode node) => Mask(node, inSecret: false);
 
     /// <param name="configuration">The unmasked configuration text.</param>
     public static string MaskMessage(string message, string configuration)
     {
-        if (ConfigReader.Read(configuration) is not { } node)
+        if (ConfigReader.ReadWithoutJobs(configuration, job => !job.ContainsAny(SecretNames)) is not { } node)
         {
             return "(the error message is hidden, because it may contain secrets that could not be masked)";
         }

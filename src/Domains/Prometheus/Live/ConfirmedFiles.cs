@@ -1,6 +1,7 @@
 using System.IO.Compression;
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using GitOpsOperator.Reconcile.Caching;
 using GitOpsOperator.Specs.Kubernetes;
 using k8s.Models;
 
@@ -23,6 +24,8 @@ public static class ConfirmedFiles
     /// </summary>
     private const int MaxFilesLength = 6 * PrometheusLimits.AllFilesBytes;
 
+    private static readonly JsonSerializerOptions WriteOptions = new() { Converters = { new SegmentedStringConverter() } };
+
     public static Dictionary<string, byte[]> CreateSecretData(
         PrometheusFiles? confirmed,
         RejectedFiles? rejected,
@@ -32,7 +35,7 @@ public static class ConfirmedFiles
         var data = new Dictionary<string, byte[]>();
         if (confirmed is not null)
         {
-            data[FilesKey] = Compress(JsonSerializer.SerializeToUtf8Bytes(ToStored(confirmed)));
+            data[FilesKey] = ResultCache.For(confirmed).GetOrCompute(FilesKey, inputs: null, () => Compress(ToStored(confirmed)));
         }
 
         if (rejected is not null)
@@ -95,7 +98,7 @@ public static class ConfirmedFiles
     private static byte[]? FindEntry(V1Secret secret, string key) =>
         secret.Data is { } data && data.TryGetValue(key, out var content) ? content : null;
 
-    private static T? Unpack<T>(byte[]? content, Func<byte[], byte[]> unpack)
+    private static T? Unpack<T>(byte[]? content, Func<byte[], ReadOnlyMemory<byte>> unpack)
         where T : class
     {
         if (content is null)
@@ -105,7 +108,7 @@ public static class ConfirmedFiles
 
         try
         {
-            return JsonSerializer.Deserialize<T>(unpack(content));
+            return JsonSerializer.Deserialize<T>(unpack(content).Span);
         }
         catch (Exception exception) when (exception is JsonException or InvalidDataException)
         {
@@ -125,18 +128,18 @@ public static class ConfirmedFiles
             Assets = stored.Assets?.ToImmutableSortedDictionary(StringComparer.Ordinal) ?? ImmutableSortedDictionary<string, string>.Empty,
         };
 
-    private static byte[] Compress(byte[] content)
+    private static byte[] Compress(Stored files)
     {
         using var packed = new MemoryStream();
-        using (var gzip = new GZipStream(packed, CompressionLevel.SmallestSize))
+        using (var gzip = new GZipStream(packed, CompressionLevel.Optimal))
         {
-            gzip.Write(content);
+            JsonSerializer.Serialize(gzip, files, WriteOptions);
         }
 
         return packed.ToArray();
     }
 
-    private static byte[] Decompress(byte[] packed)
+    private static ReadOnlyMemory<byte> Decompress(byte[] packed)
     {
         using var gzip = new GZipStream(new MemoryStream(packed), CompressionMode.Decompress);
         using var content = new MemoryStream();
@@ -151,7 +154,26 @@ public static class ConfirmedFiles
             }
         }
 
-        return content.ToArray();
+        return content.GetBuffer().AsMemory(0, (int)content.Length);
+    }
+
+    /// <summary>To escape a string in one piece, the serializer would rent and keep buffers that are many times its size.</summary>
+    private sealed class SegmentedStringConverter : JsonConverter<string>
+    {
+        private const int SegmentLength = 4096;
+
+        public override string? Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) => reader.GetString();
+
+        public override void Write(Utf8JsonWriter writer, string value, JsonSerializerOptions options)
+        {
+            var remaining = value.AsSpan();
+            for (; remaining.Length > SegmentLength; remaining = remaining[SegmentLength..])
+            {
+                writer.WriteStringValueSegment(remaining[..SegmentLength], isFinalSegment: false);
+            }
+
+            writer.WriteStringValueSegment(remaining, isFinalSegment: true);
+        }
     }
 
     internal sealed record Stored(

@@ -1,4 +1,5 @@
-using System.Runtime.CompilerServices;
+using System.Collections.Concurrent;
+using System.Security.Cryptography;
 using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Monitoring.Observing;
 using k8s.Models;
@@ -8,9 +9,10 @@ namespace GitOpsOperator.Domains.Prometheus.Live;
 internal sealed class PrometheusCodec(KubernetesView view, UpstreamSets upstream, TimeProvider time) : StateCodec<PrometheusLive>
 {
     /// <summary>
-    /// Caches the decompressed last known good files for each watched Secret, because the files can be many megabytes in size.
+    /// The decompressed files by the digest of their stored bytes. The files can take many megabytes, and most writes of their Secret leave
+    /// them unchanged. An entry is kept while an observation uses it.
     /// </summary>
-    private readonly ConditionalWeakTable<V1Secret, StrongBox<PrometheusFiles?>> _confirmed = [];
+    private readonly ConcurrentDictionary<string, WeakReference<PrometheusFiles>> _confirmed = [];
 
     public override PrometheusLive ReadState(OwnObjects objects, ServerNames names)
     {
@@ -26,15 +28,36 @@ internal sealed class PrometheusCodec(KubernetesView view, UpstreamSets upstream
             return live;
         }
 
-        var cachedFiles = _confirmed.GetValue(stateSecret, secret => new(ConfirmedFiles.Read(secret, objects.Secrets.GetValueOrDefault)));
         return live with
         {
-            Confirmed = cachedFiles.Value,
+            Confirmed = ReadConfirmed(stateSecret, objects.Secrets.GetValueOrDefault),
             Rejected = ConfirmedFiles.ReadRejection(stateSecret),
             ReportedDigests = ConfirmedFiles.ReadReportedDigests(stateSecret),
             Removed = ShardRetention.Read(stateSecret.GetAnnotation(ShardRetention.Annotation)),
             KeptHistory = KeptHistory.Read(stateSecret.GetAnnotation(KeptHistory.Annotation)),
         };
+    }
+
+    private PrometheusFiles? ReadConfirmed(V1Secret secret, Func<string, V1Secret?> findSecret)
+    {
+        var digest = Convert.ToHexString(SHA256.HashData(ChunkedSecret.Read(secret, ConfirmedFiles.FilesKey, findSecret) ?? []));
+        if (_confirmed.TryGetValue(digest, out var entry) && entry.TryGetTarget(out var cached))
+        {
+            return cached;
+        }
+
+        foreach (var released in _confirmed.Where(candidate => !candidate.Value.TryGetTarget(out _)))
+        {
+            _confirmed.TryRemove(released);
+        }
+
+        var files = ConfirmedFiles.Read(secret, findSecret);
+        if (files is not null)
+        {
+            _confirmed[digest] = new(files);
+        }
+
+        return files;
     }
 
     public override ShardLive ReadShard(OwnObjects objects, PrometheusLive live, ServersDesired desired, int index)

@@ -20,11 +20,11 @@ internal static class ConfigurationDiff
     public static ImmutableArray<TextDiff> ComputeDiffs(PrometheusFiles previous, PrometheusFiles desired) =>
         [
             .. previous.RedactedText != desired.RedactedText
-            && RenderSections(previous) is { } before
-            && RenderSections(desired) is { } after
+            && RenderSections(previous, except: desired) is { } before
+            && RenderSections(desired, except: previous) is { } after
                 ? ComputeDiffs(before, after)
                 : [],
-            .. ComputeDiffs(RenderRuleFiles(previous), RenderRuleFiles(desired)),
+            .. ComputeDiffs(RenderRuleFiles(previous, except: desired), RenderRuleFiles(desired, except: previous)),
         ];
 
     private static ImmutableArray<TextDiff> ComputeDiffs(
@@ -43,10 +43,11 @@ internal static class ConfigurationDiff
     /// <summary>
     /// Returns the text of each rule file, keyed by title. promtool has already validated the files, so they are expected to parse.
     /// </summary>
-    private static OrderedDictionary<string, string> RenderRuleFiles(PrometheusFiles files) =>
+    private static OrderedDictionary<string, string> RenderRuleFiles(PrometheusFiles files, PrometheusFiles except) =>
         new(
             ConfigurationChanges
                 .GetRuleFiles(files)
+                .Except(ConfigurationChanges.GetRuleFiles(except))
                 .Select(file =>
                     KeyValuePair.Create($"rules {file.Key}", ConfigReader.Read(file.Value) is ConfigMapping rules ? WriteMasked(rules) : "")
                 )
@@ -55,9 +56,13 @@ internal static class ConfigurationDiff
     /// <summary>
     /// Returns the text of each job and of each other section, keyed by title. Returns null if the configuration is unavailable or invalid.
     /// </summary>
-    private static OrderedDictionary<string, string>? RenderSections(PrometheusFiles files)
+    private static OrderedDictionary<string, string>? RenderSections(PrometheusFiles files, PrometheusFiles except)
     {
-        if (files.RedactedText is null || ConfigReader.Read(files.RedactedText) is not ConfigMapping configuration)
+        var unchangedJobs = ConfigReader.SplitJobs(except.RedactedText ?? "").ToHashSet();
+        if (
+            files.RedactedText is null
+            || ConfigReader.ReadWithoutJobs(files.RedactedText, unchangedJobs.Contains) is not ConfigMapping configuration
+        )
         {
             return null;
         }
@@ -65,9 +70,9 @@ internal static class ConfigurationDiff
         var sections = new OrderedDictionary<string, string>();
         foreach (var (key, value) in configuration)
         {
-            if (key == Jobs && value is ConfigSequence jobs)
+            if (key == Jobs)
             {
-                foreach (var job in jobs.OfType<ConfigMapping>())
+                foreach (var job in ConfigReader.ListItems(configuration, Jobs))
                 {
                     sections[$"job {(job[JobName] as ConfigScalar)?.Text}"] = WriteMasked(job);
                 }

@@ -5,6 +5,7 @@ using GitOpsOperator.Domains.Prometheus.Rendering;
 using GitOpsOperator.Domains.Prometheus.Steps;
 using GitOpsOperator.Monitoring.Access;
 using GitOpsOperator.Monitoring.Reporting;
+using GitOpsOperator.Reconcile.Caching;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Reporting;
 
@@ -30,7 +31,14 @@ public static class PrometheusReport
             GetRole = shard => shard.Index < desired.Shards ? "scraping" : removedRole,
             DescribeProcess = (shard, replica) => DescribeProcess(context, shard, replica),
         };
-        return report.Create(decision, note) with { SelectedResources = [.. SelectedResourceReports.CreateReports(desired, live)] };
+        var resources = ResultCache
+            .For(desired.Document)
+            .GetOrCompute(
+                nameof(SelectedResourceReports),
+                (desired.ResourceCommits, live.Confirmed?.Digest, live.Rendered),
+                () => SelectedResourceReports.CreateReports(desired, live).ToImmutableArray()
+            );
+        return report.Create(decision, note) with { SelectedResources = resources };
     }
 
     private static JsonObject SummarizeSpec(PrometheusDesired desired)

@@ -24,6 +24,13 @@ internal static partial class ConfigReader
         return section is not null && Read(section.Value) is ConfigMapping root ? root[name] as ConfigMapping : null;
     }
 
+    /// <summary>Returns the text of each scrape job of a rendered configuration.</summary>
+    public static IEnumerable<string> SplitJobs(string text) => JobRegex().Matches(text).Select(match => match.Value);
+
+    /// <summary>Parses a rendered configuration without the scrape jobs whose text is of no interest. Parsing thousands takes seconds.</summary>
+    public static ConfigNode? ReadWithoutJobs(string text, Func<string, bool> isSkipped) =>
+        Read(JobRegex().Replace(text, job => isSkipped(job.Value) ? "" : job.Value));
+
     public static IEnumerable<ConfigMapping> ListItems(ConfigNode? parent, string key) =>
         ((parent as ConfigMapping)?[key] as ConfigSequence ?? []).OfType<ConfigMapping>();
 
@@ -35,4 +42,7 @@ internal static partial class ConfigReader
 
     [GeneratedRegex(@"^(storage|global|alerting):.*(?:\n .*)*", RegexOptions.Multiline)]
     private static partial Regex SectionRegex();
+
+    [GeneratedRegex(@"^- job_name: .*\n(?>(?: .*\n|\n)*)", RegexOptions.Multiline)]
+    private static partial Regex JobRegex();
 }

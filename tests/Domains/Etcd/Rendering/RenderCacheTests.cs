@@ -14,7 +14,7 @@ public sealed class RenderCacheTests
     [Fact]
     public void Comparison_runs_again_only_if_an_input_changes()
     {
-        var cache = new RenderCache();
+        var cache = new RenderCache(new());
         var live = new object();
 
         Assert.True(Runs(Target(), live));

@@ -77,7 +77,11 @@ public sealed record EtcdOptions
     public bool Equals(EtcdOptions? other) =>
         ReferenceEquals(this, other)
         || (
-            other is not null && Numbers.All(option => option.GetValue(this) == option.GetValue(other)) && Flags.SequenceEqual(other.Flags)
+            other is not null
+            && (QuotaBackendBytes, AutoCompaction, SnapshotCount) == (other.QuotaBackendBytes, other.AutoCompaction, other.SnapshotCount)
+            && (HeartbeatInterval, ElectionTimeout, ExtraFlags.Count)
+                == (other.HeartbeatInterval, other.ElectionTimeout, other.ExtraFlags.Count)
+            && (ExtraFlags.IsEmpty || ExtraFlags.SequenceEqual(other.ExtraFlags))
         );
 
     public override int GetHashCode() =>
