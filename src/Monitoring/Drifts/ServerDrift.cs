@@ -252,8 +252,9 @@ public abstract class ServerDrift(ServerComparison context, ServerRendering rend
             return CompareContent();
         }
 
+        // Only a match is reused. A difference can come from an object that is newer than the observation.
         var inputs = (context.Desired, context.Live.PublishedDigest, files);
-        return ResultCache.For(live).GetOrCompute(target, inputs, () => CompareContent().ToImmutableArray());
+        return ResultCache.For(live).GetOrCompute(target, inputs, () => !CompareContent().Any()) ? [] : CompareContent();
 
         IEnumerable<DriftFact> CompareContent() =>
             (rendering.RenderRevertTarget(context, target, generation: null), live) switch

@@ -428,7 +428,8 @@ public abstract class ClusterDomain<TDesired, TLive, TStep>(DomainServices servi
     /// a monitor, cannot be read, the result contains the last known good version of that resource.
     /// </summary>
     private Task<TDesired> BuildProposalAsync(ClusterDocument document, DocumentSource source, CancellationToken cancellationToken) =>
-        CompleteDesiredAsync(BuildDesired(document, source, FindControl(document.Key)?.Desired), cancellationToken);
+        // Results are cached on the manifest. With a copy, an open pull request does not keep its rendered files in memory.
+        CompleteDesiredAsync(BuildDesired(document with { }, source, FindControl(document.Key)?.Desired), cancellationToken);
 
     private TLive? FindLastObservation(ClusterKey cluster) => FindControl(cluster)?.Observed;
 

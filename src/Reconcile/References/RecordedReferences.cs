@@ -13,8 +13,10 @@ public sealed class RecordedReferences(IReferencedObjects source) : IReferencedO
 
     public async Task<IReadOnlyDictionary<string, string>?> ReadAsync(ReferencedObject reference, CancellationToken cancellationToken)
     {
-        _reads[reference] = null;
-        return _reads[reference] = await source.ReadAsync(reference, cancellationToken);
+        // If the object changes during the rendering, the first value makes the result outdated.
+        var isFirstRead = _reads.TryAdd(reference, null);
+        var entries = await source.ReadAsync(reference, cancellationToken);
+        return isFirstRead ? _reads[reference] = entries : entries;
     }
 
     public async Task<bool> AreUnchangedAsync(CancellationToken cancellationToken)

@@ -4,7 +4,6 @@ using GitOpsOperator.Domains.Prometheus.Live;
 using GitOpsOperator.Domains.Prometheus.Spec;
 using GitOpsOperator.Reconcile.Caching;
 using GitOpsOperator.Reconcile.Checking;
-using GitOpsOperator.Reconcile.References;
 
 namespace GitOpsOperator.Domains.Prometheus.Assembling;
 

@@ -27,7 +27,9 @@ internal static partial class ConfigReader
     /// <summary>Returns the text of each scrape job of a rendered configuration.</summary>
     public static IEnumerable<string> SplitJobs(string text) => JobRegex().Matches(text).Select(match => match.Value);
 
-    /// <summary>Parses a rendered configuration without the scrape jobs whose text is of no interest. Parsing thousands takes seconds.</summary>
+    /// <summary>
+    /// Parses a rendered configuration without the scrape jobs whose text is of no interest. Parsing thousands takes seconds.
+    /// </summary>
     public static ConfigNode? ReadWithoutJobs(string text, Func<string, bool> isSkipped) =>
         Read(JobRegex().Replace(text, job => isSkipped(job.Value) ? "" : job.Value));
 
