@@ -76,9 +76,11 @@ public sealed class PodConnections
     public void AddHost(string host, ObjectKey pod) => _addresses.Add(host, pod);
 
     /// <summary>Opens a connection for <see cref="SocketsHttpHandler.ConnectCallback"/>.</summary>
-    public async ValueTask<Stream> ConnectAsync(SocketsHttpConnectionContext context, CancellationToken cancellationToken)
+    public ValueTask<Stream> ConnectAsync(SocketsHttpConnectionContext context, CancellationToken cancellationToken) =>
+        OpenAsync(context.DnsEndPoint, cancellationToken);
+
+    public async ValueTask<Stream> OpenAsync(DnsEndPoint address, CancellationToken cancellationToken)
     {
-        var address = context.DnsEndPoint;
         if (await _addresses.FindAsync(address, cancellationToken) is not { } target)
         {
             return await ConnectDirectlyAsync(address, cancellationToken);
@@ -217,7 +219,7 @@ public sealed class PodConnections
         }
     }
 
-    private static async Task<Stream> ConnectDirectlyAsync(DnsEndPoint address, CancellationToken cancellationToken)
+    public static async Task<Stream> ConnectDirectlyAsync(DnsEndPoint address, CancellationToken cancellationToken)
     {
         var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
         try

@@ -22,7 +22,7 @@ public sealed class StoredFormatTests
         ["approval"] = (typeof(ApprovalLive), null),
         ["etcd-intent"] = (typeof(EtcdIntent), EtcdJsonOptions.Record),
         ["etcd-record"] = (typeof(EtcdRecordJson.Envelope), EtcdJsonOptions.Record),
-        ["etcd-storage"] = (typeof(EtcdStorage), EtcdJsonOptions.Record),
+        ["etcd-storage"] = (typeof(Reconcile.Members.MemberStorage), EtcdJsonOptions.Record),
         ["followed-manifest"] = (typeof(FollowedDocument), null),
         ["held-change"] = (typeof(Monitoring.Live.HeldChange), null),
         ["object-store"] = (typeof(EtcdObjectStore), EtcdJsonOptions.Compact),

@@ -3,6 +3,7 @@ using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Domains.Etcd.Rendering;
 using GitOpsOperator.Domains.Etcd.Spec;
 using GitOpsOperator.Drift.Owners;
+using GitOpsOperator.Reconcile.Members;
 using k8s;
 using k8s.Models;
 
@@ -140,7 +141,7 @@ internal static class EtcdWrites
     /// </summary>
     private static IEnumerable<IKubernetesObject<V1ObjectMeta>> Restore(EtcdTarget desired)
     {
-        if (desired.Spec.Storage is not EtcdStorage.Persistent)
+        if (desired.Spec.Storage is not MemberStorage.Persistent)
         {
             yield break;
         }

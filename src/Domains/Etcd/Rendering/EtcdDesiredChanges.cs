@@ -1,6 +1,6 @@
 using GitOpsOperator.Domains.Etcd.Live;
-using GitOpsOperator.Domains.Etcd.Spec;
 using GitOpsOperator.Drift.Comparison;
+using GitOpsOperator.Reconcile.Members;
 
 namespace GitOpsOperator.Domains.Etcd.Rendering;
 
@@ -33,6 +33,6 @@ internal static class EtcdDesiredChanges
         }
     }
 
-    private static string DescribeStorage(EtcdStorage storage) =>
-        storage is EtcdStorage.Persistent persistent ? $"{persistent.Size} {persistent.StorageClassName}".TrimEnd() : "ephemeral";
+    private static string DescribeStorage(MemberStorage storage) =>
+        storage is MemberStorage.Persistent persistent ? $"{persistent.Size} {persistent.StorageClassName}".TrimEnd() : "ephemeral";
 }

@@ -1,8 +1,8 @@
 using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Drift.Owners;
-using GitOpsOperator.Specs.Kubernetes;
 using k8s;
 using k8s.Models;
+using static GitOpsOperator.Reconcile.Members.IngressRules;
 using static GitOpsOperator.Reconcile.Rendering.RenderedHash;
 
 namespace GitOpsOperator.Domains.Etcd.Rendering;
@@ -22,12 +22,6 @@ public static partial class EtcdRendering
     {
         // The cluster label selects both the members and the snapshot pod.
         var clusterPods = SelectPods(new() { [ObjectLabels.Cluster] = desired.Cluster.Name });
-        var operatorPods = SelectPods(new() { [ObjectLabels.Application] = ObjectLabels.FieldManager });
-        operatorPods.NamespaceSelector = new();
-        if (desired.OperatorNamespace is { Length: > 0 } namespaceName)
-        {
-            operatorPods.NamespaceSelector.MatchLabels = new Dictionary<string, string> { [NamespaceLabels.Name] = namespaceName };
-        }
 
         return new()
         {
@@ -44,7 +38,13 @@ public static partial class EtcdRendering
                     AllowPort(
                         EtcdNames.ClientPort,
                         desired.Spec.Clients is { } clients
-                            ? [clusterPods, operatorPods, .. ListSnapshotPeers(desired), .. ParsePeers(clients)]
+                            ?
+                            [
+                                clusterPods,
+                                SelectOperator(desired.OperatorNamespace),
+                                .. ListSnapshotPeers(desired),
+                                .. ParsePeers(clients),
+                            ]
                             : null
                     ),
                     AllowPort(EtcdNames.MetricsPort, sources: null),
@@ -58,13 +58,4 @@ public static partial class EtcdRendering
     /// </summary>
     private static V1NetworkPolicyPeer[] ListSnapshotPeers(EtcdTarget desired) =>
         MayOmitClusterLabel(desired) ? [SelectPods(new() { [ObjectLabels.Member] = new EtcdNames(desired.Cluster).SnapshotPod })] : [];
-
-    private static V1NetworkPolicyPeer[] ParsePeers(string clients) => KubernetesJson.Deserialize<V1NetworkPolicyPeer[]>(clients);
-
-    private static V1NetworkPolicyPeer SelectPods(Dictionary<string, string> labels) =>
-        new() { PodSelector = new V1LabelSelector { MatchLabels = labels } };
-
-    /// <param name="sources">The allowed sources, or null to allow all sources.</param>
-    private static V1NetworkPolicyIngressRule AllowPort(int port, V1NetworkPolicyPeer[]? sources) =>
-        new() { Ports = [new V1NetworkPolicyPort { Port = port, Protocol = "TCP" }], FromProperty = sources };
 }

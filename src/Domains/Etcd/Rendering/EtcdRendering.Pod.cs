@@ -1,7 +1,6 @@
-using System.Text.Json.Nodes;
 using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Domains.Etcd.Spec;
-using GitOpsOperator.Specs.Kubernetes;
+using GitOpsOperator.Reconcile.Members;
 using k8s;
 using k8s.Models;
 
@@ -24,38 +23,15 @@ public static partial class EtcdRendering
         if (desired.Defaults.HasZonePlacement)
         {
             IgnoreToolPods(desired, pod);
-            SpreadAcrossZones(desired, pod);
+            PodPlacement.SpreadAcrossZones(GetClusterSelector(desired), pod);
         }
 
         return pod;
     }
 
     /// <summary>Renders the pod with the manifest's pod settings and pod template.</summary>
-    private static V1PodSpec RenderRequestedPodSpec(EtcdTarget desired, EtcdNames names, int index)
-    {
-        // The manifest uses the PodSpec field names, so its pod settings deserialize as a partial PodSpec.
-        var settings = KubernetesJson.Deserialize<V1PodSpec>(desired.Spec.Pods.Spec);
-        var spec = RenderBarePodSpec(desired, names, index);
-        spec.NodeSelector = settings.NodeSelector;
-        spec.Tolerations = settings.Tolerations;
-        spec.TopologySpreadConstraints = settings.TopologySpreadConstraints;
-        spec.PriorityClassName = settings.PriorityClassName;
-        spec.ImagePullSecrets = settings.ImagePullSecrets;
-        if (settings.Affinity is { } affinity)
-        {
-            // Keep the default pod anti-affinity unless the manifest sets podAntiAffinity.
-            affinity.PodAntiAffinity ??= spec.Affinity.PodAntiAffinity;
-            spec.Affinity = affinity;
-        }
-
-        return desired.Spec.Pods.Template is { } template ? ApplyPodTemplate(spec, template) : spec;
-    }
-
-    private static V1PodSpec ApplyPodTemplate(V1PodSpec spec, string template)
-    {
-        var merged = StrategicMerge.Apply(JsonNode.Parse(KubernetesJson.Serialize(spec))!.AsObject(), JsonNode.Parse(template)!.AsObject());
-        return KubernetesJson.Deserialize<V1PodSpec>(merged.ToJsonString());
-    }
+    private static V1PodSpec RenderRequestedPodSpec(EtcdTarget desired, EtcdNames names, int index) =>
+        desired.Spec.Pods.ApplyTo(RenderBarePodSpec(desired, names, index));
 
     private static V1PodSpec RenderBarePodSpec(EtcdTarget desired, EtcdNames names, int index) =>
         new()
@@ -71,7 +47,7 @@ public static partial class EtcdRendering
                 FsGroup = GetUserId(desired),
                 SeccompProfile = new V1SeccompProfile { Type = "RuntimeDefault" },
             },
-            Affinity = RenderAntiAffinity(desired),
+            Affinity = PodPlacement.RenderAntiAffinity(GetClusterSelector(desired)),
             Containers = [RenderContainer(desired, names, index)],
             Volumes = RenderVolumes(desired, names, index) is { Count: > 0 } volumes ? volumes : null,
         };
@@ -81,7 +57,7 @@ public static partial class EtcdRendering
 
     private static List<V1Volume> RenderVolumes(EtcdTarget desired, EtcdNames names, int index) =>
         [
-            .. desired.Spec.Storage is EtcdStorage.Ephemeral
+            .. desired.Spec.Storage is MemberStorage.Ephemeral
                 ? [new V1Volume { Name = DataVolume, EmptyDir = new V1EmptyDirVolumeSource() }]
                 : Array.Empty<V1Volume>(),
             .. HasCertificates(desired) ? [RenderCertificateVolume(names.GetMemberSecretName(index))] : Array.Empty<V1Volume>(),

@@ -1,5 +1,6 @@
 using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Domains.Etcd.Spec;
+using GitOpsOperator.Reconcile.Members;
 using k8s.Models;
 
 namespace GitOpsOperator.Domains.Etcd.Rendering;
@@ -32,7 +33,7 @@ public static partial class EtcdRendering
     public static V1PersistentVolumeClaim RenderRestoredClaim(EtcdTarget desired, int index)
     {
         var storage =
-            desired.Spec.Storage as EtcdStorage.Persistent
+            desired.Spec.Storage as MemberStorage.Persistent
             ?? throw new InvalidOperationException($"{desired.Cluster}: cannot restore a snapshot without persistent storage");
         var claim = RenderClaimTemplate(desired, index, storage);
         claim.Metadata = RenderMetadata(desired, new EtcdNames(desired.Cluster).GetClaimName(index), GetMemberLabels(desired, index));

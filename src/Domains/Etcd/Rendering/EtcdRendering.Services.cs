@@ -1,6 +1,7 @@
 using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Domains.Etcd.Spec;
 using GitOpsOperator.Drift.Owners;
+using GitOpsOperator.Reconcile.Members;
 using k8s.Models;
 using static GitOpsOperator.Reconcile.Rendering.RenderedHash;
 
@@ -34,7 +35,7 @@ public static partial class EtcdRendering
     private static string HashClientService(EtcdTarget desired)
     {
         var hash = ComputeHash(RenderBareClientService(desired));
-        return GetServiceSettings(desired).Annotations == EtcdPodSettings.EmptyJson
+        return GetServiceSettings(desired).Annotations == PodSettings.EmptyJson
             ? hash
             : Hash($"{hash} {GetServiceSettings(desired).Annotations}");
     }

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Domains.Etcd.Spec;
+using GitOpsOperator.Reconcile.Members;
 using k8s.Models;
 
 namespace GitOpsOperator.Domains.Etcd.Rendering;
@@ -17,7 +18,7 @@ public static partial class EtcdRendering
     /// </summary>
     public static V1PersistentVolumeClaim? RenderSnapshotClaim(EtcdTarget desired)
     {
-        if (desired.Spec.Storage is not EtcdStorage.Persistent storage)
+        if (desired.Spec.Storage is not MemberStorage.Persistent storage)
         {
             return null;
         }
@@ -28,7 +29,7 @@ public static partial class EtcdRendering
         return claim;
     }
 
-    private static Quantity ComputeSnapshotCapacity(EtcdTarget desired, EtcdStorage.Persistent storage)
+    private static Quantity ComputeSnapshotCapacity(EtcdTarget desired, MemberStorage.Persistent storage)
     {
         var requiredBytes = (desired.Spec.KeptSnapshots + 1) * desired.Quota;
         var minSize = Quantity.FromMebibytes((requiredBytes + EtcdVolumeSizing.Mebibyte - 1) / EtcdVolumeSizing.Mebibyte);

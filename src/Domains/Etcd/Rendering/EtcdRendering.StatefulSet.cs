@@ -1,6 +1,7 @@
 using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Domains.Etcd.Spec;
 using GitOpsOperator.Drift.Owners;
+using GitOpsOperator.Reconcile.Members;
 using k8s;
 using k8s.Models;
 
@@ -70,7 +71,7 @@ public static partial class EtcdRendering
                     Metadata = new V1ObjectMeta { Labels = EtcdLabels.WithPodLabels(desired.Spec, GetMemberLabels(desired, index)) },
                     Spec = RenderPodSpec(desired, names, index),
                 },
-                VolumeClaimTemplates = desired.Spec.Storage is EtcdStorage.Persistent persistent
+                VolumeClaimTemplates = desired.Spec.Storage is MemberStorage.Persistent persistent
                     ? [RenderClaimTemplate(desired, index, persistent)]
                     : null,
             },
@@ -79,7 +80,7 @@ public static partial class EtcdRendering
 
     private static Dictionary<string, string> ParseMap(string json) => KubernetesJson.Deserialize<Dictionary<string, string>>(json);
 
-    private static V1PersistentVolumeClaim RenderClaimTemplate(EtcdTarget desired, int index, EtcdStorage.Persistent storage) =>
+    private static V1PersistentVolumeClaim RenderClaimTemplate(EtcdTarget desired, int index, MemberStorage.Persistent storage) =>
         new()
         {
             ApiVersion = "v1",

@@ -3,6 +3,7 @@ using System.Text.Json.Nodes;
 using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Domains.Etcd.Spec;
 using GitOpsOperator.Drift.Owners;
+using GitOpsOperator.Reconcile.Members;
 using GitOpsOperator.Reconcile.Writing;
 using k8s.Models;
 using static GitOpsOperator.Reconcile.Rendering.RenderedHash;
@@ -44,7 +45,7 @@ public static partial class EtcdRendering
     private static string HashStatefulSet(EtcdTarget desired, V1StatefulSet statefulSet)
     {
         var hash = ComputeHash(statefulSet);
-        hash = desired.Spec.Pods.Annotations is EtcdPodSettings.EmptyJson or "" ? hash : Hash($"{hash} {desired.Spec.Pods.Annotations}");
+        hash = desired.Spec.Pods.Annotations is PodSettings.EmptyJson or "" ? hash : Hash($"{hash} {desired.Spec.Pods.Annotations}");
         return desired.Transport.Trust is { } trust ? Hash($"{hash} {trust}") : hash;
     }
 

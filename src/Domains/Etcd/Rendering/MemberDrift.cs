@@ -1,8 +1,8 @@
 using GitOpsOperator.Domains.Etcd.Live;
-using GitOpsOperator.Domains.Etcd.Spec;
 using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Drift.Comparison;
 using GitOpsOperator.Drift.Owners;
+using GitOpsOperator.Reconcile.Members;
 using k8s.Models;
 
 namespace GitOpsOperator.Domains.Etcd.Rendering;
@@ -195,8 +195,8 @@ internal sealed class MemberDrift(KubernetesView view, MemberTarget target, Memb
     private static IEnumerable<DriftFact> CompareVolume(EtcdTarget current, EtcdTarget accepted, MemberLive member, EtcdNames names)
     {
         if (
-            current.Spec.Storage is EtcdStorage.Persistent { Size: var templateSize }
-            && accepted.Spec.Storage is EtcdStorage.Persistent { Size: var acceptedSize }
+            current.Spec.Storage is MemberStorage.Persistent { Size: var templateSize }
+            && accepted.Spec.Storage is MemberStorage.Persistent { Size: var acceptedSize }
             && member.Claim is { Size: { } claimSize }
             && templateSize < claimSize
             && acceptedSize < claimSize

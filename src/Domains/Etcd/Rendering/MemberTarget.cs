@@ -1,5 +1,6 @@
 using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Domains.Etcd.Spec;
+using GitOpsOperator.Reconcile.Members;
 
 namespace GitOpsOperator.Domains.Etcd.Rendering;
 
@@ -271,7 +272,7 @@ internal readonly record struct MemberTarget(EtcdTarget Accepted, EtcdLive Live,
         var spec = Accepted.Spec;
         var previous = Accepted.PreviousSpec.Version;
         var versions = Live.Voters.Select(MemberHealth.GetVersion).ToArray();
-        var isGrowing = spec.Storage is EtcdStorage.Persistent && versions.Length < spec.Size && !versions.Contains(spec.Version);
+        var isGrowing = spec.Storage is MemberStorage.Persistent && versions.Length < spec.Size && !versions.Contains(spec.Version);
         var isAnyUpgraded = versions.Any(version => version?.HasNewerMinorThan(previous) == true);
         return (Live.Record!.SnapshotDue || isGrowing) && !isAnyUpgraded;
     }

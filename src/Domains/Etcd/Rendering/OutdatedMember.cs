@@ -1,5 +1,6 @@
 using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Domains.Etcd.Spec;
+using GitOpsOperator.Reconcile.Members;
 
 namespace GitOpsOperator.Domains.Etcd.Rendering;
 
@@ -25,7 +26,7 @@ internal static class OutdatedMember
 
         if (
             member.Claim is { } claim
-            && effective.Spec.Storage is EtcdStorage.Persistent { Size: var size }
+            && effective.Spec.Storage is MemberStorage.Persistent { Size: var size }
             && claim.IsExpansionRefused(size)
         )
         {

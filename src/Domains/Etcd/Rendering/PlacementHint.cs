@@ -1,4 +1,5 @@
 using GitOpsOperator.Drift.Owners;
+using GitOpsOperator.Reconcile.Members;
 using k8s.Models;
 
 namespace GitOpsOperator.Domains.Etcd.Rendering;
@@ -21,7 +22,7 @@ internal static class PlacementHint
     public static V1StatefulSet Add(V1StatefulSet set, IList<string> stayingMembers)
     {
         var pod = set.Spec.Template.Spec;
-        var topologies = EtcdRendering
+        var topologies = PodPlacement
             .ListAntiAffinityTerms(pod)
             .Select(term => term.TopologyKey)
             .Union((pod.TopologySpreadConstraints ?? []).Select(spread => spread.TopologyKey))

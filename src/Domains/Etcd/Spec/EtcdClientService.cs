@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization;
+using GitOpsOperator.Reconcile.Members;
 
 namespace GitOpsOperator.Domains.Etcd.Spec;
 
@@ -12,5 +13,5 @@ public sealed record EtcdClientService(
 {
     public const string DefaultType = "ClusterIP";
 
-    public static readonly EtcdClientService Default = new(DefaultType, EtcdPodSettings.EmptyJson);
+    public static readonly EtcdClientService Default = new(DefaultType, PodSettings.EmptyJson);
 }

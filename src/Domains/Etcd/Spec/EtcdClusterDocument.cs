@@ -43,24 +43,16 @@ public sealed record EtcdClusterDocument(
         [
             ("spec.image.repository", Spec.ImageRepository),
             .. Spec.Pods.AdditionalImages,
-            .. VolumeImages.Find(Template, "spec.podTemplate.spec"),
+            .. VolumeImages.Find(Spec.Pods.ParseTemplate(), "spec.podTemplate.spec"),
         ];
 
-    public override IEnumerable<PodPrivilege> Privileges =>
-        [
-            .. PodPrivileges.Find(SpecNode.Parse(Spec.Pods.Spec), "spec"),
-            .. PodPrivileges.Find(Template, "spec.podTemplate.spec"),
-            .. PodPrivileges.FindInAnnotations(SpecNode.Parse(Spec.Pods.Annotations), "spec.podAnnotations"),
-        ];
+    public override IEnumerable<PodPrivilege> Privileges => Spec.Pods.FindPrivileges();
 
-    public override (string Field, string Name)? ServiceAccount =>
-        ("spec.podTemplate.spec.serviceAccountName", Template["serviceAccountName"].NonEmptyText ?? PodPrivileges.DefaultServiceAccount);
+    public override (string Field, string Name)? ServiceAccount => Spec.Pods.GetServiceAccount();
 
     public override (string Field, string Url)? ImportedServer =>
         Spec.ImportFrom is { } import ? ("spec.importFrom.endpoint", import.Endpoint) : null;
 
     public override (string Field, string Type)? OpenService =>
         Spec.ClientService is { Type: not EtcdClientService.DefaultType } service ? ("spec.clientService.type", service.Type) : null;
-
-    private SpecNode Template => Spec.Pods.Template is { } template ? SpecNode.Parse(template) : default;
 }

@@ -1,3 +1,4 @@
+using GitOpsOperator.Reconcile.Members;
 using GitOpsOperator.Specs.Kubernetes;
 using GitOpsOperator.Specs.Reading;
 
@@ -5,8 +6,6 @@ namespace GitOpsOperator.Domains.Etcd.Spec;
 
 public sealed class EtcdClusterKind : DocumentKind
 {
-    internal const string DeletePolicy = "Delete";
-
     public override string Domain => "etcd";
 
     public override string Name => "EtcdCluster";
@@ -47,10 +46,10 @@ public sealed class EtcdClusterKind : DocumentKind
         var size = ReadSize(spec);
         var version = EtcdImageReader.ReadVersion(spec);
         var (repository, image) = EtcdImageReader.Read(spec, version);
-        var storage = EtcdStorageReader.Read(spec);
+        var storage = ReadStorage(spec);
         var resources = ResourcesReader.Read(spec);
         var options = EtcdOptionsReader.Read(spec, version);
-        var pods = EtcdPodSettingsReader.Read(spec);
+        var pods = PodSettingsReader.Read(spec, EtcdFieldTable.Table, EtcdPodTemplate.Reader);
         var service = ReadClientService(spec);
         var clients = spec.GetSection("networkPolicy")?["clients"] is { Exists: true } peers ? peers.ToString() : null;
         var tls = EtcdTlsReader.Read(spec, metadata);
@@ -64,10 +63,10 @@ public sealed class EtcdClusterKind : DocumentKind
         var grace = spec.GetDuration("grace");
         var suspend = spec["suspend"].Boolean;
         var hibernate = ReadHibernate(spec, storage);
-        var mode = ReadMode(spec);
+        var mode = LifecycleReader.ReadMode(spec);
         var rollout = spec.GetChoice<RolloutPolicy>("rolloutPolicy") ?? RolloutPolicy.OnChange;
-        var mayBeDeleted = ReadMayBeDeleted(spec, metadata);
-        var deleteVolumes = ReadDeleteVolumes(spec, mayBeDeleted);
+        var mayBeDeleted = LifecycleReader.ReadMayBeDeleted(spec, metadata);
+        var deleteVolumes = LifecycleReader.ReadDeleteVolumes(spec, mayBeDeleted);
         reader.ValidateRemaining(spec);
         if (metadata is null || size is null || version is null || storage is null)
         {
@@ -109,28 +108,28 @@ public sealed class EtcdClusterKind : DocumentKind
         return new EtcdClusterDocument(metadata.Key, metadata.Location, metadata.BlobId, metadata.Labels, metadata.Annotations, etcdSpec);
     }
 
-    private static bool ReadHibernate(SpecSection spec, EtcdStorage? storage)
+    private static MemberStorage? ReadStorage(SpecSection spec)
+    {
+        var storage = StorageReader.Read(spec);
+        if (storage is MemberStorage.Persistent { Size: var size } && size.Units < EtcdVolumeSizing.MinVolumeBytes)
+        {
+            var error = $"{size} is too small, because the write-ahead log needs {EtcdVolumeSizing.MinVolumeBytes >> 20}Mi";
+            spec.GetSection("storage")!.AddError("size", $"{error}: {spec.GetAdvice("storage")}", EtcdValidationRules.StorageSize);
+        }
+
+        return storage;
+    }
+
+    private static bool ReadHibernate(SpecSection spec, MemberStorage? storage)
     {
         var hibernate = spec["hibernate"].Boolean ?? false;
-        if (hibernate && storage is EtcdStorage.Ephemeral)
+        if (hibernate && storage is MemberStorage.Ephemeral)
         {
             const string Message = "cannot hibernate a cluster with ephemeral storage, because all data would be lost";
             spec.AddError("hibernate", Message, EtcdValidationRules.Hibernate);
         }
 
         return hibernate;
-    }
-
-    private static bool ReadDeleteVolumes(SpecSection spec, bool mayBeDeleted)
-    {
-        var deleteVolumes = spec["deleteVolumes"].Boolean ?? false;
-        if (deleteVolumes && !mayBeDeleted)
-        {
-            const string Message = $"this setting has no effect unless deletionPolicy is {DeletePolicy}";
-            spec.Warn("deleteVolumes", Message, EtcdValidationRules.DeletionPolicy);
-        }
-
-        return deleteVolumes;
     }
 
     private static RelatedKind CreateUnsupportedKind(string group, string project, params ImmutableArray<string> kinds) =>
@@ -170,31 +169,8 @@ public sealed class EtcdClusterKind : DocumentKind
 
         var settings = new EtcdClientService(
             service["type"].Text ?? EtcdClientService.DefaultType,
-            EtcdPodSettingsReader.ReadMetadata(service, "annotations", isLabel: false)
+            PodSettingsReader.ReadMetadata(service, "annotations", isLabel: false)
         );
         return settings == EtcdClientService.Default ? null : settings;
-    }
-
-    private static DriftMode? ReadMode(SpecSection spec) =>
-        spec["mode"].Text switch
-        {
-            "correct" => DriftMode.Correct,
-            "report" => DriftMode.Report,
-            _ => null,
-        };
-
-    private static bool ReadMayBeDeleted(SpecSection spec, Metadata? metadata)
-    {
-        var policy = spec["deletionPolicy"].Text;
-        if (policy != DeletePolicy && metadata?.Annotations.ContainsKey(ClusterDocument.TombstoneAnnotation) == true)
-        {
-            spec.Warn(
-                "deletionPolicy",
-                $"the {ClusterDocument.TombstoneAnnotation} annotation has no effect unless deletionPolicy is {DeletePolicy}",
-                EtcdValidationRules.DeletionPolicy
-            );
-        }
-
-        return policy == DeletePolicy;
     }
 }

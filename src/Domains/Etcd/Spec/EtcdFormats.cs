@@ -1,8 +1,8 @@
 using System.Text.RegularExpressions;
 using GitOpsOperator.Domains.Etcd.Certificates;
+using GitOpsOperator.Reconcile.Members;
 using GitOpsOperator.Specs.Kubernetes;
 using GitOpsOperator.Specs.Reading;
-using GitOpsOperator.Specs.Yaml;
 
 namespace GitOpsOperator.Domains.Etcd.Spec;
 
@@ -29,19 +29,12 @@ internal static partial class EtcdFormats
             Advice = $"specify a full etcd version, such as {EtcdReleases.Recommended}",
             AllowsNumbers = true,
         },
-        Create("repository", text => IsImagePart(text, ImageNameRegex())) with
-        {
-            Explain = ExplainRepository,
-        },
-        Create("tag", text => IsImagePart(text, ImageTagRegex())) with
+        ImageFormats.Repository,
+        ImageFormats.Tag with
         {
             Advice = $"specify a tag such as {EtcdReleases.Recommended}-0, or omit the field to use the official etcd tag",
-            AllowsNumbers = true,
         },
-        Create("digest", text => IsImagePart(text, ImageDigestRegex())) with
-        {
-            AllowsNumbers = true,
-        },
+        ImageFormats.Digest,
         Create("folder", text => IsImagePart(text, AbsolutePathRegex())) with
         {
             AllowsNumbers = true,
@@ -84,32 +77,6 @@ internal static partial class EtcdFormats
     private static TextFormat Create(string name, Func<string, bool> isValid) => new(name, isValid, Advice: "");
 
     private static bool IsImagePart(string text, Regex pattern) => text.Length <= MaxImagePartLength && pattern.IsMatch(text);
-
-    private static string ExplainRepository(string text, string advice)
-    {
-        var error = $"invalid image repository {DisplayText.Quote(text)}";
-        if (text.Contains('@', StringComparison.Ordinal))
-        {
-            return $"{error}: {advice}. Set the digest in spec.image.digest";
-        }
-
-        return text.LastIndexOf(':') > text.LastIndexOf('/')
-            ? $"{error}: {advice}. The tag is derived from spec.version. To override the tag, set spec.image.tag"
-            : $"{error}: {advice}";
-    }
-
-    [GeneratedRegex(
-        @"\A(?:(?:localhost|[a-z0-9](?:[-a-z0-9]*[a-z0-9])?(?:\.[a-z0-9](?:[-a-z0-9]*[a-z0-9])?)*)(?::[0-9]{1,5})?/)?"
-            + @"[a-z0-9]+(?:(?:[._]|__|-+)[a-z0-9]+)*(?:/[a-z0-9]+(?:(?:[._]|__|-+)[a-z0-9]+)*)*\z",
-        RegexOptions.CultureInvariant | RegexOptions.NonBacktracking
-    )]
-    private static partial Regex ImageNameRegex();
-
-    [GeneratedRegex(@"\A[A-Za-z0-9_][-A-Za-z0-9_.]{0,127}\z", RegexOptions.CultureInvariant | RegexOptions.NonBacktracking)]
-    private static partial Regex ImageTagRegex();
-
-    [GeneratedRegex(@"\Asha256:[0-9a-f]{64}\z", RegexOptions.CultureInvariant | RegexOptions.NonBacktracking)]
-    private static partial Regex ImageDigestRegex();
 
     [GeneratedRegex(@"\A(?:/[-A-Za-z0-9_.]+)+\z", RegexOptions.CultureInvariant | RegexOptions.NonBacktracking)]
     private static partial Regex AbsolutePathRegex();

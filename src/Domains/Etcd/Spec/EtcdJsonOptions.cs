@@ -1,6 +1,7 @@
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
+using GitOpsOperator.Reconcile.Members;
 
 namespace GitOpsOperator.Domains.Etcd.Spec;
 
@@ -27,7 +28,7 @@ internal static class EtcdJsonOptions
 
     private static void OmitDefaults(JsonTypeInfo type)
     {
-        if (type.Type.Assembly != typeof(EtcdJsonOptions).Assembly)
+        if (type.Type.Assembly != typeof(EtcdJsonOptions).Assembly && type.Type != typeof(PodSettings))
         {
             return;
         }

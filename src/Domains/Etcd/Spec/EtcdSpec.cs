@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization;
+using GitOpsOperator.Reconcile.Members;
 
 namespace GitOpsOperator.Domains.Etcd.Spec;
 
@@ -30,7 +31,7 @@ public sealed record EtcdSpec
         $"{ImageRepository}:{ImageDetails?.Tag ?? $"v{Version}"}{(ImageDetails?.Digest is { } digest ? $"@{digest}" : "")}";
 
     [JsonPropertyName("Storage")]
-    public required EtcdStorage Storage { get; init; }
+    public required MemberStorage Storage { get; init; }
 
     [JsonPropertyName("Resources")]
     public ResourceRequirements Resources { get; init; } = ResourceRequirements.None;
@@ -40,7 +41,7 @@ public sealed record EtcdSpec
 
     /// <summary>The placement and other settings of the members' pods.</summary>
     [JsonPropertyName("Pods")]
-    public EtcdPodSettings Pods { get; init; } = EtcdPodSettings.None;
+    public PodSettings Pods { get; init; } = PodSettings.None;
 
     /// <summary>The settings of the client Service. Null selects the defaults.</summary>
     [JsonPropertyName("ClientService")]
@@ -113,19 +114,4 @@ public sealed record EtcdSpec
     /// <summary>The policy that determines when members are restarted.</summary>
     [JsonPropertyName("RolloutPolicy")]
     public RolloutPolicy RolloutPolicy { get; init; }
-}
-
-/// <summary>The storage of a member's data.</summary>
-[JsonDerivedType(typeof(Persistent), "persistent")]
-[JsonDerivedType(typeof(Ephemeral), "ephemeral")]
-public abstract record EtcdStorage
-{
-    /// <summary>A PVC for each member, which outlives the member's pod.</summary>
-    public sealed record Persistent(
-        [property: JsonPropertyName("Size")] Quantity Size,
-        [property: JsonPropertyName("StorageClassName")] string? StorageClassName
-    ) : EtcdStorage;
-
-    /// <summary>An emptyDir volume. If the pod is lost, its data is lost too, and the operator replaces the member.</summary>
-    public sealed record Ephemeral : EtcdStorage;
 }

@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using GitOpsOperator.Reconcile.Members;
 
 namespace GitOpsOperator.Domains.Etcd.Spec;
 
@@ -58,7 +59,7 @@ public static partial class EtcdSpecFields
         return node.ToJsonString();
     }
 
-    private static void AddPodFields(JsonObject node, EtcdPodSettings pods)
+    private static void AddPodFields(JsonObject node, PodSettings pods)
     {
         foreach (var (name, value) in JsonNode.Parse(pods.Spec)!.AsObject())
         {
@@ -97,7 +98,7 @@ public static partial class EtcdSpecFields
 
         if (spec.MayBeDeleted)
         {
-            node["deletionPolicy"] = EtcdClusterKind.DeletePolicy;
+            node["deletionPolicy"] = LifecycleReader.DeletePolicy;
         }
 
         if (spec.DeleteVolumes)
@@ -115,15 +116,15 @@ public static partial class EtcdSpecFields
         return node;
     }
 
-    private static JsonObject WriteStorage(EtcdStorage storage) =>
+    private static JsonObject WriteStorage(MemberStorage storage) =>
         storage switch
         {
-            EtcdStorage.Persistent { StorageClassName: { } name } claim => new()
+            MemberStorage.Persistent { StorageClassName: { } name } claim => new()
             {
                 ["size"] = claim.Size.ToString(),
                 ["storageClassName"] = name,
             },
-            EtcdStorage.Persistent claim => new() { ["size"] = claim.Size.ToString() },
+            MemberStorage.Persistent claim => new() { ["size"] = claim.Size.ToString() },
             _ => new() { ["ephemeral"] = true },
         };
 

@@ -16,8 +16,8 @@ internal static class EtcdSpecSize
 
     public static void Check(Fields spec, EtcdSpec parsed)
     {
-        // Preparing the serializer would take a third of a typical `validate`. The estimate counts at least two bytes for a character, which
-        // escaping expands to at most seven.
+        // Preparing the serializer would take a third of a typical `validate`. The estimate counts at least two bytes for a character,
+        // which escaping expands to at most seven.
         if (MemoryEstimate.MeasureDocument(spec.Mapping) < MaxBytes / 8)
         {
             return;

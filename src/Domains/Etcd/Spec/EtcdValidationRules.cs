@@ -1,3 +1,5 @@
+using GitOpsOperator.Reconcile.Members;
+
 namespace GitOpsOperator.Domains.Etcd.Spec;
 
 /// <summary>The validation rules that apply to an EtcdCluster in addition to <see cref="DocumentRules"/>.</summary>
@@ -41,10 +43,7 @@ public static class EtcdValidationRules
         "anti-affinity",
         "A required anti-affinity rule should not select snapshot and restore pods."
     );
-    public static readonly Rule ImageRepository = new(
-        "image-repository",
-        "The image repository must not include a tag or digest. Use the tag and digest fields instead."
-    );
+
     public static readonly Rule ImageVersion = new(
         "image-version",
         "If the image tag contains an etcd version, that version must match spec.version."
@@ -75,32 +74,15 @@ public static class EtcdValidationRules
         "An import requires the URL of the existing cluster. TLS between members must be disabled during the import."
     );
     public static readonly Rule Grace = new("grace", "The grace period must be between 10 seconds and 24 hours.");
-    public static readonly Rule StorageContradiction = new(
-        "storage-contradiction",
-        "Storage must be either persistent (size) or ephemeral, but not both."
-    );
-    public static readonly Rule StorageClass = new("storage-class", "The storage class must be a valid Kubernetes object name.");
 
-    public static readonly Rule Mode = new("drift-mode", "The drift mode must be either \"correct\" or \"report\".");
     public static readonly Rule RolloutPolicy = new(
         "rollout-policy",
         "The rollout policy must be OnChange or Always. It controls when members restart."
     );
-    public static readonly Rule DeletionPolicy = new(
-        "deletion-policy",
-        "A cluster is deleted only if its deletion policy is Delete and its manifest has a tombstone annotation."
-    );
 
     public static readonly Rule OwnedFlag = new("owned-flag", "A manifest must not set etcd flags that the operator sets or relies on.");
     public static readonly Rule OptionValue = new("option-value", "Each option must have a value that etcd accepts.");
-    public static readonly Rule OwnedPodField = new(
-        "owned-pod-field",
-        "A pod template must not override settings that the operator manages or that have a dedicated field."
-    );
-    public static readonly Rule PodMetadata = new(
-        "pod-metadata",
-        "A manifest must not set labels or annotations that are reserved for the operator."
-    );
+
     public static readonly Rule SpecSize = new(
         "spec-size",
         "The spec must not exceed 192 KiB, because the operator stores a copy of it in a ConfigMap."
@@ -123,7 +105,7 @@ public static class EtcdValidationRules
         MemoryRequest,
         MemoryLimit,
         AntiAffinity,
-        ImageRepository,
+        MemberRules.ImageRepository,
         ImageVersion,
         ClientService,
         Tls,
@@ -136,15 +118,15 @@ public static class EtcdValidationRules
         Restore,
         Import,
         Grace,
-        StorageContradiction,
-        StorageClass,
-        Mode,
+        MemberRules.StorageContradiction,
+        MemberRules.StorageClass,
+        MemberRules.Mode,
         RolloutPolicy,
-        DeletionPolicy,
+        MemberRules.DeletionPolicy,
         OwnedFlag,
         OptionValue,
-        OwnedPodField,
-        PodMetadata,
+        MemberRules.OwnedPodField,
+        MemberRules.PodMetadata,
         SpecSize,
         NoCounterpart,
     ];

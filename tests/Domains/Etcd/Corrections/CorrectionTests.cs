@@ -3,6 +3,7 @@ using GitOpsOperator.Domains.Etcd.Spec;
 using GitOpsOperator.Domains.Etcd.Steps;
 using GitOpsOperator.Domains.Etcd.Tests.Planning;
 using GitOpsOperator.Reconcile.Deciding;
+using GitOpsOperator.Reconcile.Members;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Corrections;
 
@@ -103,7 +104,7 @@ public sealed class CorrectionTests
 
             Assert.IsType<Decision<EtcdStep>.Blocked>(world.Rest(Document("first", old)));
             world.Steps.Clear();
-            AssertCorrected(world, Document("second", correction(old with { Pods = EtcdPodSettings.None })));
+            AssertCorrected(world, Document("second", correction(old with { Pods = PodSettings.None })));
             Assert.True(bootstrapped.Record!.ClusterId == world.Truth.Record!.ClusterId, name);
         }
     }
@@ -145,6 +146,6 @@ public sealed class CorrectionTests
 
     private static string? GetVolumeUid(MemberLive member) => member.Claim?.Uid;
 
-    private static EtcdStorage.Persistent Storage(string size, string? storageClass = null) =>
+    private static MemberStorage.Persistent Storage(string size, string? storageClass = null) =>
         new(Specs.Quantity.TryParse(size, out var read) ? read : default, storageClass);
 }

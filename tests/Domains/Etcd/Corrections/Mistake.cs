@@ -1,4 +1,5 @@
 using GitOpsOperator.Domains.Etcd.Spec;
+using GitOpsOperator.Reconcile.Members;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Corrections;
 
@@ -10,7 +11,7 @@ internal sealed record Mistake(Func<EtcdSpec, EtcdSpec> Change, Effect Effect)
     /// <summary>The name used for any resource that does not exist.</summary>
     private const string Missing = "nosuch";
 
-    private static readonly EtcdPodSettings Pods = EtcdPodSettings.None;
+    private static readonly PodSettings Pods = PodSettings.None;
 
     public static readonly Dictionary<string, Mistake> ByName = new()
     {

@@ -6,6 +6,7 @@ using GitOpsOperator.Domains.Etcd.Spec;
 using GitOpsOperator.Domains.Etcd.Steps;
 using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Drift.Owners;
+using GitOpsOperator.Reconcile.Members;
 using GitOpsOperator.Reconcile.References;
 using GitOpsOperator.Reconcile.Steps;
 using GitOpsOperator.Sandbox.Api;
@@ -125,7 +126,7 @@ internal sealed class OneMemberWorld : IAsyncDisposable
                 {
                     Size = size,
                     Version = EtcdVersion.TryParse(Version, out var parsed) ? parsed : throw new InvalidOperationException(Version),
-                    Storage = new EtcdStorage.Persistent(Quantity.TryParse("1Gi", out var quantity) ? quantity : default, null),
+                    Storage = new MemberStorage.Persistent(Quantity.TryParse("1Gi", out var quantity) ? quantity : default, null),
                 }
             ),
             "incarnation-1"

@@ -3,6 +3,7 @@ using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Domains.Etcd.Reporting;
 using GitOpsOperator.Domains.Etcd.Spec;
 using GitOpsOperator.Domains.Etcd.Tests.Planning;
+using GitOpsOperator.Reconcile.Members;
 using GitOpsOperator.Specs;
 using k8s.Models;
 
@@ -30,7 +31,7 @@ public sealed class EtcdRecordJsonTests
             {
                 Size = 3,
                 Version = new(3, 5, 16),
-                Storage = new EtcdStorage.Persistent(Quantity.TryParse("8Gi", out var size) ? size : default, "fast"),
+                Storage = new MemberStorage.Persistent(Quantity.TryParse("8Gi", out var size) ? size : default, "fast"),
             }
         ),
     };

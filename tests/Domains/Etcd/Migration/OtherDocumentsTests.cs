@@ -1,5 +1,6 @@
 using GitOpsOperator.Domains.Etcd.Migration;
 using GitOpsOperator.Domains.Etcd.Spec;
+using GitOpsOperator.Reconcile.Members;
 using GitOpsOperator.Specs;
 using GitOpsOperator.Specs.Tests;
 
@@ -62,7 +63,7 @@ public sealed class OtherDocumentsTests
         var spec = document.Spec;
         Assert.Equal(new("etcd", "shop", "orders"), document.Key);
         Assert.Equal((5, "quay.io/coreos/etcd:v3.5.33", true), (spec.Size, spec.Image, spec.Suspend));
-        Assert.Equal("fast", Assert.IsType<EtcdStorage.Persistent>(spec.Storage).StorageClassName);
+        Assert.Equal("fast", Assert.IsType<MemberStorage.Persistent>(spec.Storage).StorageClassName);
         Assert.Equal(new("periodic", "1"), spec.Options.AutoCompaction);
         Assert.Contains(
             """[{"key":"gitops-operator.dev/cluster","operator":"In","values":["orders"]},{"key":"app","operator":"In","values":["a"]}]""",
@@ -90,7 +91,7 @@ public sealed class OtherDocumentsTests
     [InlineData("etcd.database.coreos.com/v1beta2")]
     [InlineData("operator.etcd.io/v1alpha1")]
     public void Storage_defaults_to_ephemeral(string apiVersion) =>
-        Assert.IsType<EtcdStorage.Ephemeral>(
+        Assert.IsType<MemberStorage.Ephemeral>(
             Read(
                 $"{{apiVersion: {apiVersion}, kind: EtcdCluster, metadata: {{name: a}}, spec: {{size: 3, version: v3.5.33}}}}"
             ).Spec.Storage

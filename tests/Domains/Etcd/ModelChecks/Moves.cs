@@ -5,6 +5,7 @@ using GitOpsOperator.Domains.Etcd.Spec;
 using GitOpsOperator.Domains.Etcd.Steps;
 using GitOpsOperator.Domains.Etcd.Tests.Planning;
 using GitOpsOperator.Reconcile.Deciding;
+using GitOpsOperator.Reconcile.Members;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.ModelChecks;
 
@@ -275,7 +276,7 @@ internal static class Moves
     {
         var size = world.Desired.Spec.Size;
         var version = world.Desired.Spec.Version.ToString();
-        var ephemeral = world.Desired.Spec.Storage is EtcdStorage.Ephemeral;
+        var ephemeral = world.Desired.Spec.Storage is MemberStorage.Ephemeral;
         if (world.Truth.Record is not { Accepted: var accepted } record || accepted != world.Desired.Source)
         {
             yield break;

@@ -1,6 +1,6 @@
 using GitOpsOperator.Domains.Etcd.Live;
-using GitOpsOperator.Domains.Etcd.Spec;
 using GitOpsOperator.Domains.Etcd.Steps;
+using GitOpsOperator.Reconcile.Members;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.ModelChecks;
 
@@ -133,7 +133,7 @@ internal static class Properties
             EtcdStep.UpdateMember { Index: var i } when before.Truth.Record?.Intent is not EtcdIntent.Update intent || intent.Index != i =>
                 "a-restart-is-recorded",
             EtcdStep.WriteRecord { Record.Intent: EtcdIntent.Update { Pod: not null } }
-                when before.Voters.Length <= 2 || before.Desired.Spec.Storage is EtcdStorage.Ephemeral => "only-the-spare-connect-anew",
+                when before.Voters.Length <= 2 || before.Desired.Spec.Storage is MemberStorage.Ephemeral => "only-the-spare-connect-anew",
             EtcdStep.UpdateMember { Index: var i } when before.Truth.Record is { SnapshotDue: true } => "a-snapshot-comes-first",
             EtcdStep.UpdateMember { Index: var i } when before.Leader?.Index == i && before.Voters.Length > 1 =>
                 "the-leader-hands-over-first",

@@ -2,9 +2,9 @@ using GitOpsOperator.Domains.Etcd.Faults;
 using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Domains.Etcd.Planning;
 using GitOpsOperator.Domains.Etcd.Rendering;
-using GitOpsOperator.Domains.Etcd.Spec;
 using GitOpsOperator.Domains.Etcd.Steps;
 using GitOpsOperator.Reconcile.Deciding;
+using GitOpsOperator.Reconcile.Members;
 using GitOpsOperator.Reconcile.Recording;
 using GitOpsOperator.Reconcile.Tests.ModelChecks;
 
@@ -134,7 +134,7 @@ internal sealed class RecordedRun(IReadOnlyList<RecordedPass<EtcdFacts>> passes,
 
     /// <summary>Pods and PVCs have separate watches, so the operator may observe a pod before its PVC.</summary>
     private static EtcdLive WithClaims(EtcdLive live, EtcdDesired desired) =>
-        desired.Spec.Storage is not EtcdStorage.Persistent
+        desired.Spec.Storage is not MemberStorage.Persistent
             ? live
             : live with
             {

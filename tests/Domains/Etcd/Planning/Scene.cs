@@ -6,6 +6,7 @@ using GitOpsOperator.Domains.Etcd.Spec;
 using GitOpsOperator.Domains.Etcd.Steps;
 using GitOpsOperator.Drift.Owners;
 using GitOpsOperator.Reconcile.Deciding;
+using GitOpsOperator.Reconcile.Members;
 using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Planning;
@@ -60,8 +61,8 @@ internal static class Scene
                         ? parsed
                         : throw new ArgumentException("Not a version", nameof(version)),
                     Storage = ephemeral
-                        ? new EtcdStorage.Ephemeral()
-                        : new EtcdStorage.Persistent(Quantity.TryParse("1Gi", out var size1) ? size1 : default, null),
+                        ? new MemberStorage.Ephemeral()
+                        : new MemberStorage.Persistent(Quantity.TryParse("1Gi", out var size1) ? size1 : default, null),
                     Suspend = suspend,
                 }
             ),

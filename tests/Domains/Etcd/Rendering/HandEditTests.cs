@@ -1,8 +1,8 @@
 using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Domains.Etcd.Rendering;
-using GitOpsOperator.Domains.Etcd.Spec;
 using GitOpsOperator.Domains.Etcd.Tests.Planning;
 using GitOpsOperator.Drift.Owners;
+using GitOpsOperator.Reconcile.Members;
 using GitOpsOperator.Reconcile.Writing;
 using GitOpsOperator.TestKit.Drift;
 using k8s;
@@ -93,7 +93,7 @@ public sealed class HandEditTests
                 Spec = desired.Spec with
                 {
                     Clients = """[{"podSelector":{"matchLabels":{"app":"shop"}}}]""",
-                    Pods = new EtcdPodSettings(
+                    Pods = new PodSettings(
                         """
                         {"nodeSelector":{"disk":"ssd"},"tolerations":[{"key":"dedicated","operator":"Exists"}],
                         "affinity":{"nodeAffinity":{"requiredDuringSchedulingIgnoredDuringExecution":{"nodeSelectorTerms":[

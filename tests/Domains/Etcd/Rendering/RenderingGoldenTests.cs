@@ -3,6 +3,7 @@ using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Domains.Etcd.Rendering;
 using GitOpsOperator.Domains.Etcd.Spec;
 using GitOpsOperator.Drift.Owners;
+using GitOpsOperator.Reconcile.Members;
 using GitOpsOperator.Reconcile.Tests;
 using GitOpsOperator.Specs;
 using k8s;
@@ -18,9 +19,9 @@ public sealed class RenderingGoldenTests
     /// <summary>The manifest of each golden folder.</summary>
     internal static readonly Dictionary<string, EtcdTarget> Cases = new()
     {
-        ["etcd-with-claims"] = Desired(new EtcdStorage.Persistent(Size("8Gi"), "fast")),
+        ["etcd-with-claims"] = Desired(new MemberStorage.Persistent(Size("8Gi"), "fast")),
         ["etcd-ephemeral"] = Desired(
-            new EtcdStorage.Ephemeral(),
+            new MemberStorage.Ephemeral(),
             spec =>
                 spec with
                 {
@@ -32,7 +33,7 @@ public sealed class RenderingGoldenTests
                 }
         ),
         ["etcd-with-options"] = Desired(
-            new EtcdStorage.Persistent(Size("8Gi"), null),
+            new MemberStorage.Persistent(Size("8Gi"), null),
             spec =>
                 spec with
                 {
@@ -66,9 +67,9 @@ public sealed class RenderingGoldenTests
     [InlineData("{}", """{"a":"1"}""")]
     public void Pod_labels_and_annotations_change_the_StatefulSet_hash(string labels, string annotations) =>
         Assert.NotEqual(
-            EtcdRendering.HashStatefulSet(Desired(new EtcdStorage.Ephemeral()), 0),
+            EtcdRendering.HashStatefulSet(Desired(new MemberStorage.Ephemeral()), 0),
             EtcdRendering.HashStatefulSet(
-                Desired(new EtcdStorage.Ephemeral(), spec => spec with { Pods = new("{}", labels, annotations) }),
+                Desired(new MemberStorage.Ephemeral(), spec => spec with { Pods = new("{}", labels, annotations) }),
                 0
             )
         );
@@ -76,12 +77,12 @@ public sealed class RenderingGoldenTests
     /// <summary>If this hash changed, an operator upgrade would restart every existing cluster.</summary>
     [Fact]
     public void Desired_hash_of_a_default_spec_matches_the_released_value() =>
-        Assert.Equal("3553693a53d0a255", EtcdRendering.HashMemberSettings(Desired(new EtcdStorage.Ephemeral()), 1));
+        Assert.Equal("3553693a53d0a255", EtcdRendering.HashMemberSettings(Desired(new MemberStorage.Ephemeral()), 1));
 
     [Fact]
     public void StatefulSet_hash_ignores_voter_role_manifest_location_and_cluster_size()
     {
-        var desired = Desired(new EtcdStorage.Ephemeral());
+        var desired = Desired(new MemberStorage.Ephemeral());
         var hash = EtcdRendering.HashStatefulSet(desired, 1);
         Assert.Equal(hash, GetHash(EtcdRendering.RenderStatefulSet(desired, 1, voter: true)));
         Assert.Equal(hash, GetHash(EtcdRendering.RenderStatefulSet(desired, 1, voter: false)));
@@ -92,15 +93,15 @@ public sealed class RenderingGoldenTests
         Assert.NotEqual(hash, EtcdRendering.HashStatefulSet(desired, 2));
         Assert.NotEqual(
             hash,
-            EtcdRendering.HashStatefulSet(Desired(new EtcdStorage.Ephemeral(), spec => spec with { Version = new(3, 5, 17) }), 1)
+            EtcdRendering.HashStatefulSet(Desired(new MemberStorage.Ephemeral(), spec => spec with { Version = new(3, 5, 17) }), 1)
         );
-        Assert.Equal(hash, EtcdRendering.HashStatefulSet(Desired(new EtcdStorage.Ephemeral(), spec => spec with { Size = 5 }), 1));
+        Assert.Equal(hash, EtcdRendering.HashStatefulSet(Desired(new MemberStorage.Ephemeral(), spec => spec with { Size = 5 }), 1));
     }
 
     [Fact]
     public void Planner_hashes_match_the_hashes_on_the_shared_objects()
     {
-        var desired = Desired(new EtcdStorage.Ephemeral());
+        var desired = Desired(new MemberStorage.Ephemeral());
         Assert.Equal(
             new SharedObjectsLive(
                 GetHash(EtcdRendering.RenderPeerService(desired)),
@@ -115,7 +116,7 @@ public sealed class RenderingGoldenTests
     [Fact]
     public void Boot_config_is_sealed_only_if_it_lists_one_member_of_an_existing_cluster()
     {
-        var desired = Desired(new EtcdStorage.Ephemeral());
+        var desired = Desired(new MemberStorage.Ephemeral());
         Assert.True(Read(EtcdRendering.RenderSealedBoot(desired, 1, "token")).Sealed);
         Assert.False(Read(EtcdRendering.RenderNewClusterBoot(desired, 1, "token")).Sealed);
         Assert.False(
@@ -135,11 +136,11 @@ public sealed class RenderingGoldenTests
     [Fact]
     public void Rendered_objects_have_no_owner_references() =>
         Assert.All(
-            Objects(Desired(new EtcdStorage.Persistent(Size("1Gi"), null)), voter: true),
+            Objects(Desired(new MemberStorage.Persistent(Size("1Gi"), null)), voter: true),
             item => Assert.Null(item.Object.Metadata.OwnerReferences)
         );
 
-    private static EtcdTarget Desired(EtcdStorage storage, Func<EtcdSpec, EtcdSpec>? change = null)
+    private static EtcdTarget Desired(MemberStorage storage, Func<EtcdSpec, EtcdSpec>? change = null)
     {
         var spec = new EtcdSpec
         {

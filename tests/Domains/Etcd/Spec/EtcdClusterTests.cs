@@ -1,4 +1,5 @@
 using GitOpsOperator.Domains.Etcd.Spec;
+using GitOpsOperator.Reconcile.Members;
 using GitOpsOperator.Specs;
 using GitOpsOperator.Specs.Tests;
 
@@ -21,7 +22,7 @@ public sealed class EtcdClusterTests
         Assert.Equal(3, document.Spec.Size);
         Assert.Equal(new(3, 5, 33), document.Spec.Version);
         Assert.Equal("registry.example:5000/etcd", document.Spec.ImageRepository);
-        var storage = Assert.IsType<EtcdStorage.Persistent>(document.Spec.Storage);
+        var storage = Assert.IsType<MemberStorage.Persistent>(document.Spec.Storage);
         Assert.Equal("8Gi fast", $"{storage.Size} {storage.StorageClassName}");
         Assert.Equal("500m 1Gi", string.Join(' ', document.Spec.Resources.Requests.Values));
         Assert.Equal("2 5Gi", string.Join(' ', document.Spec.Resources.Limits.Values));
@@ -38,7 +39,7 @@ public sealed class EtcdClusterTests
         var spec = Assert.IsType<EtcdClusterDocument>(document).Spec;
         Assert.Equal(EtcdSpec.DefaultImageRepository, spec.ImageRepository);
         Assert.Equal(ResourceRequirements.None, spec.Resources);
-        Assert.Null(Assert.IsType<EtcdStorage.Persistent>(spec.Storage).StorageClassName);
+        Assert.Null(Assert.IsType<MemberStorage.Persistent>(spec.Storage).StorageClassName);
         Assert.False(spec.Suspend);
     }
 

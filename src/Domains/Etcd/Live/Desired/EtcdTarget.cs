@@ -1,6 +1,7 @@
 using GitOpsOperator.Domains.Etcd.Certificates;
 using GitOpsOperator.Domains.Etcd.Spec;
 using GitOpsOperator.Drift.Owners;
+using GitOpsOperator.Reconcile.Members;
 using k8s.Models;
 
 namespace GitOpsOperator.Domains.Etcd.Live;
@@ -67,7 +68,7 @@ public sealed record EtcdTarget(ClusterKey Cluster, OwnerId Owner, string Reposi
     /// </summary>
     public EtcdTarget WithStorageFrom(StatefulSetLive set) => WithStorage(set.Storage);
 
-    public EtcdTarget WithStorage(EtcdStorage storage) =>
+    public EtcdTarget WithStorage(MemberStorage storage) =>
         Spec.Storage == storage ? this : this with { Source = Source with { Spec = Spec with { Storage = storage } } };
 
     public EtcdTarget WithSwitchedPeerUrl(int index) =>

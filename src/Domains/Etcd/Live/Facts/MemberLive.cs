@@ -1,6 +1,7 @@
 using System.Text.Json.Serialization;
 using GitOpsOperator.Domains.Etcd.Certificates;
 using GitOpsOperator.Domains.Etcd.Spec;
+using GitOpsOperator.Reconcile.Members;
 
 namespace GitOpsOperator.Domains.Etcd.Live;
 
@@ -74,7 +75,8 @@ public sealed record StatefulSetLive(string Uid, string? SpecHash, bool VoterRol
     public string? StorageClass { get; init; }
 
     [JsonIgnore]
-    public EtcdStorage Storage => ClaimSize is { } size ? new EtcdStorage.Persistent(size, StorageClass) : new EtcdStorage.Ephemeral();
+    public MemberStorage Storage =>
+        ClaimSize is { } size ? new MemberStorage.Persistent(size, StorageClass) : new MemberStorage.Ephemeral();
 
     /// <summary>
     /// The reason why the StatefulSet controller cannot create the pod. Null if the pod exists or the controller reports no reason.

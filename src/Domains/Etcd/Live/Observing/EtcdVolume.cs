@@ -1,4 +1,4 @@
-using GitOpsOperator.Domains.Etcd.Spec;
+using GitOpsOperator.Reconcile.Members;
 
 namespace GitOpsOperator.Domains.Etcd.Live;
 
@@ -11,9 +11,9 @@ public static class EtcdVolume
     /// </summary>
     /// <param name="claim">The member's PVC, or null if the member has no PVC.</param>
     /// <param name="original">The storage settings with which the PVC was created.</param>
-    public static bool CanKeep(ClaimLive? claim, EtcdStorage original, EtcdStorage desired)
+    public static bool CanKeep(ClaimLive? claim, MemberStorage original, MemberStorage desired)
     {
-        if (original is not EtcdStorage.Persistent before || desired is not EtcdStorage.Persistent after)
+        if (original is not MemberStorage.Persistent before || desired is not MemberStorage.Persistent after)
         {
             return original == desired;
         }
@@ -27,7 +27,7 @@ public static class EtcdVolume
     /// Returns true if a PVC has the desired storage class. A PVC can have a class that the manifest never specified, because Kubernetes
     /// assigns the default class at creation time.
     /// </summary>
-    private static bool HasStorageClass(ClaimLive? claim, EtcdStorage.Persistent before, EtcdStorage.Persistent after) =>
+    private static bool HasStorageClass(ClaimLive? claim, MemberStorage.Persistent before, MemberStorage.Persistent after) =>
         after.StorageClassName is { } desiredClass && claim?.StorageClass is { } liveClass
             ? liveClass == desiredClass
             : before.StorageClassName == after.StorageClassName;

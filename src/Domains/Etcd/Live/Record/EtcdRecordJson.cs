@@ -2,6 +2,7 @@ using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using GitOpsOperator.Domains.Etcd.Spec;
+using GitOpsOperator.Reconcile.Members;
 using k8s;
 using k8s.Models;
 
@@ -217,8 +218,8 @@ public static class EtcdRecordJson
             spec.Pods.Spec,
             spec.Pods.Labels,
             spec.Pods.Annotations,
-            spec.Pods.Template ?? EtcdPodSettings.EmptyJson,
-            spec.ClientService?.Annotations ?? EtcdPodSettings.EmptyJson,
+            spec.Pods.Template ?? PodSettings.EmptyJson,
+            spec.ClientService?.Annotations ?? PodSettings.EmptyJson,
         ];
 
     private static bool IsJsonObject(string text)

@@ -1,8 +1,6 @@
-using System.Net;
 using GitOpsOperator.Drift.Owners;
-using GitOpsOperator.Reconcile.Writing;
+using GitOpsOperator.Reconcile.Members;
 using k8s;
-using k8s.Autorest;
 using k8s.Models;
 
 namespace GitOpsOperator.Domains.Etcd.Live;
@@ -37,35 +35,7 @@ public sealed class EtcdRecordStore(IKubernetes client, string writer)
             configMap.Metadata.Annotations[ContenderAnnotation] = contender;
         }
 
-        try
-        {
-            if (version is null)
-            {
-                return await client.CoreV1.CreateNamespacedConfigMapAsync(
-                    configMap,
-                    cluster.Namespace,
-                    fieldManager: ObjectLabels.FieldManager,
-                    cancellationToken: cancellationToken
-                );
-            }
-
-            configMap.Metadata.ResourceVersion = version;
-            return await client.CoreV1.ReplaceNamespacedConfigMapAsync(
-                configMap,
-                configMap.Metadata.Name,
-                cluster.Namespace,
-                fieldManager: ObjectLabels.FieldManager,
-                cancellationToken: cancellationToken
-            );
-        }
-        catch (HttpOperationException exception) when (IsWriteConflict(exception.Response.StatusCode, isUpdate: version is not null))
-        {
-            return null;
-        }
-        catch (HttpOperationException exception)
-        {
-            throw new KubernetesCallException($"write ConfigMap/{cluster.Namespace}/{configMap.Metadata.Name}", exception);
-        }
+        return await new RecordStore(client).TryWriteAsync(configMap, version, cancellationToken);
     }
 
     /// <summary>
@@ -79,27 +49,8 @@ public sealed class EtcdRecordStore(IKubernetes client, string writer)
             Incarnation = "tried",
             NextIndex = 0,
         };
-        try
-        {
-            await client.CoreV1.CreateNamespacedConfigMapAsync(
-                Render(cluster, owner, record, writer),
-                cluster.Namespace,
-                dryRun: "All",
-                cancellationToken: cancellationToken
-            );
-            return false;
-        }
-        catch (HttpOperationException exception)
-        {
-            // Ignore errors other than NotFound, because they may affect only the current caller, such as a user with read-only access. If
-            // the same error affects the operator, the operator reports the error when it creates the cluster record.
-            return exception.Response.StatusCode == HttpStatusCode.NotFound;
-        }
+        return await new RecordStore(client).IsNamespaceMissingAsync(Render(cluster, owner, record, writer), cancellationToken);
     }
-
-    /// <summary>For a create request, NotFound means that the namespace does not exist.</summary>
-    private static bool IsWriteConflict(HttpStatusCode status, bool isUpdate) =>
-        status is HttpStatusCode.Conflict || (isUpdate && status is HttpStatusCode.NotFound);
 
     internal static V1ConfigMap Render(ClusterKey cluster, OwnerId owner, EtcdRecord record, string writer) =>
         new()

@@ -1,4 +1,5 @@
 using GitOpsOperator.Domains.Etcd.Spec;
+using GitOpsOperator.Reconcile.Members;
 using k8s.Models;
 
 namespace GitOpsOperator.Domains.Etcd.Live;

@@ -1,3 +1,5 @@
+using GitOpsOperator.Reconcile.Members;
+
 namespace GitOpsOperator.Domains.Etcd.Live;
 
 /// <summary>Tracks across observations whether a cluster's pods are missing, waiting, starting or terminating.</summary>

@@ -1,3 +1,5 @@
+using GitOpsOperator.Reconcile.Members;
+
 namespace GitOpsOperator.Domains.Etcd.Live;
 
 /// <summary>Measures how long a cluster's membership, leader and health have been stable.</summary>

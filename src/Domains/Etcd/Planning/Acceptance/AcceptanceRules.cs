@@ -3,6 +3,7 @@ using GitOpsOperator.Domains.Etcd.Rendering;
 using GitOpsOperator.Domains.Etcd.Spec;
 using GitOpsOperator.Domains.Etcd.Steps;
 using GitOpsOperator.Reconcile.Deciding;
+using GitOpsOperator.Reconcile.Members;
 using GitOpsOperator.Reconcile.Plans;
 using static GitOpsOperator.Domains.Etcd.Planning.CommonDecisions;
 
@@ -191,8 +192,8 @@ internal static class AcceptanceRules
         return previous == requested || IsExpansion(previous, requested) || CanReplaceMembers();
     }
 
-    private static bool IsExpansion(EtcdStorage previous, EtcdStorage requested) =>
-        (previous, requested) is (EtcdStorage.Persistent oldVolume, EtcdStorage.Persistent newVolume)
+    private static bool IsExpansion(MemberStorage previous, MemberStorage requested) =>
+        (previous, requested) is (MemberStorage.Persistent oldVolume, MemberStorage.Persistent newVolume)
         && oldVolume.StorageClassName == newVolume.StorageClassName
         && oldVolume.Size < newVolume.Size;
 
@@ -200,11 +201,11 @@ internal static class AcceptanceRules
     /// Returns the storage settings to restart members with while a storage change is deferred. Stopped members keep their current
     /// settings, because the PVC template of a StatefulSet is immutable.
     /// </summary>
-    private static EtcdStorage GetStorageWhileDeferred(EtcdPlanningContext context)
+    private static MemberStorage GetStorageWhileDeferred(EtcdPlanningContext context)
     {
         var templates = context.StoppedVoters.Select(member => (member.StatefulSet?.ClaimSize, member.StatefulSet?.StorageClass));
         return templates.Distinct().ToArray() is [({ } size, var storageClass)]
-            ? new EtcdStorage.Persistent(size, storageClass)
+            ? new MemberStorage.Persistent(size, storageClass)
             : context.Accepted.Spec.Storage;
     }
 
@@ -274,7 +275,7 @@ internal static class AcceptanceRules
             return context.Record.SnapshotDue;
         }
 
-        return desired.Storage is EtcdStorage.Persistent
+        return desired.Storage is MemberStorage.Persistent
             && intent is not EtcdIntent.Update
             && context.Live.Members.Any(member => context.GetTarget(member).LastVersion != desired.Version);
     }

@@ -1,5 +1,6 @@
 using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Domains.Etcd.Spec;
+using GitOpsOperator.Reconcile.Members;
 
 namespace GitOpsOperator.Domains.Etcd.Planning;
 
@@ -54,11 +55,11 @@ internal static class RunningSpec
     /// Returns the storage settings that the members use. Members can have different settings during a storage migration. In that case,
     /// persistent storage is preferred first, and the storage that the manifest requests is preferred second.
     /// </summary>
-    private static EtcdStorage InferStorage(MemberLive[] members, EtcdStorage requested) =>
+    private static MemberStorage InferStorage(MemberLive[] members, MemberStorage requested) =>
         members
             .Select(member => member.StatefulSet?.Storage)
-            .OfType<EtcdStorage>()
-            .OrderByDescending(storage => storage is EtcdStorage.Persistent)
+            .OfType<MemberStorage>()
+            .OrderByDescending(storage => storage is MemberStorage.Persistent)
             .ThenByDescending(storage => storage == requested)
             .FirstOrDefault(requested);
 

@@ -2,6 +2,7 @@ using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Domains.Etcd.Spec;
 using GitOpsOperator.Domains.Etcd.Steps;
 using GitOpsOperator.Reconcile.Deciding;
+using GitOpsOperator.Reconcile.Members;
 using static GitOpsOperator.Domains.Etcd.Planning.CommonDecisions;
 using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Domains.Etcd.Steps.EtcdStep>;
 
@@ -38,7 +39,7 @@ internal static class RequestedSnapshotRules
         }
 
         var file = context.Live.RequestedSnapshot!;
-        if (context.Accepted.Spec.Storage is not EtcdStorage.Persistent)
+        if (context.Accepted.Spec.Storage is not MemberStorage.Persistent)
         {
             const string Ephemeral = "the cluster uses ephemeral storage, so it has no volume for snapshots";
             return RecordResult(context, context.Record, file, Ephemeral);

@@ -2,6 +2,7 @@ using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Domains.Etcd.Spec;
 using GitOpsOperator.Domains.Etcd.Steps;
 using GitOpsOperator.Reconcile.Deciding;
+using GitOpsOperator.Reconcile.Members;
 using GitOpsOperator.Reconcile.Plans;
 using static GitOpsOperator.Domains.Etcd.Planning.CommonDecisions;
 using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Domains.Etcd.Steps.EtcdStep>;
@@ -57,7 +58,7 @@ internal static class SnapshotRules
     }
 
     public static Act? RetakeBeforeVersionChange(EtcdPlanningContext context) =>
-        context.Accepted.Spec.Storage is EtcdStorage.Persistent
+        context.Accepted.Spec.Storage is MemberStorage.Persistent
         && context.Record is { SnapshotDue: false, HasStarted: false }
         && context.Voters.All(voter => MemberHealth.GetVersion(voter) is { } version && version != context.Accepted.Spec.Version)
             ? RetakeIfStale(context)

@@ -1,7 +1,7 @@
 using GitOpsOperator.Domains.Etcd.Live;
-using GitOpsOperator.Domains.Etcd.Spec;
 using GitOpsOperator.Domains.Etcd.Steps;
 using GitOpsOperator.Reconcile.Deciding;
+using GitOpsOperator.Reconcile.Members;
 using static GitOpsOperator.Domains.Etcd.Planning.CommonDecisions;
 using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Domains.Etcd.Steps.EtcdStep>;
 
@@ -70,7 +70,7 @@ internal static class ConnectionRules
     }
 
     private static bool LosesDataOnRestart(EtcdPlanningContext context) =>
-        context.Accepted.Spec.Storage is EtcdStorage.Ephemeral || RescueRules.IsInProgress(context);
+        context.Accepted.Spec.Storage is MemberStorage.Ephemeral || RescueRules.IsInProgress(context);
 
     private static string GetRemediation(EtcdPlanningContext context, IReadOnlyCollection<MissingConnection> pairs) =>
         $"Allow the members to reach each other on port {EtcdNames.PeerPort} (check network policies, routes and pod DNS names). "

@@ -1,7 +1,7 @@
 using GitOpsOperator.Domains.Etcd.Live;
-using GitOpsOperator.Domains.Etcd.Spec;
 using GitOpsOperator.Domains.Etcd.Steps;
 using GitOpsOperator.Reconcile.Deciding;
+using GitOpsOperator.Reconcile.Members;
 using static GitOpsOperator.Domains.Etcd.Planning.CommonDecisions;
 using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Domains.Etcd.Steps.EtcdStep>;
 
@@ -23,7 +23,7 @@ internal static class ScalingRules
         }
 
         // Members with ephemeral storage are updated by replacing them, so the first updated member begins the rollout.
-        var addition = context.Accepted.Spec.Storage is EtcdStorage.Ephemeral ? Addition.Exchange : Addition.UpdatedReplacement;
+        var addition = context.Accepted.Spec.Storage is MemberStorage.Ephemeral ? Addition.Exchange : Addition.UpdatedReplacement;
         return AddMember(context, context.DefersRollout ? Addition.Repair : addition);
     }
 

@@ -3,6 +3,7 @@ using GitOpsOperator.Domains.Etcd.Rendering;
 using GitOpsOperator.Domains.Etcd.Spec;
 using GitOpsOperator.Domains.Etcd.Steps;
 using GitOpsOperator.Reconcile.Deciding;
+using GitOpsOperator.Reconcile.Members;
 using static GitOpsOperator.Domains.Etcd.Planning.CommonDecisions;
 using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Domains.Etcd.Steps.EtcdStep>;
 
@@ -163,7 +164,7 @@ internal static class LostRecordRules
         && Array.TrueForAll(members, member => member is { StatefulSet: null, Claim: not null });
 
     /// <summary>Returns whether members that are created from the manifest would mount their existing volumes.</summary>
-    private static bool KeepsVolumes(EtcdPlanningContext context) => context.Desired.Spec.Storage is EtcdStorage.Persistent;
+    private static bool KeepsVolumes(EtcdPlanningContext context) => context.Desired.Spec.Storage is MemberStorage.Persistent;
 
     private static Remedy SuggestStart(EtcdPlanningContext context, string digest) =>
         $"{RestoreRecordHint}. All members are currently stopped. To start them with their existing data, using the etcd version in "

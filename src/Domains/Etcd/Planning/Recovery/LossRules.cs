@@ -1,7 +1,7 @@
 using GitOpsOperator.Domains.Etcd.Live;
-using GitOpsOperator.Domains.Etcd.Spec;
 using GitOpsOperator.Domains.Etcd.Steps;
 using GitOpsOperator.Reconcile.Deciding;
+using GitOpsOperator.Reconcile.Members;
 using static GitOpsOperator.Domains.Etcd.Planning.CommonDecisions;
 using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Domains.Etcd.Steps.EtcdStep>;
 
@@ -66,7 +66,7 @@ internal static class LossRules
         var wiped = dataHolders.Where(MemberHealth.IsWiped).ToArray();
         // The retained volume of a replaced member may still contain data.
         var retainedCopies = context.Live.RetainedVolumes.Length;
-        var isEphemeral = context.Accepted.Spec.Storage is EtcdStorage.Ephemeral;
+        var isEphemeral = context.Accepted.Spec.Storage is MemberStorage.Ephemeral;
         var voters = Math.Max(context.Record.Voters, members.Length - (context.Intent is EtcdIntent.Add ? 1 : 0));
         var intactCopies = dataHolders.Length - wiped.Length + retainedCopies;
         var requiredCopies = isEphemeral ? Quorum.GetMajority(voters) : 1;
@@ -89,7 +89,7 @@ internal static class LossRules
             return WriteRecord(context, record, "the cluster has lost its data, and a replacement was approved");
         }
 
-        if (context.Accepted.Spec.Storage is EtcdStorage.Ephemeral)
+        if (context.Accepted.Spec.Storage is MemberStorage.Ephemeral)
         {
             return new Blocked(
                 EtcdBlockers.EphemeralDataLost,

@@ -2,6 +2,7 @@ using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Domains.Etcd.Spec;
 using GitOpsOperator.Domains.Etcd.Steps;
 using GitOpsOperator.Reconcile.Deciding;
+using GitOpsOperator.Reconcile.Members;
 using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Domains.Etcd.Steps.EtcdStep>;
 
 namespace GitOpsOperator.Domains.Etcd.Planning;
@@ -177,7 +178,7 @@ internal static class LostQuorumRules
     /// </summary>
     private static MemberLive? FindSurvivor(EtcdPlanningContext context)
     {
-        if (context.Accepted.Spec.Storage is not EtcdStorage.Persistent)
+        if (context.Accepted.Spec.Storage is not MemberStorage.Persistent)
         {
             return null;
         }

@@ -1,6 +1,7 @@
 using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Domains.Etcd.Spec;
 using GitOpsOperator.Reconcile.Deciding;
+using GitOpsOperator.Reconcile.Members;
 using static GitOpsOperator.Domains.Etcd.Planning.CommonDecisions;
 using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Domains.Etcd.Steps.EtcdStep>;
 
@@ -18,7 +19,7 @@ internal static class RestoreRequest
         var source = context.Desired.Spec.Restore;
         var clusterExists = context.Record is { ClusterId: not null } or { Intent: EtcdIntent.Bootstrap { IsSuccessor: true } };
         var isNewSource = source is not null && context.Record.Accepted is { } accepted && !source.IsSameDataAs(accepted.Spec.Restore);
-        return clusterExists && isNewSource && context.Desired.Spec.Storage is EtcdStorage.Persistent ? source : null;
+        return clusterExists && isNewSource && context.Desired.Spec.Storage is MemberStorage.Persistent ? source : null;
     }
 
     /// <summary>

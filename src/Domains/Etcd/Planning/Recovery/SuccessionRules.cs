@@ -2,6 +2,7 @@ using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Domains.Etcd.Spec;
 using GitOpsOperator.Domains.Etcd.Steps;
 using GitOpsOperator.Reconcile.Deciding;
+using GitOpsOperator.Reconcile.Members;
 using GitOpsOperator.Reconcile.Plans;
 using static GitOpsOperator.Domains.Etcd.Planning.CommonDecisions;
 using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Domains.Etcd.Steps.EtcdStep>;
@@ -74,7 +75,7 @@ internal static class SuccessionRules
 
         // If spec.restore now names a different snapshot, finish the current restore first. The other snapshot needs its own approval.
         spec = isSameSource ? spec : spec with { Restore = previous.Restore };
-        if (spec == previous || spec.Storage is not EtcdStorage.Persistent)
+        if (spec == previous || spec.Storage is not MemberStorage.Persistent)
         {
             return null;
         }

@@ -2,6 +2,7 @@ using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Domains.Etcd.Spec;
 using GitOpsOperator.Domains.Etcd.Steps;
 using GitOpsOperator.Reconcile.Deciding;
+using GitOpsOperator.Reconcile.Members;
 using static GitOpsOperator.Domains.Etcd.Planning.CommonDecisions;
 using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Domains.Etcd.Steps.EtcdStep>;
 
@@ -130,7 +131,7 @@ internal static class DowngradeRules
             );
         }
 
-        if (context.Accepted.Spec.Storage is EtcdStorage.Ephemeral && context.Desired.Spec.Storage is EtcdStorage.Ephemeral)
+        if (context.Accepted.Spec.Storage is MemberStorage.Ephemeral && context.Desired.Spec.Storage is MemberStorage.Ephemeral)
         {
             return new(
                 EtcdBlockers.VersionDowngrade,

@@ -1,8 +1,8 @@
 using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Domains.Etcd.Rendering;
-using GitOpsOperator.Domains.Etcd.Spec;
 using GitOpsOperator.Domains.Etcd.Steps;
 using GitOpsOperator.Reconcile.Deciding;
+using GitOpsOperator.Reconcile.Members;
 using static GitOpsOperator.Domains.Etcd.Planning.CommonDecisions;
 using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Domains.Etcd.Steps.EtcdStep>;
 
@@ -229,7 +229,7 @@ internal static class FailedRestartRules
     private static bool NeedsRecreation(EtcdPlanningContext context, MemberLive member) =>
         !MemberHealth.IsWiped(member)
         && !VolumeHealth.IsEndangered(member)
-        && context.Accepted.Spec.Storage is EtcdStorage.Persistent storage
+        && context.Accepted.Spec.Storage is MemberStorage.Persistent storage
         && member.StatefulSet is { } statefulSet
         && (statefulSet.ClaimSize, statefulSet.StorageClass) == (storage.Size, storage.StorageClassName)
         && context.IsOutdated(member);

@@ -1,5 +1,5 @@
 using System.Text.Json.Nodes;
-using GitOpsOperator.Domains.Etcd.Spec;
+using GitOpsOperator.Reconcile.Members;
 
 namespace GitOpsOperator.Domains.Etcd.Planning;
 
@@ -12,7 +12,7 @@ internal static class PodChanges
     /// </summary>
     private const int MaxDisplayLength = 120;
 
-    public static IEnumerable<string> Describe(EtcdPodSettings previous, EtcdPodSettings desired)
+    public static IEnumerable<string> Describe(PodSettings previous, PodSettings desired)
     {
         var before = JsonNode.Parse(previous.Spec)!.AsObject();
         var after = JsonNode.Parse(desired.Spec)!.AsObject();

@@ -3,6 +3,7 @@ using GitOpsOperator.Domains.Etcd.Rendering;
 using GitOpsOperator.Domains.Etcd.Spec;
 using GitOpsOperator.Domains.Etcd.Steps;
 using GitOpsOperator.Reconcile.Deciding;
+using GitOpsOperator.Reconcile.Members;
 using static GitOpsOperator.Domains.Etcd.Planning.CommonDecisions;
 using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Domains.Etcd.Steps.EtcdStep>;
 
@@ -43,7 +44,7 @@ internal static class RollingRestartRules
 
     private static Decision<EtcdStep>? UpdateNextMember(EtcdPlanningContext context, MemberLive[] outdated)
     {
-        var isEphemeral = context.Accepted.Spec.Storage is EtcdStorage.Ephemeral;
+        var isEphemeral = context.Accepted.Spec.Storage is MemberStorage.Ephemeral;
         var toReplace = outdated.Where(member => isEphemeral || VolumeRules.NeedsDifferentVolume(context, member)).ToArray();
         if (toReplace.Length > 0)
         {
@@ -69,7 +70,7 @@ internal static class RollingRestartRules
             return null;
         }
 
-        return repairable.Any(voter => voter.StatefulSet!.Storage is EtcdStorage.Ephemeral)
+        return repairable.Any(voter => voter.StatefulSet!.Storage is MemberStorage.Ephemeral)
             ? ReplaceOutdated(context, repairable, isRepair: true)
             : RestartNextMember(context, repairable, isRepair: true);
     }
@@ -92,7 +93,7 @@ internal static class RollingRestartRules
         context.Voters.Length < context.Size && (context.Voters.Length <= 2 || context.Voters.Length % 2 == 0);
 
     public static bool IsDueBeforeGrowth(EtcdPlanningContext context) =>
-        context.Accepted.Spec.Storage is EtcdStorage.Persistent
+        context.Accepted.Spec.Storage is MemberStorage.Persistent
         && context.Voters.Length < context.Size
         && !MustScaleUpFirst(context)
         && context.Voters.Any(context.IsOutdated)

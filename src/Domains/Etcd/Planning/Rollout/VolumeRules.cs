@@ -2,6 +2,7 @@ using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Domains.Etcd.Spec;
 using GitOpsOperator.Domains.Etcd.Steps;
 using GitOpsOperator.Reconcile.Deciding;
+using GitOpsOperator.Reconcile.Members;
 using static GitOpsOperator.Domains.Etcd.Planning.CommonDecisions;
 using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Domains.Etcd.Steps.EtcdStep>;
 
@@ -66,7 +67,7 @@ internal static class VolumeRules
     /// <summary>Returns the first member that keeps a volume which is too small, together with the accepted size.</summary>
     private static (MemberLive Member, Quantity Size)? FindSmallVolume(EtcdPlanningContext context, Func<ClaimLive, Quantity, bool> isSmall)
     {
-        if (context.Accepted.Spec.Storage is not EtcdStorage.Persistent { Size: var size })
+        if (context.Accepted.Spec.Storage is not MemberStorage.Persistent { Size: var size })
         {
             return null;
         }
@@ -79,13 +80,13 @@ internal static class VolumeRules
 
     /// <summary>Returns whether the member must be replaced because a restart cannot give it the desired volume.</summary>
     public static bool NeedsDifferentVolume(EtcdPlanningContext context, MemberLive member) =>
-        context.Accepted.Spec.Storage is EtcdStorage.Persistent desired
+        context.Accepted.Spec.Storage is MemberStorage.Persistent desired
         && member.StatefulSet is { } statefulSet
         && !EtcdVolume.CanKeep(member.Claim, statefulSet.Storage, desired);
 
     private static bool HasOutdatedTemplate(EtcdPlanningContext context, MemberLive member) =>
         member.StatefulSet is { ClaimSize: not null } statefulSet
-        && context.Accepted.Spec.Storage is EtcdStorage.Persistent desired
+        && context.Accepted.Spec.Storage is MemberStorage.Persistent desired
         && statefulSet.Storage != desired
         && !NeedsDifferentVolume(context, member)
         && member.Claim?.IsExpansionRefused(desired.Size) != true;
@@ -98,7 +99,7 @@ internal static class VolumeRules
                 + "replaces the members. The operator retries the expansion automatically at increasing intervals"
         );
 
-    public static Refused? CheckStorageChange(EtcdPlanningContext context, EtcdStorage previous, EtcdStorage desired)
+    public static Refused? CheckStorageChange(EtcdPlanningContext context, MemberStorage previous, MemberStorage desired)
     {
         if (previous == desired)
         {
@@ -106,7 +107,7 @@ internal static class VolumeRules
         }
 
         var change = $"from {DescribeStorage(previous)} to {DescribeStorage(desired)}";
-        if (desired is not EtcdStorage.Persistent { Size: var size })
+        if (desired is not MemberStorage.Persistent { Size: var size })
         {
             return AreAllEphemeral(context) ? null : RejectChange($"{change}: every member would lose its data when its pod stops");
         }
@@ -134,11 +135,11 @@ internal static class VolumeRules
             "Revert spec.storage. To use the new storage settings, create a separate cluster"
         );
 
-    private static string DescribeStorage(EtcdStorage storage) =>
+    private static string DescribeStorage(MemberStorage storage) =>
         storage switch
         {
-            EtcdStorage.Persistent { StorageClassName: { } name } persistent => $"{persistent.Size} (storage class {name})",
-            EtcdStorage.Persistent persistent => $"{persistent.Size}",
+            MemberStorage.Persistent { StorageClassName: { } name } persistent => $"{persistent.Size} (storage class {name})",
+            MemberStorage.Persistent persistent => $"{persistent.Size}",
             _ => "ephemeral",
         };
 }

@@ -2,6 +2,7 @@ using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Domains.Etcd.Spec;
 using GitOpsOperator.Domains.Etcd.Steps;
 using GitOpsOperator.Reconcile.Deciding;
+using GitOpsOperator.Reconcile.Members;
 using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Domains.Etcd.Steps.EtcdStep>;
 
 namespace GitOpsOperator.Domains.Etcd.Planning;
@@ -113,7 +114,7 @@ internal static class AuthorityRules
 
     private static string DescribeProblem(EtcdPlanningContext context, AuthorityLive authority)
     {
-        var isEphemeral = context.Accepted.Spec.Storage is EtcdStorage.Ephemeral;
+        var isEphemeral = context.Accepted.Spec.Storage is MemberStorage.Ephemeral;
         var note = isEphemeral ? ". Members with ephemeral storage cannot be restarted to load the current CA" : "";
         return authority.Error ?? "some members do not trust the current CA, and the previous CA's private key is missing" + note;
     }

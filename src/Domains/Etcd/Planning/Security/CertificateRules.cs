@@ -3,6 +3,7 @@ using GitOpsOperator.Domains.Etcd.Rendering;
 using GitOpsOperator.Domains.Etcd.Spec;
 using GitOpsOperator.Domains.Etcd.Steps;
 using GitOpsOperator.Reconcile.Deciding;
+using GitOpsOperator.Reconcile.Members;
 using static GitOpsOperator.Domains.Etcd.Planning.CommonDecisions;
 using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Domains.Etcd.Steps.EtcdStep>;
 
@@ -94,7 +95,7 @@ internal static class CertificateRules
             return CheckNameCoverage(context, certificate);
         }
 
-        return authority.Error is not null || context.Accepted.Spec.Storage is EtcdStorage.Ephemeral
+        return authority.Error is not null || context.Accepted.Spec.Storage is MemberStorage.Ephemeral
             ? AuthorityRules.BlockUnusable(context, authority)
             : new Progress(
                 $"all members and clients to trust the CA that will sign the certificate for {context.GetName(newMember.Index)}"

@@ -1,10 +1,11 @@
+using GitOpsOperator.Reconcile.Members;
 using GitOpsOperator.Specs.Kubernetes;
 
 namespace GitOpsOperator.Domains.Etcd.Spec;
 
 internal static class EtcdBackupReader
 {
-    public static EtcdBackup? Read(SpecSection spec, EtcdStorage? storage)
+    public static EtcdBackup? Read(SpecSection spec, MemberStorage? storage)
     {
         if (spec.GetSection("backup") is not { } backup)
         {
@@ -13,7 +14,7 @@ internal static class EtcdBackupReader
 
         var schedule = EtcdSchedule.Read(backup, EtcdValidationRules.Backup);
         var keep = backup.GetInteger("keep");
-        if (storage is EtcdStorage.Ephemeral)
+        if (storage is MemberStorage.Ephemeral)
         {
             spec.AddError(
                 "backup",

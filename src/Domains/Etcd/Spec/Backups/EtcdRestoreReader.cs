@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using GitOpsOperator.Reconcile.Members;
 using GitOpsOperator.Specs.Kubernetes;
 using GitOpsOperator.Specs.Yaml;
 
@@ -8,14 +9,14 @@ internal static partial class EtcdRestoreReader
 {
     private static readonly string[] SnapshotFields = ["file", "claim", "s3"];
 
-    public static EtcdRestore? Read(SpecSection spec, EtcdStorage? storage)
+    public static EtcdRestore? Read(SpecSection spec, MemberStorage? storage)
     {
         if (spec.GetSection("restore") is not { } restore)
         {
             return null;
         }
 
-        if (storage is EtcdStorage.Ephemeral)
+        if (storage is MemberStorage.Ephemeral)
         {
             spec.AddError(
                 "restore",

@@ -1,5 +1,6 @@
 using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Domains.Etcd.Spec;
+using GitOpsOperator.Reconcile.Members;
 
 namespace GitOpsOperator.Domains.Etcd.Steps;
 
@@ -130,7 +131,7 @@ public sealed partial record EtcdModel
 
     private MemberLive CreatePod(EtcdLive live, MemberLive member)
     {
-        var isPersistent = GetAccepted(live).Spec.Storage is EtcdStorage.Persistent;
+        var isPersistent = GetAccepted(live).Spec.Storage is MemberStorage.Persistent;
         // On an empty volume, a member with a sealed boot ConfigMap exits immediately. A member that has never run starts normally.
         var dataLost = member.Boot is { Sealed: true } && member.Claim is null;
         return member with

@@ -1,6 +1,7 @@
 using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Domains.Etcd.Rendering;
 using GitOpsOperator.Domains.Etcd.Spec;
+using GitOpsOperator.Reconcile.Members;
 
 namespace GitOpsOperator.Domains.Etcd.Steps;
 
@@ -31,8 +32,8 @@ public sealed partial record EtcdModel(EtcdDesired Desired, EtcdHashes Hashes)
         new($"set-{index}", Hashes.StatefulSet(desired, index), voter, Terminating: false)
         {
             DesiredHash = Hashes.Desired(desired, index),
-            ClaimSize = (desired.Spec.Storage as EtcdStorage.Persistent)?.Size,
-            StorageClass = (desired.Spec.Storage as EtcdStorage.Persistent)?.StorageClassName,
+            ClaimSize = (desired.Spec.Storage as MemberStorage.Persistent)?.Size,
+            StorageClass = (desired.Spec.Storage as MemberStorage.Persistent)?.StorageClassName,
             Image = desired.Spec.Image,
             HasPeerCertificates = desired.Transport.HasPeerCertificates,
             Clients = desired.Transport.Clients,

@@ -1,6 +1,7 @@
 using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Domains.Etcd.Rendering;
 using GitOpsOperator.Domains.Etcd.Spec;
+using GitOpsOperator.Reconcile.Members;
 using GitOpsOperator.Reconcile.Steps;
 
 namespace GitOpsOperator.Domains.Etcd.Steps;
@@ -80,7 +81,7 @@ public abstract partial record EtcdStep
         internal override EtcdLive ApplyTo(EtcdLive live, EtcdModel model)
         {
             var accepted = model.GetAccepted(live);
-            var size = (accepted.Spec.Storage as EtcdStorage.Persistent)?.Size;
+            var size = (accepted.Spec.Storage as MemberStorage.Persistent)?.Size;
             var claim = new ClaimLive(CreateClaimUid(live), Terminating: false) { Size = size };
             var restoreKey = EtcdRendering.GetRestoreKey(live.Cluster, Index, From);
             var source = live.Record?.Successor?.Accepted ?? accepted.Source;

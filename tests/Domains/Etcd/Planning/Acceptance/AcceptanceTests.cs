@@ -4,6 +4,7 @@ using GitOpsOperator.Domains.Etcd.Rendering;
 using GitOpsOperator.Domains.Etcd.Spec;
 using GitOpsOperator.Domains.Etcd.Steps;
 using GitOpsOperator.Reconcile.Deciding;
+using GitOpsOperator.Reconcile.Members;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Planning;
 
@@ -94,7 +95,7 @@ public sealed class AcceptanceTests
     public void Volume_growth_is_the_only_storage_change_accepted_without_quorum(string size, string? storageClass, bool isAccepted)
     {
         var lost = EtcdModel.WithoutMembership(Scene.Running(3).With(1, OnNoNode).With(2, OnNoNode));
-        var storage = new EtcdStorage.Persistent(Specs.Quantity.TryParse(size, out var read) ? read : default, storageClass);
+        var storage = new MemberStorage.Persistent(Specs.Quantity.TryParse(size, out var read) ? read : default, storageClass);
         var desired = Commit(spec => spec with { Storage = storage, Size = 5 });
 
         Assert.Equal(isAccepted ? storage : Three.Spec.Storage, Accepted(desired, lost).Storage);

@@ -2,6 +2,7 @@ using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Domains.Etcd.Spec;
 using GitOpsOperator.Domains.Etcd.Steps;
 using GitOpsOperator.Reconcile.Deciding;
+using GitOpsOperator.Reconcile.Members;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Planning;
 
@@ -43,7 +44,7 @@ public sealed class LossTests
         var desired = Scene.Desired(3);
         var spec = change switch
         {
-            "storage" => desired.Spec with { Storage = new EtcdStorage.Ephemeral() },
+            "storage" => desired.Spec with { Storage = new MemberStorage.Ephemeral() },
             "version" => desired.Spec with
             {
                 Version = new(3, 4, 37),

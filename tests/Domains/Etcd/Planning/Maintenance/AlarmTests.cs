@@ -1,9 +1,9 @@
 using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Domains.Etcd.Planning;
 using GitOpsOperator.Domains.Etcd.Reporting;
-using GitOpsOperator.Domains.Etcd.Spec;
 using GitOpsOperator.Domains.Etcd.Steps;
 using GitOpsOperator.Reconcile.Deciding;
+using GitOpsOperator.Reconcile.Members;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Planning;
 
@@ -237,7 +237,7 @@ public sealed class AlarmTests
     {
         var usual = Scene
             .Desired(3)
-            .Changed(spec => spec with { Storage = new EtcdStorage.Persistent(Specs.Quantity.FromMebibytes(16384), null) });
+            .Changed(spec => spec with { Storage = new MemberStorage.Persistent(Specs.Quantity.FromMebibytes(16384), null) });
         var raised = usual.Changed(spec => spec with { Options = new() { QuotaBackendBytes = 8L << 30 } });
         var live = Scene.AtRest(raised, Scene.Nothing).With(1, m => WithStatus(m, status => status with { DbSizeBytes = mebibytes << 20 }));
 

@@ -1,8 +1,8 @@
 using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Domains.Etcd.Planning;
 using GitOpsOperator.Domains.Etcd.Rendering;
-using GitOpsOperator.Domains.Etcd.Spec;
 using GitOpsOperator.Domains.Etcd.Steps;
+using GitOpsOperator.Reconcile.Members;
 using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Specs;
 
@@ -233,7 +233,7 @@ public sealed class VolumeTests
             {
                 BlobId = size + storageClass,
                 Commit = size + storageClass,
-                Spec = desired.Spec with { Storage = new EtcdStorage.Persistent(Size(size), storageClass) },
+                Spec = desired.Spec with { Storage = new MemberStorage.Persistent(Size(size), storageClass) },
             },
         };
     }

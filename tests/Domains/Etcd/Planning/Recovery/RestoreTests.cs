@@ -4,6 +4,7 @@ using GitOpsOperator.Domains.Etcd.Planning;
 using GitOpsOperator.Domains.Etcd.Spec;
 using GitOpsOperator.Domains.Etcd.Steps;
 using GitOpsOperator.Reconcile.Deciding;
+using GitOpsOperator.Reconcile.Members;
 using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Reconcile.Steps;
 
@@ -255,7 +256,7 @@ public sealed partial class RestoreTests
             .Until(Restoring(1), Scene.Nothing, live => live.Members is [{ Pod: not null }])
             .With(0, member => member.AsUnresponsive());
         var newer = Restoring(1);
-        var storage = (EtcdStorage.Persistent)newer.Spec.Storage;
+        var storage = (MemberStorage.Persistent)newer.Spec.Storage;
         newer = newer with
         {
             Source = newer.Source with
@@ -415,7 +416,7 @@ public sealed partial class RestoreTests
             Scene.Until(Restoring(1), Scene.Nothing, live => live.Members is [{ Endpoint: EndpointLive.Reachable }])
         );
         var newer = Restoring(1, new(null, file));
-        var storage = (EtcdStorage.Persistent)newer.Spec.Storage with { StorageClassName = storageClass };
+        var storage = (MemberStorage.Persistent)newer.Spec.Storage with { StorageClassName = storageClass };
         var image = storageClass is null ? newer.Spec.ImageRepository : "registry.example/etcd";
         newer = newer with
         {

@@ -1,9 +1,9 @@
 using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Domains.Etcd.Planning;
 using GitOpsOperator.Domains.Etcd.Rendering;
-using GitOpsOperator.Domains.Etcd.Spec;
 using GitOpsOperator.Domains.Etcd.Steps;
 using GitOpsOperator.Reconcile.Deciding;
+using GitOpsOperator.Reconcile.Members;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Planning;
 
@@ -239,7 +239,10 @@ public sealed class WaitingMembersTests
                     "options" => spec with { Options = new() { SnapshotCount = 5_000 } },
                     "image" => spec with { ImageRepository = "registry.example/etcd" },
                     "resources" => spec with { Resources = spec.Resources with { Requests = spec.Resources.Requests.Add("cpu", Cpu) } },
-                    "storage" => spec with { Storage = new EtcdStorage.Persistent(((EtcdStorage.Persistent)spec.Storage).Size, "fast") },
+                    "storage" => spec with
+                    {
+                        Storage = new MemberStorage.Persistent(((MemberStorage.Persistent)spec.Storage).Size, "fast"),
+                    },
                     _ => spec with { Pods = spec.Pods with { Annotations = """{"restarted":"again"}""" } },
                 },
             },

@@ -4,6 +4,7 @@ using GitOpsOperator.Domains.Etcd.Rendering;
 using GitOpsOperator.Domains.Etcd.Spec;
 using GitOpsOperator.Domains.Etcd.Steps;
 using GitOpsOperator.Reconcile.Deciding;
+using GitOpsOperator.Reconcile.Members;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Planning;
 
@@ -142,7 +143,7 @@ public sealed class TlsPlanningTests
         static EtcdDesired Ephemeral(EtcdTls tls)
         {
             var desired = Desired(3, tls);
-            var spec = desired.Spec with { Storage = new EtcdStorage.Ephemeral() };
+            var spec = desired.Spec with { Storage = new MemberStorage.Ephemeral() };
             return desired with { Source = desired.Source with { Spec = spec } };
         }
     }

@@ -3,35 +3,30 @@ using GitOpsOperator.Specs.Reading;
 using GitOpsOperator.Specs.Yaml;
 using k8s.Models;
 
-namespace GitOpsOperator.Domains.Etcd.Spec;
+namespace GitOpsOperator.Reconcile.Members;
 
 /// <summary>
 /// Reads <c>spec.podTemplate</c>, a partial pod that is merged into the rendered pod. Rejects settings that the operator must control and
 /// settings that have a dedicated manifest field.
 /// </summary>
-internal static class PodTemplateReader
+/// <param name="reservedFields">
+/// The fields of the main container that the operator sets, each with the advice for a user who sets it.
+/// </param>
+public sealed class PodTemplateReader(
+    string mainContainer,
+    string dataPath,
+    IReadOnlyDictionary<string, string> reservedFields,
+    (string Prefix, string Advice) reservedVariables
+)
 {
     private static readonly string[] Probes = ["livenessProbe", "readinessProbe", "startupProbe"];
     private static readonly string[] ProbeHandlers = ["exec", "grpc", "httpGet", "tcpSocket"];
-
-    private static readonly Dictionary<string, string> ReservedContainerFields = new(StringComparer.Ordinal)
-    {
-        ["image"] = "Use spec.image instead",
-        ["command"] = "Use spec.image.path instead",
-        ["args"] = "Use spec.options to set etcd flags",
-        ["resources"] = "Use spec.resources instead",
-        ["ports"] = "Members use the predefined ports to reach each other",
-        ["envFrom"] = "The operator uses envFrom to pass the list of peers to a member",
-        ["terminationMessagePath"] = "The operator reads etcd's termination message from this path",
-        ["terminationMessagePolicy"] = "The operator sets terminationMessagePolicy so that it can report why etcd exited",
-        ["restartPolicy"] = "Kubernetes must restart members automatically",
-    };
 
     /// <returns>
     /// The partial PodSpec as JSON, and the images of the containers that the template adds. The JSON is null if the manifest has no
     /// template.
     /// </returns>
-    public static (string? Template, ImmutableArray<(string Field, string Image)> Images) Read(SpecSection spec)
+    public (string? Template, ImmutableArray<(string Field, string Image)> Images) Read(SpecSection spec)
     {
         if (spec.GetSection("podTemplate") is not { } template || template.GetSection("spec") is not { } pod)
         {
@@ -45,13 +40,13 @@ internal static class PodTemplateReader
         return (json, [.. ListImages(pod, "containers"), .. ListImages(pod, "initContainers")]);
     }
 
-    private static void CheckReservedFields(Fields pod)
+    private void CheckReservedFields(Fields pod)
     {
-        foreach (var (container, path) in ListItems(pod, "containers").Where(item => GetName(item.Item) == "etcd"))
+        foreach (var (container, path) in ListItems(pod, "containers").Where(item => GetName(item.Item) == mainContainer))
         {
             foreach (var (key, _) in container.Entries)
             {
-                if (ReservedContainerFields.TryGetValue(key.Text, out var advice))
+                if (reservedFields.TryGetValue(key.Text, out var advice))
                 {
                     RejectOverride(key.Location, FindingList.JoinPath(path, key.Text), advice);
                 }
@@ -60,17 +55,17 @@ internal static class PodTemplateReader
             var fields = new Fields(container, path, pod.Findings);
             foreach (var (variable, itemPath) in ListItems(fields, "env"))
             {
-                if (GetName(variable)?.StartsWith("ETCD_", StringComparison.Ordinal) == true)
+                if (GetName(variable)?.StartsWith(reservedVariables.Prefix, StringComparison.Ordinal) == true)
                 {
-                    RejectOverride(variable.Location, itemPath, "etcd treats ETCD_ variables as flags. Use spec.options instead");
+                    RejectOverride(variable.Location, itemPath, reservedVariables.Advice);
                 }
             }
 
             foreach (var (mount, itemPath) in ListItems(fields, "volumeMounts"))
             {
-                if (GetText(mount, "mountPath")?.StartsWith("/var/lib/etcd", StringComparison.Ordinal) == true)
+                if (GetText(mount, "mountPath")?.StartsWith(dataPath, StringComparison.Ordinal) == true)
                 {
-                    RejectOverride(mount.Location, itemPath, "The path /var/lib/etcd is reserved for the member's data");
+                    RejectOverride(mount.Location, itemPath, $"The path {dataPath} is reserved for the member's data");
                 }
             }
         }
@@ -89,15 +84,15 @@ internal static class PodTemplateReader
                 location,
                 path,
                 $"cannot override a setting that the operator manages. {advice}",
-                EtcdValidationRules.OwnedPodField
+                MemberRules.OwnedPodField
             );
     }
 
     /// <summary>Checks that each added container is complete. Entries with the same name are merged into one container.</summary>
-    private static void CheckAddedContainers(Fields pod)
+    private void CheckAddedContainers(Fields pod)
     {
         var containersByName = ListItems(pod, "containers").GroupBy(item => GetName(item.Item));
-        foreach (var sameName in containersByName.Where(entry => entry.Key is not (null or "etcd")))
+        foreach (var sameName in containersByName.Where(entry => entry.Key is not null && entry.Key != mainContainer))
         {
             var entries = sameName.Select(item => new Fields(item.Item, item.Path, pod.Findings)).ToList();
             var container = FindLastWith("image");
@@ -105,7 +100,8 @@ internal static class PodTemplateReader
             {
                 container.ReportMissing(
                     "image",
-                    "specify an image, because this entry adds a new container. To patch the etcd container, set name: etcd"
+                    "specify an image, because this entry adds a new container. "
+                        + $"To patch the {mainContainer} container, set name: {mainContainer}"
                 );
             }
 

@@ -1,7 +1,7 @@
-namespace GitOpsOperator.Domains.Etcd.Live;
+namespace GitOpsOperator.Reconcile.Members;
 
 /// <summary>Measures, on the monotonic clock, how long a condition has been observed without interruption for each key.</summary>
-internal sealed class ConditionTimer<TKey>
+public sealed class ConditionTimer<TKey>
     where TKey : notnull
 {
     private readonly Dictionary<TKey, (object Condition, long Since)> _observed = [];
@@ -31,7 +31,7 @@ internal sealed class ConditionTimer<TKey>
 }
 
 /// <summary>Measures how long a single condition has been observed without interruption.</summary>
-internal sealed class ConditionTimer
+public sealed class ConditionTimer
 {
     private readonly ConditionTimer<bool> _timer = new();
 
@@ -39,7 +39,7 @@ internal sealed class ConditionTimer
     public TimeSpan? Measure(object? condition, TimeProvider time) => _timer.Measure(true, condition, time);
 }
 
-internal static class DictionaryPruning
+public static class DictionaryPruning
 {
     public static void KeepOnly<TKey, TValue>(this Dictionary<TKey, TValue> entries, IReadOnlySet<TKey> keys)
         where TKey : notnull

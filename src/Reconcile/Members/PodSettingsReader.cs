@@ -3,10 +3,10 @@ using GitOpsOperator.Specs.Reading;
 using GitOpsOperator.Specs.Yaml;
 using k8s.Models;
 
-namespace GitOpsOperator.Domains.Etcd.Spec;
+namespace GitOpsOperator.Reconcile.Members;
 
-/// <summary>Reads the fields of <see cref="EtcdPodSettings"/> and validates them against the Kubernetes types.</summary>
-internal static class EtcdPodSettingsReader
+/// <summary>Reads the fields of <see cref="PodSettings"/> and validates them against the Kubernetes types.</summary>
+public static class PodSettingsReader
 {
     private const string Labels = "podLabels";
     private const string Annotations = "podAnnotations";
@@ -19,10 +19,10 @@ internal static class EtcdPodSettingsReader
         "app.kubernetes.io/name",
     ];
 
-    public static EtcdPodSettings Read(SpecSection spec)
+    public static PodSettings Read(SpecSection spec, FieldTable table, PodTemplateReader templateReader)
     {
-        var (template, images) = PodTemplateReader.Read(spec);
-        var settings = ReadPodFields(spec);
+        var (template, images) = templateReader.Read(spec);
+        var settings = ReadPodFields(spec, table);
         KubernetesValue.Check<V1PodSpec>(spec, settings);
         var labels = ReadMetadata(spec, Labels, isLabel: true);
         var annotations = ReadMetadata(spec, Annotations, isLabel: false);
@@ -37,14 +37,14 @@ internal static class EtcdPodSettingsReader
             CheckMetadata(spec, name, mapping, isLabel);
         }
 
-        return spec[name] is { IsMapping: true } metadata ? metadata.ToString() : EtcdPodSettings.EmptyJson;
+        return spec[name] is { IsMapping: true } metadata ? metadata.ToString() : PodSettings.EmptyJson;
     }
 
     /// <summary>Returns a JSON object with the <c>spec</c> fields that are copied unchanged to each member's pod.</summary>
-    private static string ReadPodFields(SpecSection spec)
+    private static string ReadPodFields(SpecSection spec, FieldTable table)
     {
-        var fields = EtcdFieldTable
-            .Table.GetFields(EtcdFieldTable.Spec)
+        var fields = table
+            .GetFields(spec.Type)
             .Where(field => field is { Details.IsKubernetes: true, Name: not (Labels or Annotations) } && spec[field.Name].Exists)
             .Select(field => $"\"{field.Name}\":{spec[field.Name]}");
         return $"{{{string.Join(',', fields)}}}";
@@ -61,7 +61,7 @@ internal static class EtcdPodSettingsReader
                     key.Location,
                     fields.GetPath(key.Text),
                     "this key is reserved for the operator. Use a different key",
-                    EtcdValidationRules.PodMetadata
+                    MemberRules.PodMetadata
                 );
             }
             else if (value is YamlScalar { Type: ScalarType.Text } text)

@@ -3,7 +3,7 @@ using GitOpsOperator.Reconcile.Rendering;
 using GitOpsOperator.Specs.Reading;
 using k8s;
 
-namespace GitOpsOperator.Domains.Etcd.Spec;
+namespace GitOpsOperator.Reconcile.Members;
 
 /// <summary>
 /// Validates the Kubernetes fields in a manifest by deserializing them. The target types are the same Kubernetes client types that the

@@ -1,0 +1,55 @@
+using System.Text.Json.Nodes;
+using GitOpsOperator.Specs.Kubernetes;
+
+namespace GitOpsOperator.Reconcile.Members;
+
+/// <summary>Derives the JSON Schema for editors from the field table of a kind.</summary>
+public static class EditorSchema
+{
+    public static string Write(DocumentKind kind, FieldTable table, string specType) =>
+        new JsonObject
+        {
+            ["$schema"] = "http://json-schema.org/draft-07/schema#",
+            ["type"] = "object",
+            ["required"] = new JsonArray("apiVersion", "kind", "metadata", "spec"),
+            ["properties"] = new JsonObject
+            {
+                ["apiVersion"] = new JsonObject { ["const"] = kind.ApiVersion },
+                ["kind"] = new JsonObject { ["const"] = kind.Name },
+                ["metadata"] = new JsonObject { ["type"] = "object" },
+                ["spec"] = DescribeStructure(table, specType),
+            },
+        } + "\n";
+
+    private static JsonObject DescribeStructure(FieldTable table, string type)
+    {
+        var properties = new JsonObject();
+        foreach (var field in table.GetFields(type))
+        {
+            var schema = properties[field.Name] = DescribeType(table, field.Type);
+            schema["description"] = field.Details.Description;
+        }
+
+        return new()
+        {
+            ["type"] = "object",
+            ["required"] = ToArray(table.GetFields(type).Where(field => field.IsRequired).Select(field => field.Name)),
+            ["properties"] = properties,
+            ["additionalProperties"] = false,
+        };
+    }
+
+    private static JsonObject DescribeType(FieldTable table, FieldType type) =>
+        type switch
+        {
+            FieldType.Structure { Name: var name } when !FieldTable.Kubernetes.HasType(name) => DescribeStructure(table, name),
+            FieldType.Structure or FieldType.MapType => new() { ["type"] = "object" },
+            FieldType.ListType => new() { ["type"] = "array" },
+            FieldType.Text { Allowed: [_, ..] allowed } => new() { ["enum"] = ToArray(allowed) },
+            FieldType.Simple { Type: SimpleType.Integer } => new() { ["type"] = "integer" },
+            FieldType.Simple { Type: SimpleType.Boolean } => new() { ["type"] = "boolean" },
+            _ => new() { ["type"] = ToArray(["string", "number"]) },
+        };
+
+    private static JsonArray ToArray(IEnumerable<string> texts) => [.. texts.Select(text => (JsonNode)text)];
+}

@@ -1,0 +1,31 @@
+using GitOpsOperator.Drift.Owners;
+using GitOpsOperator.Specs.Kubernetes;
+using k8s;
+using k8s.Models;
+
+namespace GitOpsOperator.Reconcile.Members;
+
+/// <summary>Builds the rules of a cluster's NetworkPolicy.</summary>
+public static class IngressRules
+{
+    public static V1NetworkPolicyPeer SelectOperator(string? operatorNamespace)
+    {
+        var operatorPods = SelectPods(new() { [ObjectLabels.Application] = ObjectLabels.FieldManager });
+        operatorPods.NamespaceSelector = new();
+        if (operatorNamespace is { Length: > 0 } namespaceName)
+        {
+            operatorPods.NamespaceSelector.MatchLabels = new Dictionary<string, string> { [NamespaceLabels.Name] = namespaceName };
+        }
+
+        return operatorPods;
+    }
+
+    public static V1NetworkPolicyPeer[] ParsePeers(string clients) => KubernetesJson.Deserialize<V1NetworkPolicyPeer[]>(clients);
+
+    public static V1NetworkPolicyPeer SelectPods(Dictionary<string, string> labels) =>
+        new() { PodSelector = new V1LabelSelector { MatchLabels = labels } };
+
+    /// <param name="sources">The allowed sources, or null to allow all sources.</param>
+    public static V1NetworkPolicyIngressRule AllowPort(int port, V1NetworkPolicyPeer[]? sources) =>
+        new() { Ports = [new V1NetworkPolicyPort { Port = port, Protocol = "TCP" }], FromProperty = sources };
+}

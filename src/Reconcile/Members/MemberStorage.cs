@@ -1,0 +1,18 @@
+using System.Text.Json.Serialization;
+
+namespace GitOpsOperator.Reconcile.Members;
+
+/// <summary>The storage of a member's data.</summary>
+[JsonDerivedType(typeof(Persistent), "persistent")]
+[JsonDerivedType(typeof(Ephemeral), "ephemeral")]
+public abstract record MemberStorage
+{
+    /// <summary>A PVC for each member, which outlives the member's pod.</summary>
+    public sealed record Persistent(
+        [property: JsonPropertyName("Size")] Quantity Size,
+        [property: JsonPropertyName("StorageClassName")] string? StorageClassName
+    ) : MemberStorage;
+
+    /// <summary>An emptyDir volume. If the pod is lost, its data is lost too, and the operator replaces the member.</summary>
+    public sealed record Ephemeral : MemberStorage;
+}

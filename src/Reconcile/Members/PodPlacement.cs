@@ -1,0 +1,77 @@
+using GitOpsOperator.Drift.Cache;
+using k8s.Models;
+
+namespace GitOpsOperator.Reconcile.Members;
+
+/// <summary>Spreads the pods that a selector matches across nodes and zones.</summary>
+public static class PodPlacement
+{
+    private const int HostWeight = 100;
+
+    /// <summary>Lower than <see cref="HostWeight"/>, so that a free node in a used zone is preferred to a node with a member.</summary>
+    private const int ZoneWeight = 40;
+
+    /// <summary>
+    /// Renders the default pod anti-affinity. The rule is preferred rather than required, so that all members can be scheduled even if
+    /// there are fewer nodes than members.
+    /// </summary>
+    public static V1Affinity RenderAntiAffinity(Dictionary<string, string> selector) =>
+        new()
+        {
+            PodAntiAffinity = new V1PodAntiAffinity
+            {
+                PreferredDuringSchedulingIgnoredDuringExecution = [RenderSpreadTerm(selector, "kubernetes.io/hostname", HostWeight)],
+            },
+        };
+
+    private static V1WeightedPodAffinityTerm RenderSpreadTerm(Dictionary<string, string> selector, string topologyKey, int weight) =>
+        new()
+        {
+            Weight = weight,
+            PodAffinityTerm = new V1PodAffinityTerm
+            {
+                TopologyKey = topologyKey,
+                LabelSelector = new V1LabelSelector { MatchLabels = selector },
+            },
+        };
+
+    /// <summary>
+    /// Adds a preference for different zones. The scheduler's built-in zone spreading has no effect, because it counts only the pods of one
+    /// StatefulSet. The preference is omitted if the manifest has its own rule for zones, or if it disables pod anti-affinity.
+    /// </summary>
+    public static void SpreadAcrossZones(Dictionary<string, string> selector, V1PodSpec pod)
+    {
+        var antiAffinityTerms = ListAntiAffinityTerms(pod).ToArray();
+        var affinity = pod.Affinity?.PodAffinity;
+        var topologyKeys = ListTerms(
+                affinity?.RequiredDuringSchedulingIgnoredDuringExecution,
+                affinity?.PreferredDuringSchedulingIgnoredDuringExecution
+            )
+            .Concat(antiAffinityTerms)
+            .Select(term => term.TopologyKey)
+            .Concat((pod.TopologySpreadConstraints ?? []).Select(spread => spread.TopologyKey));
+        var hasZoneRule = topologyKeys.Any(key => key?.EndsWith("/zone", StringComparison.Ordinal) == true);
+        if (antiAffinityTerms.Length == 0 || hasZoneRule)
+        {
+            return;
+        }
+
+        var rules = pod.Affinity!.PodAntiAffinity;
+        rules.PreferredDuringSchedulingIgnoredDuringExecution =
+        [
+            .. rules.PreferredDuringSchedulingIgnoredDuringExecution ?? [],
+            RenderSpreadTerm(selector, NodeStates.ZoneLabel, ZoneWeight),
+        ];
+    }
+
+    public static IEnumerable<V1PodAffinityTerm> ListAntiAffinityTerms(V1PodSpec pod) =>
+        ListTerms(
+            pod.Affinity?.PodAntiAffinity?.RequiredDuringSchedulingIgnoredDuringExecution,
+            pod.Affinity?.PodAntiAffinity?.PreferredDuringSchedulingIgnoredDuringExecution
+        );
+
+    private static IEnumerable<V1PodAffinityTerm> ListTerms(
+        IList<V1PodAffinityTerm>? required,
+        IList<V1WeightedPodAffinityTerm>? preferred
+    ) => (required ?? []).Concat((preferred ?? []).Select(weighted => weighted.PodAffinityTerm)).OfType<V1PodAffinityTerm>();
+}

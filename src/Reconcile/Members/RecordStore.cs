@@ -1,0 +1,72 @@
+using System.Net;
+using GitOpsOperator.Drift.Owners;
+using GitOpsOperator.Reconcile.Writing;
+using k8s;
+using k8s.Autorest;
+using k8s.Models;
+
+namespace GitOpsOperator.Reconcile.Members;
+
+/// <summary>Writes a cluster's record with compare-and-swap, so that at most one of two competing operators can proceed.</summary>
+public sealed class RecordStore(IKubernetes client)
+{
+    /// <param name="version">The resourceVersion of the record to replace, or null to create the record.</param>
+    /// <returns>The written ConfigMap, or null if another writer changed the record first.</returns>
+    public async Task<V1ConfigMap?> TryWriteAsync(V1ConfigMap configMap, string? version, CancellationToken cancellationToken)
+    {
+        try
+        {
+            if (version is null)
+            {
+                return await client.CoreV1.CreateNamespacedConfigMapAsync(
+                    configMap,
+                    configMap.Namespace(),
+                    fieldManager: ObjectLabels.FieldManager,
+                    cancellationToken: cancellationToken
+                );
+            }
+
+            configMap.Metadata.ResourceVersion = version;
+            return await client.CoreV1.ReplaceNamespacedConfigMapAsync(
+                configMap,
+                configMap.Metadata.Name,
+                configMap.Namespace(),
+                fieldManager: ObjectLabels.FieldManager,
+                cancellationToken: cancellationToken
+            );
+        }
+        catch (HttpOperationException exception) when (IsWriteConflict(exception.Response.StatusCode, isUpdate: version is not null))
+        {
+            return null;
+        }
+        catch (HttpOperationException exception)
+        {
+            throw new KubernetesCallException($"write ConfigMap/{configMap.Namespace()}/{configMap.Metadata.Name}", exception);
+        }
+    }
+
+    /// <summary>Creates the record in a dry run, which needs no permission to read namespaces.</summary>
+    public async Task<bool> IsNamespaceMissingAsync(V1ConfigMap configMap, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await client.CoreV1.CreateNamespacedConfigMapAsync(
+                configMap,
+                configMap.Namespace(),
+                dryRun: "All",
+                cancellationToken: cancellationToken
+            );
+            return false;
+        }
+        catch (HttpOperationException exception)
+        {
+            // Ignore errors other than NotFound, because they may affect only the current caller, such as a user with read-only access. If
+            // the same error affects the operator, the operator reports the error when it creates the cluster record.
+            return exception.Response.StatusCode == HttpStatusCode.NotFound;
+        }
+    }
+
+    /// <summary>For a create request, NotFound means that the namespace does not exist.</summary>
+    private static bool IsWriteConflict(HttpStatusCode status, bool isUpdate) =>
+        status is HttpStatusCode.Conflict || (isUpdate && status is HttpStatusCode.NotFound);
+}

@@ -1,0 +1,39 @@
+using GitOpsOperator.Specs.Kubernetes;
+
+namespace GitOpsOperator.Reconcile.Members;
+
+public static class StorageReader
+{
+    private static readonly string[] ClaimFields = ["size", "storageClassName"];
+
+    public static MemberStorage? Read(SpecSection spec)
+    {
+        if (spec.GetSection("storage") is not { } storage)
+        {
+            return null;
+        }
+
+        if (storage["ephemeral"].Boolean == true)
+        {
+            foreach (var field in ClaimFields.Where(storage.Has))
+            {
+                storage.AddError(
+                    field,
+                    "cannot be combined with ephemeral: true, because ephemeral storage does not use a PVC. Remove one of the two fields",
+                    MemberRules.StorageContradiction
+                );
+            }
+
+            return new MemberStorage.Ephemeral();
+        }
+
+        if (storage.Mapping["size"] is null)
+        {
+            storage.ReportMissing("size", spec.GetAdvice("storage"));
+        }
+
+        var size = storage.GetQuantity("size");
+
+        return size is null ? null : new MemberStorage.Persistent(size.Value, storage["storageClassName"].Text);
+    }
+}
