@@ -20,6 +20,7 @@ COPY src/Monitoring/Monitoring.csproj src/Monitoring/packages.lock.json src/Moni
 COPY src/Domains/Alertmanager/Domains.Alertmanager.csproj src/Domains/Alertmanager/packages.lock.json src/Domains/Alertmanager/
 COPY src/Domains/Etcd/Domains.Etcd.csproj src/Domains/Etcd/packages.lock.json src/Domains/Etcd/
 COPY src/Domains/Prometheus/Domains.Prometheus.csproj src/Domains/Prometheus/packages.lock.json src/Domains/Prometheus/
+COPY src/Domains/Valkey/Domains.Valkey.csproj src/Domains/Valkey/packages.lock.json src/Domains/Valkey/
 COPY src/Operator/Operator.csproj src/Operator/packages.lock.json src/Operator/
 
 # The lock files list no runtime identifier, so locked mode rejects -r (NU1004). The first restore verifies and unpacks the locked packages.
@@ -42,6 +43,7 @@ COPY deploy/rbac.yaml deploy/
 COPY deploy/alertmanager/rbac.yaml deploy/alertmanager/
 COPY deploy/etcd-tls/rbac.yaml deploy/etcd-tls/
 COPY deploy/prometheus/rbac.yaml deploy/prometheus/
+COPY deploy/valkey/rbac.yaml deploy/valkey/
 COPY examples/ examples/
 RUN dotnet publish src/Operator/Operator.csproj -c Release -r "$(cat /rid)" --self-contained --no-restore \
       -p:PublishReadyToRun=true -p:PublishReadyToRunComposite=true -p:DebugType=none -p:PublishDocumentationFile=false -p:PublishReferencesDocumentationFiles=false -o /app \

@@ -20,6 +20,7 @@ if (args is [GitServerProcess.Command, var root])
     ("calibration", CalibrationBench.RunAsync),
     ("commit", CommitBench.RunAsync),
     ("change", ChangeBench.RunAsync),
+    ("switchover", SwitchoverBench.RunAsync),
     ("prometheus", PrometheusBench.RunAsync),
     ("monitoring", MonitoringBench.RunAsync),
     ("validate", ValidateBench.RunAsync),

@@ -20,6 +20,7 @@ internal static class Targets
     public static readonly Target FleetMemory = Add("1,000 etcd clusters: peak resident MiB", Released, 0.7);
     public static readonly Target Commit = Add("Commit to every first member: seconds", "`kubectl apply`", 1.5);
     public static readonly Target Upgrade = Add("Rolling upgrade of five members: seconds", "`etcdctl` with the same precautions", 1.2);
+    public static readonly Target Switchover = Add("Valkey switchover: seconds without writes", "`FAILOVER` plus one second", 1);
 
     public static void Print()
     {

@@ -10,7 +10,7 @@ internal class GitContext(Terminal terminal, DesiredStateClone clone)
     public const string StatusPath = "status/default/orders.yaml";
     public const string StatusBranch = "gitops-status/default";
 
-    protected static readonly TimeSpan StepDeadline = TimeSpan.FromSeconds(120);
+    public static readonly TimeSpan StepDeadline = TimeSpan.FromSeconds(120);
 
     public Terminal Terminal => terminal;
 

@@ -19,7 +19,7 @@ public static partial class LocalDemo
     /// <summary>A short grace period keeps the demo fast. It is safe because the failed member in this demo never recovers.</summary>
     private static readonly TimeSpan ShortGrace = TimeSpan.FromSeconds(10);
 
-    private static readonly string[] Domains = ["etcd/", "prometheus/", "alertmanager/"];
+    private static readonly string[] Domains = ["etcd/", "valkey/", "prometheus/", "alertmanager/"];
 
     /// <summary>The main steps, which take about two minutes.</summary>
     private static readonly (string Title, Func<DemoContext, CancellationToken, Task> RunAsync)[] Main =
@@ -42,6 +42,7 @@ public static partial class LocalDemo
         ("Commit an invalid size, which the operator rejects", InvalidDocumentStep.RunAsync),
         ("Scale a member's StatefulSet to zero with kubectl", ManualEditStep.RunAsync),
         ("Kill the operator during a scale-up", FailureSteps.OperatorKilledAsync),
+        ("Resize a Valkey with a pull request while an application writes", ValkeyStep.RunAsync),
         ("Deploy Prometheus to monitor the members, then add a recording rule", PrometheusSteps.RunAsync),
         ("Commit an invalid PrometheusRule, which the operator skips", PrometheusSteps.BadRuleAsync),
         ("Restart every Alertmanager replica without losing or duplicating a notification", AlertmanagerSteps.RunAsync),
@@ -80,8 +81,8 @@ public static partial class LocalDemo
             terminal.Print($"Web UI (available once the operator starts in step 1): {page}");
             terminal.Print(
                 options.All
-                    ? "The demo has fourteen steps and takes about six minutes."
-                    : "The demo has four steps and takes about two minutes. Use `make demo ALL=1` to run all fourteen steps, "
+                    ? "The demo has fifteen steps and takes about seven minutes."
+                    : "The demo has four steps and takes about two minutes. Use `make demo ALL=1` to run all fifteen steps, "
                         + "or `make demo KEEP=1` to keep the demo running afterward."
             );
             terminal.Print(

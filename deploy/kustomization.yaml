@@ -34,6 +34,7 @@ images:
 #   monitoring    Adds alert rules, PodMonitors and a dashboard. Requires the prometheus-operator CRDs.
 #   prometheus    Lets the operator manage Prometheus.
 #   alertmanager  Lets the operator manage Alertmanager.
+#   valkey        Lets the operator manage Valkey.
 #   admission     Restricts the operator to its own objects. Requires Kubernetes 1.30 or later.
 #   openshift     Omits the operator's fixed user IDs, which OpenShift rejects. See docs/platforms.md.
 #   namespaced    Restricts the operator to selected namespaces. Must be listed last. See namespaced/kustomization.yaml.
@@ -41,6 +42,7 @@ images:
 #   - monitoring
 #   - prometheus
 #   - alertmanager
+#   - valkey
 #   - admission
 #   - openshift
 #   - namespaced

@@ -35,8 +35,9 @@ for framework in Microsoft.NETCore.App Microsoft.AspNetCore.App; do
   references+=(-r "$(dotnet --list-runtimes | awk -v name=$framework '$1 == name && $2 ~ /^10\./ { print substr($3, 2, length($3) - 2) "/" $2 }' | tail -n 1)/*.dll")
 done
 # The output is cached by the checksum of the input. Two compilers run in parallel, because startup time dominates for small assemblies.
-assemblies=(gitops-operator gitops-sandbox GitOpsOperator.{Specs,Sync,Drift,Reconcile,Monitoring,Domains.{Alertmanager,Etcd,Prometheus}}
-  KubernetesClient LibGit2Sharp YamlDotNet System.CommandLine Quartz OpenTelemetry Google.Protobuf dotnet-etcd Grpc.Net.Client)
+assemblies=(gitops-operator gitops-sandbox GitOpsOperator.{Specs,Sync,Drift,Reconcile,Monitoring,Domains.{Alertmanager,Etcd,Prometheus,Valkey}}
+  KubernetesClient LibGit2Sharp YamlDotNet System.CommandLine Quartz OpenTelemetry Google.Protobuf dotnet-etcd Grpc.Net.Client
+  StackExchange.Redis RESPite)
 compile() {
   local sum
   [ -f "$from/$1.dll" ] || return 0

@@ -36,13 +36,13 @@ render() {
   done
 }
 
-servers=config.prometheus.enabled=true,config.alertmanager.enabled=true
+servers=config.prometheus.enabled=true,config.alertmanager.enabled=true,config.valkey.enabled=true
 render "" {definitions,service-account,rbac,deployment,service,network-policy,disruption-budget,etcd-tls/rbac}.yaml
-render "$servers" prometheus/{definitions,rbac,network-policy}.yaml alertmanager/{rbac,network-policy}.yaml
+render "$servers" prometheus/{definitions,rbac,network-policy}.yaml {alertmanager,valkey}/{rbac,network-policy}.yaml
 render config.prometheus.kubeletService=kube-system/kubelet prometheus/kubelet.yaml
 render admissionPolicy.enabled=true admission/policy.yaml
 render monitoring.enabled=true monitoring/{pod-monitor,operator-rules,etcd-rules}.yaml
-render "$servers,config.namespaces={$namespace}" namespaced/{rbac,access,access-etcd-tls,access-prometheus,access-alertmanager}.yaml
+render "$servers,config.namespaces={$namespace}" namespaced/{rbac,access,access-etcd-tls,access-prometheus,access-alertmanager,access-valkey}.yaml
 
 cp "$chart/files/dashboard.json" "$folder/monitoring/"
 sed -e '1,/^config:$/d' -e 's/^  //' "$chart/values.yaml" >"$folder/config.yaml"

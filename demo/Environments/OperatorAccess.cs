@@ -20,6 +20,7 @@ internal static partial class OperatorAccess
         "prometheus/definitions.yaml",
         "prometheus/rbac.yaml",
         "alertmanager/rbac.yaml",
+        "valkey/rbac.yaml",
     ];
 
     /// <summary>Applies the RBAC manifests and writes a kubeconfig for the operator's service account.</summary>

@@ -365,6 +365,13 @@ internal sealed class SandboxEnvironment : IAsyncDisposable
     internal Task<ProgramRun.Result> RunAsync(IReadOnlyList<string> command, CancellationToken cancellationToken) =>
         ProgramRun.RunAsync(SandboxExec.CommandLine(Running, command), null, cancellationToken);
 
+    /// <summary>The path of valkey-cli, or null if Valkey has not been downloaded.</summary>
+    internal string? ValkeyCli =>
+        _images.Versions("valkey-server") is [.., var version] ? _images.Resolve($"valkey:{version}").Files["/bin/valkey-cli"] : null;
+
+    internal BackgroundProgram StartSandboxCommand(string[] arguments, Action<string> onLine) =>
+        BackgroundProgram.Start(Inside([_programs.Sandbox, .. arguments]), Path.Combine(_folder, $"{arguments[0]}.log"), onLine);
+
     public Task KillAsync(string pod, CancellationToken cancellationToken) => InjectFaultAsync("kill", pod, cancellationToken);
 
     public Task WipeAsync(string pod, CancellationToken cancellationToken) => InjectFaultAsync("wipe", pod, cancellationToken);
@@ -478,6 +485,8 @@ internal sealed class SandboxEnvironment : IAsyncDisposable
               enabled: true
               objectsFromCluster: true
               amtool: {Path.Combine(options.Binaries, "alertmanager")}
+            valkey:
+              enabled: true
             """,
             cancellationToken
         );

@@ -2,6 +2,7 @@
 #   config.etcd.tls              Grants access to Secrets, which store the TLS keys. Set it to false to remove this access.
 #   config.prometheus.enabled    Adds the permissions, promtool and the network policy for managing Prometheus.
 #   config.alertmanager.enabled  Adds the permissions, amtool and the network policy for managing Alertmanager.
+#   config.valkey.enabled        Adds the permissions and the network policy for managing Valkey.
 #   config.namespaces            Grants permissions only in the listed namespaces, which must already exist.
 
 image:

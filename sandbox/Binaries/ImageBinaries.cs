@@ -48,6 +48,18 @@ internal sealed class ImageBinaries(string folder, IReadOnlyDictionary<string, s
             ["--config.file=/etc/alertmanager/alertmanager.yml", "--storage.path=/alertmanager"]
         ),
 
+        ["valkey"] = new(
+            "valkey-server",
+            root => new Dictionary<string, string>
+            {
+                ["/bin/valkey-server"] = Path.Combine(root, "valkey-server"),
+                ["/bin/valkey-check-rdb"] = Path.Combine(root, "valkey-server"),
+                ["/bin/valkey-cli"] = Path.Combine(root, "valkey-cli"),
+            },
+            [],
+            ["/bin/valkey-server"]
+        ),
+
         // These images use the node's /usr, which provides shells and utilities for probes, init containers and tests.
         ["debian"] = new(null, _ => new Dictionary<string, string>(), [], ["/bin/sh"]),
         ["busybox"] = new(null, _ => new Dictionary<string, string>(), [], ["/bin/sh"]),

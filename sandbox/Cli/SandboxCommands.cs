@@ -23,6 +23,7 @@ internal static class SandboxCommands
             Relay(),
             ObjectsCommand.Create(),
             AlertsCommand.Create(),
+            ValkeyWriteCommand.Create(),
         };
 
     internal static Option<string> Folder() =>

@@ -3,6 +3,7 @@ using GitOpsOperator.Domains.Alertmanager.Migration;
 using GitOpsOperator.Domains.Etcd;
 using GitOpsOperator.Domains.Etcd.Cli;
 using GitOpsOperator.Domains.Prometheus;
+using GitOpsOperator.Domains.Valkey;
 using GitOpsOperator.Monitoring.Migration;
 using GitOpsOperator.Reconcile.Commands;
 using GitOpsOperator.Reconcile.Modules;
@@ -10,16 +11,17 @@ using GitOpsOperator.Reconcile.Preview;
 
 namespace GitOpsOperator.Operator;
 
-/// <summary>Creates a new module with default options for each workload type (etcd, Prometheus and Alertmanager).</summary>
+/// <summary>Creates a new module with default options for each workload type.</summary>
 internal delegate ImmutableArray<IDomainModule> ModuleFactory();
 
 /// <summary>
-/// Lists the module for each workload type (etcd, Prometheus and Alertmanager). This class is the only place where a new workload type
+/// Lists the module for each workload type. This class is the only place where a new workload type
 /// needs to be registered.
 /// </summary>
 internal static class Modules
 {
-    public static ImmutableArray<IDomainModule> Create() => [new EtcdModule(), new PrometheusModule(), new AlertmanagerModule()];
+    public static ImmutableArray<IDomainModule> Create() =>
+        [new EtcdModule(), new PrometheusModule(), new AlertmanagerModule(), new ValkeyModule()];
 
     /// <summary>The manifest kinds of all workload types, including disabled types.</summary>
     public static ImmutableArray<DocumentKind> AllKinds { get; } = ListKinds(Create());

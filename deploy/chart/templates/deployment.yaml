@@ -114,6 +114,11 @@ spec:
             - name: GITOPS_OPERATOR_ALERTMANAGER
               value: "true"
             {{- end }}
+            {{- if (default dict $.Values.config.valkey).enabled }}
+            # Enables Valkey management. The valkey.enabled setting in the configuration overrides this variable.
+            - name: GITOPS_OPERATOR_VALKEY
+              value: "true"
+            {{- end }}
             {{- with $.Values.env }}
             {{- toYaml . | nindent 12 }}
             {{- end }}

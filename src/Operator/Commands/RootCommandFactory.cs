@@ -31,7 +31,7 @@ internal static class RootCommandFactory
     private static RootCommand CreateBuiltIn(ModuleFactory modules) =>
         new(
             """
-            Manage etcd, Prometheus and Alertmanager on Kubernetes from a Git repository.
+            Manage etcd, Valkey, Prometheus and Alertmanager on Kubernetes from Git.
 
             To try it without Kubernetes, run "gitops-operator validate examples/repo" or
             "make demo" in a checkout of the project.

@@ -31,9 +31,10 @@ public sealed partial class EngineTests
             { Path.Combine("Domains", "Etcd"), "GitOpsOperator.Domains.Etcd" },
             { Path.Combine("Domains", "Prometheus"), "GitOpsOperator.Domains.Prometheus" },
             { Path.Combine("Domains", "Alertmanager"), "GitOpsOperator.Domains.Alertmanager" },
+            { Path.Combine("Domains", "Valkey"), "GitOpsOperator.Domains.Valkey" },
         };
 
-    public static TheoryData<string> Steps => [.. StepTypes.Select(step => $"{step.DeclaringType!.Name}.{step.Name}")];
+    public static TheoryData<string> Steps => [.. StepTypes.Select(step => $"{step.DeclaringType?.Name}.{step.Name}")];
 
     private static IReadOnlyList<Type> StepTypes { get; } =
     [
@@ -59,7 +60,7 @@ public sealed partial class EngineTests
     public void Generic_code_does_not_mention_any_domain()
     {
         var domains = Modules.Create().Select(module => module.Kinds[0].Domain).ToArray();
-        Assert.Equal(["etcd", "prometheus", "alertmanager"], domains);
+        Assert.Equal(["etcd", "prometheus", "alertmanager", "valkey"], domains);
         var sources = Checkout.File("src");
         var naming = Generic
             .Append("Operator")
@@ -83,12 +84,12 @@ public sealed partial class EngineTests
     /// <summary>A step may inherit these methods from another step that it only describes differently.</summary>
     [Theory]
     [MemberData(nameof(Steps))]
-    public void Each_step_has_its_own_file_and_implements_Describe_ExecuteAsync_and_ApplyTo(string name)
+    public void Each_step_has_its_own_file_and_implements_its_description_and_effects(string name)
     {
-        var step = StepTypes.Single(type => $"{type.DeclaringType!.Name}.{type.Name}" == name);
+        var step = StepTypes.Single(type => $"{type.DeclaringType?.Name}.{type.Name}" == name);
 
         Assert.All(
-            ["Describe", "ExecuteAsync", "ApplyTo"],
+            step.GetMethod("ListWrites") is null ? new[] { "Describe", "ExecuteAsync", "ApplyTo" } : ["Describe", "ListWrites"],
             part =>
                 Assert.False(step.GetMethod(part, BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic)?.IsAbstract ?? true)
         );

@@ -6,6 +6,9 @@ using GitOpsOperator.Domains.Alertmanager.Spec;
 using GitOpsOperator.Domains.Prometheus.Live;
 using GitOpsOperator.Domains.Prometheus.Rendering;
 using GitOpsOperator.Domains.Prometheus.Spec;
+using GitOpsOperator.Domains.Valkey.Live;
+using GitOpsOperator.Domains.Valkey.Rendering;
+using GitOpsOperator.Domains.Valkey.Spec;
 using GitOpsOperator.Operator.Tests.Deploy.Chart;
 using GitOpsOperator.Specs;
 using GitOpsOperator.TestKit;
@@ -52,6 +55,18 @@ public sealed partial class PodSecurityTests
         };
 
         AssertRestricted(set.Spec.Template.Spec, hasIds);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Valkey_member_meets_the_restricted_standard(bool hasIds)
+    {
+        var file = new SourceFile("a.yaml", "blob", File.ReadAllBytes(Checkout.File("examples", "valkey", "carts.yaml")));
+        var document = (ValkeyDocument)Assert.Single(new DocumentReader(Modules.AllKinds).Read([file]).Documents);
+        var desired = new ValkeyDesired(document, new("url", "commit"), new("default")) { AssignsUserIds = hasIds };
+
+        AssertRestricted(ValkeyPod.Render(desired, desired.CreateRecord(), index: 0, selector: []), hasIds);
     }
 
     /// <summary>The value is null after <c>helm upgrade --reuse-values</c> from a chart that did not have it.</summary>

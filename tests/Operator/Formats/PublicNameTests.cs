@@ -51,7 +51,7 @@ public sealed class PublicNameTests
         from assembly in StoredFormatTests.ListStoredTypes().Select(type => type.Assembly).Distinct()
         from type in assembly.GetTypes()
         where !type.IsAbstract && type.GetInterface(typeof(IStep<>).Name) is not null
-        select $"step {type.DeclaringType?.Name}.{type.Name}";
+        select $"step {(type.DeclaringType ?? type.BaseType)?.Name}.{type.Name}";
 
     private static HashSet<Type> ListSerializedTypes() =>
         ReachableTypes.List(

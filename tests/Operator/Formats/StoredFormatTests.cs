@@ -8,6 +8,7 @@ using GitOpsOperator.Domains.Etcd.Spec;
 using GitOpsOperator.Domains.Prometheus.Live;
 using GitOpsOperator.Monitoring.Live;
 using GitOpsOperator.Operator.Rollouts;
+using GitOpsOperator.Reconcile.Members;
 using GitOpsOperator.Reconcile.References;
 using GitOpsOperator.TestKit;
 
@@ -22,7 +23,7 @@ public sealed class StoredFormatTests
         ["approval"] = (typeof(ApprovalLive), null),
         ["etcd-intent"] = (typeof(EtcdIntent), EtcdJsonOptions.Record),
         ["etcd-record"] = (typeof(EtcdRecordJson.Envelope), EtcdJsonOptions.Record),
-        ["etcd-storage"] = (typeof(Reconcile.Members.MemberStorage), EtcdJsonOptions.Record),
+        ["etcd-storage"] = (typeof(MemberStorage), EtcdJsonOptions.Record),
         ["followed-manifest"] = (typeof(FollowedDocument), null),
         ["held-change"] = (typeof(Monitoring.Live.HeldChange), null),
         ["object-store"] = (typeof(EtcdObjectStore), EtcdJsonOptions.Compact),
@@ -34,6 +35,8 @@ public sealed class StoredFormatTests
         ["snapshot-verification"] = (typeof(SnapshotVerification), EtcdJsonOptions.Compact),
         ["suspect-resource"] = (typeof(SuspectResource), null),
         ["trust-history"] = (typeof(TrustHistory), TrustHistory.Json),
+        ["valkey-operation"] = (typeof(Domains.Valkey.Live.Operation), null),
+        ["valkey-record"] = (typeof(Domains.Valkey.Live.ValkeyRecord), null),
         ["waiting-review"] = (typeof(WaitingReviews.PlanGroup), null),
     };
 

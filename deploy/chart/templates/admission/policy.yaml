@@ -171,10 +171,10 @@ spec:
       expression: "'gitops-operator.dev/service-accounts' in variables.annotations ? variables.annotations['gitops-operator.dev/service-accounts'] : ''"
     - name: secrets
       expression: "'gitops-operator.dev/secrets' in variables.annotations ? variables.annotations['gitops-operator.dev/secrets'] : ''"
-    # Matches the Secrets that the operator creates: etcd member certificates, its client certificate for snapshots, and the configurations
-    # of Prometheus and Alertmanager.
+    # Matches the Secrets that the operator creates: etcd member certificates, its client certificate for snapshots, the configurations
+    # of Prometheus and Alertmanager, and Valkey passwords.
     - name: ownSecret
-      expression: "'^(.+-(tls-[0-9]+|operator-tls)|(prometheus|prom-agent|alertmanager)-.+)$'"
+      expression: "'^(.+-(tls-[0-9]+|operator-tls)|(prometheus|prom-agent|alertmanager)-.+|valkey-.+-auth)$'"
     # The messages below contain shell commands, so they include a name only if it matches this pattern.
     - name: name
       expression: "'^[a-z0-9][a-z0-9.-]*$'"

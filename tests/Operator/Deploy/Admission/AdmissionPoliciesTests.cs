@@ -229,6 +229,7 @@ public sealed class AdmissionPoliciesTests
     [InlineData("prometheus-main-shard-1")]
     [InlineData("prom-agent-edge")]
     [InlineData("alertmanager-main-generated")]
+    [InlineData("valkey-carts-auth")]
     public void Secrets_generated_by_the_operator_need_no_namespace_annotation(string secret) =>
         Assert.Empty(Refusals(secret, allowed: ""));
 

@@ -21,6 +21,7 @@ public sealed partial class ChartTests : IDisposable
     [InlineData("")]
     [InlineData("prometheus", "config.prometheus.enabled=true")]
     [InlineData("alertmanager", "config.alertmanager.enabled=true")]
+    [InlineData("valkey", "config.valkey.enabled=true")]
     [InlineData("monitoring", "monitoring.enabled=true")]
     [InlineData("admission", "admissionPolicy.enabled=true")]
     [InlineData("openshift", "assignUserIds=false")]

@@ -1,0 +1,130 @@
+using System.Collections.Concurrent;
+using System.Globalization;
+using System.Text;
+using GitOpsOperator.Sandbox.Launch;
+
+namespace GitOpsOperator.Demo.Environments;
+
+internal sealed record AcknowledgedWrite(string Value, TimeSpan Time, string Server);
+
+/// <summary>Uses a Valkey in the sandbox as an application or an administrator would.</summary>
+internal sealed class ValkeyClient(SandboxEnvironment environment, string name, CancellationToken cancellationToken) : IAsyncDisposable
+{
+    private readonly ConcurrentQueue<AcknowledgedWrite> _writes = [];
+    private BackgroundProgram? _writer;
+
+    public string File => $"clusters/{name}.yaml";
+
+    public string StatusPath => $"status/default/valkey-{name}.yaml";
+
+    public IReadOnlyCollection<AcknowledgedWrite> Writes => _writes;
+
+    private string Service => $"valkey-{name}.default.svc";
+
+    /// <param name="fields">Further fields of the spec, in YAML's flow style.</param>
+    public string WriteManifest(int size, string memory = "256Mi", params string[] fields) =>
+        $$"""
+            apiVersion: gitops-operator.dev/v1alpha1
+            kind: Valkey
+            metadata:
+              name: {{name}}
+            spec:
+              size: {{size}}
+              version: 9.1.0
+              storage: {size: 1Gi}
+              resources: {limits: {memory: {{memory}} } }
+
+            """ + string.Concat(fields.Select(line => $"  {line}\n"));
+
+    public string GetPod(int index) => $"valkey-{name}-{index}-0";
+
+    public string GetHost(int index) => $"{GetPod(index)}.valkey-{name}-peers.default.svc";
+
+    public async Task<int> FindPrimaryAsync()
+    {
+        var member = await environment.KubectlAsync(
+            ["get", "service", $"valkey-{name}", "-o", @"jsonpath={.spec.selector.gitops-operator\.dev/member}"],
+            cancellationToken
+        );
+        return int.Parse(member.Split('-')[^1], CultureInfo.InvariantCulture);
+    }
+
+    public Task<string> SendAsync(params string[] command) => RunCliAsync(Service, "default", "password", command);
+
+    public Task<string> AdministerAsync(int index, params string[] command) =>
+        RunCliAsync(GetHost(index), "operator", "internal-password", command);
+
+    public async Task StartWritingAsync()
+    {
+        _writer = environment.StartSandboxCommand(
+            ["valkey-write", "--host", Service, "--password", await ReadPasswordAsync("password")],
+            RecordWrite
+        );
+        await WaitForWritesAsync();
+    }
+
+    /// <exception cref="DemoFailedException">The cluster accepts no writes.</exception>
+    public async Task WaitForWritesAsync()
+    {
+        using var deadline = new CancellationTokenSource(GitContext.StepDeadline);
+        for (var expected = _writes.Count + 10; _writes.Count < expected; await Task.Delay(50, cancellationToken))
+        {
+            if (deadline.IsCancellationRequested)
+            {
+                throw new DemoFailedException($"Valkey {name} has accepted no writes for {GitContext.StepDeadline.TotalSeconds} s");
+            }
+        }
+    }
+
+    public async Task<List<AcknowledgedWrite>> FindLostWritesAsync()
+    {
+        await WaitForWritesAsync();
+        var acknowledged = _writes.ToList();
+        return [.. acknowledged.ExceptBy((await SendAsync("SMEMBERS", "writes")).Split('\n'), write => write.Value)];
+    }
+
+    /// <param name="start">The number of writes before the period.</param>
+    public TimeSpan MeasureLongestPause(int start)
+    {
+        var writes = _writes.Skip(start - 1).ToList();
+        return writes.Zip(writes.Skip(1), (before, after) => after.Time - before.Time).Max();
+    }
+
+    public ValueTask DisposeAsync() => _writer?.DisposeAsync() ?? ValueTask.CompletedTask;
+
+    private void RecordWrite(string line)
+    {
+        if (line.Split(' ') is [var value, var time, var server] && long.TryParse(time, CultureInfo.InvariantCulture, out var milliseconds))
+        {
+            _writes.Enqueue(new(value, TimeSpan.FromMilliseconds(milliseconds), server));
+        }
+    }
+
+    private async Task<string> RunCliAsync(string host, string user, string key, string[] command) =>
+        (
+            await environment.ExecuteAsync(
+                [
+                    environment.ValkeyCli!,
+                    "-h",
+                    host,
+                    "--user",
+                    user,
+                    "--pass",
+                    await ReadPasswordAsync(key),
+                    "--no-auth-warning",
+                    .. command,
+                ],
+                cancellationToken
+            )
+        ).Trim();
+
+    private async Task<string> ReadPasswordAsync(string key) =>
+        Encoding.UTF8.GetString(
+            Convert.FromBase64String(
+                await environment.KubectlAsync(
+                    ["get", "secret", $"valkey-{name}-auth", "-o", $"jsonpath={{.data.{key}}}"],
+                    cancellationToken
+                )
+            )
+        );
+}

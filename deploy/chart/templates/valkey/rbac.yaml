@@ -1,0 +1,34 @@
+{{- if (default dict $.Values.config.valkey).enabled }}
+# The permissions for managing Valkey, in addition to deploy/rbac.yaml.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: {{ $.Values.fullnameOverride }}-valkey
+  labels:
+    app.kubernetes.io/name: gitops-operator
+    app.kubernetes.io/part-of: gitops-operator
+rules:
+  # The operator stores each cluster's passwords in a Secret, and reads the password of a server that it imports. It watches only Secrets
+  # that have its label.
+  - apiGroups: [""]
+    resources: [secrets]
+    verbs: [list, watch, get, create, patch]
+---
+{{- if not $.Values.config.namespaces }}
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRoleBinding
+metadata:
+  name: {{ $.Values.fullnameOverride }}-valkey
+  labels:
+    app.kubernetes.io/name: gitops-operator
+    app.kubernetes.io/part-of: gitops-operator
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: ClusterRole
+  name: {{ $.Values.fullnameOverride }}-valkey
+subjects:
+  - kind: ServiceAccount
+    name: {{ $.Values.fullnameOverride }}
+    namespace: {{ $.Release.Namespace }}
+{{- end }}
+{{- end }}

@@ -1,0 +1,19 @@
+# Generated from chart/templates/valkey/network-policy.yaml by "make manifests".
+# Extends deploy/network-policy.yaml, so that the operator can query Valkey members and change their roles.
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  name: gitops-operator-valkey
+spec:
+  podSelector:
+    matchLabels:
+      app.kubernetes.io/name: gitops-operator
+  policyTypes: [Egress]
+  egress:
+    - to:
+        - namespaceSelector: {}
+          podSelector:
+            matchLabels:
+              app.kubernetes.io/name: valkey
+      ports:
+        - {protocol: TCP, port: 6379}

@@ -1,0 +1,25 @@
+# Generated from chart/templates/valkey/rbac.yaml by "make manifests".
+# The permissions for managing Valkey, in addition to deploy/rbac.yaml.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: gitops-operator-valkey
+rules:
+  # The operator stores each cluster's passwords in a Secret, and reads the password of a server that it imports. It watches only Secrets
+  # that have its label.
+  - apiGroups: [""]
+    resources: [secrets]
+    verbs: [list, watch, get, create, patch]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRoleBinding
+metadata:
+  name: gitops-operator-valkey
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: ClusterRole
+  name: gitops-operator-valkey
+subjects:
+  - kind: ServiceAccount
+    name: gitops-operator
+    namespace: gitops-operator-system

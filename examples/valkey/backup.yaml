@@ -1,0 +1,46 @@
+# Saves a verified RDB file of the Valkey "carts" every night, and keeps the files of seven days. Apply it with kubectl, Flux or Argo CD.
+apiVersion: v1
+kind: PersistentVolumeClaim
+metadata:
+  name: carts-backups
+spec:
+  accessModes: [ReadWriteOnce]
+  resources:
+    requests: {storage: 8Gi}
+---
+apiVersion: batch/v1
+kind: CronJob
+metadata:
+  name: carts-backup
+spec:
+  schedule: "0 3 * * *"
+  concurrencyPolicy: Forbid
+  jobTemplate:
+    spec:
+      activeDeadlineSeconds: 3600
+      template:
+        metadata:
+          # If the Valkey has networkPolicy.clients, add a podSelector for this label.
+          labels: {app.kubernetes.io/name: valkey-backup}
+        spec:
+          restartPolicy: Never
+          automountServiceAccountToken: false
+          securityContext: {runAsNonRoot: true, runAsUser: 999, runAsGroup: 999, fsGroup: 999, seccompProfile: {type: RuntimeDefault}}
+          containers:
+            - name: backup
+              image: docker.io/valkey/valkey:9.1.0
+              command:
+                - /bin/sh
+                - -ec
+                - |
+                  valkey-cli -h valkey-carts --user operator --rdb /backups/partial
+                  valkey-check-rdb /backups/partial
+                  mv /backups/partial "/backups/carts-$(date -u +%F).rdb"
+                  find /backups -maxdepth 1 -name 'carts-*.rdb' -mtime +6 -delete
+              env:
+                # Copying the data is an administrative command, which the password for applications does not permit.
+                - name: REDISCLI_AUTH
+                  valueFrom: {secretKeyRef: {name: valkey-carts-auth, key: internal-password}}
+              securityContext: {allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: {drop: [ALL]}}
+              volumeMounts: [{name: backups, mountPath: /backups}]
+          volumes: [{name: backups, persistentVolumeClaim: {claimName: carts-backups}}]

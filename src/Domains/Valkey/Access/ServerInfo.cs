@@ -1,0 +1,59 @@
+using GitOpsOperator.Domains.Valkey.Live;
+using GitOpsOperator.Domains.Valkey.Spec;
+
+namespace GitOpsOperator.Domains.Valkey.Access;
+
+/// <summary>A response to <c>INFO</c> (https://valkey.io/commands/info/).</summary>
+internal sealed class ServerInfo(string text)
+{
+    private static readonly Version FirstIncompatibleRedis = new(7, 3);
+
+    private readonly ILookup<string, string> _values = text.Split("\r\n")
+        .Select(line => line.Split(':', 2))
+        .ToLookup(pair => pair[0], pair => pair[^1]);
+
+    public string RunId => this["run_id"] ?? throw new IOException("the server does not report a run_id");
+
+    public bool IsPrimary => this["role"] == "master";
+
+    public bool IsHandingOver => this["master_failover_state"] is not (null or "no-failover");
+
+    private string? this[string name] => _values[name].FirstOrDefault();
+
+    public ServerState ToState(ValkeyNames names, ImportSource? import)
+    {
+        var isLinked = this["master_link_status"] == "up";
+        var isLoading = this["loading"] == "1";
+        var secondsSinceContact = ParseNumber(this[isLinked ? "master_last_io_seconds_ago" : "master_link_down_since_seconds"]);
+        var offset = ParseNumber(this[IsPrimary ? "master_repl_offset" : "slave_repl_offset"]);
+
+        // A replica that has no position in a replication stream reports 0 or 1.
+        var hasOffset = offset > 1 && !isLoading && this["master_sync_in_progress"] != "1";
+        var databases = _values.Where(entry => entry.Key.StartsWith("db", StringComparison.Ordinal)).SelectMany(entry => entry);
+        return new(RunId, IsPrimary ? null : FindUpstream(names, import), ParseVersion(this["valkey_version"]))
+        {
+            IsLinked = isLinked,
+            Silence = secondsSinceContact is >= 0 and <= int.MaxValue ? TimeSpan.FromSeconds(secondsSinceContact.Value) : TimeSpan.MaxValue,
+            History = this["master_replid"] ?? RunId,
+            Offset = hasOffset ? offset : null,
+            Keys = databases.Sum(counts => ParseNumber(counts.Split('=', ',').ElementAtOrDefault(1)) ?? 0),
+            IsLoading = isLoading,
+            IsHandingOver = IsHandingOver,
+            HasDiskError = this["aof_last_write_status"] == "err",
+            UsedMemory = ParseNumber(this["used_memory"]) ?? long.MaxValue,
+            IsIncompatible = ParseVersion(this["redis_version"]) >= FirstIncompatibleRedis || this["cluster_enabled"] == "1",
+        };
+    }
+
+    private int FindUpstream(ValkeyNames names, ImportSource? import) =>
+        $"{this["master_host"]}:{this["master_port"]}" switch
+        {
+            var address when address == $"{import}" => ServerState.ImportedServer,
+            _ when ParseNumber(this["master_port"]) != ValkeyNames.Port => ServerState.UnknownServer,
+            _ => names.FindIndex(this["master_host"]) ?? ServerState.UnknownServer,
+        };
+
+    private static long? ParseNumber(string? digits) => long.TryParse(digits, CultureInfo.InvariantCulture, out var number) ? number : null;
+
+    private static Version ParseVersion(string? value) => Version.TryParse(value, out var version) ? version : new();
+}

@@ -1,0 +1,128 @@
+using System.Text;
+using GitOpsOperator.Domains.Valkey.Live;
+using GitOpsOperator.Domains.Valkey.Spec;
+using GitOpsOperator.Drift.Cache;
+using GitOpsOperator.Reconcile.Connecting;
+using GitOpsOperator.Reconcile.Modules;
+using GitOpsOperator.Reconcile.References;
+using k8s.Models;
+
+namespace GitOpsOperator.Domains.Valkey.Access;
+
+/// <summary>Connects to the servers of one cluster and reads their state.</summary>
+internal sealed class ServerQueries(DomainServices services, KubernetesView view, ValkeyNames names)
+{
+    public const string Fence = "min-replicas-to-write";
+
+    private const string AnnouncedHost = "replica-announce-ip";
+
+    private TimeSpan Deadline => services.Connections is null ? TimeSpan.FromSeconds(2) : PodConnections.Deadline;
+
+    public string InternalPassword =>
+        ReadKey(view.Secrets!.Find(names.Cluster.Namespace, names.Secret), names.Secret, ValkeyNames.InternalPasswordKey);
+
+    /// <summary>Connects to the pod's IP address, because DNS caches keep the address of a replaced pod for up to 30 seconds.</summary>
+    public Task<ServerConnection> ConnectAsync(MemberLive member, CancellationToken cancellationToken)
+    {
+        var address = member.Pod?.Address ?? throw new IOException("the pod has no IP address");
+        services.Connections?.AddHost(address, new(names.Cluster.Namespace, names.GetPod(member.Index)));
+        return ServerConnection.OpenAsync(
+            services.Connections,
+            new(address, ValkeyNames.Port),
+            ValkeyNames.InternalUser,
+            InternalPassword,
+            cancellationToken
+        );
+    }
+
+    public Task<(ServerState? State, string? Error)> QueryMemberAsync(
+        MemberLive member,
+        ImportSource? import,
+        CancellationToken cancellationToken
+    ) =>
+        QueryAsync(
+            async token =>
+            {
+                using var connection = await ConnectAsync(member, token);
+                var config = (
+                    await connection.SendAsync(["CONFIG", "GET", AnnouncedHost, Fence, .. ServerSettings.Names], token)
+                ).ToDictionary();
+                if ($"{config.GetValueOrDefault(AnnouncedHost)}" != names.GetHost(member.Index))
+                {
+                    throw new IOException("another member responds at the pod's IP address");
+                }
+
+                var state = (await connection.ReadInfoAsync(token)).ToState(names, import);
+                var clients = state.IsPrimary
+                    ? ""
+                    : $"{await connection.SendAsync(["CLIENT", "LIST", "TYPE", "normal", "USER", "default"], token)}";
+                return state with
+                {
+                    IsFenced = $"{config.GetValueOrDefault(Fence)}" == "1",
+                    Settings = ServerSettings.Create(name => config.GetValueOrDefault(name)?.ToString()),
+
+                    // A connection belongs to the default user until it has authenticated, so new connections are ignored.
+                    HasStrandedClients = clients.AsSpan().Count(" age=") > clients.AsSpan().Count(" age=0 "),
+                };
+            },
+            cancellationToken
+        );
+
+    public Task<(ServerState? State, string? Error)> QuerySourceAsync(ImportSource source, CancellationToken cancellationToken) =>
+        QueryAsync(
+            async token =>
+            {
+                var password = await ReadPasswordAsync(source, token);
+                using var connection = await ServerConnection.OpenAsync(
+                    services.Connections,
+                    new(source.Host, source.Port),
+                    user: null,
+                    password,
+                    token
+                );
+                return (await connection.ReadInfoAsync(token)).ToState(names, import: null);
+            },
+            cancellationToken
+        );
+
+    public async Task<string?> ReadPasswordAsync(ImportSource source, CancellationToken cancellationToken)
+    {
+        if (source.PasswordSecret is not { } name)
+        {
+            return null;
+        }
+
+        var (secret, error) = await new SecretReader(services.Kubernetes, "gitops-operator-valkey").ReadAsync(
+            names.Cluster.Namespace,
+            name,
+            cancellationToken
+        );
+        return ReadKey(secret ?? throw new IOException(error), name, ValkeyNames.PasswordKey);
+    }
+
+    private static string ReadKey(V1Secret? secret, string name, string key) =>
+        secret?.Data?.TryGetValue(key, out var value) == true
+            ? Encoding.UTF8.GetString(value)
+            : throw new IOException($"missing key {key} in Secret {name}");
+
+    private async Task<(ServerState? State, string? Error)> QueryAsync(
+        Func<CancellationToken, Task<ServerState>> queryAsync,
+        CancellationToken cancellationToken
+    )
+    {
+        using var timeout = new CancellationTokenSource(Deadline, services.Time);
+        using var linked = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
+        try
+        {
+            return (await queryAsync(linked.Token), null);
+        }
+        catch (IOException error)
+        {
+            return (null, error.Message);
+        }
+        catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
+        {
+            return (null, "the server does not respond");
+        }
+    }
+}

@@ -1,0 +1,137 @@
+using System.Net;
+using GitOpsOperator.Domains.Valkey.Live;
+using GitOpsOperator.Domains.Valkey.Rendering;
+using GitOpsOperator.Domains.Valkey.Steps;
+using GitOpsOperator.Drift.Cache;
+using GitOpsOperator.Drift.Comparison;
+using GitOpsOperator.Reconcile.Members;
+using GitOpsOperator.Reconcile.Modules;
+using GitOpsOperator.Reconcile.Steps;
+using GitOpsOperator.Reconcile.Writing;
+using k8s;
+using k8s.Models;
+
+namespace GitOpsOperator.Domains.Valkey.Execution;
+
+/// <summary>Sends the writes of one step.</summary>
+internal sealed class StepExecution(DomainServices services, KubernetesView view, ValkeyDesired desired, ValkeyLive live)
+{
+    private readonly OwnedObjects _objects = new(services.Kubernetes, view, services.Leadership, services.Time);
+    private ValkeyRecord? _record = live.Record;
+    private string? _recordVersion = live.RecordVersion;
+
+    private WritableKinds Kinds => _objects.Kinds;
+
+    private ValkeyRendering Rendering => new(desired, _record!);
+
+    public async Task<StepOutcome> RunAsync(ValkeyStep step, CancellationToken cancellationToken)
+    {
+        // A decision from an outdated record could turn the current primary into a replica.
+        var stored = await OwnedObjects.FindAsync(Kinds.ConfigMaps, GetKey(live.Names.Record), cancellationToken);
+        if (stored?.ResourceVersion() != _recordVersion)
+        {
+            return new StepOutcome.NotYet("the record has changed since the observation");
+        }
+
+        using var servers = new ServerWriter(services, new(services, view, live.Names), live);
+        try
+        {
+            var writes = step.ListWrites(live);
+            await servers.ConnectAsync(writes.OfType<Write.ToServer>().Select(write => write.Index), cancellationToken);
+            foreach (var write in writes)
+            {
+                services.Leadership.EnsureLeader();
+                await (
+                    write is Write.ToServer command
+                        ? servers.SendAsync(command, _record!, cancellationToken)
+                        : SendAsync(write, cancellationToken)
+                );
+            }
+
+            return new StepOutcome.Done();
+        }
+        catch (Exception error) when (error is IOException or KubernetesCallException { StatusCode: HttpStatusCode.TooManyRequests })
+        {
+            return new StepOutcome.NotYet(error.Message);
+        }
+    }
+
+    private Task SendAsync(Write write, CancellationToken cancellationToken) =>
+        write switch
+        {
+            Write.Store(var record) => StoreAsync(record, cancellationToken),
+            Write.Apply({ Type: ObjectType.Secret } id) => ApplySecretAsync(id, cancellationToken),
+            Write.Apply(var id) => ApplyAsync(Render(id, live.Routed), cancellationToken),
+            Write.Route => ApplyAsync(Render(new(ObjectType.ClientService), _record!.Primary), cancellationToken),
+            Write.Revert(var target) => _objects.RevertAsync(RenderTarget(target), live.Drifts, desired.Owner, cancellationToken),
+            Write.Delete(var id) => DeleteAsync(id, cancellationToken),
+            Write.DeletePod(var index) => DeletePodAsync(GetKey(live.Names.GetPod(index)), live.Slots[index].Pod!, cancellationToken),
+            Write.DeleteClaim(var index) => _objects.DeleteAsync(
+                Kinds.Claims,
+                GetKey(live.Names.GetClaim(index)),
+                desired.Owner,
+                live.Slots[index].Claim!.Uid,
+                cancellationToken
+            ),
+            Write.ExpandClaim(var index, var size) => _objects.ExpandClaimAsync(
+                GetKey(live.Names.GetClaim(index)),
+                live.Slots[index].Claim!.Uid,
+                size,
+                cancellationToken
+            ),
+            _ => throw new ArgumentOutOfRangeException(nameof(write)),
+        };
+
+    private async Task StoreAsync(ValkeyRecord record, CancellationToken cancellationToken)
+    {
+        _record = record;
+        var written =
+            await new RecordStore(services.Kubernetes).TryWriteAsync(Rendering.RenderRecord(), _recordVersion, cancellationToken)
+            ?? throw new IOException("another writer has changed the record");
+        _recordVersion = written.ResourceVersion();
+        await _objects.WaitForCacheAsync(written, cancellationToken);
+    }
+
+    /// <summary>Reads the Secret from the API server, because an outdated cache must never cause new passwords.</summary>
+    private async Task ApplySecretAsync(ObjectId id, CancellationToken cancellationToken)
+    {
+        var existing = await OwnedObjects.FindAsync(Kinds.Secrets, GetKey(live.Names.Secret), cancellationToken);
+        await ApplyAsync(Rendering.Render(id, routed: null, existing), cancellationToken);
+    }
+
+    /// <summary>Without a list of differences, a revert applies the whole object.</summary>
+    private Task ApplyAsync(IKubernetesObject<V1ObjectMeta> item, CancellationToken cancellationToken) =>
+        _objects.RevertAsync(item, [], desired.Owner, cancellationToken);
+
+    /// <summary>An eviction respects the disruption budget, so it cannot coincide with a node drain.</summary>
+    private Task DeletePodAsync(ObjectKey key, PodLive pod, CancellationToken cancellationToken) =>
+        pod.IsReady
+            ? _objects.EvictAsync(key, desired.Owner, pod.Uid, cancellationToken)
+            : _objects.DeleteAsync(Kinds.Pods, key, desired.Owner, pod.Uid, cancellationToken);
+
+    private Task DeleteAsync(ObjectId id, CancellationToken cancellationToken)
+    {
+        return id.Type switch
+        {
+            ObjectType.StatefulSet => DeleteAsAsync(Kinds.StatefulSets),
+            ObjectType.Settings => DeleteAsAsync(Kinds.ConfigMaps),
+            ObjectType.NetworkPolicy => DeleteAsAsync(Kinds.NetworkPolicies),
+            ObjectType.DisruptionBudget => DeleteAsAsync(Kinds.DisruptionBudgets),
+            ObjectType.PeerService or ObjectType.ClientService => DeleteAsAsync(Kinds.Services),
+            _ => throw new ArgumentOutOfRangeException(nameof(id)),
+        };
+
+        Task DeleteAsAsync<T>(WritableKind<T> kind)
+            where T : class, IKubernetesObject<V1ObjectMeta> =>
+            _objects.DeleteAsync(kind, GetKey(id.GetName(live.Names)), desired.Owner, id.Find(view, live.Names)?.Uid(), cancellationToken);
+    }
+
+    private IKubernetesObject<V1ObjectMeta> RenderTarget(string target) =>
+        live.Members.FirstOrDefault(member => target == $"Pod/{live.Names.GetPod(member.Index)}") is { Index: var index }
+            ? ObjectDrift.CreateExpectedPod(Rendering.RenderStatefulSet(index, existing: null), live.Names.GetPod(index))
+            : Render(ObjectId.List(_record!.Size).Single(id => id.GetTarget(live.Names) == target), live.Routed);
+
+    private IKubernetesObject<V1ObjectMeta> Render(ObjectId id, int? routed) => Rendering.Render(id, routed, id.Find(view, live.Names));
+
+    private ObjectKey GetKey(string name) => new(live.Cluster.Namespace, name);
+}

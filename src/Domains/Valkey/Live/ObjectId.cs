@@ -1,0 +1,97 @@
+using System.Text.Json;
+using GitOpsOperator.Domains.Valkey.Spec;
+using GitOpsOperator.Drift.Cache;
+using GitOpsOperator.Reconcile.Approvals;
+using GitOpsOperator.Reconcile.Caching;
+using k8s;
+using k8s.Models;
+
+namespace GitOpsOperator.Domains.Valkey.Live;
+
+internal enum ObjectType
+{
+    Secret,
+    Settings,
+    PeerService,
+    ClientService,
+    NetworkPolicy,
+    DisruptionBudget,
+    StatefulSet,
+}
+
+/// <summary>Identifies an object that the operator renders for a cluster.</summary>
+/// <param name="Index">The member's index for a StatefulSet, and 0 for all other objects.</param>
+internal readonly record struct ObjectId(ObjectType Type, int Index = 0)
+{
+    public string Kind =>
+        Type switch
+        {
+            ObjectType.Settings => "ConfigMap",
+            ObjectType.PeerService or ObjectType.ClientService => "Service",
+            ObjectType.DisruptionBudget => "PodDisruptionBudget",
+            _ => $"{Type}",
+        };
+
+    public static ObjectId ForMember(int index) => new(ObjectType.StatefulSet, index);
+
+    /// <summary>Lists the objects of a cluster in the order of their creation.</summary>
+    public static IEnumerable<ObjectId> List(int size) =>
+        Enum.GetValues<ObjectType>()
+            .Where(type => type != ObjectType.StatefulSet)
+            .Select(type => new ObjectId(type))
+            .Concat(Enumerable.Range(0, size).Select(ForMember));
+
+    public string GetName(ValkeyNames names) =>
+        Type switch
+        {
+            ObjectType.Secret => names.Secret,
+            ObjectType.Settings => names.Settings,
+            ObjectType.PeerService => names.PeerService,
+            ObjectType.StatefulSet => names.GetMember(Index),
+            _ => names.ClientService,
+        };
+
+    public string GetTarget(ValkeyNames names) => $"{Kind}/{GetName(names)}";
+
+    public IKubernetesObject<V1ObjectMeta>? Find(KubernetesView view, ValkeyNames names)
+    {
+        var (namespaceName, name) = (names.Cluster.Namespace, GetName(names));
+        return Type switch
+        {
+            ObjectType.Secret => view.Secrets!.Find(namespaceName, name),
+            ObjectType.Settings => view.ConfigMaps.Find(namespaceName, name),
+            ObjectType.NetworkPolicy => view.NetworkPolicies!.Find(namespaceName, name),
+            ObjectType.DisruptionBudget => view.DisruptionBudgets.Find(namespaceName, name),
+            ObjectType.StatefulSet => view.StatefulSets.Find(namespaceName, name),
+            _ => view.Services.Find(namespaceName, name),
+        };
+    }
+
+    /// <summary>
+    /// Hashes the settings that the object depends on. A changed formula would restart every pod after an operator upgrade.
+    /// </summary>
+    public string ComputeHash(ValkeyRecord record)
+    {
+        var (type, spec) = (Type, record.Spec);
+        var restore = type == ObjectType.StatefulSet && record.Operation is Operation.Bootstrap ? spec.Restore : null;
+        return ResultCache.For(spec).GetOrCompute((type, record.Size, restore), inputs: null, () => ContentDigest.Compute(ListSettings()));
+
+        string[] ListSettings() =>
+            type switch
+            {
+                ObjectType.Settings => [spec.Settings.Text],
+                ObjectType.NetworkPolicy => [spec.Clients ?? ""],
+                ObjectType.DisruptionBudget => [$"{record.Size}"],
+                ObjectType.StatefulSet =>
+                [
+                    spec.Repository,
+                    spec.Tag,
+                    spec.PasswordSecret ?? "",
+                    JsonSerializer.Serialize(spec.Resources),
+                    JsonSerializer.Serialize(spec.Pods),
+                    JsonSerializer.Serialize(restore),
+                ],
+                _ => [],
+            };
+    }
+}

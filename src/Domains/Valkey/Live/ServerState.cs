@@ -1,0 +1,56 @@
+using GitOpsOperator.Domains.Valkey.Spec;
+
+namespace GitOpsOperator.Domains.Valkey.Live;
+
+/// <summary>The state that one server process reports.</summary>
+/// <param name="RunId">The ID of the process, which changes with every restart.</param>
+/// <param name="Follows">
+/// The index of the member that the server replicates, or null for a primary. A <em>detached</em> member follows itself, so it keeps its
+/// data and receives no writes.
+/// </param>
+internal sealed record ServerState(string RunId, int? Follows, Version Version)
+{
+    /// <summary>The value of <see cref="Follows"/> for the server that is being imported.</summary>
+    public const int ImportedServer = -1;
+
+    public const int UnknownServer = -2;
+
+    /// <summary>A primary pings its replicas every second. The readiness probe and the fence use the same limit.</summary>
+    private static readonly TimeSpan MaxSilence = TimeSpan.FromSeconds(5);
+
+    public bool IsPrimary => Follows is null;
+
+    public bool IsLinked { get; init; }
+
+    /// <summary>The time since a replica last heard from the server that it follows.</summary>
+    public TimeSpan Silence { get; init; } = TimeSpan.MaxValue;
+
+    public bool HasContact => IsLinked && Silence <= MaxSilence;
+
+    /// <summary>The replication ID. Offsets are comparable only within one ID.</summary>
+    public string History { get; init; } = "";
+
+    /// <summary>Null if the position is unknown, as it is after a restart or during a full synchronization.</summary>
+    public long? Offset { get; init; }
+
+    public long Keys { get; init; }
+
+    public bool IsLoading { get; init; }
+
+    public bool IsHandingOver { get; init; }
+
+    public bool IsFenced { get; init; }
+
+    /// <summary>True if applications are connected to a replica, which rejects their writes.</summary>
+    public bool HasStrandedClients { get; init; }
+
+    /// <summary>True if the last write to the append-only file failed. A primary then rejects writes.</summary>
+    public bool HasDiskError { get; init; }
+
+    public long UsedMemory { get; init; }
+
+    public ServerSettings? Settings { get; init; }
+
+    /// <summary>True for a Redis that is newer than 7.2, whose snapshots Valkey cannot load, and for a shard in cluster mode.</summary>
+    public bool IsIncompatible { get; init; }
+}

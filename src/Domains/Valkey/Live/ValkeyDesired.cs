@@ -1,0 +1,39 @@
+using GitOpsOperator.Domains.Valkey.Spec;
+using GitOpsOperator.Drift.Owners;
+using GitOpsOperator.Reconcile.Deciding;
+using GitOpsOperator.Reconcile.Modules;
+
+namespace GitOpsOperator.Domains.Valkey.Live;
+
+internal sealed record ValkeyDesired(ValkeyDocument Document, DocumentSource Source, OwnerId Owner) : IDesired
+{
+    public ClusterKey Cluster => Document.Key;
+
+    public string Commit => Source.Commit;
+
+    public ValkeySpec Spec => Document.Spec;
+
+    public DriftMode Mode => Spec.Mode ?? Source.Mode;
+
+    /// <summary>The UID that the cluster gets if it does not exist yet. It is an input, because the planner must be pure.</summary>
+    public string NewUid { get; init; } = Guid.NewGuid().ToString("N")[..12];
+
+    /// <inheritdoc cref="DomainServices.Namespace"/>
+    public string? OperatorNamespace { get; init; }
+
+    public bool AssignsUserIds { get; init; } = true;
+
+    public bool Deletes(ValkeyRecord? record) => Document.Tombstone is { } uid && (record is null || record.Uid == uid);
+
+    public ValkeyRecord CreateRecord() =>
+        new()
+        {
+            Uid = NewUid,
+            Spec = Spec,
+            Commit = Commit,
+            Path = Document.Entry.Path,
+            Size = 1,
+            Primary = 0,
+            Operation = new Operation.Bootstrap(Spec.Import),
+        };
+}

@@ -1,0 +1,107 @@
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using GitOpsOperator.Domains.Valkey.Spec;
+using GitOpsOperator.Reconcile.Reviews;
+
+namespace GitOpsOperator.Domains.Valkey.Live;
+
+/// <summary>The state that the operator stores in a ConfigMap. The record changes before the roles and the Service do.</summary>
+internal sealed record ValkeyRecord
+{
+    public const string Key = "record.json";
+
+    private const int CurrentFormat = 1;
+
+    private static readonly JsonSerializerOptions Options = new()
+    {
+        RespectNullableAnnotations = true,
+        RespectRequiredConstructorParameters = true,
+    };
+
+    [JsonPropertyName("Format")]
+    public int Format { get; init; } = CurrentFormat;
+
+    [JsonPropertyName("Uid")]
+    public required string Uid { get; init; }
+
+    /// <summary>The accepted spec. All rules act on it, so a refused manifest stops neither repairs nor failovers.</summary>
+    [JsonPropertyName("Spec")]
+    public required ValkeySpec Spec { get; init; }
+
+    [JsonPropertyName("Commit")]
+    public required string Commit { get; init; }
+
+    [JsonPropertyName("Path")]
+    public required string Path { get; init; }
+
+    /// <summary>True once the cluster has reached <see cref="Spec"/>. From then on, a different setting is drift.</summary>
+    [JsonPropertyName("IsApplied")]
+    public bool IsApplied { get; init; }
+
+    /// <summary>The number of members. Their indexes start at 0 and have no gaps.</summary>
+    [JsonPropertyName("Size")]
+    public required int Size { get; init; }
+
+    [JsonPropertyName("Primary")]
+    public required int Primary { get; init; }
+
+    /// <summary>True if every member has stored that it rejects writes while it has no replica.</summary>
+    [JsonPropertyName("IsFenced")]
+    public bool IsFenced { get; init; }
+
+    [JsonPropertyName("Operation")]
+    public Operation? Operation { get; init; }
+
+    /// <summary>The highest version that a member has run. Earlier releases may be unable to read its files.</summary>
+    [JsonPropertyName("HighestVersion")]
+    public Version? HighestVersion { get; init; }
+
+    [JsonPropertyName("Held")]
+    public HeldCommit? Held { get; init; }
+
+    /// <summary>Keeps the cluster suspended if the operator restarts while Git is unreachable.</summary>
+    [JsonPropertyName("IsSuspended")]
+    public bool IsSuspended { get; init; }
+
+    /// <summary>Keeps the cluster deleted if the operator restarts while Git is unreachable.</summary>
+    [JsonPropertyName("IsDeleted")]
+    public bool IsDeleted { get; init; }
+
+    /// <summary>Returns null if the text is not a record that this release can use.</summary>
+    public static ValkeyRecord? Parse(string? json) =>
+        StoredJson.TryDeserialize<ValkeyRecord>(json, Options)
+            is {
+                Format: CurrentFormat,
+                Primary: >= 0,
+                Size: <= ValkeyNames.MaxMembers,
+                Spec.Size: >= 1 and <= ValkeyNames.MaxMembers
+            } record
+        && record.Primary < record.Size
+            ? record
+            : null;
+
+    public string Serialize() => JsonSerializer.Serialize(this, Options);
+}
+
+/// <summary>A commit that waits because its plan is worse than the reviewed plan. Storing it keeps the hold across a restart.</summary>
+internal sealed record HeldCommit(
+    [property: JsonPropertyName("Commit")] string Commit,
+    [property: JsonPropertyName("Reviewed")] ReviewedPlan Reviewed
+);
+
+/// <summary>A change of the primary that has begun. Each <c>RunId</c> identifies a process of the recorded primary.</summary>
+[JsonDerivedType(typeof(Bootstrap), "bootstrap")]
+[JsonDerivedType(typeof(Switchover), "switchover")]
+[JsonDerivedType(typeof(Promotion), "promotion")]
+internal abstract record Operation
+{
+    /// <summary>The cluster has never had a primary.</summary>
+    /// <param name="Import">The server to copy. It stays here after the user has removed it from the manifest.</param>
+    public sealed record Bootstrap([property: JsonPropertyName("Import")] ImportSource? Import) : Operation;
+
+    /// <summary>The recorded primary is handing over its role. It has every write, so an interrupted switchover is undone.</summary>
+    public sealed record Switchover([property: JsonPropertyName("RunId")] string RunId) : Operation;
+
+    /// <summary>The recorded primary is new, and the Service may not select it yet. An interrupted promotion is completed.</summary>
+    public sealed record Promotion([property: JsonPropertyName("RunId")] string RunId) : Operation;
+}

@@ -1,0 +1,146 @@
+using GitOpsOperator.Domains.Valkey.Access;
+using GitOpsOperator.Domains.Valkey.Live;
+using GitOpsOperator.Domains.Valkey.Rendering;
+using GitOpsOperator.Domains.Valkey.Spec;
+using GitOpsOperator.Drift.Cache;
+using GitOpsOperator.Drift.Comparison;
+using GitOpsOperator.Drift.Owners;
+using GitOpsOperator.Reconcile.Caching;
+using k8s;
+using k8s.Models;
+
+namespace GitOpsOperator.Domains.Valkey.Observing;
+
+/// <summary>Compares the objects, settings and roles of a cluster with its accepted manifest.</summary>
+internal sealed class ValkeyDrift(ValkeyDesired desired, ValkeyLive live, ValkeyRecord record, KubernetesView view)
+{
+    private const string Servers = "valkey/members";
+
+    private readonly ValkeyRendering _rendering = new(desired, record);
+
+    /// <param name="startedAt">Pods with manual edits from before this time are not restarted.</param>
+    public ImmutableArray<DriftFact> Detect(DateTimeOffset startedAt) =>
+        [
+            .. from change in SpecChanges.List(record.Spec, desired.Spec)
+            select new DriftFact(
+                $"Valkey/{desired.Cluster.Name}",
+                change.Name,
+                DriftClass.Intent,
+                change.After,
+                change.Before,
+                null,
+                Reverts: false,
+                "applied according to the plan"
+            ),
+            .. ObjectId.List(record.Size).SelectMany(id => CompareObject(id)),
+            .. live.Members.SelectMany(member => ComparePod(member.Index, startedAt)),
+            .. live.Members.SelectMany(CompareServer),
+        ];
+
+    private ImmutableArray<DriftFact> CompareObject(ObjectId id)
+    {
+        var target = id.GetTarget(live.Names);
+        if (id.Find(view, live.Names) is not { } item)
+        {
+            var action = id.Type == ObjectType.Secret ? "not recreated, because the passwords would change" : "recreated";
+            return
+            [
+                record.IsApplied
+                    ? ObjectDrift.DescribeMissing(target, action)
+                    : DriftFact.CreateNotChecked(target, "", "it is being created"),
+            ];
+        }
+
+        // The passwords are random, so Git has no value to compare them with.
+        return id.Type == ObjectType.Secret ? [] : ResultCache.For(item).GetOrCompute(id, (desired, record, live.Routed), Compare);
+
+        ImmutableArray<DriftFact> Compare() =>
+            (_rendering.Render(id, live.Routed, item), item) switch
+            {
+                (V1StatefulSet expected, V1StatefulSet actual) => CompareAs(expected, actual),
+                (V1Service expected, V1Service actual) => CompareAs(expected, actual),
+                (V1ConfigMap expected, V1ConfigMap actual) => CompareAs(expected, actual),
+                (V1NetworkPolicy expected, V1NetworkPolicy actual) => CompareAs(expected, actual),
+                var (expected, actual) => CompareAs((V1PodDisruptionBudget)expected, (V1PodDisruptionBudget)actual),
+            };
+
+        ImmutableArray<DriftFact> CompareAs<T>(T expected, T actual)
+            where T : IKubernetesObject<V1ObjectMeta> =>
+            ObjectDrift.Compare(
+                expected,
+                actual,
+                sameDesired: actual.GetAnnotation(ObjectLabels.DesiredHashAnnotation) == id.ComputeHash(record)
+            );
+    }
+
+    private ImmutableArray<DriftFact> ComparePod(int index, DateTimeOffset startedAt)
+    {
+        var (id, name) = (ObjectId.ForMember(index), live.Names.GetPod(index));
+        var pod = view.Pods.Find(live.Cluster.Namespace, name);
+        if (
+            id.Find(view, live.Names) is not V1StatefulSet { Spec: not null } set
+            || pod?.Spec is null
+            || pod.GetAnnotation(ObjectLabels.DesiredHashAnnotation) != id.ComputeHash(record)
+        )
+        {
+            return [DriftFact.CreateNotChecked($"Pod/{name}", "", "the pod is missing or will be replaced")];
+        }
+
+        return ResultCache
+            .For(pod)
+            .GetOrCompute<ImmutableArray<DriftFact>>(
+                id,
+                (desired, record, set),
+                () =>
+                {
+                    var expected = _rendering.RenderStatefulSet(index, set);
+                    return
+                    [
+                        .. ObjectDrift
+                            .Compare(ObjectDrift.CreateExpectedPod(expected, name), pod)
+                            .Where(fact => fact is not { Class: DriftClass.Foreign, Path: "spec" }),
+                        .. new PodDrift(expected.Spec.Template.Spec, set, CompareObject(id), pod).Compare(
+                            startedAt,
+                            mayRestart: record.Size > 1
+                        ),
+                    ];
+                }
+            );
+    }
+
+    private IEnumerable<DriftFact> CompareServer(MemberLive member)
+    {
+        var name = live.Names.GetMember(member.Index);
+        if (member.Server is not { Settings: { } settings } server || record is not { IsApplied: true, Operation: null })
+        {
+            return [DriftFact.CreateNotChecked(Servers, name, member.Error ?? "a change is in progress")];
+        }
+
+        (string Name, string Live, string Git)[] values =
+        [
+            .. record.Spec.Settings.ListChangesFrom(settings),
+            ("role", DescribeRole(server.Follows), DescribeRole(member.Index == record.Primary ? null : record.Primary)),
+            (ServerQueries.Fence, server.IsFenced ? "1" : "0", record.IsFenced ? "1" : "0"),
+        ];
+        return from value in values
+            where value.Live != value.Git
+            select new DriftFact(
+                Servers,
+                $"{name}.{value.Name}",
+                DriftClass.Domain,
+                value.Git,
+                value.Live,
+                null,
+                Reverts: false,
+                "corrected"
+            );
+    }
+
+    private string DescribeRole(int? follows) =>
+        follows switch
+        {
+            null => "primary",
+            < 0 => "replica of another server",
+            { } index => $"replica of {live.Names.GetMember(index)}",
+        };
+}

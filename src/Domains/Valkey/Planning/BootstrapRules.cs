@@ -1,0 +1,107 @@
+using GitOpsOperator.Domains.Valkey.Live;
+using GitOpsOperator.Domains.Valkey.Spec;
+using GitOpsOperator.Domains.Valkey.Steps;
+using GitOpsOperator.Reconcile.Deciding;
+using GitOpsOperator.Reconcile.Reporting;
+using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Domains.Valkey.Steps.ValkeyStep>;
+
+namespace GitOpsOperator.Domains.Valkey.Planning;
+
+/// <summary>Makes the first member of a new cluster the primary, after any restore or import.</summary>
+internal static class BootstrapRules
+{
+    public static Decision<ValkeyStep>? Decide(PlanningContext context)
+    {
+        if (context.Record.Operation is not Operation.Bootstrap { Import: var source })
+        {
+            return null;
+        }
+
+        var member = context.Live.Primary;
+        if (member is not { Server: { IsLoading: false } server, Pod.IsTerminating: false })
+        {
+            return context.WaitFor(member);
+        }
+
+        // The user may have corrected the source while the first one was being restored.
+        if (context.Desired.Spec.Restore is { } restore && restore != context.Accepted.Restore)
+        {
+            return new Progress("the manifest to be accepted");
+        }
+
+        return source is null ? PromoteIfDataFits(context, server) : Import(context, source, server);
+    }
+
+    private static Decision<ValkeyStep> Import(PlanningContext context, ImportSource source, ServerState copy)
+    {
+        if (
+            context.Accepted.Import is null
+            && context.Live.Source is { Error: not null } or { State.IsIncompatible: true } or { State.IsPrimary: false }
+        )
+        {
+            var loss =
+                $"the copy has {Plural.Format(copy.Keys, "key")} and may lack writes, because it cannot be compared with a primary at {source}";
+            return context.RequireApproval(new("end import", copy.RunId, loss)) ?? PromoteIfDataFits(context, copy);
+        }
+
+        if (context.Live.Source.Error is { } error)
+        {
+            return new Blocked(
+                ValkeyBlockers.Importing,
+                $"cannot query {source}: {error}",
+                "Check spec.importFrom, and allow the operator and the members to connect to that server"
+            );
+        }
+
+        if (context.Live.Source.State is not { } original)
+        {
+            return new Progress($"the import from {source}, which a plan does not check");
+        }
+
+        if (original.IsIncompatible)
+        {
+            return new Refused(
+                ValkeyBlockers.Importing,
+                $"cannot import {source}, because it is newer than Redis 7.2 or in cluster mode",
+                "Create an empty cluster, and copy the keys with a client"
+            );
+        }
+
+        if (copy.Follows != ServerState.ImportedServer)
+        {
+            return new Act(new StartImport(source));
+        }
+
+        if (!copy.IsLinked)
+        {
+            return new Progress($"the first copy of {source}. The log of pod {context.Live.Names.GetPod(0)} shows the progress");
+        }
+
+        if (context.Accepted.Import is not null)
+        {
+            return new Blocked(
+                ValkeyBlockers.Importing,
+                $"the cluster replicates {source} and does not serve yet",
+                "Stop all writers, and then remove spec.importFrom"
+            );
+        }
+
+        return copy.History == original.History && copy.Offset >= original.Offset
+            ? PromoteIfDataFits(context, copy)
+            : new Progress($"the last writes from {source}");
+    }
+
+    /// <summary>A replica ignores maxmemory, so evictions would begin with the promotion.</summary>
+    private static Decision<ValkeyStep> PromoteIfDataFits(PlanningContext context, ServerState server)
+    {
+        var limit = context.Accepted.Settings.GetMaxMemory();
+        if (server.Settings?.GetMaxMemory() != limit)
+        {
+            return new Act(new ApplySettings(0));
+        }
+
+        var loss = $"the data exceeds maxmemory ({ByteSize.Format(limit)}), so the primary will evict keys or reject writes";
+        var exceedsLimit = server.Keys > 0 && server.UsedMemory > limit;
+        return (exceedsLimit ? context.RequireApproval(new($"maxmemory {limit}", "", loss)) : null) ?? new Act(new Promote(0));
+    }
+}

@@ -1,0 +1,145 @@
+using GitOpsOperator.Domains.Valkey.Live;
+using GitOpsOperator.Domains.Valkey.Steps;
+using GitOpsOperator.Reconcile.Approvals;
+using GitOpsOperator.Reconcile.Deciding;
+using GitOpsOperator.Reconcile.Members;
+using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Domains.Valkey.Steps.ValkeyStep>;
+
+namespace GitOpsOperator.Domains.Valkey.Planning;
+
+/// <summary>Replaces a failed primary. The operator acts alone only if it can prove that no other replica has more writes.</summary>
+internal static class FailoverRules
+{
+    public static Decision<ValkeyStep>? Decide(PlanningContext context)
+    {
+        var live = context.Live;
+        if (FindManualPrimary(live) is { } manual)
+        {
+            return manual.Server is { IsLoading: false }
+                ? RequireApproval(context, manual, "the client Service was pointed at this member outside Git")
+                    ?? new Act(new FailOver(manual.Index))
+                : context.WaitFor(manual);
+        }
+
+        if (live.HasPrimary || context.IsNew)
+        {
+            return null;
+        }
+
+        if (!HasFailed(context))
+        {
+            return context.WaitFor(live.Primary);
+        }
+
+        if (ChooseCandidate(live) is not { } candidate)
+        {
+            return RestartEmpty(context);
+        }
+
+        if (FindDoubt(context) is { } doubt && RequireApproval(context, candidate, doubt) is { } approval)
+        {
+            return approval;
+        }
+
+        // The next pass chooses again, from offsets that can no longer change.
+        var detachment = new DetachReplicas(candidate.Index);
+        return new Act(detachment.ListWrites(live).IsEmpty ? new FailOver(candidate.Index) : detachment);
+    }
+
+    /// <summary>Finds a member that a user may have promoted while the operator was down. Attaching it would discard its writes.</summary>
+    public static MemberLive? FindManualPrimary(ValkeyLive live) =>
+        live.Record?.Operation is null or Operation.Switchover
+            ? live.Replicas.FirstOrDefault(member => member.Index == live.Routed && member.Server is not { IsPrimary: false })
+            : null;
+
+    private static bool HasFailed(PlanningContext context)
+    {
+        var primary = context.Live.Primary;
+        if (primary.Server is { } server)
+        {
+            return !server.IsLoading;
+        }
+
+        // A missing pod proves nothing while a replica is still linked, because the pod may have been deleted by force.
+        var hasTerminated = primary.Pod is not { IsRunning: true };
+        var replicas = context.Live.Replicas.Select(member => member.Server).OfType<ServerState>().ToList();
+        return replicas.Count > 0
+            && replicas.TrueForAll(replica =>
+                replica.Follows != primary.Index
+                || replica.Silence >= context.Accepted.FailoverDelay
+                || (hasTerminated && !replica.IsLinked)
+            );
+    }
+
+    /// <summary>Among equals, prefers the oldest version, because it may be unable to replicate a newer one.</summary>
+    private static MemberLive? ChooseCandidate(ValkeyLive live) =>
+        live
+            .Members.Where(member => member.Server is { IsLoading: false } and ({ Offset: not null } or { Keys: > 0 }))
+            .OrderBy(member => IsFormerPrimary(live, member))
+            .ThenByDescending(member => member.Server!.Offset)
+            .ThenByDescending(member => member.Server!.Keys)
+            .ThenBy(member => member.Server!.Version)
+            .FirstOrDefault();
+
+    /// <summary>The offset of such a member counts writes that the cluster has discarded.</summary>
+    private static bool IsFormerPrimary(ValkeyLive live, MemberLive member) =>
+        member.Server!.IsPrimary && live.Members.Count(other => other.Server?.History == member.Server.History) == 1;
+
+    /// <summary>Returns the reason why the failover needs an approval, or null if the candidate is provably the best.</summary>
+    private static string? FindDoubt(PlanningContext context)
+    {
+        // A primary that returned with data but without its role may be ahead of all replicas.
+        var live = context.Live;
+        var contenders = (live.Primary.Server is { Keys: > 0 } or { Offset: not null } ? live.Members : live.Replicas).ToList();
+        if (contenders.FindAll(member => member.Server?.Offset is null) is [_, ..] unknown)
+        {
+            return $"the replication offset of {string.Join(" and ", unknown.Select(context.GetName))} is unknown";
+        }
+
+        if (contenders.DistinctBy(member => member.Server!.History).Count() > 1)
+        {
+            return "the members followed different primaries, so their offsets cannot be compared";
+        }
+
+        if (!context.Record.IsFenced)
+        {
+            return "with fewer than three members, the failed primary may still accept writes";
+        }
+
+        return context.Accepted.HasManualFailover || context.Desired.Spec.HasManualFailover ? "failover.mode is Manual" : null;
+    }
+
+    private static Decision<ValkeyStep> RestartEmpty(PlanningContext context)
+    {
+        var live = context.Live;
+        if (live.Members.FirstOrDefault(member => member.Server is not { IsLoading: false }) is { } unknown)
+        {
+            return unknown.IsOverdue
+                ? new Blocked(
+                    ValkeyBlockers.NoCandidate,
+                    $"no responding member has data, and {context.GetName(unknown)} is down: {unknown.Error}",
+                    "Repair that member. If its data is lost, delete its PVC and its pod"
+                )
+                : context.WaitFor(unknown);
+        }
+
+        var effect = new DataEffect(
+            "start empty",
+            live.Primary.Server!.RunId,
+            "all members have lost their data, so the cluster would start empty"
+        );
+        return (context.Accepted.Storage is MemberStorage.Ephemeral ? null : context.RequireApproval(effect))
+            ?? new Act(new Promote(live.Primary.Index));
+    }
+
+    /// <summary>The approval covers one state of all members, so a forgotten annotation cannot approve a later failover.</summary>
+    private static Decision<ValkeyStep>? RequireApproval(PlanningContext context, MemberLive candidate, string doubt)
+    {
+        var (name, server) = (context.GetName(candidate), candidate.Server!);
+        var position = server.IsPrimary || server.HasContact ? null : server.Offset;
+        var processes = string.Join(',', context.Live.Replicas.Select(member => member.Server?.RunId));
+        var loss =
+            $"promoting {name} in place of {context.GetName(context.Live.Primary)} discards every write that {name} lacks, and {doubt}";
+        return context.RequireApproval(new($"promote {candidate.Index}", $"{server.History} {position} {processes}", loss));
+    }
+}

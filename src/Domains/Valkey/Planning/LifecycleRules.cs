@@ -1,0 +1,145 @@
+using GitOpsOperator.Domains.Valkey.Live;
+using GitOpsOperator.Domains.Valkey.Spec;
+using GitOpsOperator.Domains.Valkey.Steps;
+using GitOpsOperator.Reconcile.Deciding;
+using GitOpsOperator.Reconcile.Members;
+using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Domains.Valkey.Steps.ValkeyStep>;
+
+namespace GitOpsOperator.Domains.Valkey.Planning;
+
+internal static class LifecycleRules
+{
+    private const string RestoreObject = "Restore the object as described in docs/valkey/failover.md. Until then, no failover happens";
+
+    public static Decision<ValkeyStep>? RecordSwitches(PlanningContext context)
+    {
+        var isEmpty = context.Live.Slots.All(member => member is { Pod: null, Claim: null });
+        if (isEmpty && context is { Live.Record.IsDeleted: true, Desired.Document.Tombstone: null })
+        {
+            return new Act(
+                new WriteRecord(context.Desired.CreateRecord(), "the deleted cluster has no volumes, so a new one is being created")
+            );
+        }
+
+        // A plan omits this step, because it does not change the cluster.
+        if (context is not { Live.Record: { } record, ComputePlan: not null })
+        {
+            return null;
+        }
+
+        var updated = record with { IsSuspended = context.Desired.Document.IsSuspended, IsDeleted = context.Desired.Deletes(record) };
+        return updated == record ? null : new Act(new WriteRecord(updated, "spec.suspend or the tombstone has changed"));
+    }
+
+    public static Decision<ValkeyStep>? StopIfUnsafe(PlanningContext context)
+    {
+        var live = context.Live;
+        if (context.Desired.Document.IsSuspended)
+        {
+            return new Blocked(
+                ValkeyBlockers.Suspended,
+                "the cluster is suspended, so no failover happens",
+                "Remove spec.suspend to resume"
+            );
+        }
+
+        if (live.Obstacle is { } obstacle)
+        {
+            return new Blocked(obstacle);
+        }
+
+        var hasMembers = live.Slots.Any(member => member.Claim is not null || member.Pod is not null);
+        if (live.Record is null && (hasMembers || live.RecordVersion is not null))
+        {
+            return new Blocked(
+                ValkeyBlockers.StateLost,
+                $"ConfigMap {live.Names.Record} is missing or unreadable, so the primary is unknown",
+                RestoreObject
+            );
+        }
+
+        return live.Slots.Any(member => member.Pod is not null) && !live.Objects.ContainsKey(new(ObjectType.Secret))
+            ? new Blocked(
+                ValkeyBlockers.StateLost,
+                $"Secret {live.Names.Secret} is missing, and new passwords would lock out clients",
+                RestoreObject
+            )
+            : null;
+    }
+
+    /// <summary>Keeps the record and the Secret, so that removing the tombstone starts the cluster again from its volumes.</summary>
+    public static Decision<ValkeyStep>? Delete(PlanningContext context)
+    {
+        if (!context.Desired.Deletes(context.Live.Record))
+        {
+            return null;
+        }
+
+        // The replicas stop last, so that they have every write of the primary.
+        var live = context.Live;
+        var remaining = ObjectId
+            .List(ValkeyNames.MaxMembers)
+            .Reverse()
+            .Prepend(ObjectId.ForMember(live.Primary.Index))
+            .Where(id => id.Type != ObjectType.Secret && live.Objects.ContainsKey(id));
+        if (remaining.ToList() is [var next, ..])
+        {
+            return live.Terminating.Contains(next)
+                ? new Progress($"the deletion of {next.GetTarget(live.Names)}")
+                : new Act(new DeleteObject(next, EndsService: next.Type == ObjectType.StatefulSet));
+        }
+
+        return
+            context.Desired.Document.DeleteVolumes
+            && live.Slots.FirstOrDefault(member => member.Claim is { IsTerminating: false }) is { } member
+            ? new Act(new DeleteClaim(member.Index, LosesData: true))
+            : new Converged();
+    }
+
+    public static Decision<ValkeyStep>? CreateRecord(PlanningContext context)
+    {
+        var desired = context.Desired;
+        if (context.Live.Record is not null)
+        {
+            return null;
+        }
+
+        if (context.Live.PodCheck?.Rejection is { } rejection)
+        {
+            return new Blocked(rejection);
+        }
+
+        var content = desired.Spec.Restore is { } restore ? $"from {restore.File}" : "empty";
+        var loss = $"the cluster existed before, but its record and volumes are gone. A new cluster starts {content}";
+        var approval =
+            desired.Source.RecordedStatus is { } status && desired.Spec is { Import: null, Storage: MemberStorage.Persistent }
+                ? context.RequireApproval(new($"recreate {desired.Spec.Restore?.File}", status.Uid, loss))
+                : null;
+        return approval ?? new Act(new WriteRecord(desired.CreateRecord(), "the cluster is being created"));
+    }
+
+    public static Decision<ValkeyStep>? Finish(PlanningContext context)
+    {
+        if (!context.Record.IsApplied)
+        {
+            return new Act(new WriteRecord(context.Record with { IsApplied = true }, "the manifest is applied"));
+        }
+
+        if (context.Desired.Document.Tombstone is not null)
+        {
+            return new Refused(
+                ValkeyBlockers.Tombstone,
+                "the tombstone names another cluster",
+                (Remedy)$"Remove the annotation. To delete this cluster, set {new BlockerFix.DeleteCluster(context.Record.Uid)}"
+            );
+        }
+
+        return context.Desired.Mode == DriftMode.Report && context.Live.Drifts.FirstOrDefault(fact => fact.IsDrift) is { } drift
+            ? new Blocked(
+                ReconcileBlockers.ReportOnly,
+                $"{drift.Location} differs from Git",
+                "Revert the change, or set the mode to correct"
+            )
+            : null;
+    }
+}

@@ -1,0 +1,84 @@
+using GitOpsOperator.Domains.Valkey.Live;
+using GitOpsOperator.Domains.Valkey.Steps;
+using GitOpsOperator.Reconcile.Deciding;
+using GitOpsOperator.Reconcile.Members;
+using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Domains.Valkey.Steps.ValkeyStep>;
+
+namespace GitOpsOperator.Domains.Valkey.Planning;
+
+/// <summary>Keeps the Kubernetes objects in line with the record.</summary>
+internal static class ObjectRules
+{
+    public static Decision<ValkeyStep>? Apply(PlanningContext context)
+    {
+        foreach (var id in ObjectId.List(context.Record.Size))
+        {
+            // A running member gets its new template only with its restart, so that an eviction cannot spread a broken change.
+            var hash = context.Live.Objects.GetValueOrDefault(id);
+            var awaitsRestart = id.Type == ObjectType.StatefulSet && context.IsOutdated(context.Live.Slots[id.Index]);
+            if (
+                hash is null
+                || (hash != id.ComputeHash(context.Record) && !awaitsRestart && !IsProtected(context, id.GetTarget(context.Live.Names)))
+            )
+            {
+                return new Act(new ApplyObject(id));
+            }
+        }
+
+        return null;
+    }
+
+    public static Decision<ValkeyStep>? Revert(PlanningContext context) =>
+        context.Desired.Mode == DriftMode.Correct
+        && context.Live.Drifts.FirstOrDefault(fact => fact.Reverts && !IsProtected(context, fact.Target)) is { } drift
+            ? new Act(new RevertDrift(drift.Target))
+            : null;
+
+    /// <summary>Deletes the objects of removed members, so that a member that is added later starts without an old role.</summary>
+    public static Decision<ValkeyStep>? DeleteRemoved(PlanningContext context)
+    {
+        var live = context.Live;
+        foreach (var member in live.Slots.Skip(context.Record.Size))
+        {
+            var id = ObjectId.ForMember(member.Index);
+            if (live.Objects.ContainsKey(id) && !live.Terminating.Contains(id))
+            {
+                return new Act(new DeleteObject(id, EndsService: false));
+            }
+
+            if (live.Objects.ContainsKey(id) || member is { Pod: not null } or { Claim.IsTerminating: true })
+            {
+                return new Progress($"the pod and the PVC of {context.GetName(member)} to be deleted");
+            }
+
+            if (member.Claim is not null)
+            {
+                return new Act(new DeleteClaim(member.Index, LosesData: false));
+            }
+        }
+
+        return null;
+    }
+
+    public static Decision<ValkeyStep>? ExpandVolumes(PlanningContext context) =>
+        context.Accepted.Storage is MemberStorage.Persistent { Size: var size }
+        && context.Live.Members.FirstOrDefault(member => member.Claim?.Size < size) is { } member
+            ? new Act(new GrowClaim(member.Index, size))
+            : null;
+
+    public static Decision<ValkeyStep>? WaitForVolumes(PlanningContext context) =>
+        context.Live.Members.FirstOrDefault(member => member.Claim is { IsExpanding: true }) switch
+        {
+            { Claim.ExpansionError: { } error } member => new Blocked(
+                ReconcileBlockers.StorageChange,
+                $"cannot expand the volume of {context.GetName(member)}: {error}",
+                "Check the events of its PVC"
+            ),
+            { } member => new Progress($"the volume of {context.GetName(member)} to expand"),
+            _ => null,
+        };
+
+    /// <summary>Only the role rules move clients away from a member.</summary>
+    private static bool IsProtected(PlanningContext context, string target) =>
+        context.Live.Routed is { } routed && routed != context.Record.Primary && target == $"Service/{context.Live.Names.ClientService}";
+}

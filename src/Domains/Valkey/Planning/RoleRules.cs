@@ -1,0 +1,74 @@
+using GitOpsOperator.Domains.Valkey.Live;
+using GitOpsOperator.Domains.Valkey.Steps;
+using GitOpsOperator.Reconcile.Deciding;
+using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Domains.Valkey.Steps.ValkeyStep>;
+
+namespace GitOpsOperator.Domains.Valkey.Planning;
+
+/// <summary>Makes the roles and the client Service agree with the record.</summary>
+internal static class RoleRules
+{
+    /// <summary>If the recorded primary is unreachable or has lost its role in a restart, the failover rules decide instead.</summary>
+    public static Decision<ValkeyStep>? ResumeOperation(PlanningContext context)
+    {
+        var runId = context.Record.Operation switch
+        {
+            Operation.Switchover switchover => switchover.RunId,
+            Operation.Promotion promotion => promotion.RunId,
+            _ => null,
+        };
+        var primary = context.Live.Primary;
+        return primary.Server switch
+        {
+            _ when runId is null || FailoverRules.FindManualPrimary(context.Live) is not null => null,
+            { IsHandingOver: true } => new Act(new AbortSwitchover(primary.Index)),
+            { IsLoading: false } server when server.IsPrimary || server.RunId == runId => new Act(new Promote(primary.Index)),
+            _ => null,
+        };
+    }
+
+    public static Decision<ValkeyStep>? RepairRoles(PlanningContext context)
+    {
+        var live = context.Live;
+        if (!live.HasPrimary || context.IsNew || FailoverRules.FindManualPrimary(live) is not null)
+        {
+            return null;
+        }
+
+        if (live.Routed != live.Primary.Index)
+        {
+            return new Act(new Promote(live.Primary.Index));
+        }
+
+        if (
+            live.Replicas.FirstOrDefault(member => member.Server is { IsLoading: false } server && server.Follows != live.Primary.Index) is
+            { } stray
+        )
+        {
+            return new Act(new AttachReplica(stray.Index));
+        }
+
+        var needsFence = NeedsFence(context);
+        if (
+            needsFence != context.Record.IsFenced
+            || live.Members.Any(member => member.Server is { IsLoading: false } server && server.IsFenced != needsFence)
+        )
+        {
+            return new Act(new SetFence(needsFence));
+        }
+
+        // Clients can reconnect to the previous primary before their node has seen the change of the Service.
+        return live.Replicas.FirstOrDefault(member => member.Server is { HasStrandedClients: true }) is { } replica
+            ? new Act(new DisconnectClients(replica.Index))
+            : null;
+    }
+
+    /// <summary>A shrinking cluster keeps its fence until a member has left, unless the fence is already rejecting writes.</summary>
+    private static bool NeedsFence(PlanningContext context) =>
+        context.Record switch
+        {
+            { Size: < 3 } => false,
+            { IsFenced: true } => context.Accepted.Size >= 3 || context.Live.Replicas.Any(context.Live.IsSynchronized),
+            _ => context.Accepted.Size >= 3 && context.Live.Members.All(context.Live.IsHealthy),
+        };
+}

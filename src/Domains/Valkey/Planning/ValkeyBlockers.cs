@@ -1,0 +1,43 @@
+using GitOpsOperator.Reconcile.Deciding;
+
+namespace GitOpsOperator.Domains.Valkey.Planning;
+
+/// <summary>Rules that block changes to a Valkey.</summary>
+public static class ValkeyBlockers
+{
+    /// <summary>The manifest suspends all changes, including failovers.</summary>
+    /// <remarks>Remove <c>spec.suspend</c>.</remarks>
+    public static readonly BlockerRule Suspended = new("valkey-suspended");
+
+    /// <summary>The cluster's record or its Secret is missing or unreadable. Running members keep serving.</summary>
+    /// <remarks><see href="../valkey/failover.md#lost-record-or-secret">Restore the object</see>.</remarks>
+    public static readonly BlockerRule StateLost = new("valkey-state-lost");
+
+    /// <summary>The tombstone annotation does not name the UID of this cluster.</summary>
+    /// <remarks>Use the annotation in the message, or remove the annotation.</remarks>
+    public static readonly BlockerRule Tombstone = new("valkey-tombstone");
+
+    /// <summary>A member has run a later minor or major release, whose files the requested release may not read.</summary>
+    /// <remarks>Revert <c>spec.version</c>, or restore a backup into a new cluster.</remarks>
+    public static readonly BlockerRule Downgrade = new("valkey-downgrade");
+
+    /// <summary>The manifest requests a restore or an import for a cluster that already has other data.</summary>
+    /// <remarks>Create a cluster with another name.</remarks>
+    public static readonly BlockerRule HasData = new("valkey-has-data");
+
+    /// <summary>The cluster copies another server and does not serve yet, or cannot copy that server.</summary>
+    /// <remarks>Follow the message. To finish the import, stop all writers and remove <c>spec.importFrom</c>.</remarks>
+    public static readonly BlockerRule Importing = new("valkey-importing");
+
+    /// <summary>The primary has failed, and no responding member has data.</summary>
+    /// <remarks>Repair the unreachable members. If their data is lost, delete their PVCs and pods.</remarks>
+    public static readonly BlockerRule NoCandidate = new("valkey-no-candidate");
+
+    /// <summary>A member is not running or does not respond. Planned changes wait, and a failover needs an approval.</summary>
+    /// <remarks>Fix the cause in the message. To replace a replica, delete its PVC and its pod.</remarks>
+    public static readonly BlockerRule MemberDown = new("valkey-member-down");
+
+    /// <summary>The new memory limit is below the memory in use, so a restarted member could not load its data.</summary>
+    /// <remarks>Reduce the data first, as the message describes.</remarks>
+    public static readonly BlockerRule MemoryLimit = new("valkey-memory-limit");
+}

@@ -1,0 +1,83 @@
+using GitOpsOperator.Domains.Valkey.Live;
+using GitOpsOperator.Domains.Valkey.Spec;
+using GitOpsOperator.Domains.Valkey.Steps;
+using GitOpsOperator.Reconcile.Plans;
+using GitOpsOperator.Reconcile.Writing;
+
+namespace GitOpsOperator.Domains.Valkey.Planning;
+
+internal static class ValkeyForecast
+{
+    public static PlanForecast ComputePlan(ValkeyDesired desired, ValkeyLive start)
+    {
+        var forecast = Simulate(desired, start);
+        var changes = SpecChanges
+            .List(start.Record?.Spec ?? desired.Spec, desired.Spec)
+            .Select(change => $"{change.Name} {change.Before} -> {change.After}");
+        var steps = forecast.Actions;
+        var summary = new PlanSummary(
+            Add: steps.Count(step => step is AddReplica) + (start.Record is null && forecast.End.Record is not null ? 1 : 0),
+            Remove: steps.Count(step => step is RemoveReplica or DeleteObject { EndsService: true }),
+            Replace: 0,
+            Restart: steps.Count(step => step is RestartMember)
+        );
+        ImmutableArray<string> assumptions = summary.Add + summary.Restart > 0 ? ["each new pod starts and synchronizes"] : [];
+        var location = desired.Document.Entry;
+        return new(
+            start.Cluster,
+            $"{location.Path}:{location.Line}",
+            desired.Commit,
+            [.. changes],
+            forecast.Steps,
+            summary,
+            assumptions,
+            forecast.Verdict,
+            forecast.Stop
+        )
+        {
+            Noun = "member",
+            Warnings = [.. PodCheck.ListWarnings(start.PodCheck), .. ListWarnings(desired, start, summary)],
+        };
+    }
+
+    public static Forecast<ValkeyLive, ValkeyStep> Simulate(ValkeyDesired desired, ValkeyLive start) =>
+        Forecast.Simulate<ValkeyLive, ValkeyStep>(
+            start.Cluster,
+            start,
+            live => ValkeyPlanner.Rules.Decide(new(desired, live)).Decision,
+            (live, step) => step.ListWrites(live).Aggregate(live, ValkeyModel.Apply),
+            ValkeyModel.Advance,
+            ListFigures,
+            isSuspended: desired.Document.IsSuspended
+        );
+
+    /// <summary>The figure "primary" is the index of the member.</summary>
+    private static ImmutableArray<PlanFigure> ListFigures(ValkeyLive before, ValkeyLive after) =>
+        [new("primary", before.Primary.Index, after.Primary.Index), new("synchronized replicas", CountLinked(before), CountLinked(after))];
+
+    /// <summary>After a handover, the other replicas stay synchronized through the previous primary until they are attached.</summary>
+    private static int CountLinked(ValkeyLive live) => live.Replicas.Count(member => member.Server is { HasContact: true });
+
+    private static IEnumerable<string> ListWarnings(ValkeyDesired desired, ValkeyLive live, PlanSummary summary)
+    {
+        if (live.Record is not { } record)
+        {
+            yield break;
+        }
+
+        if (record.IsFenced && summary.Add + summary.Restart > 0)
+        {
+            yield return "if the primary fails while a replica starts, the failover needs an approval";
+        }
+
+        if (record.Spec.PasswordSecret != desired.Spec.PasswordSecret)
+        {
+            yield return "clients need the new password as soon as the primary has moved or restarted";
+        }
+
+        if (live.Primary.Server?.UsedMemory > desired.Spec.Settings.GetMaxMemory() && record.Spec.Settings != desired.Spec.Settings)
+        {
+            yield return "maxmemory is below the memory in use, so the primary will evict keys or reject writes";
+        }
+    }
+}

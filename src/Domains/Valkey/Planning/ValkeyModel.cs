@@ -1,0 +1,124 @@
+using GitOpsOperator.Domains.Valkey.Live;
+using GitOpsOperator.Domains.Valkey.Steps;
+using GitOpsOperator.Reconcile.Members;
+
+namespace GitOpsOperator.Domains.Valkey.Planning;
+
+/// <summary>Predicts the observation after a write or a wait, if nothing fails.</summary>
+internal static class ValkeyModel
+{
+    public static ValkeyLive Apply(ValkeyLive live, Write write) =>
+        write switch
+        {
+            Write.Store(var record) => live with { Record = record },
+            Write.Apply(var id) => WithoutDrift(live, id.GetTarget(live.Names)) with
+            {
+                Objects = live.Objects.SetItem(id, id.ComputeHash(live.Record!)),
+            },
+            Write.Revert(var target) => WithoutDrift(live, target),
+            Write.Delete(var id) => live with { Objects = live.Objects.Remove(id) },
+            Write.Route => Apply(live with { Routed = live.Primary.Index }, new Write.Apply(new(ObjectType.ClientService))),
+            Write.DeletePod(var index) => WithoutDrift(live, $"Pod/{live.Names.GetPod(index)}")
+                .WithMember(index, member => new(index) { Claim = member.Claim }),
+            Write.DeleteClaim(var index) => live.WithMember(index, member => member with { Claim = null }),
+            Write.ExpandClaim(var index, var size) => live.WithMember(
+                index,
+                member => member with { Claim = member.Claim! with { Size = size } }
+            ),
+            Write.ToServer command => (live with { IsSettled = false }).WithMember(
+                command.Index,
+                member => member with { Server = Apply(member.Server!, command, live.Record!) }
+            ),
+            _ => throw new ArgumentOutOfRangeException(nameof(write)),
+        };
+
+    /// <summary>Returns the same instance if nothing would change without the operator.</summary>
+    public static ValkeyLive Advance(ValkeyLive live)
+    {
+        if (!live.Terminating.IsEmpty)
+        {
+            return live with { Objects = live.Objects.RemoveRange(live.Terminating), Terminating = [] };
+        }
+
+        ImmutableArray<MemberLive> slots = [.. live.Slots.Select(member => Advance(live, member))];
+        return live.IsSettled && slots.SequenceEqual(live.Slots) ? live : live with { Slots = slots, IsSettled = true };
+    }
+
+    private static ServerState Apply(ServerState server, Write.ToServer write, ValkeyRecord record) =>
+        write switch
+        {
+            Write.SetRole { Follows: var follows } => server with
+            {
+                Follows = follows,
+                IsLinked = server.IsLinked && server.Follows == follows,
+                IsFenced = record.IsFenced,
+            },
+            Write.SetFence { IsFenced: var isFenced } => server with { IsFenced = isFenced },
+            Write.SetSettings => server with { Settings = record.Spec.Settings },
+            Write.HandOver { Target: var target } => server with { Follows = target, IsLinked = true, Silence = TimeSpan.Zero },
+            Write.AbortHandover => server with { IsHandingOver = false, Follows = null },
+            Write.Disconnect => server with { HasStrandedClients = false },
+            _ => server,
+        };
+
+    /// <summary>A pod that exists and does not respond is not expected to recover, so the plan reports that it waits.</summary>
+    private static MemberLive Advance(ValkeyLive live, MemberLive member)
+    {
+        if (live.Objects.GetValueOrDefault(ObjectId.ForMember(member.Index)) is not { } hash)
+        {
+            return new(member.Index) { Claim = member.Claim is { IsTerminating: false } ? member.Claim : null };
+        }
+
+        if (member.Pod is not { IsTerminating: false })
+        {
+            return Start(live, member, hash);
+        }
+
+        if (member.Server is not { } server)
+        {
+            return member;
+        }
+
+        var isLinked = server.Follows == ServerState.ImportedServer || (live.HasPrimary && server.Follows == live.Primary.Index);
+        return member with
+        {
+            Pod = member.Pod with { IsReady = server.IsPrimary || isLinked },
+            Claim = member.Claim is { ExpansionError: null } claim ? claim with { IsExpanding = false } : member.Claim,
+            Server = server with
+            {
+                IsLoading = false,
+                IsLinked = isLinked || server.IsLinked,
+                Silence = isLinked ? TimeSpan.Zero : server.Silence,
+            },
+        };
+    }
+
+    private static MemberLive Start(ValkeyLive live, MemberLive member, string hash)
+    {
+        var record = live.Record!;
+        var hasRole = member.Claim is { IsTerminating: false } && record.Operation is not Operation.Bootstrap;
+        int? storedRole = member.Index == record.Primary ? null : record.Primary;
+        var newClaim = record.Spec.Storage is MemberStorage.Persistent storage ? new ClaimLive("planned", storage.Size) : null;
+        return new(member.Index)
+        {
+            Pod = new("planned", hash, IsRunning: true, IsReady: false),
+            Claim = hasRole ? member.Claim : newClaim,
+            Server = new("planned", hasRole ? storedRole : member.Index, record.Spec.Version)
+            {
+                Settings = record.Spec.Settings,
+                IsFenced = hasRole && record.IsFenced,
+            },
+        };
+    }
+
+    private static ValkeyLive WithoutDrift(ValkeyLive live, string target) =>
+        live with
+        {
+            Drifts =
+            [
+                .. from fact in live.Drifts
+                where fact.Target != target
+                select fact.Workload == target ? fact with { AwaitsRevert = false } : fact,
+            ],
+        };
+}

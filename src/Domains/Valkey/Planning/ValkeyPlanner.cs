@@ -1,0 +1,40 @@
+using GitOpsOperator.Domains.Valkey.Steps;
+using GitOpsOperator.Reconcile.Deciding;
+
+namespace GitOpsOperator.Domains.Valkey.Planning;
+
+/// <summary>
+/// Chooses the next step. The first rule that applies decides. Repairs of the primary come first, so that no rejected write and no refused
+/// manifest can delay them. Rules that only wait come after the rules that can end the wait.
+/// </summary>
+internal static class ValkeyPlanner
+{
+    public static RuleTable<PlanningContext, ValkeyStep> Rules { get; } =
+        new(
+            new("switches", LifecycleRules.RecordSwitches),
+            new("guard", LifecycleRules.StopIfUnsafe),
+            new("delete", LifecycleRules.Delete),
+            new("create", LifecycleRules.CreateRecord),
+            new("resume", RoleRules.ResumeOperation),
+            new("fail-over", context => FailoverRules.Decide(context) as Decision<ValkeyStep>.Act),
+            new("roles", RoleRules.RepairRoles),
+            new("accept", context => AcceptanceRules.Decide(context) as Decision<ValkeyStep>.Act),
+            new("objects", ObjectRules.Apply),
+            new("revert", ObjectRules.Revert),
+            new("repair-pod", RolloutRules.ReplaceFailedPod),
+            new("volumes", ObjectRules.ExpandVolumes),
+            new("bootstrap", context => BootstrapRules.Decide(context) as Decision<ValkeyStep>.Act),
+            new("await-primary", FailoverRules.Decide),
+            new("roll-out", context => RolloutRules.Decide(context) as Decision<ValkeyStep>.Act),
+            new("refuse", AcceptanceRules.Decide),
+            new("await-bootstrap", BootstrapRules.Decide),
+            new("await-members", RolloutRules.Decide),
+            new("finish", LifecycleRules.Finish)
+        );
+
+    /// <summary>A cluster whose deletion waits for a maintenance window keeps serving, so it keeps its failover.</summary>
+    public static Decision<ValkeyStep>? RepairPrimary(PlanningContext context) =>
+        context.Live.Record is null
+            ? null
+            : RoleRules.ResumeOperation(context) ?? FailoverRules.Decide(context) ?? RoleRules.RepairRoles(context);
+}

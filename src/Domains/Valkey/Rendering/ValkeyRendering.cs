@@ -1,0 +1,213 @@
+using System.Security.Cryptography;
+using System.Text;
+using GitOpsOperator.Domains.Valkey.Live;
+using GitOpsOperator.Domains.Valkey.Spec;
+using GitOpsOperator.Drift.Cache;
+using GitOpsOperator.Drift.Owners;
+using GitOpsOperator.Reconcile.Members;
+using GitOpsOperator.Reconcile.Rendering;
+using k8s;
+using k8s.Models;
+
+namespace GitOpsOperator.Domains.Valkey.Rendering;
+
+/// <summary>Renders the Kubernetes objects for the spec in a record.</summary>
+internal sealed class ValkeyRendering(ValkeyDesired desired, ValkeyRecord record)
+{
+    /// <summary>
+    /// The settings on which the failover rules depend. With <c>replica-serve-stale-data no</c>, a detached member would reject PSYNC with
+    /// an error that makes its followers, including itself, discard their offsets.
+    /// </summary>
+    public const string FixedSettings = """
+        appendonly yes
+        save ""
+        repl-diskless-load disabled
+        repl-diskless-sync-delay 0
+        repl-ping-replica-period 1
+        replica-serve-stale-data yes
+        min-replicas-max-lag 5
+
+        """;
+
+    private ValkeyNames Names => new(desired.Cluster);
+
+    private Dictionary<string, string> Selector =>
+        new() { [ObjectLabels.Application] = ValkeyNames.Application, [ObjectLabels.Cluster] = desired.Cluster.Name };
+
+    private Dictionary<string, string> Labels =>
+        new(Selector) { [ObjectLabels.ManagedBy] = ObjectLabels.FieldManager, [ObjectLabels.Owner] = desired.Owner.Label };
+
+    /// <param name="routed">The member for the client Service. The Service selects no member unless this is the recorded primary.</param>
+    /// <param name="existing">The live object, or null if it does not exist.</param>
+    public IKubernetesObject<V1ObjectMeta> Render(ObjectId id, int? routed, IKubernetesObject<V1ObjectMeta>? existing) =>
+        id.Type switch
+        {
+            ObjectType.Secret => AddMetadata(id, RenderSecret(existing as V1Secret)),
+            ObjectType.Settings => AddMetadata(
+                id,
+                new V1ConfigMap { Data = new Dictionary<string, string> { ["valkey.conf"] = FixedSettings + record.Spec.Settings.Text } }
+            ),
+            ObjectType.PeerService => AddMetadata(
+                id,
+                new V1Service
+                {
+                    Spec = new()
+                    {
+                        ClusterIP = "None",
+                        PublishNotReadyAddresses = true,
+                        Selector = Selector,
+                        Ports = [RenderPort()],
+                    },
+                }
+            ),
+            ObjectType.ClientService => AddMetadata(
+                id,
+                new V1Service
+                {
+                    Spec = new()
+                    {
+                        Type = "ClusterIP",
+                        Selector = SelectMember(routed == record.Primary ? routed : null),
+                        Ports = [RenderPort()],
+                    },
+                }
+            ),
+            ObjectType.NetworkPolicy => AddMetadata(id, RenderNetworkPolicy()),
+
+            // maxUnavailable would not count a member whose pod is missing, because each member has its own StatefulSet.
+            ObjectType.DisruptionBudget => AddMetadata(
+                id,
+                new V1PodDisruptionBudget
+                {
+                    Spec = new()
+                    {
+                        MinAvailable = record.Size - 1,
+                        Selector = new() { MatchLabels = Selector },
+                    },
+                }
+            ),
+            _ => RenderStatefulSet(id.Index, existing as V1StatefulSet),
+        };
+
+    public V1ConfigMap RenderRecord() =>
+        new V1ConfigMap
+        {
+            Metadata = new()
+            {
+                Name = Names.Record,
+                NamespaceProperty = desired.Cluster.Namespace,
+                Labels = Labels,
+                Annotations = PruneProtection.AddTo([]),
+            },
+            Data = new Dictionary<string, string> { [ValkeyRecord.Key] = record.Serialize() },
+        }.Initialize();
+
+    public V1StatefulSet RenderStatefulSet(int index, V1StatefulSet? existing)
+    {
+        var id = ObjectId.ForMember(index);
+        var annotations = KubernetesJson.Deserialize<Dictionary<string, string>>(record.Spec.Pods.Annotations);
+        annotations[ObjectLabels.DesiredHashAnnotation] = id.ComputeHash(record);
+        var labels = KubernetesJson
+            .Deserialize<Dictionary<string, string>>(record.Spec.Pods.Labels)
+            .Concat(Labels)
+            .Union(SelectMember(index))
+            .ToDictionary();
+        var spec = new V1StatefulSetSpec
+        {
+            Replicas = 1,
+            ServiceName = Names.PeerService,
+            PodManagementPolicy = "Parallel",
+            UpdateStrategy = new() { Type = "OnDelete" },
+            Selector = new() { MatchLabels = SelectMember(index) },
+            Template = new()
+            {
+                Metadata = new() { Labels = labels, Annotations = annotations },
+                Spec = ValkeyPod.Render(desired, record, index, Selector),
+            },
+            VolumeClaimTemplates = record.Spec.Storage is MemberStorage.Persistent storage ? [RenderClaim(storage, existing)] : null,
+        };
+        return AddMetadata(id, new V1StatefulSet { Spec = spec });
+    }
+
+    /// <summary>A claim template is immutable, so it keeps its size and the operator expands the PVC instead.</summary>
+    private V1PersistentVolumeClaim RenderClaim(MemberStorage.Persistent storage, V1StatefulSet? existing)
+    {
+        var size = ClaimRequest.GetSize(existing?.Spec?.VolumeClaimTemplates?.FirstOrDefault()) ?? storage.Size;
+        return new()
+        {
+            Metadata = new()
+            {
+                Name = "data",
+                Labels = Labels,
+                Annotations = PruneProtection.AddTo([]),
+            },
+            Spec = new()
+            {
+                AccessModes = ["ReadWriteOnce"],
+                StorageClassName = storage.StorageClassName,
+                Resources = new() { Requests = new Dictionary<string, ResourceQuantity> { ["storage"] = new($"{size}") } },
+            },
+        };
+    }
+
+    private static V1Secret RenderSecret(V1Secret? existing)
+    {
+        string[] keys = [ValkeyNames.PasswordKey, ValkeyNames.InternalPasswordKey];
+        return new()
+        {
+            Data =
+                existing?.Data
+                ?? keys.ToDictionary(key => key, _ => Encoding.ASCII.GetBytes(RandomNumberGenerator.GetHexString(48, lowercase: true))),
+        };
+    }
+
+    private V1NetworkPolicy RenderNetworkPolicy()
+    {
+        V1NetworkPolicyPeer[]? sources = record.Spec.Clients is { } clients
+            ?
+            [
+                IngressRules.SelectPods(Selector),
+                IngressRules.SelectOperator(desired.OperatorNamespace),
+                .. IngressRules.ParsePeers(clients),
+            ]
+            : null;
+        return new()
+        {
+            Spec = new()
+            {
+                PodSelector = new() { MatchLabels = Selector },
+                PolicyTypes = ["Ingress"],
+                Ingress = [IngressRules.AllowPort(ValkeyNames.Port, sources)],
+            },
+        };
+    }
+
+    private static V1ServicePort RenderPort() =>
+        new()
+        {
+            Name = "valkey",
+            Port = ValkeyNames.Port,
+            TargetPort = ValkeyNames.Port,
+            Protocol = "TCP",
+        };
+
+    private Dictionary<string, string> SelectMember(int? index) =>
+        new(Selector) { [ObjectLabels.Member] = index is null ? "none" : Names.GetMember(index.Value) };
+
+    private T AddMetadata<T>(ObjectId id, T item)
+        where T : IKubernetesObject<V1ObjectMeta>
+    {
+        item.Metadata = new()
+        {
+            Name = id.GetName(Names),
+            NamespaceProperty = desired.Cluster.Namespace,
+            Labels = Labels,
+            Annotations = PruneProtection.AddTo([
+                new(ObjectLabels.RepositoryAnnotation, desired.Source.Repository),
+                new(ObjectLabels.PathAnnotation, record.Path),
+                new(ObjectLabels.DesiredHashAnnotation, id.ComputeHash(record)),
+            ]),
+        };
+        return RenderedHash.WithHash(item.Initialize());
+    }
+}

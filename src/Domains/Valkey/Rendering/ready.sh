@@ -1,0 +1,8 @@
+#!/bin/sh
+# A replica is ready only while it hears from its primary. A failed primary therefore causes pod events, which wake the operator.
+info=$(REDISCLI_AUTH=$MEMBER_INTERNAL_PASSWORD valkey-cli -t 2 --user operator info persistence replication)
+case $info in
+  *[!_]loading:1*) exit 1 ;;
+  *role:master* | *master_link_status:up*master_last_io_seconds_ago:[0-5][!0-9]*) exit 0 ;;
+  *) exit 1 ;;
+esac

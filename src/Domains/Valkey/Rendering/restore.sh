@@ -1,0 +1,18 @@
+#!/bin/sh
+# Installs an RDB file as the base of the append-only file, because the server ignores dump.rdb.
+set -eu
+cd /data
+if [ -d appendonlydir ]; then
+  # The operator changes the source only before a cluster has served. All other data is kept.
+  if [ ! -s appendonlydir/source ] || [ "$(cat appendonlydir/source)" = "$RESTORE_CLAIM:$RESTORE_FILE" ]; then exit 0; fi
+  rm -rf restoring
+  mv appendonlydir restoring
+fi
+rm -rf restoring
+mkdir restoring
+echo "$RESTORE_CLAIM:$RESTORE_FILE" >restoring/source
+cat "$RESTORE_FILE" >restoring/appendonly.aof.1.base.rdb
+valkey-check-rdb restoring/appendonly.aof.1.base.rdb
+echo "file appendonly.aof.1.base.rdb seq 1 type b" >restoring/appendonly.aof.manifest
+sync restoring/*
+mv restoring appendonlydir

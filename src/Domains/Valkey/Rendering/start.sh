@@ -1,0 +1,24 @@
+#!/bin/sh
+# Starts a member in the role that its volume stores. A member without a stored role or without data follows itself, because an empty
+# primary would erase its replicas.
+set -eu
+cd /data
+if [ -s valkey.conf ] && [ -s appendonlydir/appendonly.aof.manifest ]; then
+  stored=$(sed -n -e '/^replicaof /p' -e '/^min-replicas-to-write /p' valkey.conf)
+else
+  stored="replicaof $MEMBER_HOST 6379"
+fi
+: "${MEMBER_PASSWORD:?the password is empty}" "${MEMBER_INTERNAL_PASSWORD:?the password is empty}"
+digest=$(printf %s "$MEMBER_PASSWORD" | sha256sum)
+{
+  cat /config/valkey.conf
+  echo "user default on #${digest%% *} ~* &* +@all -@admin"
+  echo "user operator on >$MEMBER_INTERNAL_PASSWORD ~* &* +@all"
+  echo "primaryuser operator"
+  echo "primaryauth $MEMBER_INTERNAL_PASSWORD"
+  echo "replica-announce-ip $MEMBER_HOST"
+  echo "$stored"
+} >valkey.conf.new
+sync valkey.conf.new
+mv valkey.conf.new valkey.conf
+exec valkey-server /data/valkey.conf

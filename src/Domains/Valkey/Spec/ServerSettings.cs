@@ -1,0 +1,45 @@
+using System.Text.Json.Serialization;
+
+namespace GitOpsOperator.Domains.Valkey.Spec;
+
+/// <summary>The settings that a manifest can change, in the form that <c>CONFIG GET</c> returns.</summary>
+/// <param name="Text">The settings as lines of a configuration file.</param>
+internal sealed record ServerSettings([property: JsonPropertyName("Text")] string Text)
+{
+    public const string MaxMemory = "maxmemory";
+    public const string Backlog = "repl-backlog-size";
+
+    private static readonly (string Name, string Default)[] Supported =
+    [
+        (MaxMemory, "0"),
+        ("maxmemory-policy", "noeviction"),
+        ("appendfsync", "everysec"),
+        (Backlog, "10485760"),
+        ("timeout", "0"),
+        ("tcp-keepalive", "300"),
+    ];
+
+    public static IEnumerable<string> Names => Supported.Select(setting => setting.Name);
+
+    /// <param name="findValue">Returns the value of a setting, or null for its default.</param>
+    public static ServerSettings Create(Func<string, string?> findValue) =>
+        new(string.Concat(Supported.Select(setting => $"{setting.Name} {findValue(setting.Name) ?? setting.Default}\n")));
+
+    public IEnumerable<(string Name, string Value)> ListValues() =>
+        from line in Text.Split('\n', StringSplitOptions.RemoveEmptyEntries)
+        let words = line.Split(' ', 2)
+        select (words[0], words[^1]);
+
+    public IEnumerable<(string Name, string Before, string After)> ListChangesFrom(ServerSettings previous) =>
+        from before in previous.ListValues()
+        join after in ListValues() on before.Name equals after.Name
+        where before.Value != after.Value
+        select (after.Name, before.Value, after.Value);
+
+    /// <summary>Returns <see cref="long.MaxValue"/> if the memory is unlimited.</summary>
+    public long GetMaxMemory() =>
+        long.TryParse(ListValues().FirstOrDefault(setting => setting.Name == MaxMemory).Value, CultureInfo.InvariantCulture, out var bytes)
+        && bytes > 0
+            ? bytes
+            : long.MaxValue;
+}

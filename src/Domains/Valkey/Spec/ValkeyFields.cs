@@ -1,0 +1,66 @@
+using System.Text.RegularExpressions;
+using GitOpsOperator.Reconcile.Members;
+using GitOpsOperator.Specs.Kubernetes;
+using GitOpsOperator.Specs.Reading;
+
+namespace GitOpsOperator.Domains.Valkey.Spec;
+
+/// <summary>The field table of the kind, and the string formats and validation rules that it names.</summary>
+internal static partial class ValkeyFields
+{
+    public const string Spec = "ValkeySpec";
+
+    public static readonly Rule Size = new("valkey-size", "A Valkey has 1 to 5 members. Automatic failover needs at least 3.");
+    public static readonly Rule Release = new("valkey-version", "The version must be 9.1.0 or later, and must match the image tag.");
+    public static readonly Rule Config = new("valkey-config", "Settings must be valid, and maxmemory must be below the memory limit.");
+    public static readonly Rule Source = new(
+        "valkey-source",
+        "A new Valkey can be restored or imported. A restore needs persistent storage."
+    );
+
+    private static readonly Version MinVersion = new(9, 1, 0);
+
+    public static FieldTable Table =>
+        field ??= FieldTable.LoadEmbedded(
+            typeof(ValkeyFields),
+            "valkey-fields.txt",
+            FieldTable.Kubernetes,
+            ImageFormats.Repository,
+            ImageFormats.Tag,
+            ImageFormats.Digest,
+            new("object-name", MetadataStyle.Object.IsValidName, Advice: ""),
+            new("release", text => VersionRegex().IsMatch(text) && Version.Parse(text) >= MinVersion, Advice: "") { AllowsNumbers = true },
+            new("relative-path", PathRegex().IsMatch, Advice: ""),
+            new("host-port", text => ParseEndpoint(text) is not null, Advice: "")
+        );
+
+    public static PodTemplateReader PodTemplate { get; } =
+        new(
+            ValkeyNames.Application,
+            "/data",
+            new Dictionary<string, string>
+            {
+                ["image"] = "Use spec.image instead",
+                ["command"] = "The start script keeps an empty member from becoming the primary",
+                ["args"] = "Use spec.config instead",
+                ["resources"] = "Use spec.resources instead",
+                ["ports"] = "Members use the predefined port to reach each other",
+                ["readinessProbe"] = "The probe tells the operator that a primary has failed",
+            },
+            ("MEMBER_", "The start script reads the MEMBER_ variables")
+        );
+
+    public static ImportSource? ParseEndpoint(string? text) =>
+        text?.Split(':') is [var host, var digits]
+        && MetadataStyle.Object.IsValidName(host)
+        && ushort.TryParse(digits, NumberStyles.None, CultureInfo.InvariantCulture, out var port)
+        && port > 0
+            ? new(host, port, PasswordSecret: null)
+            : null;
+
+    [GeneratedRegex(@"\A[0-9]{1,4}\.[0-9]{1,4}\.[0-9]{1,4}\z")]
+    private static partial Regex VersionRegex();
+
+    [GeneratedRegex(@"\A(?>[A-Za-z0-9][-A-Za-z0-9._:]*(?:/[A-Za-z0-9][-A-Za-z0-9._:]*)*)\z")]
+    private static partial Regex PathRegex();
+}

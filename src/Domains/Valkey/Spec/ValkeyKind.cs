@@ -1,0 +1,140 @@
+using GitOpsOperator.Reconcile.Members;
+using GitOpsOperator.Specs.Kubernetes;
+using GitOpsOperator.Specs.Reading;
+
+namespace GitOpsOperator.Domains.Valkey.Spec;
+
+internal sealed class ValkeyKind : DocumentKind
+{
+    /// <summary>The server raises a smaller backlog to this size, so the setting would never match the manifest.</summary>
+    private const int MinBacklogBytes = 16 << 10;
+
+    public override string Domain => ValkeyNames.Application;
+
+    public override string Name => "Valkey";
+
+    public override ImmutableArray<Rule> Rules =>
+        [ValkeyFields.Size, ValkeyFields.Release, ValkeyFields.Config, ValkeyFields.Source, .. MemberRules.All];
+
+    public override ClusterDocument? Read(Metadata? metadata, Fields spec)
+    {
+        var reader = new SpecReader(spec.Findings, ValkeyFields.Table) { Rules = Rules };
+        var section = reader.OpenSection(spec, ValkeyFields.Spec);
+        var parsed = ReadSpec(section);
+        var mayBeDeleted = LifecycleReader.ReadMayBeDeleted(section, metadata);
+        var deleteVolumes = LifecycleReader.ReadDeleteVolumes(section, mayBeDeleted);
+        reader.ValidateRemaining(section);
+        if (metadata is null || parsed is null || spec.Findings.HasErrors)
+        {
+            return null;
+        }
+
+        Validate(section, parsed);
+        return new ValkeyDocument(metadata.Key, metadata.Location, metadata.BlobId, metadata.Labels, metadata.Annotations, parsed)
+        {
+            Suspend = section["suspend"].Boolean ?? false,
+            DeleteVolumes = deleteVolumes,
+            Tombstone = mayBeDeleted ? metadata.Annotations.GetValueOrDefault(ClusterDocument.TombstoneAnnotation) : null,
+        };
+    }
+
+    private static ValkeySpec? ReadSpec(SpecSection spec)
+    {
+        var storage = StorageReader.Read(spec);
+        var resources = ResourcesReader.Read(spec);
+        var pods = PodSettingsReader.Read(spec, ValkeyFields.Table, ValkeyFields.PodTemplate);
+        if (spec.GetInteger("size") is not { } size || !System.Version.TryParse(spec["version"].Text, out var version) || storage is null)
+        {
+            return null;
+        }
+
+        var image = spec.GetSection("image");
+        var failover = spec.GetSection("failover");
+        var import = spec.GetSection("importFrom");
+        return new()
+        {
+            Size = size,
+            Version = version,
+            Repository = image?["repository"].Text ?? "docker.io/valkey/valkey",
+            Tag = (image?["tag"].Text ?? $"{version}") + (image?["digest"].Text is { } digest ? $"@{digest}" : ""),
+            Storage = storage,
+            Resources = resources,
+            Pods = pods,
+            Settings = ReadSettings(spec.GetSection("config"), resources),
+            PasswordSecret = spec.GetSection("auth")?["secretName"].Text,
+            Clients = spec.GetSection("networkPolicy")?["clients"] is { Exists: true } clients ? $"{clients}" : null,
+            HasManualFailover = failover?["mode"].Text == "Manual",
+            FailoverDelay = failover?.GetDuration("after") ?? TimeSpan.FromSeconds(10),
+            Restore = spec.GetSection("restore") is { } restore ? new(restore["claim"].Text ?? "", restore["file"].Text ?? "") : null,
+            Import = ValkeyFields.ParseEndpoint(import?["endpoint"].Text) is { } source
+                ? source with
+                {
+                    PasswordSecret = import?["secretName"].Text,
+                }
+                : null,
+            Mode = LifecycleReader.ReadMode(spec),
+        };
+    }
+
+    private static ServerSettings ReadSettings(SpecSection? config, ResourceRequirements resources)
+    {
+        var limit = resources.Limits.TryGetValue("memory", out var memory) ? memory.Units : 0;
+        var maxMemory = config?.GetQuantity(ServerSettings.MaxMemory)?.Units;
+        if (limit > 0 && maxMemory >= limit)
+        {
+            config!.AddError(
+                ServerSettings.MaxMemory,
+                $"must be below the memory limit of {memory}. Omit it to use 60% of the limit",
+                ValkeyFields.Config
+            );
+        }
+
+        var backlog = config?.GetQuantity(ServerSettings.Backlog)?.Units;
+        if (backlog < MinBacklogBytes)
+        {
+            config!.AddError(ServerSettings.Backlog, "must be at least 16Ki", ValkeyFields.Config);
+        }
+
+        return ServerSettings.Create(name =>
+            name switch
+            {
+                ServerSettings.MaxMemory => $"{maxMemory ?? (limit * 60 / 100)}",
+                ServerSettings.Backlog => backlog?.ToString(CultureInfo.InvariantCulture),
+                _ => config?[name].ScalarText,
+            }
+        );
+    }
+
+    private static void Validate(SpecSection section, ValkeySpec spec)
+    {
+        if (spec.Tag.TrimStart('v').Split('-', '_', '@')[0] != $"{spec.Version}")
+        {
+            section
+                .GetSection("image")!
+                .AddError("tag", $"must start with spec.version, as in {spec.Version}-alpine", ValkeyFields.Release);
+        }
+
+        if (spec is { Restore: not null, Import: not null } or { Restore: not null, Storage: MemberStorage.Ephemeral })
+        {
+            section.AddError(
+                "restore",
+                "cannot be combined with importFrom or ephemeral storage. Remove one of the fields",
+                ValkeyFields.Source
+            );
+        }
+
+        if (spec is { Size: 2, HasManualFailover: false })
+        {
+            section.Warn(
+                "size",
+                "with 2 members, every failover needs an approval. Set size to 3, or failover.mode to Manual",
+                ValkeyFields.Size
+            );
+        }
+
+        if (!spec.Resources.Limits.ContainsKey("memory"))
+        {
+            section.Warn("resources", "missing memory limit, so a member can exhaust its node. Set limits.memory", ValkeyFields.Config);
+        }
+    }
+}

@@ -1,0 +1,41 @@
+namespace GitOpsOperator.Domains.Valkey.Spec;
+
+/// <summary>The names of a cluster's objects. They are part of the public API.</summary>
+internal readonly record struct ValkeyNames(ClusterKey Cluster)
+{
+    public const string Application = "valkey";
+    public const int Port = 6379;
+    public const int MaxMembers = 5;
+    public const string InternalUser = "operator";
+    public const string PasswordKey = "password";
+    public const string InternalPasswordKey = "internal-password";
+
+    public string ClientService => $"valkey-{Cluster.Name}";
+
+    public string PeerService => $"{ClientService}-peers";
+
+    public string Settings => $"{ClientService}-config";
+
+    public string Record => $"{ClientService}-record";
+
+    public string Secret => $"{ClientService}-auth";
+
+    public string GetMember(int index) => $"{ClientService}-{index}";
+
+    public string GetPod(int index) => $"{GetMember(index)}-0";
+
+    public string GetClaim(int index) => $"data-{GetPod(index)}";
+
+    public string GetHost(int index) => $"{GetPod(index)}.{PeerService}.{Cluster.Namespace}.svc";
+
+    /// <summary>Returns the index of the member with a name or host name, or null if there is no such member.</summary>
+    public int? FindIndex(string? name)
+    {
+        var names = this;
+        return Enumerable
+            .Range(0, MaxMembers)
+            .Where(index => name == names.GetMember(index) || name == names.GetHost(index))
+            .Cast<int?>()
+            .FirstOrDefault();
+    }
+}

@@ -1,0 +1,67 @@
+using System.Text.Json.Serialization;
+using GitOpsOperator.Reconcile.Members;
+
+namespace GitOpsOperator.Domains.Valkey.Spec;
+
+/// <summary>The desired state of a cluster with all defaults filled in. The record stores it, so a new default restarts no pod.</summary>
+internal sealed record ValkeySpec
+{
+    [JsonPropertyName("Size")]
+    public required int Size { get; init; }
+
+    [JsonPropertyName("Version")]
+    public required Version Version { get; init; }
+
+    [JsonPropertyName("Repository")]
+    public required string Repository { get; init; }
+
+    /// <summary>The image's tag, followed by its digest if it has one.</summary>
+    [JsonPropertyName("Tag")]
+    public required string Tag { get; init; }
+
+    [JsonPropertyName("Storage")]
+    public required MemberStorage Storage { get; init; }
+
+    [JsonPropertyName("Resources")]
+    public required ResourceRequirements Resources { get; init; }
+
+    [JsonPropertyName("Pods")]
+    public required PodSettings Pods { get; init; }
+
+    [JsonPropertyName("Settings")]
+    public required ServerSettings Settings { get; init; }
+
+    /// <summary>The Secret with the password for applications, or null if the operator generates the password.</summary>
+    [JsonPropertyName("PasswordSecret")]
+    public string? PasswordSecret { get; init; }
+
+    /// <summary>The allowed clients as a JSON list of NetworkPolicy peers, or null to allow all.</summary>
+    [JsonPropertyName("Clients")]
+    public string? Clients { get; init; }
+
+    [JsonPropertyName("HasManualFailover")]
+    public bool HasManualFailover { get; init; }
+
+    [JsonPropertyName("FailoverDelay")]
+    public required TimeSpan FailoverDelay { get; init; }
+
+    [JsonPropertyName("Restore")]
+    public RestoreSource? Restore { get; init; }
+
+    [JsonPropertyName("Import")]
+    public ImportSource? Import { get; init; }
+
+    [JsonPropertyName("Mode")]
+    public DriftMode? Mode { get; init; }
+}
+
+internal sealed record RestoreSource([property: JsonPropertyName("Claim")] string Claim, [property: JsonPropertyName("File")] string File);
+
+internal sealed record ImportSource(
+    [property: JsonPropertyName("Host")] string Host,
+    [property: JsonPropertyName("Port")] int Port,
+    [property: JsonPropertyName("PasswordSecret")] string? PasswordSecret
+)
+{
+    public override string ToString() => $"{Host}:{Port}";
+}

@@ -1,0 +1,12 @@
+using GitOpsOperator.Domains.Valkey.Live;
+using GitOpsOperator.Reconcile.Steps;
+
+namespace GitOpsOperator.Domains.Valkey.Steps;
+
+internal sealed record AbortSwitchover(int Index) : ValkeyStep
+{
+    public override StepDescription Describe(ValkeyLive before) =>
+        DescribeHarmless(before, Index, $"abort the unfinished switchover of {before.Names.GetMember(Index)}");
+
+    public override ImmutableArray<Write> ListWrites(ValkeyLive live) => [new Write.AbortHandover(Index)];
+}

@@ -1,0 +1,15 @@
+using GitOpsOperator.Domains.Valkey.Live;
+using GitOpsOperator.Reconcile.Steps;
+
+namespace GitOpsOperator.Domains.Valkey.Steps;
+
+internal sealed record AddReplica(int Index) : ValkeyStep
+{
+    public override StepDescription Describe(ValkeyLive before) =>
+        DescribeHarmless(before, Index, $"add replica {before.Names.GetMember(Index)}") with
+        {
+            Symbol = StepSymbol.Add,
+        };
+
+    public override ImmutableArray<Write> ListWrites(ValkeyLive live) => [new Write.Store(live.Record! with { Size = Index + 1 })];
+}

@@ -1,0 +1,13 @@
+using GitOpsOperator.Domains.Valkey.Live;
+using GitOpsOperator.Reconcile.Steps;
+
+namespace GitOpsOperator.Domains.Valkey.Steps;
+
+internal sealed record AttachReplica(int Index) : ValkeyStep
+{
+    public override StepDescription Describe(ValkeyLive before) =>
+        DescribeHarmless(before, Index, $"attach {before.Names.GetMember(Index)} to the primary", isMinor: true);
+
+    public override ImmutableArray<Write> ListWrites(ValkeyLive live) =>
+        [new Write.SetRole(Index, live.Primary.Index), new Write.Disconnect(Index)];
+}

@@ -1,0 +1,15 @@
+using GitOpsOperator.Domains.Valkey.Live;
+using GitOpsOperator.Reconcile.Steps;
+
+namespace GitOpsOperator.Domains.Valkey.Steps;
+
+internal sealed record DeleteClaim(int Index, bool LosesData) : ValkeyStep
+{
+    public override StepDescription Describe(ValkeyLive before)
+    {
+        var description = DescribeHarmless(before, Index, $"delete PVC {before.Names.GetClaim(Index)}") with { Symbol = StepSymbol.Remove };
+        return LosesData ? description with { Risk = RiskClass.Data, Undo = null } : description;
+    }
+
+    public override ImmutableArray<Write> ListWrites(ValkeyLive live) => [new Write.DeleteClaim(Index)];
+}

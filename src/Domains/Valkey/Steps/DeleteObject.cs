@@ -1,0 +1,25 @@
+using GitOpsOperator.Domains.Valkey.Live;
+using GitOpsOperator.Reconcile.Steps;
+
+namespace GitOpsOperator.Domains.Valkey.Steps;
+
+internal sealed record DeleteObject(ObjectId Id, bool EndsService) : ValkeyStep
+{
+    public override StepDescription Describe(ValkeyLive before)
+    {
+        var description = DescribeHarmless(before, null, $"delete {Id.GetTarget(before.Names)}", isMinor: !EndsService) with
+        {
+            Symbol = StepSymbol.Remove,
+        };
+        return EndsService
+            ? description with
+            {
+                Risk = RiskClass.Outage,
+                ClientImpact = "the cluster stops serving",
+                IsDisruptive = true,
+            }
+            : description;
+    }
+
+    public override ImmutableArray<Write> ListWrites(ValkeyLive live) => [new Write.Delete(Id)];
+}

@@ -1,0 +1,22 @@
+using GitOpsOperator.Domains.Valkey.Live;
+using GitOpsOperator.Reconcile.Steps;
+
+namespace GitOpsOperator.Domains.Valkey.Steps;
+
+internal sealed record RemoveReplica(int Index) : ValkeyStep
+{
+    public override StepDescription Describe(ValkeyLive before) =>
+        DescribeHarmless(before, Index, $"remove replica {before.Names.GetMember(Index)}") with
+        {
+            Symbol = StepSymbol.Remove,
+            Risk = RiskClass.Availability,
+            IsDisruptive = true,
+        };
+
+    public override ImmutableArray<Write> ListWrites(ValkeyLive live)
+    {
+        // A replica that the failover rules no longer know must not keep the primary writable.
+        ImmutableArray<Write> detachment = live.Slots[Index].Server is { IsLoading: false } ? [new Write.SetRole(Index, Index)] : [];
+        return [.. detachment, new Write.Store(live.Record! with { Size = Index })];
+    }
+}

@@ -1,0 +1,35 @@
+using GitOpsOperator.Domains.Valkey.Live;
+using GitOpsOperator.Reconcile.Members;
+using GitOpsOperator.Reconcile.Steps;
+
+namespace GitOpsOperator.Domains.Valkey.Steps;
+
+internal sealed record RestartMember(int Index) : ValkeyStep
+{
+    public override StepDescription Describe(ValkeyLive before)
+    {
+        var description = DescribeHarmless(
+            before,
+            Index,
+            $"restart {before.Names.GetMember(Index)} with {before.Record!.Spec.Version}"
+        ) with
+        {
+            Risk = RiskClass.Availability,
+            IsDisruptive = before.Slots[Index].Pod is { IsRunning: true },
+        };
+        return before.Record switch
+        {
+            { Size: > 1 } or { Operation: Operation.Bootstrap } => description,
+            { Spec.Storage: MemberStorage.Ephemeral } => description with
+            {
+                Risk = RiskClass.Data,
+                Undo = null,
+                ClientImpact = "all keys are lost",
+            },
+            _ => description with { Risk = RiskClass.Outage, ClientImpact = "no service until the member has loaded its data" },
+        };
+    }
+
+    public override ImmutableArray<Write> ListWrites(ValkeyLive live) =>
+        [new Write.Apply(ObjectId.ForMember(Index)), new Write.DeletePod(Index)];
+}

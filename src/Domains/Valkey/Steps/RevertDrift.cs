@@ -1,0 +1,11 @@
+using GitOpsOperator.Domains.Valkey.Live;
+using GitOpsOperator.Reconcile.Steps;
+
+namespace GitOpsOperator.Domains.Valkey.Steps;
+
+internal sealed record RevertDrift(string Target) : ValkeyStep, IRevertStep
+{
+    public override StepDescription Describe(ValkeyLive before) => DescribeHarmless(before, null, $"revert the manual change to {Target}");
+
+    public override ImmutableArray<Write> ListWrites(ValkeyLive live) => [new Write.Revert(Target)];
+}

@@ -1,0 +1,13 @@
+using GitOpsOperator.Domains.Valkey.Live;
+using GitOpsOperator.Domains.Valkey.Spec;
+using GitOpsOperator.Reconcile.Steps;
+
+namespace GitOpsOperator.Domains.Valkey.Steps;
+
+internal sealed record StartImport(ImportSource Source) : ValkeyStep
+{
+    public override StepDescription Describe(ValkeyLive before) =>
+        DescribeHarmless(before, 0, $"replicate {Source} to {before.Names.GetMember(0)}");
+
+    public override ImmutableArray<Write> ListWrites(ValkeyLive live) => [new Write.SetRole(0, ServerState.ImportedServer)];
+}

@@ -1,0 +1,36 @@
+using GitOpsOperator.Domains.Valkey.Live;
+using GitOpsOperator.Reconcile.Steps;
+
+namespace GitOpsOperator.Domains.Valkey.Steps;
+
+internal sealed record SwitchOver(int Index) : ValkeyStep
+{
+    public override StepDescription Describe(ValkeyLive before) =>
+        DescribeHarmless(
+            before,
+            Index,
+            $"hand over the primary role from {before.Names.GetMember(before.Primary.Index)} to {before.Names.GetMember(Index)}"
+        ) with
+        {
+            Risk = RiskClass.Availability,
+            IsDisruptive = true,
+            ClientImpact = "writes fail briefly and clients reconnect. No acknowledged write is lost",
+        };
+
+    public override ImmutableArray<Write> ListWrites(ValkeyLive live)
+    {
+        var (record, previous) = (live.Record!, live.Primary.Index);
+        return
+        [
+            new Write.Store(record with { Operation = new Operation.Switchover(live.Primary.Server!.RunId) }),
+            new Write.HandOver(previous, Index),
+            new Write.SetRole(Index, null),
+            new Write.SetRole(previous, Index),
+            // From here on, the previous primary cannot restart as a primary.
+            new Write.Store(record with { Primary = Index, Operation = new Operation.Promotion(live.Slots[Index].Server!.RunId) }),
+            new Write.Route(),
+            new Write.Disconnect(previous),
+            new Write.Store(record with { Primary = Index }),
+        ];
+    }
+}

@@ -1,0 +1,45 @@
+using GitOpsOperator.Domains.Valkey.Live;
+
+namespace GitOpsOperator.Domains.Valkey.Steps;
+
+/// <summary>
+/// One atomic change to Kubernetes or to a server. A step is a list of writes, and the operator can crash between any two. The executor,
+/// the plan's model and the model check each interpret the same list.
+/// </summary>
+internal abstract record Write
+{
+    public sealed record Store(ValkeyRecord Record) : Write;
+
+    public sealed record Apply(ObjectId Id) : Write;
+
+    public sealed record Revert(string Target) : Write;
+
+    public sealed record Delete(ObjectId Id) : Write;
+
+    /// <summary>Points the client Service at the recorded primary.</summary>
+    public sealed record Route : Write;
+
+    public sealed record DeletePod(int Index) : Write;
+
+    public sealed record DeleteClaim(int Index) : Write;
+
+    public sealed record ExpandClaim(int Index, Quantity Size) : Write;
+
+    /// <summary>A write to a server. It fails if the process is not the one that was observed.</summary>
+    public abstract record ToServer(int Index) : Write;
+
+    /// <summary>Sets the role and the recorded fence, and stores both on the volume. See <see cref="ServerState.Follows"/>.</summary>
+    public sealed record SetRole(int Index, int? Follows) : ToServer(Index);
+
+    /// <summary>Sets the fence and stores it on the volume.</summary>
+    public sealed record SetFence(int Index, bool IsFenced) : ToServer(Index);
+
+    public sealed record SetSettings(int Index) : ToServer(Index);
+
+    /// <summary>Pauses writes until the target has caught up, and then swaps the two roles without storing them.</summary>
+    public sealed record HandOver(int Index, int Target) : ToServer(Index);
+
+    public sealed record AbortHandover(int Index) : ToServer(Index);
+
+    public sealed record Disconnect(int Index) : ToServer(Index);
+}

@@ -1,0 +1,185 @@
+using GitOpsOperator.Domains.Valkey.Execution;
+using GitOpsOperator.Domains.Valkey.Live;
+using GitOpsOperator.Domains.Valkey.Observing;
+using GitOpsOperator.Domains.Valkey.Planning;
+using GitOpsOperator.Domains.Valkey.Rendering;
+using GitOpsOperator.Domains.Valkey.Spec;
+using GitOpsOperator.Domains.Valkey.Steps;
+using GitOpsOperator.Drift.Comparison;
+using GitOpsOperator.Drift.Ledger;
+using GitOpsOperator.Reconcile.Deciding;
+using GitOpsOperator.Reconcile.Members;
+using GitOpsOperator.Reconcile.Modules;
+using GitOpsOperator.Reconcile.Plans;
+using GitOpsOperator.Reconcile.Reporting;
+using GitOpsOperator.Reconcile.Steps;
+using GitOpsOperator.Reconcile.Writing;
+using k8s.Models;
+
+namespace GitOpsOperator.Domains.Valkey;
+
+/// <summary>Connects the observer, the planner and the executor to the engine.</summary>
+internal sealed class ValkeyDomain : ClusterDomain<ValkeyDesired, ValkeyLive, ValkeyStep>
+{
+    /// <summary>The loop ignores pod events while it backs off after an error, so a longer delay would postpone a failover.</summary>
+    private static readonly Backoff FailureBackoff = new(TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(4));
+
+    private readonly ValkeyObserver _observer;
+    private readonly ValkeyOptions _options;
+
+    public ValkeyDomain(DomainServices services, ValkeyOptions options)
+        : base(
+            services with
+            {
+                Timing = services.Timing with { Failure = FailureBackoff },
+            },
+            new(
+                services.Cache,
+                secrets: true,
+                claims: claim => claim.Name.StartsWith("data-valkey-", StringComparison.Ordinal),
+                networkPolicies: true
+            )
+        ) => (_observer, _options) = (new(Services, View), options);
+
+    public override string Domain => ValkeyNames.Application;
+
+    public override bool IsChange(ClusterDocument document) =>
+        _observer.ReadObjects(document.Key).Record is { } record && record.Spec != ((ValkeyDocument)document).Spec;
+
+    protected override ValkeyDesired BuildDesired(ClusterDocument document, DocumentSource source, ValkeyDesired? before) =>
+        new((ValkeyDocument)document, source, Services.Owner)
+        {
+            OperatorNamespace = Services.Namespace,
+            AssignsUserIds = _options.AssignUserIds,
+        };
+
+    protected override ValkeyDesired? LoadAccepted(ClusterKey cluster, DocumentSource source)
+    {
+        if (_observer.ReadObjects(cluster).Record is not { IsDeleted: false } record)
+        {
+            return null;
+        }
+
+        var none = ImmutableSortedDictionary<string, string>.Empty;
+        var document = new ValkeyDocument(cluster, new(record.Path, 1, 1), BlobId: "", none, none, record.Spec)
+        {
+            Policy = source.Policy,
+            Suspend = record.IsSuspended,
+        };
+        return BuildDesired(document, source with { Commit = record.Commit }, before: null);
+    }
+
+    protected override async Task<ValkeyLive> ObserveAsync(ValkeyDesired desired, CancellationToken cancellationToken)
+    {
+        var live = await _observer.ObserveAsync(desired, cancellationToken);
+        if (live.Obstacle is not null || desired.Deletes(live.Record))
+        {
+            return live with
+            {
+                Drifts = [DriftFact.CreateNotChecked(DriftFact.AllTargets, "", live.Obstacle?.Reason ?? "the cluster is deleted")],
+            };
+        }
+
+        return live with
+        {
+            PodCheck = live.Record?.Spec == desired.Spec ? null : await CheckPodAsync(desired, live.Record, cancellationToken),
+            Drifts = live.Record is { } record
+                ? new ValkeyDrift(desired, live, record, View).Detect(Services.StartedAt)
+                : [DriftFact.CreateNotChecked(DriftFact.AllTargets, "", "the cluster has no record")],
+        };
+    }
+
+    protected override (Decision<ValkeyStep> Decision, string Rule) Decide(ValkeyDesired desired, ValkeyLive live)
+    {
+        var (decision, rule) = ValkeyPlanner.Rules.Decide(new(desired, live, () => Plan(desired, live)));
+
+        // Steps use the spec in the record, which a user of the namespace may have edited.
+        if (
+            decision is Decision<ValkeyStep>.Act(var step and not WriteRecord)
+            && FindViolation(desired.Document.Policy, desired, live, step) is { } violation
+        )
+        {
+            decision = new Decision<ValkeyStep>.Blocked(
+                ReconcileBlockers.CreateNotAllowed($"the next step ({step.Describe(live).Sentence})", violation)
+            );
+        }
+
+        return (decision, rule);
+    }
+
+    protected override (Decision<ValkeyStep> Decision, string Rule)? DecideWhilePostponed(
+        ValkeyDesired desired,
+        ValkeyLive live,
+        Func<ValkeyStep, bool> mayRun
+    ) =>
+        ValkeyPlanner.RepairPrimary(new(desired, live)) is Decision<ValkeyStep>.Act repair && mayRun(repair.Step)
+            ? (repair, "repair")
+            : null;
+
+    protected override PolicyViolations ValidateStoredManifest(DocumentPolicy policy, ValkeyDesired accepted, ValkeyLive live) =>
+        new(policy, "Valkey", accepted.Document with { Spec = live.Record?.Spec ?? accepted.Spec });
+
+    protected override Finding? FindViolation(DocumentPolicy policy, ValkeyDesired accepted, ValkeyLive live, ValkeyStep step)
+    {
+        var violations = ValidateStoredManifest(policy, accepted, live);
+        var mayCreatePod = step is AddReplica or RestartMember or RevertDrift or ApplyObject { Id.Type: ObjectType.StatefulSet };
+        return violations.Cluster ?? (mayCreatePod ? violations.Pods : null);
+    }
+
+    protected override Task<StepOutcome> ExecuteAsync(
+        ValkeyDesired desired,
+        ValkeyLive live,
+        long observedAt,
+        ValkeyStep step,
+        CancellationToken cancellationToken
+    ) => new StepExecution(Services, View, desired, live).RunAsync(step, cancellationToken);
+
+    protected override TimeSpan? GetNextTimeout(ValkeyLive live) =>
+        live is { HasPrimary: true, IsSettled: true } ? null : TimeSpan.FromSeconds(1);
+
+    protected override PlanForecast Plan(ValkeyDesired desired, ValkeyLive live) => ValkeyForecast.ComputePlan(desired, live);
+
+    protected override ClusterReport Report(ValkeyDesired desired, ValkeyLive live, Decision<ValkeyStep> decision, string? note) =>
+        ValkeyReport.Create(desired, live, decision, note);
+
+    protected override ImmutableArray<DriftFact> GetDrifts(ValkeyLive live) => live.Drifts;
+
+    protected override ValkeyLive WithDrifts(ValkeyLive live, ImmutableArray<DriftFact> drifts) => live with { Drifts = drifts };
+
+    protected override ImmutableArray<DriftEntry> ExplainDrift(ValkeyDesired desired, ImmutableArray<DriftEntry> entries) =>
+        ClusterReport.ExplainDrift(entries, desired.Mode, desired.Document.IsSuspended ? "no action while spec.suspend is true" : null);
+
+    protected override IEnumerable<string> ListUnresponsive(ValkeyLive live) =>
+        from member in live.Members
+        where member is { Pod.IsRunning: true, Server: null }
+        select live.Names.GetMember(member.Index);
+
+    protected override object GetDecisionFacts(ValkeyDesired desired, ValkeyLive live, Decision<ValkeyStep> decision) =>
+        new
+        {
+            live.Record?.Primary,
+            Operation = $"{live.Record?.Operation}",
+            live.Routed,
+            Members = live.Members.Select(member => $"{member}"),
+        };
+
+    protected override void ResetCluster(ClusterKey cluster) => _observer.Forget(cluster);
+
+    private async Task<PodCheck?> CheckPodAsync(ValkeyDesired desired, ValkeyRecord? record, CancellationToken cancellationToken)
+    {
+        var rendering = new ValkeyRendering(desired, (record ?? desired.CreateRecord()) with { Spec = desired.Spec });
+        if (
+            record is null
+            && await new RecordStore(Services.Kubernetes).IsNamespaceMissingAsync(rendering.RenderRecord(), cancellationToken)
+        )
+        {
+            return new(RefusedWrite.CreateMissingNamespaceBlocker(desired.Cluster.Namespace), null);
+        }
+
+        // The check ignores missing objects that are named after the StatefulSet. With this name, that covers the cluster's ConfigMap.
+        var set = rendering.RenderStatefulSet(index: 0, existing: null);
+        var current = View.StatefulSets.Find(set.Namespace(), set.Name());
+        set.Metadata.Name = desired.Document.ObjectName;
+        return await DryRun.CheckAsync(set, current, cancellationToken);
+    }
+}

@@ -1,0 +1,46 @@
+using GitOpsOperator.Domains.Valkey.Spec;
+using GitOpsOperator.Reconcile.Members;
+using GitOpsOperator.Reconcile.Modules;
+
+namespace GitOpsOperator.Domains.Valkey;
+
+public sealed class ValkeyModule : IDomainModule
+{
+    private readonly ValkeyOptions _options = new();
+
+    public ValkeyModule() => Options = new(ValkeyNames.Application, _options) { AssumedEnabled = ["enabled"] };
+
+    public ImmutableArray<DocumentKind> Kinds { get; } = [new ValkeyKind()];
+
+    public DomainOptions Options { get; }
+
+    public bool IsEnabled => _options.Enabled;
+
+    public bool NeedsSecrets => true;
+
+    public DocumentTemplate Template =>
+        new(
+            ValkeyNames.Application,
+            "carts",
+            () => DocumentTemplate.ReadResource(typeof(ValkeyModule), "example.yaml"),
+            () => EditorSchema.Write(Kinds[0], ValkeyFields.Table, ValkeyFields.Spec)
+        );
+
+    public IClusterDomain CreateDomain(DocumentKind clusterKind, DomainServices services) => new ValkeyDomain(services, _options);
+}
+
+/// <summary>The operator's settings for managing Valkey.</summary>
+public sealed class ValkeyOptions
+{
+    /// <summary>
+    /// Whether the operator manages Valkey manifests. This requires the permissions in the Kustomize component deploy/valkey, because
+    /// passwords are stored in Secrets. The component also enables this option by default, by setting the environment variable
+    /// <c>GITOPS_OPERATOR_VALKEY</c> to <c>true</c>.
+    /// </summary>
+    public bool Enabled { get; set; } = Environment.GetEnvironmentVariable("GITOPS_OPERATOR_VALKEY") == "true";
+
+    /// <summary>
+    /// Whether members run with the fixed user and group ID 999. Set it to false only if the platform assigns the IDs, as OpenShift does.
+    /// </summary>
+    public bool AssignUserIds { get; set; } = true;
+}

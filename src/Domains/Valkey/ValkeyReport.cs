@@ -1,0 +1,128 @@
+using GitOpsOperator.Domains.Valkey.Live;
+using GitOpsOperator.Domains.Valkey.Planning;
+using GitOpsOperator.Domains.Valkey.Steps;
+using GitOpsOperator.Reconcile.Deciding;
+using GitOpsOperator.Reconcile.Reporting;
+
+namespace GitOpsOperator.Domains.Valkey;
+
+internal static class ValkeyReport
+{
+    public static ClusterReport Create(ValkeyDesired desired, ValkeyLive live, Decision<ValkeyStep> decision, string? note)
+    {
+        var phase = DecisionReport.GetPhase(decision, desired.Document.IsSuspended);
+        var step = DecisionReport.DescribeCurrentStep(decision, chosen => chosen.Describe(live).Sentence, note);
+        var isDeleted = desired.Deletes(live.Record);
+        var ready = CheckReadiness(live);
+
+        // Another blocker, such as a rejected write, must not hide the approval that ends an outage.
+        if (live.Record is not null && FailoverRules.Decide(new(desired, live))?.Blocker is { } failover)
+        {
+            ready = ready with { Message = $"{ready.Message}. Failover: {failover.Reason}. {failover.Remediation}" };
+        }
+
+        var primary = live.HasPrimary ? $"primary {live.Names.GetMember(live.Primary.Index)}" : "no primary";
+        return new()
+        {
+            Cluster = desired.Cluster,
+            Uid = live.Record?.Uid ?? desired.Source.RecordedStatus?.Uid,
+            Revision = desired.Commit,
+            Path = desired.Document.Entry.Path,
+            Desired = isDeleted ? "deleted" : $"{Plural.Format(desired.Spec.Size, "member")} of {desired.Spec.Version}",
+            Phase = phase,
+            Summary =
+                isDeleted && phase == ClusterPhase.Converged
+                    ? "deleted"
+                    : $"{live.Members.Count(live.IsHealthy)}/{desired.Spec.Size} healthy, {primary}",
+            CurrentStep = step,
+            Blocker = decision.Blocker,
+            Members =
+            [
+                .. live.Members.Where(member => !isDeleted || member.Pod is not null).Select(member => DescribeMember(live, member)),
+            ],
+            Conditions =
+            [
+                ready,
+                new("Progressing", phase == ClusterPhase.Progressing, $"{phase}", step ?? "No changes are in progress"),
+                .. Condition.ReportOutage(
+                    ready,
+                    shouldServe: (!isDeleted || live.Objects.ContainsKey(ObjectId.ForMember(live.Primary.Index)))
+                        && live.Record is { Operation: not Operation.Bootstrap }
+                ),
+                .. from member in live.Members.Where(member => !isDeleted && member.Claim is { IsTerminating: true }).Take(1)
+                select new Condition(
+                    Condition.DataAtRisk,
+                    true,
+                    "ClaimDeleted",
+                    $"PVC {live.Names.GetClaim(member.Index)} is deleted when its pod ends"
+                ),
+            ],
+        };
+    }
+
+    private static Condition CheckReadiness(ValkeyLive live) =>
+        live switch
+        {
+            { Record: null } => new("Ready", null, "NoRecord", "The primary is unknown"),
+            { Primary: { Server: null, Pod.IsReady: true } } when live.Replicas.All(member => member.Pod is { IsReady: true }) => new(
+                "Ready",
+                null,
+                "PrimaryUnreachable",
+                "The operator cannot query the primary"
+            ),
+            { HasPrimary: false } => new("Ready", false, "NoPrimary", "The recorded primary is not serving"),
+            _ when live.Routed != live.Primary.Index || !live.IsHealthy(live.Primary) => new(
+                "Ready",
+                false,
+                "NotRouted",
+                "The client Service does not lead to the primary"
+            ),
+            { Primary.Server.HasDiskError: true } => new(
+                "Ready",
+                false,
+                "DiskError",
+                "The primary rejects writes, because it cannot write to its volume"
+            ),
+            { Primary.Server.IsFenced: true } when !live.Replicas.Any(live.IsSynchronized) => new(
+                "Ready",
+                false,
+                "NoReplica",
+                "The primary rejects writes until a replica is connected"
+            ),
+            _ => new("Ready", true, "Serving", "The primary serves clients"),
+        };
+
+    private static MemberReport DescribeMember(ValkeyLive live, MemberLive member)
+    {
+        var isHealthy = live.IsHealthy(member);
+        var detail = member.Server switch
+        {
+            null => member.Error ?? "not running",
+            { IsLoading: true } => "loading its data",
+            { Follows: ServerState.ImportedServer } => "copying the imported server",
+            { Follows: var follows } when follows == member.Index => "detached",
+            _ => isHealthy ? "healthy" : "not synchronized or not ready",
+        };
+        return new(
+            live.Names.GetMember(member.Index),
+            member == live.Primary ? "primary" : "replica",
+            $"{member.Server?.Version}",
+            isHealthy,
+            detail
+        )
+        {
+            IsResponsive = member.Server is not null,
+            Figures = member.Server is { } server ? ListFigures(server) : [],
+        };
+    }
+
+    private static ImmutableArray<Figure> ListFigures(ServerState server)
+    {
+        var limit = server.Settings?.GetMaxMemory();
+        return
+        [
+            new("memory", server.UsedMemory, limit == long.MaxValue ? null : limit, ByteSize.Format(server.UsedMemory)),
+            new("keys", server.Keys, null, $"{server.Keys}"),
+        ];
+    }
+}

@@ -1,0 +1,84 @@
+using GitOpsOperator.Domains.Valkey.Live;
+using GitOpsOperator.Specs;
+using GitOpsOperator.Specs.Kubernetes;
+using GitOpsOperator.TestKit;
+
+namespace GitOpsOperator.Domains.Valkey.Tests;
+
+public sealed class ManifestTests
+{
+    [Theory]
+    [InlineData("size: 6", "spec.size")]
+    [InlineData("version: 9.0.3", "spec.version")]
+    [InlineData("version: 9.1", "spec.version")]
+    [InlineData("version: ''", "spec.version")]
+    [InlineData("image: {tag: latest}", "spec.image.tag")]
+    [InlineData("storage: {size: 1Gi, ephemeral: true}", "spec.storage.size")]
+    [InlineData("config: {maxmemory: 1Gi}", "spec.config.maxmemory")]
+    [InlineData("config: {appendonly: off}", "spec.config.appendonly")]
+    [InlineData("config: {maxmemory-policy: 'noeviction x'}", "spec.config.maxmemory-policy")]
+    [InlineData("config: {appendfsync: ''}", "spec.config.appendfsync")]
+    [InlineData("failover: {after: 1s}", "spec.failover.after")]
+    [InlineData("failover: {mode: manual}", "spec.failover.mode")]
+    [InlineData("restore: {claim: backups, file: ../a.rdb}", "spec.restore.file")]
+    [InlineData("restore:", "spec.restore")]
+    [InlineData("importFrom: {endpoint: redis}", "spec.importFrom.endpoint")]
+    [InlineData("importFrom: {endpoint: ''}", "spec.importFrom.endpoint")]
+    [InlineData("podTemplate: {spec: {containers: [{name: valkey, command: [sh]}]}}", "spec.podTemplate.spec.containers[0].command")]
+    public void Invalid_field_is_reported_with_its_line(string line, string field)
+    {
+        var state = Scene.Read(line);
+
+        Assert.Empty(state.Documents);
+        var error = Assert.Single(state.Findings, finding => finding.Severity == FindingSeverity.Error);
+        Assert.Equal((field, 5), (error.Field, error.Location.Line));
+    }
+
+    [Fact]
+    public void Stored_record_keeps_its_spec_and_its_pod_hash()
+    {
+        var record = Scene.Desire("podLabels: {team: shop}", "importFrom: {endpoint: 'old:6379'}", "mode: report").CreateRecord();
+
+        var stored = ValkeyRecord.Parse(record.Serialize())!;
+
+        Assert.Equal(record, stored);
+        Assert.Equal(ObjectId.ForMember(0).ComputeHash(record), ObjectId.ForMember(0).ComputeHash(stored));
+        Assert.Null(ValkeyRecord.Parse((record with { Primary = 1 }).Serialize()));
+        Assert.Null(ValkeyRecord.Parse((record with { Format = 2 }).Serialize()));
+    }
+
+    [Fact]
+    public void Policy_sees_sidecars_of_a_stored_spec()
+    {
+        var desired = Scene.Desire("podTemplate: {spec: {containers: [{name: extra, image: other/tool}]}}");
+        var stored = desired.Document with { Spec = ValkeyRecord.Parse(desired.CreateRecord().Serialize())!.Spec };
+
+        var violation = new PolicyViolations(new() { Images = ["docker.io/valkey/valkey"] }, "Valkey", stored).Pods;
+
+        Assert.Equal("spec.podTemplate.spec.containers[0].image", violation?.Field);
+    }
+
+    [Fact]
+    public void Reference_page_lists_every_field_of_the_editor_schema()
+    {
+        var spec = SpecNode.Parse(new ValkeyModule().Template.Schema!())["properties"]["spec"];
+        const string Head = "# Valkey fields\n\nA test generates this page from `src/Domains/Valkey/Spec/fields.txt`.\n\n";
+
+        GeneratedPage.Matches(
+            $"{Head}| Field | Description |\n|---|---|\n{string.Concat(ListRows(spec, "spec"))}",
+            "docs",
+            "reference",
+            "valkey.md"
+        );
+
+        static IEnumerable<string> ListRows(SpecNode schema, string path) =>
+            schema["properties"]
+                .Fields.SelectMany(field =>
+                    ListRows(field.Value, $"{path}.{field.Key}")
+                        .Prepend(
+                            $"| `{path}.{field.Key}` | {(schema["required"].Texts.Contains(field.Key) ? "Required. " : "")}"
+                                + $"{field.Value["description"].Text} |\n"
+                        )
+                );
+    }
+}

@@ -1,0 +1,215 @@
+using GitOpsOperator.Domains.Valkey.Live;
+using GitOpsOperator.Domains.Valkey.Planning;
+using GitOpsOperator.Domains.Valkey.Steps;
+using GitOpsOperator.Reconcile.Deciding;
+using GitOpsOperator.Reconcile.Plans;
+
+namespace GitOpsOperator.Domains.Valkey.Tests;
+
+public sealed class PlanTests
+{
+    private static readonly ValkeyDesired Desired = Scene.Desire();
+    private static readonly ValkeyLive Healthy = Scene.Converge(Desired);
+
+    [Theory]
+    [InlineData("size: 3", "")]
+    [InlineData("size: 4", "AddReplica")]
+    [InlineData("size: 2", "RemoveReplica SetFence DeleteClaim")]
+    [InlineData("version: 9.2.0", "RestartMember RestartMember SwitchOver RestartMember")]
+    [InlineData("config: {timeout: 60}", "ApplySettings ApplySettings ApplySettings")]
+    [InlineData("storage: {size: 3Gi}", "GrowClaim GrowClaim GrowClaim")]
+    public void Change_has_only_the_necessary_steps(string change, string steps)
+    {
+        var plan = ValkeyForecast.ComputePlan(Scene.Desire(change), Healthy);
+
+        Assert.Null(plan.Stop);
+        Assert.Equal(steps, string.Join(' ', plan.MajorSteps.Select(step => step.Kind)));
+    }
+
+    [Theory]
+    [InlineData("storage: {size: 1Gi}", "storage-change")]
+    [InlineData("storage: {ephemeral: true}", "storage-change")]
+    [InlineData("restore: {claim: backups, file: a.rdb}", "valkey-has-data")]
+    [InlineData("importFrom: {endpoint: 'old:6379'}", "valkey-has-data")]
+    [InlineData("resources: {limits: {memory: 200Mi}}", "valkey-memory-limit")]
+    [InlineData("config: {maxmemory: 200Mi}", "needs-approval")]
+    public void Stopped_manifest_changes_nothing_and_does_not_prevent_a_failover(string change, string rule)
+    {
+        var desired = Scene.Desire(change);
+
+        Assert.Equal(rule, desired.Decide(Healthy).Blocker?.Rule);
+        Assert.Contains(new FailOver(2), ValkeyForecast.Simulate(desired, LosePrimary(Healthy)).Actions);
+    }
+
+    [Fact]
+    public void Every_change_of_size_and_version_converges_and_restarts_no_primary_that_has_a_replica()
+    {
+        foreach (var (before, after) in from first in Enumerable.Range(1, 5) from second in Enumerable.Range(1, 5) select (first, second))
+        {
+            var live = Scene.Converge(Scene.Desire($"size: {before}", "version: 9.1.1"), Healthy);
+
+            var plan = ValkeyForecast.ComputePlan(Scene.Desire($"size: {after}", "version: 9.2.0"), live);
+
+            Assert.Equal(PlanVerdict.Changes, plan.Verdict);
+            Assert.DoesNotContain(
+                plan.Steps,
+                step => after > 1 && step.Kind == nameof(RestartMember) && step.Subject == live.Names.GetMember(step.Figures[0].Before)
+            );
+        }
+    }
+
+    [Fact]
+    public void Handover_shows_the_new_primary_and_keeps_its_replicas()
+    {
+        var steps = ValkeyForecast.ComputePlan(Scene.Desire("version: 9.1.1"), Healthy).MajorSteps.TakeLast(2);
+
+        Assert.Equal(
+            [(0, 1), (2, 2), (1, 1), (2, 1)],
+            steps.SelectMany(step => step.Figures).Select(figure => (figure.Before, figure.After))
+        );
+    }
+
+    [Fact]
+    public void Minor_downgrade_is_refused() =>
+        Assert.Equal(ValkeyBlockers.Downgrade, Desired.Decide(Scene.Converge(Scene.Desire("version: 9.2.0"))).Blocker?.Kind);
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(1)]
+    public void Plan_waits_while_a_member_is_unreachable(int index)
+    {
+        var live = Healthy.WithServer(index, _ => null);
+
+        Assert.Equal(PlanVerdict.Waits, ValkeyForecast.ComputePlan(Desired, live).Verdict);
+        Assert.Equal(0, ValkeyForecast.Simulate(Desired, live).End.Routed);
+    }
+
+    [Fact]
+    public void Approval_of_a_failover_does_not_cover_a_later_failure()
+    {
+        var desired = Scene.Desire("failover: {mode: Manual}");
+        var live = LosePrimary(Scene.Converge(desired));
+        var approved = desired.Approve(desired.Decide(live).Blocker!.Approval!);
+
+        Assert.Contains(new FailOver(2), ValkeyForecast.Simulate(approved, live).Actions);
+        Assert.NotNull(approved.Decide(live.WithServer(2, server => server with { Offset = 900 })).Blocker?.Approval);
+    }
+
+    [Fact]
+    public void Manually_promoted_member_is_not_attached_to_the_recorded_primary()
+    {
+        var live = Healthy.WithServer(1, server => server with { Follows = null }) with { Routed = 1 };
+        var approved = Desired.Approve(Desired.Decide(live).Blocker!.Approval!);
+
+        Assert.Equal(1, Scene.Converge(approved, live).Primary.Index);
+    }
+
+    [Fact]
+    public void Restart_of_a_single_ephemeral_member_needs_an_approval()
+    {
+        string[] fields = ["size: 1", "storage: {ephemeral: true}"];
+
+        var plan = ValkeyForecast.ComputePlan(Scene.Desire([.. fields, "version: 9.1.1"]), Scene.Converge(Scene.Desire(fields)));
+
+        Assert.NotNull(plan.Stop?.Approval);
+    }
+
+    [Fact]
+    public void Lost_record_or_Secret_stops_the_operator()
+    {
+        Assert.Equal(ValkeyBlockers.StateLost, Desired.Decide(Healthy with { Record = null }).Blocker?.Kind);
+        Assert.Equal(
+            ValkeyBlockers.StateLost,
+            Desired.Decide(Healthy with { Objects = Healthy.Objects.Remove(new(ObjectType.Secret)) }).Blocker?.Kind
+        );
+    }
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(3)]
+    public void Change_reaches_members_that_a_sidecar_keeps_unready(int size)
+    {
+        var desired = Scene.Desire($"size: {size}");
+        var live = Scene.Converge(desired);
+        live = live.Members.Aggregate(
+            live,
+            (next, member) => next.WithMember(member.Index, _ => member with { Pod = member.Pod! with { IsReady = false, Hash = "old" } })
+        );
+
+        Assert.IsType<RestartMember>(Assert.IsType<Decision<ValkeyStep>.Act>(desired.Decide(live)).Step);
+    }
+
+    [Fact]
+    public void Lost_cluster_is_not_restored_from_an_old_backup_without_an_approval()
+    {
+        var desired = Scene.Desire("restore: {claim: backups, file: a.rdb}");
+        desired = desired with { Source = desired.Source with { RecordedStatus = new("earlier", null) } };
+
+        Assert.NotNull(desired.Decide(new(desired.Cluster)).Blocker?.Approval);
+    }
+
+    [Fact]
+    public void Volumes_grow_without_a_primary()
+    {
+        var live = Healthy.Members.Aggregate(Healthy, (next, member) => Crash(next, member.Index));
+
+        Assert.Equal(3, ValkeyForecast.Simulate(Scene.Desire("storage: {size: 3Gi}"), live).Actions.Count(step => step is GrowClaim));
+    }
+
+    [Fact]
+    public void Template_that_fails_on_a_replica_does_not_reach_a_crashed_primary()
+    {
+        var desired = Scene.Desire("version: 9.9.9");
+        var live = Scene.Converge(desired, Healthy).WithMember(1, member => member with { Pod = Healthy.Primary.Pod });
+
+        Assert.Empty(ValkeyForecast.Simulate(desired, Crash(Crash(live, 0), 1)).Actions);
+        Assert.Contains(new RestartMember(1), ValkeyForecast.Simulate(desired, Crash(live, 1)).Actions);
+    }
+
+    [Fact]
+    public void Cluster_that_was_deleted_with_its_volumes_can_be_restored()
+    {
+        var live = new ValkeyLive(Healthy.Cluster) { Record = Healthy.Record! with { IsDeleted = true } };
+
+        Assert.NotEqual(live.Record.Uid, Scene.Converge(Scene.Desire("restore: {claim: backups, file: a.rdb}"), live).Record!.Uid);
+    }
+
+    [Theory]
+    [InlineData(true, "cannot be compared")]
+    [InlineData(false, "exceeds maxmemory")]
+    public void Import_ends_only_with_an_approval_if_it_may_lose_keys(bool isSourceGone, string reason)
+    {
+        var live = ValkeyForecast
+            .Simulate(Scene.Desire("importFrom: {endpoint: 'old:6379'}"), new(Desired.Cluster))
+            .End.WithServer(
+                0,
+                server =>
+                    server with
+                    {
+                        Follows = ServerState.ImportedServer,
+                        IsLinked = true,
+                        Offset = 9,
+                        Keys = 9,
+                        UsedMemory = 700 << 20,
+                    }
+            );
+
+        var stop = ValkeyForecast
+            .Simulate(Desired, live with { Source = isSourceGone ? (null, "gone") : (live.Primary.Server! with { Follows = null }, null) })
+            .Stop;
+
+        Assert.NotNull(stop?.Approval);
+        Assert.Contains(reason, stop.Reason, StringComparison.Ordinal);
+    }
+
+    private static ValkeyLive Crash(ValkeyLive live, int index) =>
+        live.WithMember(
+            index,
+            member => member with { Server = null, IsOverdue = true, Pod = member.Pod! with { IsRunning = false, IsReady = false } }
+        );
+
+    private static ValkeyLive LosePrimary(ValkeyLive live) =>
+        live.WithServer(0, _ => null)
+            .WithServer(1, server => server with { Silence = TimeSpan.FromSeconds(10) })
+            .WithServer(2, server => server with { Silence = TimeSpan.FromSeconds(10), Offset = 101 });
+}

@@ -1,0 +1,53 @@
+using System.Text;
+using GitOpsOperator.Domains.Valkey.Live;
+using GitOpsOperator.Domains.Valkey.Planning;
+using GitOpsOperator.Domains.Valkey.Spec;
+using GitOpsOperator.Domains.Valkey.Steps;
+using GitOpsOperator.Reconcile.Deciding;
+using GitOpsOperator.Specs;
+
+namespace GitOpsOperator.Domains.Valkey.Tests;
+
+internal static class Scene
+{
+    public static DesiredState Read(params string[] fields)
+    {
+        string[] defaults = ["size: 3", "version: 9.1.0", "storage: {size: 2Gi}", "resources: {limits: {memory: 1Gi}}"];
+        var text =
+            "apiVersion: gitops-operator.dev/v1alpha1\nkind: Valkey\nmetadata: {name: carts}\nspec:\n"
+            + string.Concat(fields.UnionBy(defaults, line => line.Split(':')[0]).Select(line => $"  {line}\n"));
+        return new DocumentReader([new ValkeyKind()]).Read([new("carts.yaml", "blob", Encoding.UTF8.GetBytes(text))]);
+    }
+
+    public static ValkeyDesired Desire(params string[] fields) =>
+        new((ValkeyDocument)Assert.Single(Read(fields).Documents), new("repository", "commit"), new("default"));
+
+    public static ValkeyDesired Approve(this ValkeyDesired desired, string digest) =>
+        desired with
+        {
+            Document = desired.Document with
+            {
+                Annotations = desired.Document.Annotations.SetItem(ClusterDocument.ApprovalAnnotation, digest),
+            },
+        };
+
+    /// <summary>Returns a converged cluster whose members have the same data.</summary>
+    public static ValkeyLive Converge(ValkeyDesired desired, ValkeyLive? start = null)
+    {
+        var forecast = ValkeyForecast.Simulate(desired, start ?? new(desired.Cluster));
+        Assert.Null(forecast.Stop);
+        return forecast.End.Members.Aggregate(
+            forecast.End with
+            {
+                IsSettled = true,
+            },
+            (live, member) => live.WithServer(member.Index, server => server with { Offset = 100, Keys = 5, UsedMemory = 300 << 20 })
+        );
+    }
+
+    public static ValkeyLive WithServer(this ValkeyLive live, int index, Func<ServerState, ServerState?> change) =>
+        live.WithMember(index, member => member with { Server = change(member.Server!) });
+
+    public static Decision<ValkeyStep> Decide(this ValkeyDesired desired, ValkeyLive live) =>
+        ValkeyPlanner.Rules.Decide(new(desired, live)).Decision;
+}

@@ -1,0 +1,153 @@
+using System.Diagnostics;
+using GitOpsOperator.Domains.Valkey.Access;
+using GitOpsOperator.Domains.Valkey.Live;
+using GitOpsOperator.Domains.Valkey.Rendering;
+using GitOpsOperator.TestKit;
+
+namespace GitOpsOperator.Domains.Valkey.Tests;
+
+/// <summary>Checks the behavior of real servers on which the failover rules depend.</summary>
+[Tier(Tier.Test)]
+public sealed class ServerContractTests : IAsyncDisposable
+{
+    private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("valkey-contract-");
+    private readonly List<Process> _servers = [];
+
+    private static CancellationToken Token => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public async Task Detaching_keeps_the_offset_and_fences_the_primary_while_a_restart_loses_the_offset()
+    {
+        var (first, second) = (LoopbackPorts.Free(), LoopbackPorts.Free());
+        using var primary = await StartAsync(first, "min-replicas-to-write 0");
+        using var replica = await StartAsync(second, $"replicaof 127.0.0.1 {first}");
+        await WaitAsync(replica, state => state.IsLinked);
+        await primary.SendAsync(["INCR", "count"], Token);
+        var linked = await WaitAsync(replica, state => state is { Keys: 1, Offset: not null });
+
+        await primary.SendAsync(["FAILOVER", "TO", "127.0.0.1", $"{second}"], Token);
+        await WaitAsync(primary, state => !state.IsHandingOver);
+        await replica.SendTogetherAsync(
+            [
+                ["CONFIG", "SET", ServerQueries.Fence, "1"],
+                ["REPLICAOF", "NO", "ONE"],
+                ["CONFIG", "REWRITE"],
+            ],
+            Token
+        );
+        await primary.SendTogetherAsync(
+            [
+                ["REPLICAOF", "127.0.0.1", $"{second}"],
+                ["CONFIG", "REWRITE"],
+            ],
+            Token
+        );
+        await primary.SendTogetherAsync(
+            [
+                ["REPLICAOF", "127.0.0.1", $"{first}"],
+                ["CONFIG", "REWRITE"],
+            ],
+            Token
+        );
+
+        while (!$"{await primary.SendAsync(["INFO", "errorstats"], Token)}".Contains("MASTER", StringComparison.Ordinal))
+        {
+            // The detached server has not yet rejected its own request to synchronize.
+            await Task.Delay(20, Token);
+        }
+
+        Assert.True((await WaitAsync(primary, state => !state.IsLinked)).Offset >= linked.Offset);
+        Assert.Contains(
+            "NOREPLICAS",
+            (
+                await Assert.ThrowsAsync<IOException>(() => replica.SendAsync(["EVAL", "return server.call('INCR', 'count')", "0"], Token))
+            ).Message,
+            StringComparison.Ordinal
+        );
+
+        _servers[0].Kill();
+        await _servers[0].WaitForExitAsync(Token);
+        using var restarted = await StartAsync(first, setting: "");
+        Assert.Equivalent(
+            new
+            {
+                Keys = 1L,
+                Offset = (long?)null,
+                IsPrimary = false,
+            },
+            await WaitAsync(restarted, state => !state.IsLoading)
+        );
+    }
+
+    [Fact]
+    public async Task Failed_command_of_a_transaction_is_reported()
+    {
+        using var server = await StartAsync(LoopbackPorts.Free(), setting: "");
+
+        await Assert.ThrowsAsync<IOException>(() =>
+            server.SendTogetherAsync(
+                [
+                    ["PING"],
+                    ["CONFIG", "SET", "timeout", "never"],
+                ],
+                Token
+            )
+        );
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        foreach (var server in _servers)
+        {
+            server.Kill(entireProcessTree: true);
+            await server.WaitForExitAsync();
+            server.Dispose();
+        }
+
+        _folder.Delete(recursive: true);
+    }
+
+    private async Task<ServerConnection> StartAsync(int port, string setting)
+    {
+        const string Program = "valkey-server";
+        Assert.SkipUnless(Directory.Exists(Path.Combine(Binaries.Folder, Program)), "Valkey is missing. Run make binaries");
+        var folder = _folder.CreateSubdirectory($"{port}").FullName;
+        await File.AppendAllLinesAsync(
+            $"{folder}/valkey.conf",
+            ["bind 127.0.0.1", $"port {port}", $"dir {folder}", ValkeyRendering.FixedSettings, setting],
+            Token
+        );
+        _servers.Add(
+            Process.Start(
+                new ProcessStartInfo(
+                    Path.Combine(Binaries.Folder, Program, Binaries.FindLatest(Program), Program),
+                    [$"{folder}/valkey.conf"]
+                )
+                {
+                    RedirectStandardOutput = true,
+                }
+            )!
+        );
+        string? line;
+        do
+        {
+            line = await _servers[^1].StandardOutput.ReadLineAsync(Token);
+        } while (line?.Contains("Ready to accept", StringComparison.Ordinal) == false);
+
+        return await ServerConnection.OpenAsync(connections: null, new("127.0.0.1", port), user: null, password: null, Token);
+    }
+
+    private static async Task<ServerState> WaitAsync(ServerConnection server, Func<ServerState, bool> condition)
+    {
+        while (true)
+        {
+            var state = (await server.ReadInfoAsync(Token)).ToState(new(new("valkey", "default", "carts")), import: null);
+            if (condition(state))
+            {
+                return state;
+            }
+
+            await Task.Delay(20, Token);
+        }
+    }
+}

@@ -1,0 +1,86 @@
+using GitOpsOperator.Demo.Environments;
+using k8s;
+using k8s.Models;
+
+namespace GitOpsOperator.EndToEnd.Tests.Valkey;
+
+public sealed class ValkeyDataTests
+{
+    [Fact]
+    public async Task Imported_data_is_backed_up_by_the_example_and_restored_into_a_new_cluster()
+    {
+        await using var run = await ValkeyRun.StartAsync();
+        await ImportAsync(run);
+        var file = await BackUpAsync(run);
+
+        await using var copy = new ValkeyClient(run.Sandbox.Environment, "copy", ValkeyRun.Token);
+        await run.CommitAsync(copy.WriteManifest(2, fields: $"restore: {{claim: carts-backups, file: {file}}}"), client: copy);
+
+        Assert.Equal("first\nlast", await copy.SendAsync("LRANGE", "cart", "0", "-1"));
+        Assert.DoesNotContain(
+            "carts-backups",
+            await run.KubectlAsync("get", "pod", copy.GetPod(0), "-o", "json"),
+            StringComparison.Ordinal
+        );
+    }
+
+    private static async Task ImportAsync(ValkeyRun run)
+    {
+        await run.KubectlAsync(
+            "run",
+            "old",
+            "--image=valkey/valkey:9.1.0",
+            "--command",
+            "--",
+            "valkey-server",
+            "--requirepass",
+            "old secret",
+            "--save",
+            ""
+        );
+        await run.KubectlAsync("create", "secret", "generic", "old", "--from-literal=password=old secret");
+        await run.KubectlAsync("expose", "pod", "old", "--port=6379");
+        await run.CommitAsync(
+            run.Carts.WriteManifest(1, fields: "importFrom: {endpoint: 'old.default.svc:6379', secretName: old}"),
+            "valkey-importing"
+        );
+        await run.WaitUntilAsync(
+            "the copy",
+            async () => (await run.WaitAsync("valkey-importing")).Blocked!.Remediation.StartsWith("Stop", StringComparison.Ordinal)
+        );
+
+        var environment = run.Sandbox.Environment;
+        await environment.ExecuteAsync(
+            [environment.ValkeyCli!, "-h", "old.default.svc", "-a", "old secret", "RPUSH", "cart", "first", "last"],
+            ValkeyRun.Token
+        );
+        await run.CommitAsync(run.Carts.WriteManifest(1));
+    }
+
+    /// <summary>Runs the pod of the CronJob directly, because the sandbox has no Job controller.</summary>
+    private static async Task<string> BackUpAsync(ValkeyRun run)
+    {
+        var objects = await KubernetesYaml.LoadAllFromFileAsync(Checkout.File("examples", "valkey", "backup.yaml"));
+        var pod = new V1Pod
+        {
+            Metadata = new() { Name = "backup" },
+            Spec = objects.OfType<V1CronJob>().Single().Spec.JobTemplate.Spec.Template.Spec,
+        }.Initialize();
+        var path = Path.Combine(run.Sandbox.Folder, "backup.json");
+        await File.WriteAllLinesAsync(path, [KubernetesJson.Serialize(objects[0]), KubernetesJson.Serialize(pod)], ValkeyRun.Token);
+        await run.KubectlAsync("apply", "-f", path);
+        await run.WaitUntilAsync(
+            "the backup",
+            async () => await run.KubectlAsync("get", "pod", "backup", "-o", "jsonpath={.status.phase}") == "Succeeded"
+        );
+        var finishedAt = await run.KubectlAsync(
+            "get",
+            "pod",
+            "backup",
+            "-o",
+            "jsonpath={.status.containerStatuses[0].state.terminated.finishedAt}"
+        );
+        await run.KubectlAsync("delete", "pod", "backup");
+        return $"carts-{finishedAt.Split('T')[0]}.rdb";
+    }
+}

@@ -1,0 +1,85 @@
+using GitOpsOperator.Demo;
+using GitOpsOperator.Demo.Environments;
+
+namespace GitOpsOperator.EndToEnd.Tests.Valkey;
+
+/// <summary>A sandbox whose operator has only the shipped permissions, and a client of the Valkey "carts".</summary>
+internal sealed class ValkeyRun(SandboxRun sandbox) : IAsyncDisposable
+{
+    public static CancellationToken Token => TestContext.Current.CancellationToken;
+
+    public SandboxRun Sandbox => sandbox;
+
+    public ValkeyClient Carts { get; } = new(sandbox.Environment, "carts", Token);
+
+    public static async Task<ValkeyRun> StartAsync()
+    {
+        await SandboxSupport.SkipUnlessAvailableAsync();
+        Assert.SkipUnless(Directory.Exists(Path.Combine(Binaries.Folder, "valkey-server")), "Valkey is missing. Run make binaries");
+        var folder = Directory.CreateTempSubdirectory("valkey-").FullName;
+        var assets =
+            Environment.GetEnvironmentVariable("TEST_KUBERNETES") == "real"
+                ? Environment.GetEnvironmentVariable("KUBEBUILDER_ASSETS")
+                : null;
+        var sandbox = await SandboxRun.StartAsync(
+            folder,
+            new(DemoPrograms.Beside, SandboxRun.EnvironmentFolderIn(folder), Binaries.Folder, assets) { Deploy = Checkout.Deploy },
+            Token
+        );
+
+        sandbox.Environment.StartOperator();
+        return new(sandbox);
+    }
+
+    /// <summary>Commits a manifest, and waits until the cluster converges or is stopped by the given rule.</summary>
+    public async Task<StatusFile> CommitAsync(string manifest, string? rule = null, ValkeyClient? client = null)
+    {
+        await File.WriteAllTextAsync(Path.Combine(sandbox.Clone.Folder, (client ?? Carts).File), manifest, Token);
+        return await WaitAsync(rule, await sandbox.Clone.PushAsync("Change a Valkey", Token), client);
+    }
+
+    public async Task<StatusFile> WaitAsync(string? rule, string? commit = null, ValkeyClient? client = null)
+    {
+        return StatusFile.Parse(
+            await sandbox.UntilFileAsync(
+                (client ?? Carts).StatusPath,
+                rule ?? "convergence",
+                text => text is not null && IsReached(StatusFile.Parse(text)),
+                Token
+            )
+        );
+
+        bool IsReached(StatusFile status) =>
+            (commit is null || status.Revision == commit) && (rule is null ? status.Phase == "Converged" : status.Blocked?.Rule == rule);
+    }
+
+    public Task<string> KubectlAsync(params string[] arguments) => sandbox.KubectlAsync(arguments, Token);
+
+    public Task WaitUntilAsync(string expected, Func<Task<bool>> condition) =>
+        sandbox.Watchdog.UntilAsync(expected, _ => condition(), Token);
+
+    public Task InjectAsync(string fault, int index)
+    {
+        sandbox.MayHaveDrift = true;
+        return fault == "delete"
+            ? KubectlAsync("delete", "pod", Carts.GetPod(index))
+            : sandbox.Environment.InjectFaultAsync(fault, Carts.GetPod(index), Token);
+    }
+
+    /// <summary>Asks the servers, because the status in Git may still describe the time before a fault.</summary>
+    public async Task WaitForReplicasAsync(int count)
+    {
+        await Carts.WaitForWritesAsync();
+        await WaitUntilAsync(
+            $"{count} replicas",
+            async () => (await Carts.SendAsync("INFO", "replication")).AsSpan().Count("state=online") == count
+        );
+        await Carts.WaitForWritesAsync();
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await Carts.DisposeAsync();
+        await sandbox.DisposeAsync();
+    }
+}

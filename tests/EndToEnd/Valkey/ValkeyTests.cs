@@ -1,0 +1,103 @@
+using GitOpsOperator.Demo;
+using GitOpsOperator.Demo.Steps;
+
+namespace GitOpsOperator.EndToEnd.Tests.Valkey;
+
+public sealed class ValkeyTests(ITestOutputHelper output)
+{
+    [Fact]
+    [Tier(Tier.Test)]
+    public async Task Planned_change_and_lost_volume_of_the_primary_keep_the_data()
+    {
+        await using var run = await ValkeyRun.StartAsync();
+        await using var printed = new StringWriter();
+        var context = new DemoContext(new(printed, colour: false), run.Sandbox.Environment, run.Sandbox.Clone, isBrief: true);
+
+        await ValkeyStep.ResizeAsync(context, run.Carts, ValkeyRun.Token);
+
+        output.WriteLine($"{printed}");
+        Assert.True(context.IsAsPlanned);
+        Assert.Equal(1, await run.Carts.FindPrimaryAsync());
+        Assert.StartsWith("NOPERM", await run.Carts.SendAsync("REPLICAOF", "NO", "ONE"), StringComparison.Ordinal);
+
+        var replicated = run.Carts.Writes.ToList();
+        await run.InjectAsync("wipe", 1);
+        await run.WaitForReplicasAsync(2);
+
+        Assert.NotEqual(1, await run.Carts.FindPrimaryAsync());
+        Assert.Empty((await run.Carts.FindLostWritesAsync()).Intersect(replicated));
+    }
+
+    [Fact]
+    public async Task Members_restart_in_their_roles_without_the_operator_and_two_failures_need_an_approval()
+    {
+        await using var run = await ValkeyRun.StartAsync();
+        await run.CommitAsync(run.Carts.WriteManifest(3));
+        await run.Carts.StartWritingAsync();
+        var upgraded = run.Carts.WriteManifest(3, fields: "image: {tag: 9.1.0-trixie}");
+        await run.CommitAsync(upgraded);
+
+        await run.Sandbox.Environment.KillOperatorAsync();
+        await Task.WhenAll(Enumerable.Range(0, 3).Select(index => run.InjectAsync("delete", index)));
+        await run.WaitForReplicasAsync(2);
+        Assert.Empty(await run.Carts.FindLostWritesAsync());
+
+        var replicated = run.Carts.Writes.ToList();
+        await run.InjectAsync("stop", 0);
+        await run.InjectAsync("wipe", 1);
+        run.Sandbox.Environment.StartOperator();
+        var blocker = (await run.WaitAsync("needs-approval")).Blocked!;
+        Assert.Contains("offset of valkey-carts-0 is unknown", blocker.Reason, StringComparison.Ordinal);
+
+        var approval = run.CommitAsync(Annotate(upgraded, "approve", blocker.Remediation));
+        await run.WaitUntilAsync("the failover", async () => await run.Carts.FindPrimaryAsync() == 2);
+        await run.InjectAsync("continue", 0);
+        await approval;
+        Assert.Empty((await run.Carts.FindLostWritesAsync()).Intersect(replicated));
+    }
+
+    [Fact]
+    public async Task Drift_is_reverted_volumes_grow_and_a_deleted_cluster_returns_with_its_data()
+    {
+        await using var run = await ValkeyRun.StartAsync();
+        var manifest = run.Carts.WriteManifest(2, fields: ["deletionPolicy: Delete", "config: {timeout: 600}"]);
+        await run.CommitAsync(manifest);
+        await run.Carts.SendAsync("SET", "cart", "full");
+
+        run.Sandbox.MayHaveDrift = true;
+        await run.Carts.AdministerAsync(0, "CONFIG", "SET", "timeout", "5");
+        await run.Carts.AdministerAsync(1, "REPLICAOF", "NO", "ONE");
+        await run.KubectlAsync("patch", "pdb", "valkey-carts", "--type=merge", "-p", """{"spec": {"minAvailable": 0}}""");
+        await run.WaitUntilAsync(
+            "the setting",
+            async () => await run.Carts.AdministerAsync(0, "CONFIG", "GET", "timeout") == "timeout\n600"
+        );
+        await run.WaitUntilAsync(
+            "the budget",
+            async () => await run.KubectlAsync("get", "pdb", "valkey-carts", "-o", "jsonpath={.spec.minAvailable}") == "1"
+        );
+        await run.WaitUntilAsync(
+            "the role",
+            async () => (await run.Carts.AdministerAsync(1, "ROLE")).StartsWith("slave", StringComparison.Ordinal)
+        );
+
+        manifest = manifest.Replace("1Gi", "2Gi", StringComparison.Ordinal).Replace("size: 2\n", "size: 1\n", StringComparison.Ordinal);
+        await run.CommitAsync(manifest);
+        Assert.Equal("2Gi", await run.KubectlAsync("get", "pvc", "-o", "jsonpath={.items[*].spec.resources.requests.storage}"));
+
+        var refusal = await run.CommitAsync(Annotate(manifest, "tombstone", "\"other\""), "valkey-tombstone");
+        await run.CommitAsync(Annotate(manifest, "tombstone", refusal.Blocked!.Remediation));
+        Assert.Empty(await run.KubectlAsync("get", "pods,statefulsets", "-o", "name"));
+
+        await run.CommitAsync(manifest);
+        Assert.Equal("full", await run.Carts.SendAsync("GET", "cart"));
+    }
+
+    /// <summary>Adds the quoted value of a remediation as an annotation.</summary>
+    private static string Annotate(string manifest, string name, string remediation) =>
+        manifest.Replace(
+            "spec:",
+            $"  annotations: {{gitops-operator.dev/{name}: '{remediation.Split('"')[1]}'}}\nspec:",
+            StringComparison.Ordinal
+        );
+}
