@@ -1,6 +1,5 @@
 using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Drift.Owners;
-using k8s;
 using k8s.Models;
 using static GitOpsOperator.Reconcile.Members.IngressRules;
 using static GitOpsOperator.Reconcile.Rendering.RenderedHash;
