@@ -89,7 +89,7 @@ public sealed partial class EngineTests
         var step = StepTypes.Single(type => $"{type.DeclaringType?.Name}.{type.Name}" == name);
 
         Assert.All(
-            step.GetMethod("ListWrites") is null ? new[] { "Describe", "ExecuteAsync", "ApplyTo" } : ["Describe", "ListWrites"],
+            step.GetMethod("ListWrites") is null ? (string[])["Describe", "ExecuteAsync", "ApplyTo"] : ["Describe", "ListWrites"],
             part =>
                 Assert.False(step.GetMethod(part, BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic)?.IsAbstract ?? true)
         );
