@@ -9,7 +9,7 @@ namespace GitOpsOperator.Drift.Owners;
 /// </summary>
 public readonly record struct OwnerId(string Value)
 {
-    public string Label { get; } = Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(Value)))[..16];
+    public string Label => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(Value)))[..16];
 
     public override string ToString() => Value;
 }
