@@ -81,7 +81,8 @@ public sealed class OutsideCommandsTests(ITestOutputHelper output)
         Assert.Equal(1, code);
         Assert.Contains("Cannot find operator default/default", text, StringComparison.Ordinal);
         Assert.Contains(
-            "Assuming these settings: etcd.tls: true, etcd.networkPolicies: true, prometheus.enabled: true, alertmanager.enabled: true\n",
+            "Assuming these settings: etcd.tls: true, etcd.networkPolicies: true, prometheus.enabled: true, alertmanager.enabled: true, "
+                + "valkey.enabled: true\n",
             text,
             StringComparison.Ordinal
         );
