@@ -23,6 +23,7 @@ public sealed partial class RulesTests
         {
             typeof(DocumentRules),
             typeof(EtcdValidationRules),
+            typeof(Reconcile.Members.MemberRules),
             typeof(PrometheusValidationRules),
             typeof(ServerValidationRules),
         }

@@ -49,7 +49,7 @@ public sealed class SandboxCommandsTests
     public void Legacy_names_are_hidden_from_help()
     {
         var visible = SandboxCommands.Create().Subcommands.Where(command => !command.Hidden).Select(command => command.Name);
-        Assert.Equal(["up", "exec", "fault", "write", "verify", "storm", "objects", "alerts"], visible);
+        Assert.Equal(["up", "exec", "fault", "write", "verify", "storm", "objects", "alerts", "valkey-write"], visible);
         Assert.DoesNotContain("lose", FaultCommand.Create().Arguments[0].Description, StringComparison.Ordinal);
     }
 
