@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Collections.Immutable;
 using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Loop;
@@ -79,6 +80,31 @@ public sealed class ClusterLoopTests
 
         Assert.Equal(-3, await decidedOn.Task);
         Assert.Equal(PlanVerdict.NothingToDo, (await loop.PlanAsync("3")).Forecast.Verdict);
+    }
+
+    [Fact]
+    public async Task Kept_manifest_follows_the_approvals_of_the_newest_revision()
+    {
+        await using var loop = Start((_, _) => Task.FromResult(3), (_, _) => new Converged(), _ => Done);
+        loop.Desire("3");
+
+        loop.Keep(Unusable, approvals: "digest");
+        Assert.Equal(("3", "digest"), (loop.Desired.Value, loop.Desired.Approvals));
+        loop.Keep(Unusable);
+        Assert.Empty(loop.Desired.Approvals);
+    }
+
+    [Fact]
+    public async Task Failing_step_does_not_hide_an_outage()
+    {
+        ClusterReport? last = null;
+        _reported = report => last = report;
+        await using var loop = Start((_, _) => Task.FromResult(-1), (_, _) => new Act(new("up")), _ => throw new IOException("no webhook"));
+
+        loop.Desire("3");
+        await loop.ReconcileNowAsync().WaitAsync(Token);
+
+        Assert.NotNull(last?.Outage);
     }
 
     [Fact]
@@ -794,8 +820,17 @@ public sealed class ClusterLoopTests
 
         /// <param name="reason">The reason why the newest manifest cannot be used.</param>
         /// <param name="known">The last status that was recorded in Git.</param>
-        public bool Keep(Blocker reason, RecordedClusterStatus? known = null) =>
-            _control.KeepAccepted(new("", "c0ffee") { HoldReason = reason, RecordedStatus = known });
+        public bool Keep(Blocker reason, RecordedClusterStatus? known = null, params ImmutableArray<string> approvals) =>
+            _control.KeepAccepted(
+                new("", "c0ffee")
+                {
+                    HoldReason = reason,
+                    RecordedStatus = known,
+                    Approvals = approvals,
+                }
+            );
+
+        public NumberDesired Desired => ((ClusterLoop<NumberDesired, NumberLive, NumberStep>)_control).Desired!;
 
         public Task ReconcileNowAsync() => _control.ReconcileNowAsync();
 

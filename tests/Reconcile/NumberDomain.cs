@@ -69,7 +69,10 @@ internal sealed class NumberDomain(DomainServices services)
         new(
             Read(((NumberDocument)document).Value) is var desired && desired != Unreadable ? desired : before?.Value ?? desired,
             source.Commit
-        );
+        )
+        {
+            Approvals = string.Join(',', source.Approvals),
+        };
 
     protected internal override async Task<NumberLive> ObserveAsync(NumberDesired desired, CancellationToken cancellationToken) =>
         new(await Observe(desired.Value, cancellationToken));
@@ -123,6 +126,10 @@ internal sealed class NumberDomain(DomainServices services)
                 _ => "waits",
             },
             Blocker = decision.Blocker,
+            Conditions =
+            [
+                .. Condition.ReportOutage(new("Ready", live.Number >= 0, "Sign", "Negative numbers do not serve"), shouldServe: true),
+            ],
         };
 
     protected internal override ImmutableArray<DriftEntry> ExplainDrift(NumberDesired desired, ImmutableArray<DriftEntry> entries) =>
@@ -154,6 +161,8 @@ internal sealed class NumberDomain(DomainServices services)
 internal sealed record NumberDesired(string Value, string Commit) : IDesired
 {
     public ClusterKey Cluster => NumberDomain.Cluster;
+
+    public string Approvals { get; init; } = "";
 }
 
 internal sealed record NumberLive(int Number);

@@ -116,6 +116,21 @@ internal sealed class ClusterLoop<TDesired, TLive, TStep> : IClusterControl
             desired = _domain.LoadAccepted(_cluster, source) ?? desired;
             _acceptedSource = source.DecisionInputs;
         }
+        else if (
+            _applied is var (document, appliedSource)
+            && !source.Approvals.Union(document.Approvals).SequenceEqual(appliedSource.Approvals)
+        )
+        {
+            // A repair may need the approval, so it must not wait for the newer manifest.
+            var approvedSource = appliedSource with
+            {
+                Approvals = [.. source.Approvals.Union(document.Approvals)],
+                ReadStoredReport = source.ReadStoredReport,
+                RecordedStatus = source.RecordedStatus,
+            };
+            desired = _domain.BuildDesired(document, approvedSource, desired);
+            _applied = (document, approvedSource.DecisionInputs);
+        }
 
         if (desired is null)
         {
@@ -228,7 +243,16 @@ internal sealed class ClusterLoop<TDesired, TLive, TStep> : IClusterControl
             }
 
             var admittedPass = _admission.Admit(decidedPass);
-            executedPass = await _runner.ExecuteAsync(admittedPass, cancellationToken);
+            try
+            {
+                executedPass = await _runner.ExecuteAsync(admittedPass, cancellationToken);
+            }
+            catch (Exception) when (!cancellationToken.IsCancellationRequested)
+            {
+                _reporter.ReportHealthChange(admittedPass);
+                throw;
+            }
+
             _admission.UpdateSlot(executedPass);
         }
 

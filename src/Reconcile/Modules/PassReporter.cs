@@ -57,6 +57,19 @@ internal sealed class PassReporter<TDesired, TLive, TStep>(
         }
     }
 
+    /// <summary>A failed pass keeps the last report, so a step that keeps failing would hide changes in the health.</summary>
+    public void ReportHealthChange(Pass<TDesired, TLive, TStep> pass)
+    {
+        var observed = domain.Report(pass.Target.Desired, pass.Live, pass.Decision, note: null);
+        if (Summarize(observed) != Summarize(status.Report))
+        {
+            status.Publish(observed with { Drifts = ListDrifts(pass) });
+        }
+
+        static (string? Outage, string? DataRisk, int Unhealthy) Summarize(ClusterReport? report) =>
+            (report?.Outage?.Message, report?.DataRisk?.Message, report?.Members.Count(member => !member.Healthy) ?? 0);
+    }
+
     public void ReportFailure(Exception error, PassTarget<TDesired> target, bool isFirstPass, PassSchedule schedule)
     {
         var commit = target.Desired.Commit;
