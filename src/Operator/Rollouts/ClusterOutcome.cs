@@ -16,7 +16,7 @@ internal enum ClusterOutcome
     Failed,
 }
 
-/// <summary>Derives a cluster's rollout outcome from its report. The same logic applies to etcd, Prometheus and Alertmanager.</summary>
+/// <summary>Derives a cluster's rollout outcome from its report. The same logic applies to every domain.</summary>
 internal static class ClusterOutcomes
 {
     /// <summary>The blockers that delay a cluster but do not count as a rollout failure.</summary>
@@ -41,7 +41,7 @@ internal static class ClusterOutcomes
         report switch
         {
             // In report mode, the report-only blocker hides whether the manifest was accepted, so being at rest is not enough.
-            { Phase: ClusterPhase.Converged } when report.Members.All(member => member.Healthy) => (
+            { Phase: ClusterPhase.Converged, Outage: null } when report.Members.All(member => member.Healthy) => (
                 ClusterOutcome.Healthy,
                 report.Members.Select(member => member.Since).Append(report.Since).Max()
             ),

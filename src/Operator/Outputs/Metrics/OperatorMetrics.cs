@@ -119,6 +119,12 @@ internal sealed class OperatorMetrics : IDisposable
             "1 if storage that the cluster needs was deleted or lost, otherwise 0"
         );
         _meter.CreateObservableGauge(
+            "gitops_operator.cluster.unavailable",
+            () => Clusters.Select(cluster => Measure(cluster.Outage is null ? 0 : 1, cluster)),
+            null,
+            "1 if the cluster should be serving and is known not to be, otherwise 0"
+        );
+        _meter.CreateObservableGauge(
             "gitops_operator.cluster.health.info",
             GetHealthChecks,
             null,
