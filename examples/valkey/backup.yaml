@@ -1,4 +1,4 @@
-# Saves a verified RDB file of the Valkey "carts" every night, and keeps the files of seven days. Apply it with kubectl, Flux or Argo CD.
+# Saves a verified RDB file of the Valkey "carts" every night, and keeps seven files. Apply it with kubectl, Flux or Argo CD.
 apiVersion: v1
 kind: PersistentVolumeClaim
 metadata:
@@ -6,7 +6,8 @@ metadata:
 spec:
   accessModes: [ReadWriteOnce]
   resources:
-    requests: {storage: 8Gi}
+    # Allow seven times maxmemory.
+    requests: {storage: 10Gi}
 ---
 apiVersion: batch/v1
 kind: CronJob
@@ -33,10 +34,10 @@ spec:
                 - /bin/sh
                 - -ec
                 - |
+                  find /backups -maxdepth 1 -name 'carts-*.rdb' | sort -r | tail -n +7 | xargs rm -f
                   valkey-cli -h valkey-carts --user operator --rdb /backups/partial
                   valkey-check-rdb /backups/partial
                   mv /backups/partial "/backups/carts-$(date -u +%F).rdb"
-                  find /backups -maxdepth 1 -name 'carts-*.rdb' -mtime +6 -delete
               env:
                 # Copying the data is an administrative command, which the password for applications does not permit.
                 - name: REDISCLI_AUTH

@@ -1,3 +1,5 @@
+using System.Collections.Concurrent;
+using GitOpsOperator.Domains.Valkey.Access;
 using GitOpsOperator.Domains.Valkey.Execution;
 using GitOpsOperator.Domains.Valkey.Live;
 using GitOpsOperator.Domains.Valkey.Observing;
@@ -7,6 +9,7 @@ using GitOpsOperator.Domains.Valkey.Spec;
 using GitOpsOperator.Domains.Valkey.Steps;
 using GitOpsOperator.Drift.Comparison;
 using GitOpsOperator.Drift.Ledger;
+using GitOpsOperator.Drift.Owners;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Members;
 using GitOpsOperator.Reconcile.Modules;
@@ -26,6 +29,7 @@ internal sealed class ValkeyDomain : ClusterDomain<ValkeyDesired, ValkeyLive, Va
 
     private readonly ValkeyObserver _observer;
     private readonly ValkeyOptions _options;
+    private readonly ConcurrentDictionary<ClusterKey, string?> _failedSteps = new();
 
     public ValkeyDomain(DomainServices services, ValkeyOptions options)
         : base(
@@ -82,6 +86,7 @@ internal sealed class ValkeyDomain : ClusterDomain<ValkeyDesired, ValkeyLive, Va
 
         return live with
         {
+            FailedStep = _failedSteps.GetValueOrDefault(live.Cluster),
             PodCheck = live.Record?.Spec == desired.Spec ? null : await CheckPodAsync(desired, live.Record, cancellationToken),
             Drifts = live.Record is { } record
                 ? new ValkeyDrift(desired, live, record, View).Detect(Services.StartedAt)
@@ -111,10 +116,7 @@ internal sealed class ValkeyDomain : ClusterDomain<ValkeyDesired, ValkeyLive, Va
         ValkeyDesired desired,
         ValkeyLive live,
         Func<ValkeyStep, bool> mayRun
-    ) =>
-        ValkeyPlanner.RepairPrimary(new(desired, live)) is Decision<ValkeyStep>.Act repair && mayRun(repair.Step)
-            ? (repair, "repair")
-            : null;
+    ) => ValkeyPlanner.Repair(new(desired, live)) is Decision<ValkeyStep>.Act repair && mayRun(repair.Step) ? (repair, "repair") : null;
 
     protected override PolicyViolations ValidateStoredManifest(DocumentPolicy policy, ValkeyDesired accepted, ValkeyLive live) =>
         new(policy, "Valkey", accepted.Document with { Spec = live.Record?.Spec ?? accepted.Spec });
@@ -126,13 +128,19 @@ internal sealed class ValkeyDomain : ClusterDomain<ValkeyDesired, ValkeyLive, Va
         return violations.Cluster ?? (mayCreatePod ? violations.Pods : null);
     }
 
-    protected override Task<StepOutcome> ExecuteAsync(
+    protected override async Task<StepOutcome> ExecuteAsync(
         ValkeyDesired desired,
         ValkeyLive live,
         long observedAt,
         ValkeyStep step,
         CancellationToken cancellationToken
-    ) => new StepExecution(Services, View, desired, live).RunAsync(step, cancellationToken);
+    )
+    {
+        _failedSteps[live.Cluster] = step.GetType().Name;
+        var outcome = await new StepExecution(Services, View, desired, live).RunAsync(step, cancellationToken);
+        _failedSteps[live.Cluster] = outcome is StepOutcome.Done ? null : step.GetType().Name;
+        return outcome;
+    }
 
     protected override TimeSpan? GetNextTimeout(ValkeyLive live) =>
         live is { HasPrimary: true, IsSettled: true } ? null : TimeSpan.FromSeconds(1);
@@ -163,7 +171,11 @@ internal sealed class ValkeyDomain : ClusterDomain<ValkeyDesired, ValkeyLive, Va
             Members = live.Members.Select(member => $"{member}"),
         };
 
-    protected override void ResetCluster(ClusterKey cluster) => _observer.Forget(cluster);
+    protected override void ResetCluster(ClusterKey cluster)
+    {
+        _observer.Forget(cluster);
+        _failedSteps.TryRemove(cluster, out _);
+    }
 
     private async Task<PodCheck?> CheckPodAsync(ValkeyDesired desired, ValkeyRecord? record, CancellationToken cancellationToken)
     {
@@ -180,6 +192,26 @@ internal sealed class ValkeyDomain : ClusterDomain<ValkeyDesired, ValkeyLive, Va
         var set = rendering.RenderStatefulSet(index: 0, existing: null);
         var current = View.StatefulSets.Find(set.Namespace(), set.Name());
         set.Metadata.Name = desired.Document.ObjectName;
-        return await DryRun.CheckAsync(set, current, cancellationToken);
+        var template = ObjectId.ForMember(0);
+        var startsPods =
+            record is null
+            || desired.Spec.Size > record.Size
+            || template.ComputeHash(record) != set.GetAnnotation(ObjectLabels.DesiredHashAnnotation);
+        return (startsPods ? await CheckPasswordAsync(desired, cancellationToken) : null)
+            ?? await DryRun.CheckAsync(set, current, cancellationToken);
+    }
+
+    /// <summary>The API server accepts a pod whose Secret does not exist.</summary>
+    private async Task<PodCheck?> CheckPasswordAsync(ValkeyDesired desired, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await new ServerQueries(Services, View, new(desired.Cluster)).ReadPasswordAsync(desired.Spec.PasswordSecret, cancellationToken);
+            return null;
+        }
+        catch (IOException error)
+        {
+            return new(new(ValkeyBlockers.Password, error.Message, "Provide the Secret, or correct spec.auth.secretName"), null);
+        }
     }
 }

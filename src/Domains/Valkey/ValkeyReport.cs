@@ -47,7 +47,7 @@ internal static class ValkeyReport
                 .. Condition.ReportOutage(
                     ready,
                     shouldServe: (!isDeleted || live.Objects.ContainsKey(ObjectId.ForMember(live.Primary.Index)))
-                        && live.Record is { Operation: not Operation.Bootstrap }
+                        && live.Record?.Operation is not Operation.Bootstrap
                 ),
                 .. from member in live.Members.Where(member => !isDeleted && member.Claim is { IsTerminating: true }).Take(1)
                 select new Condition(
@@ -63,6 +63,12 @@ internal static class ValkeyReport
     private static Condition CheckReadiness(ValkeyLive live) =>
         live switch
         {
+            { Record: null, Routed: { } routed } when live.Slots[routed].Pod is not { IsReady: true } => new(
+                "Ready",
+                false,
+                "NoPrimary",
+                "The client Service selects a member that is not ready"
+            ),
             { Record: null } => new("Ready", null, "NoRecord", "The primary is unknown"),
             { Primary: { Server: null, Pod.IsReady: true } } when live.Replicas.All(member => member.Pod is { IsReady: true }) => new(
                 "Ready",
@@ -71,7 +77,7 @@ internal static class ValkeyReport
                 "The operator cannot query the primary"
             ),
             { HasPrimary: false } => new("Ready", false, "NoPrimary", "The recorded primary is not serving"),
-            _ when live.Routed != live.Primary.Index || !live.IsHealthy(live.Primary) => new(
+            _ when live.Routed != live.Primary.Index || live.Primary.Pod is not { IsReady: true, IsTerminating: false } => new(
                 "Ready",
                 false,
                 "NotRouted",
@@ -83,11 +89,18 @@ internal static class ValkeyReport
                 "DiskError",
                 "The primary rejects writes, because it cannot write to its volume"
             ),
-            { Primary.Server.IsFenced: true } when !live.Replicas.Any(live.IsSynchronized) => new(
+            { Primary.Server.IsFull: true } => new(
+                "Ready",
+                false,
+                "MemoryFull",
+                "The primary rejects new data, because it has reached maxmemory"
+            ),
+            { Primary.Server.IsFenced: true }
+                when !live.Replicas.Any(member => live.IsSynchronized(member) || member is { Server: null, Pod.IsReady: true }) => new(
                 "Ready",
                 false,
                 "NoReplica",
-                "The primary rejects writes until a replica is connected"
+                "The primary rejects writes until a replica is connected. If none can return, set size: 1"
             ),
             _ => new("Ready", true, "Serving", "The primary serves clients"),
         };
@@ -98,6 +111,7 @@ internal static class ValkeyReport
         var detail = member.Server switch
         {
             null => member.Error ?? "not running",
+            { HasDiskError: true } => "cannot write to its volume",
             { IsLoading: true } => "loading its data",
             { Follows: ServerState.ImportedServer } => "copying the imported server",
             { Follows: var follows } when follows == member.Index => "detached",

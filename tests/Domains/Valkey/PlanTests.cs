@@ -3,6 +3,7 @@ using GitOpsOperator.Domains.Valkey.Planning;
 using GitOpsOperator.Domains.Valkey.Steps;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Plans;
+using static GitOpsOperator.Domains.Valkey.Tests.Scene;
 
 namespace GitOpsOperator.Domains.Valkey.Tests;
 
@@ -162,7 +163,7 @@ public sealed class PlanTests
         var desired = Scene.Desire("version: 9.9.9");
         var live = Scene.Converge(desired, Healthy).WithMember(1, member => member with { Pod = Healthy.Primary.Pod });
 
-        Assert.Empty(ValkeyForecast.Simulate(desired, Crash(Crash(live, 0), 1)).Actions);
+        Assert.Empty(ValkeyForecast.Simulate(desired, Crash(Crash(live.WithMember(2, _ => Healthy.Slots[2]), 0), 1)).Actions);
         Assert.Contains(new RestartMember(1), ValkeyForecast.Simulate(desired, Crash(live, 1)).Actions);
     }
 
@@ -201,15 +202,4 @@ public sealed class PlanTests
         Assert.NotNull(stop?.Approval);
         Assert.Contains(reason, stop.Reason, StringComparison.Ordinal);
     }
-
-    private static ValkeyLive Crash(ValkeyLive live, int index) =>
-        live.WithMember(
-            index,
-            member => member with { Server = null, IsOverdue = true, Pod = member.Pod! with { IsRunning = false, IsReady = false } }
-        );
-
-    private static ValkeyLive LosePrimary(ValkeyLive live) =>
-        live.WithServer(0, _ => null)
-            .WithServer(1, server => server with { Silence = TimeSpan.FromSeconds(10) })
-            .WithServer(2, server => server with { Silence = TimeSpan.FromSeconds(10), Offset = 101 });
 }

@@ -50,4 +50,15 @@ internal static class Scene
 
     public static Decision<ValkeyStep> Decide(this ValkeyDesired desired, ValkeyLive live) =>
         ValkeyPlanner.Rules.Decide(new(desired, live)).Decision;
+
+    public static ValkeyLive Crash(ValkeyLive live, int index) =>
+        live.WithMember(
+            index,
+            member => member with { Server = null, IsOverdue = true, Pod = member.Pod! with { IsRunning = false, IsReady = false } }
+        );
+
+    public static ValkeyLive LosePrimary(ValkeyLive live) =>
+        live.WithServer(0, _ => null)
+            .WithServer(1, server => server with { Silence = TimeSpan.FromSeconds(10) })
+            .WithServer(2, server => server with { Silence = TimeSpan.FromSeconds(10), Offset = 101 });
 }

@@ -79,11 +79,7 @@ public static partial class EtcdRendering
                 RenderContainerPort("peer", EtcdNames.PeerPort),
                 RenderContainerPort("metrics", EtcdNames.MetricsPort),
             ],
-            Resources = new V1ResourceRequirements
-            {
-                Requests = ToResourceQuantities(desired.Spec.Resources.Requests),
-                Limits = ToResourceQuantities(desired.Spec.Resources.Limits),
-            },
+            Resources = MemberResources.Render(desired.Spec.Resources),
             SecurityContext = new V1SecurityContext
             {
                 AllowPrivilegeEscalation = false,
@@ -188,7 +184,4 @@ public static partial class EtcdRendering
             ContainerPort = port,
             Protocol = "TCP",
         };
-
-    private static Dictionary<string, ResourceQuantity>? ToResourceQuantities(ImmutableSortedDictionary<string, Quantity> quantities) =>
-        quantities.Count == 0 ? null : quantities.ToDictionary(pair => pair.Key, pair => new ResourceQuantity(pair.Value.ToString()));
 }

@@ -24,11 +24,12 @@ internal sealed class ServerInfo(string text)
     {
         var isLinked = this["master_link_status"] == "up";
         var isLoading = this["loading"] == "1";
+        var isCopying = this["master_sync_in_progress"] == "1";
         var secondsSinceContact = ParseNumber(this[isLinked ? "master_last_io_seconds_ago" : "master_link_down_since_seconds"]);
         var offset = ParseNumber(this[IsPrimary ? "master_repl_offset" : "slave_repl_offset"]);
 
         // A replica that has no position in a replication stream reports 0 or 1.
-        var hasOffset = offset > 1 && !isLoading && this["master_sync_in_progress"] != "1";
+        var hasOffset = offset > 1 && !isLoading && !isCopying;
         var databases = _values.Where(entry => entry.Key.StartsWith("db", StringComparison.Ordinal)).SelectMany(entry => entry);
         return new(RunId, IsPrimary ? null : FindUpstream(names, import), ParseVersion(this["valkey_version"]))
         {
@@ -38,8 +39,11 @@ internal sealed class ServerInfo(string text)
             Offset = hasOffset ? offset : null,
             Keys = databases.Sum(counts => ParseNumber(counts.Split('=', ',').ElementAtOrDefault(1)) ?? 0),
             IsLoading = isLoading,
+            IsCopying = isCopying,
             IsHandingOver = IsHandingOver,
             HasDiskError = this["aof_last_write_status"] == "err",
+            MemoryErrors = ParseNumber(this["errorstat_OOM"]?.Split('=')[^1]) ?? 0,
+            IsFull = this["maxmemory_policy"] == "noeviction" && ParseNumber(this["current_eviction_exceeded_time"]) >= 1000,
             UsedMemory = ParseNumber(this["used_memory"]) ?? long.MaxValue,
             IsIncompatible = ParseVersion(this["redis_version"]) >= FirstIncompatibleRedis || this["cluster_enabled"] == "1",
         };

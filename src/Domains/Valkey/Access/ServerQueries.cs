@@ -1,3 +1,4 @@
+using System.Security.Cryptography;
 using System.Text;
 using GitOpsOperator.Domains.Valkey.Live;
 using GitOpsOperator.Domains.Valkey.Spec;
@@ -56,8 +57,10 @@ internal sealed class ServerQueries(DomainServices services, KubernetesView view
                 var clients = state.IsPrimary
                     ? ""
                     : $"{await connection.SendAsync(["CLIENT", "LIST", "TYPE", "normal", "USER", "default"], token)}";
+                var user = (await connection.SendAsync(["ACL", "GETUSER", "default"], token)).ToDictionary();
                 return state with
                 {
+                    AcceptsGeneratedPassword = ((string[])user["passwords"]!).Contains(HashGeneratedPassword()),
                     IsFenced = $"{config.GetValueOrDefault(Fence)}" == "1",
                     Settings = ServerSettings.Create(name => config.GetValueOrDefault(name)?.ToString()),
 
@@ -72,7 +75,7 @@ internal sealed class ServerQueries(DomainServices services, KubernetesView view
         QueryAsync(
             async token =>
             {
-                var password = await ReadPasswordAsync(source, token);
+                var password = await ReadPasswordAsync(source.PasswordSecret, token);
                 using var connection = await ServerConnection.OpenAsync(
                     services.Connections,
                     new(source.Host, source.Port),
@@ -85,9 +88,10 @@ internal sealed class ServerQueries(DomainServices services, KubernetesView view
             cancellationToken
         );
 
-    public async Task<string?> ReadPasswordAsync(ImportSource source, CancellationToken cancellationToken)
+    /// <exception cref="IOException">The Secret or its key is missing.</exception>
+    public async Task<string?> ReadPasswordAsync(string? name, CancellationToken cancellationToken)
     {
-        if (source.PasswordSecret is not { } name)
+        if (name is null)
         {
             return null;
         }
@@ -100,10 +104,15 @@ internal sealed class ServerQueries(DomainServices services, KubernetesView view
         return ReadKey(secret ?? throw new IOException(error), name, ValkeyNames.PasswordKey);
     }
 
+    private string? HashGeneratedPassword() =>
+        view.Secrets!.Find(names.Cluster.Namespace, names.Secret)?.Data?.TryGetValue(ValkeyNames.PasswordKey, out var password) == true
+            ? Convert.ToHexStringLower(SHA256.HashData(password))
+            : null;
+
     private static string ReadKey(V1Secret? secret, string name, string key) =>
-        secret?.Data?.TryGetValue(key, out var value) == true
+        secret?.Data?.TryGetValue(key, out var value) == true && value.Length > 0
             ? Encoding.UTF8.GetString(value)
-            : throw new IOException($"missing key {key} in Secret {name}");
+            : throw new IOException($"missing or empty key {key} in Secret {name}");
 
     private async Task<(ServerState? State, string? Error)> QueryAsync(
         Func<CancellationToken, Task<ServerState>> queryAsync,

@@ -51,8 +51,9 @@ internal sealed class ServerWriter(DomainServices services, ServerQueries querie
                 cancellationToken
             ),
             Write.SetFence { IsFenced: var isFenced } => server.SendTogetherAsync([SetFence(isFenced), StoreOnVolume], cancellationToken),
-            Write.SetSettings => server.SendAsync(
-                ["CONFIG", "SET", .. record.Spec.Settings.ListValues().SelectMany(setting => new[] { setting.Name, setting.Value })],
+
+            Write.SetSettings { Settings: var settings } => server.SendAsync(
+                ["CONFIG", "SET", .. settings.ListValues().SelectMany(setting => new[] { setting.Name, setting.Value })],
                 cancellationToken
             ),
             Write.HandOver { Target: var target } => HandOverAsync(server, target, cancellationToken),
@@ -73,7 +74,7 @@ internal sealed class ServerWriter(DomainServices services, ServerQueries querie
     /// <summary>The role is not stored, so that a restarted member never sends the internal password to the imported server.</summary>
     private async Task ImportAsync(ServerConnection server, ImportSource source, CancellationToken cancellationToken)
     {
-        var password = await queries.ReadPasswordAsync(source, cancellationToken);
+        var password = await queries.ReadPasswordAsync(source.PasswordSecret, cancellationToken);
         await server.SendTogetherAsync(
             [SetCredentials("", password ?? ""), ["REPLICAOF", source.Host, $"{source.Port}"]],
             cancellationToken

@@ -1,4 +1,5 @@
 using System.Net;
+using GitOpsOperator.Domains.Valkey.Access;
 using GitOpsOperator.Domains.Valkey.Live;
 using GitOpsOperator.Domains.Valkey.Rendering;
 using GitOpsOperator.Domains.Valkey.Steps;
@@ -33,9 +34,16 @@ internal sealed class StepExecution(DomainServices services, KubernetesView view
             return new StepOutcome.NotYet("the record has changed since the observation");
         }
 
-        using var servers = new ServerWriter(services, new(services, view, live.Names), live);
+        var queries = new ServerQueries(services, view, live.Names);
+        using var servers = new ServerWriter(services, queries, live);
         try
         {
+            if (step is RestartMember or AddReplica)
+            {
+                // The new pod could not start without its password.
+                await queries.ReadPasswordAsync(_record!.Spec.PasswordSecret ?? live.Names.Secret, cancellationToken);
+            }
+
             var writes = step.ListWrites(live);
             await servers.ConnectAsync(writes.OfType<Write.ToServer>().Select(write => write.Index), cancellationToken);
             foreach (var write in writes)

@@ -74,12 +74,14 @@ internal readonly record struct ObjectId(ObjectType Type, int Index = 0)
     {
         var (type, spec) = (Type, record.Spec);
         var restore = type == ObjectType.StatefulSet && record.Operation is Operation.Bootstrap ? spec.Restore : null;
-        return ResultCache.For(spec).GetOrCompute((type, record.Size, restore), inputs: null, () => ContentDigest.Compute(ListSettings()));
+        return ResultCache
+            .For(spec)
+            .GetOrCompute((type, record.Size, restore, record.EarlierMaxMemory), inputs: null, () => ContentDigest.Compute(ListSettings()));
 
         string[] ListSettings() =>
             type switch
             {
-                ObjectType.Settings => [spec.Settings.Text],
+                ObjectType.Settings => [spec.Settings.Text, record.EarlierMaxMemory],
                 ObjectType.NetworkPolicy => [spec.Clients ?? ""],
                 ObjectType.DisruptionBudget => [$"{record.Size}"],
                 ObjectType.StatefulSet =>

@@ -37,6 +37,12 @@ internal sealed record ServerState(string RunId, int? Follows, Version Version)
 
     public bool IsLoading { get; init; }
 
+    /// <summary>True while a replica receives a full copy.</summary>
+    public bool IsCopying { get; init; }
+
+    /// <summary>True if applications can log in with the password in the generated Secret.</summary>
+    public bool AcceptsGeneratedPassword { get; init; }
+
     public bool IsHandingOver { get; init; }
 
     public bool IsFenced { get; init; }
@@ -46,6 +52,12 @@ internal sealed record ServerState(string RunId, int? Follows, Version Version)
 
     /// <summary>True if the last write to the append-only file failed. A primary then rejects writes.</summary>
     public bool HasDiskError { get; init; }
+
+    /// <summary>The number of commands that this process has rejected for lack of memory.</summary>
+    public long MemoryErrors { get; init; }
+
+    /// <summary>True if the data stays above maxmemory, or if <see cref="MemoryErrors"/> has grown recently.</summary>
+    public bool IsFull { get; init; }
 
     public long UsedMemory { get; init; }
 

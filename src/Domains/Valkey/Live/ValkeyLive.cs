@@ -8,6 +8,8 @@ namespace GitOpsOperator.Domains.Valkey.Live;
 /// <summary>One observation of a cluster.</summary>
 internal sealed record ValkeyLive(ClusterKey Cluster)
 {
+    private const double NearlyFull = 0.9;
+
     public ValkeyNames Names => new(Cluster);
 
     public ValkeyRecord? Record { get; init; }
@@ -37,6 +39,9 @@ internal sealed record ValkeyLive(ClusterKey Cluster)
 
     public ImmutableArray<DriftFact> Drifts { get; init; } = [];
 
+    /// <summary>The name of the last step if it did not complete. The planner then lets independent steps go first.</summary>
+    public string? FailedStep { get; init; }
+
     public PodCheck? PodCheck { get; init; }
 
     public IEnumerable<MemberLive> Members => Slots.Take(Record?.Size ?? 0);
@@ -51,7 +56,24 @@ internal sealed record ValkeyLive(ClusterKey Cluster)
     public bool IsSynchronized(MemberLive member) => member.Server is { HasContact: true } server && server.Follows == Primary.Index;
 
     public bool IsHealthy(MemberLive member) =>
-        member.Pod is { IsReady: true, IsTerminating: false } && (member.Index == Primary.Index ? HasPrimary : IsSynchronized(member));
+        member is { Pod: { IsReady: true, IsTerminating: false }, Server.HasDiskError: false }
+        && (member.Index == Primary.Index ? HasPrimary : IsSynchronized(member));
+
+    /// <summary>Returns true if a member has its role and no data to load, but is still unhealthy.</summary>
+    public bool IsStalled(MemberLive member) =>
+        HasPrimary
+        && member.Server is { IsLoading: false, IsCopying: false } server
+        && (member.Index == Primary.Index || server.Follows == Primary.Index)
+        && !IsHealthy(member);
+
+    /// <summary>Returns true if the settings lower maxmemory below the data, or change which keys a full primary evicts.</summary>
+    public bool WouldLackMemory(ServerSettings settings) =>
+        HasPrimary
+        && Primary.Server is { Settings: { } current, UsedMemory: var used }
+        && (
+            settings.GetMaxMemory() < Math.Min(used, current.GetMaxMemory())
+            || (settings.RankPolicy() != current.RankPolicy() && used > NearlyFull * settings.GetMaxMemory())
+        );
 
     public ValkeyLive WithMember(int index, Func<MemberLive, MemberLive> change) =>
         this with
@@ -72,17 +94,34 @@ internal sealed record MemberLive(int Index)
     /// <summary>The reason why the server's state is unknown.</summary>
     public string? Error { get; init; }
 
-    /// <summary>True if the server's state has been unknown for the grace period.</summary>
+    /// <summary>True if the server has been unreachable or stalled for the grace period, or its copies keep failing.</summary>
     public bool IsOverdue { get; init; }
+
+    /// <summary>Set only within a plan, for a member that was already stalled. The plan does not expect it to recover.</summary>
+    public bool StaysUnhealthy { get; init; }
+
+    /// <summary>True if the member has not served for the grace period, so a step on it is a repair.</summary>
+    public bool IsOutOfService => IsOverdue && Pod is not { IsReady: true, IsTerminating: false };
+
+    /// <summary>A pod with another memory limit keeps its maxmemory until it is replaced, because the new value may not fit.</summary>
+    public ServerSettings GetTargetSettings(ValkeySpec spec) =>
+        Pod?.MemoryLimit == spec.FormatMemoryLimit()
+            ? spec.Settings
+            : ServerSettings.Create(name => (name == ServerSettings.MaxMemory ? Server!.Settings! : spec.Settings).FindValue(name));
 }
 
 /// <param name="Hash">The hash of the settings that the pod was created from.</param>
 /// <param name="IsRunning">False if the kubelet reports that the server's container is not running.</param>
 internal sealed record PodLive(string Uid, string? Hash, bool IsRunning, bool IsReady)
 {
+    public string? MemoryLimit { get; init; }
+
     public string? Address { get; init; }
 
     public bool IsTerminating { get; init; }
+
+    /// <summary>True if the node does not respond, so Kubernetes cannot finish deleting the pod.</summary>
+    public bool IsStranded { get; init; }
 
     public bool IsRestartDue { get; init; }
 }
@@ -90,6 +129,8 @@ internal sealed record PodLive(string Uid, string? Hash, bool IsRunning, bool Is
 internal sealed record ClaimLive(string Uid, Quantity? Size)
 {
     public bool IsTerminating { get; init; }
+
+    public bool IsUnbound { get; init; }
 
     public bool IsExpanding { get; init; }
 

@@ -38,6 +38,14 @@ internal sealed record ValkeyRecord
     [JsonPropertyName("IsApplied")]
     public bool IsApplied { get; init; }
 
+    /// <summary>The number of specs that the cluster has reached. An approval of evictions expires when it changes.</summary>
+    [JsonPropertyName("AppliedCount")]
+    public int AppliedCount { get; init; }
+
+    /// <summary>One line "LIMIT MAXMEMORY" for each earlier memory limit with which a member may still start.</summary>
+    [JsonPropertyName("EarlierMaxMemory")]
+    public string EarlierMaxMemory { get; init; } = "";
+
     /// <summary>The number of members. Their indexes start at 0 and have no gaps.</summary>
     [JsonPropertyName("Size")]
     public required int Size { get; init; }
@@ -52,7 +60,7 @@ internal sealed record ValkeyRecord
     [JsonPropertyName("Operation")]
     public Operation? Operation { get; init; }
 
-    /// <summary>The highest version that a member has run. Earlier releases may be unable to read its files.</summary>
+    /// <summary>The highest version that the primary has run. Earlier releases may be unable to read its files.</summary>
     [JsonPropertyName("HighestVersion")]
     public Version? HighestVersion { get; init; }
 
@@ -67,6 +75,10 @@ internal sealed record ValkeyRecord
     [JsonPropertyName("IsDeleted")]
     public bool IsDeleted { get; init; }
 
+    /// <summary>Returns true if a primary with this version prevents a return to the current one.</summary>
+    public bool IsPermanentUpgrade(Version version) =>
+        HighestVersion is not null && HighestVersion < new Version(version.Major, version.Minor);
+
     /// <summary>Returns null if the text is not a record that this release can use.</summary>
     public static ValkeyRecord? Parse(string? json) =>
         StoredJson.TryDeserialize<ValkeyRecord>(json, Options)
@@ -79,6 +91,8 @@ internal sealed record ValkeyRecord
         && record.Primary < record.Size
             ? record
             : null;
+
+    public string[] ListEarlierMaxMemory() => EarlierMaxMemory.Split('\n', StringSplitOptions.RemoveEmptyEntries);
 
     public string Serialize() => JsonSerializer.Serialize(this, Options);
 }

@@ -6,6 +6,7 @@ using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Drift.Comparison;
 using GitOpsOperator.Drift.Owners;
 using GitOpsOperator.Reconcile.Caching;
+using GitOpsOperator.Reconcile.Members;
 using k8s;
 using k8s.Models;
 
@@ -35,6 +36,8 @@ internal sealed class ValkeyDrift(ValkeyDesired desired, ValkeyLive live, Valkey
             .. ObjectId.List(record.Size).SelectMany(id => CompareObject(id)),
             .. live.Members.SelectMany(member => ComparePod(member.Index, startedAt)),
             .. live.Members.SelectMany(CompareServer),
+            .. ComparePassword(),
+            .. live.Members.SelectMany(CompareClaim),
         ];
 
     private ImmutableArray<DriftFact> CompareObject(ObjectId id)
@@ -51,13 +54,15 @@ internal sealed class ValkeyDrift(ValkeyDesired desired, ValkeyLive live, Valkey
             ];
         }
 
-        // The passwords are random, so Git has no value to compare them with.
-        return id.Type == ObjectType.Secret ? [] : ResultCache.For(item).GetOrCompute(id, (desired, record, live.Routed), Compare);
+        return ResultCache.For(item).GetOrCompute(id, (desired, record, live.Routed), Compare);
 
         ImmutableArray<DriftFact> Compare() =>
-            (_rendering.Render(id, live.Routed, item), item) switch
+            (_rendering.Render(id, record.Operation is null ? record.Primary : live.Routed, item), item) switch
             {
                 (V1StatefulSet expected, V1StatefulSet actual) => CompareAs(expected, actual),
+                // The passwords are random, and the hash annotation depends on them.
+                (V1Secret expected, V1Secret actual) => CompareAs(expected, actual)
+                    .RemoveAll(fact => !fact.Path.StartsWith("metadata.labels", StringComparison.Ordinal)),
                 (V1Service expected, V1Service actual) => CompareAs(expected, actual),
                 (V1ConfigMap expected, V1ConfigMap actual) => CompareAs(expected, actual),
                 (V1NetworkPolicy expected, V1NetworkPolicy actual) => CompareAs(expected, actual),
@@ -86,11 +91,12 @@ internal sealed class ValkeyDrift(ValkeyDesired desired, ValkeyLive live, Valkey
             return [DriftFact.CreateNotChecked($"Pod/{name}", "", "the pod is missing or will be replaced")];
         }
 
+        var setFacts = CompareObject(id);
         return ResultCache
             .For(pod)
             .GetOrCompute<ImmutableArray<DriftFact>>(
                 id,
-                (desired, record, set),
+                (desired, record, set, setFacts),
                 () =>
                 {
                     var expected = _rendering.RenderStatefulSet(index, set);
@@ -99,13 +105,57 @@ internal sealed class ValkeyDrift(ValkeyDesired desired, ValkeyLive live, Valkey
                         .. ObjectDrift
                             .Compare(ObjectDrift.CreateExpectedPod(expected, name), pod)
                             .Where(fact => fact is not { Class: DriftClass.Foreign, Path: "spec" }),
-                        .. new PodDrift(expected.Spec.Template.Spec, set, CompareObject(id), pod).Compare(
-                            startedAt,
-                            mayRestart: record.Size > 1
-                        ),
+                        .. new PodDrift(expected.Spec.Template.Spec, set, setFacts, pod).Compare(startedAt, mayRestart: record.Size > 1),
                     ];
                 }
             );
+    }
+
+    private IEnumerable<DriftFact> ComparePassword()
+    {
+        const string Action = "not corrected: restore the previous password, or restart the cluster to apply the new one";
+        if (
+            record is { IsApplied: true, Spec.PasswordSecret: null }
+            && live.Members.Any(member => member.Server is { AcceptsGeneratedPassword: false })
+        )
+        {
+            yield return new(
+                $"Secret/{live.Names.Secret}",
+                "data.password",
+                DriftClass.Domain,
+                "accepted by all members",
+                "rejected",
+                null,
+                Reverts: false,
+                Action
+            );
+        }
+    }
+
+    private IEnumerable<DriftFact> CompareClaim(MemberLive member)
+    {
+        var target = $"PersistentVolumeClaim/{live.Names.GetClaim(member.Index)}";
+        if (member.Claim is { IsTerminating: true })
+        {
+            yield return ObjectDrift.DescribeMissing(target, "not corrected: the member loses its data when its pod ends");
+        }
+        else if (
+            desired.Spec.Storage is MemberStorage.Persistent storage
+            && record.Spec.Storage == storage
+            && member.Claim?.Size > storage.Size
+        )
+        {
+            yield return new(
+                target,
+                "spec.resources.requests.storage",
+                DriftClass.Immutable,
+                $"{storage.Size}",
+                $"{member.Claim.Size}",
+                null,
+                Reverts: false,
+                "not corrected: a volume cannot shrink. Update spec.storage.size"
+            );
+        }
     }
 
     private IEnumerable<DriftFact> CompareServer(MemberLive member)

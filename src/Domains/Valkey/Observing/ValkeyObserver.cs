@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using GitOpsOperator.Domains.Valkey.Access;
 using GitOpsOperator.Domains.Valkey.Live;
 using GitOpsOperator.Domains.Valkey.Spec;
@@ -5,7 +6,6 @@ using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Drift.Owners;
 using GitOpsOperator.Reconcile.Caching;
 using GitOpsOperator.Reconcile.Deciding;
-using GitOpsOperator.Reconcile.Members;
 using GitOpsOperator.Reconcile.Modules;
 using GitOpsOperator.Reconcile.Pods;
 using k8s;
@@ -16,8 +16,7 @@ namespace GitOpsOperator.Domains.Valkey.Observing;
 /// <summary>Reads a cluster's objects from the watch cache, and queries each member.</summary>
 internal sealed class ValkeyObserver(DomainServices services, KubernetesView view)
 {
-    private readonly Lock _lock = new();
-    private readonly ConditionTimer<(ClusterKey Cluster, int? Member)> _timer = new();
+    private readonly ConcurrentDictionary<ClusterKey, ValkeyTimers> _timers = new();
 
     public async Task<ValkeyLive> ObserveAsync(ValkeyDesired desired, CancellationToken cancellationToken)
     {
@@ -37,17 +36,7 @@ internal sealed class ValkeyObserver(DomainServices services, KubernetesView vie
             _ => await queries.QuerySourceAsync(import, cancellationToken),
         };
         live = live with { Source = source, Slots = [.. await Task.WhenAll(live.Slots.Select(slot => ObserveMemberAsync(slot.Index)))] };
-        return live with
-        {
-            IsSettled = Measure(live.Cluster, member: null, ComputeFingerprint(live)) >= services.Settle,
-            Slots = [.. live.Slots.Select(MarkIfOverdue)],
-        };
-
-        MemberLive MarkIfOverdue(MemberLive member)
-        {
-            var isDown = member.Server is null && live.Objects.ContainsKey(ObjectId.ForMember(member.Index));
-            return member with { IsOverdue = Measure(live.Cluster, member.Index, isDown ? $"{member.Pod?.Uid}" : null) >= services.Grace };
-        }
+        return _timers.GetOrAdd(live.Cluster, _ => new(services.Time, services.Settle, services.Grace)).Apply(live);
 
         async Task<MemberLive> ObserveMemberAsync(int index)
         {
@@ -62,13 +51,7 @@ internal sealed class ValkeyObserver(DomainServices services, KubernetesView vie
         }
     }
 
-    public void Forget(ClusterKey cluster)
-    {
-        foreach (var member in Enumerable.Range(0, ValkeyNames.MaxMembers).Cast<int?>().Append(null))
-        {
-            Measure(cluster, member, condition: null);
-        }
-    }
+    public void Forget(ClusterKey cluster) => _timers.TryRemove(cluster, out _);
 
     public ValkeyLive ReadObjects(ClusterKey cluster)
     {
@@ -138,7 +121,12 @@ internal sealed class ValkeyObserver(DomainServices services, KubernetesView vie
             )
             {
                 Address = pod.Status?.PodIP,
+                MemoryLimit = pod
+                    .Spec?.Containers.SelectMany(entry => entry.Env ?? [])
+                    .FirstOrDefault(variable => variable.Name == ValkeyNames.MemoryLimitVariable)
+                    ?.Value,
                 IsTerminating = pod.DeletionTimestamp() is not null,
+                IsStranded = PodMessages.IsNodeUnresponsive(pod),
                 IsRestartDue = services.Restarts.IsDue(desired.Cluster, desired.Document.RestartBefore, pod.CreationTimestamp()),
             },
         };
@@ -150,22 +138,8 @@ internal sealed class ValkeyObserver(DomainServices services, KubernetesView vie
             : new(claim.Uid(), ClaimRequest.GetSize(claim))
             {
                 IsTerminating = claim.DeletionTimestamp() is not null,
+                IsUnbound = claim.Status?.Phase != "Bound",
                 IsExpanding = ClaimRequest.GetCapacity(claim) < ClaimRequest.GetSize(claim),
                 ExpansionError = ClaimRequest.FindExpansionError(claim),
             };
-
-    /// <summary>Includes the operation, so that a failed switchover is not repeated immediately.</summary>
-    private static string ComputeFingerprint(ValkeyLive live) =>
-        live.Record?.Operation
-        + string.Concat(
-            live.Members.Select(member => (member.Pod?.Uid, member.Server?.RunId, member.Server?.Follows, member.Server?.HasContact))
-        );
-
-    private TimeSpan? Measure(ClusterKey cluster, int? member, string? condition)
-    {
-        lock (_lock)
-        {
-            return _timer.Measure((cluster, member), condition, services.Time);
-        }
-    }
 }

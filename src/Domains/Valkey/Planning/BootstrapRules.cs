@@ -36,7 +36,10 @@ internal static class BootstrapRules
     {
         if (
             context.Accepted.Import is null
-            && context.Live.Source is { Error: not null } or { State.IsIncompatible: true } or { State.IsPrimary: false }
+            && (
+                context.Live.Primary.IsOverdue
+                || context.Live.Source is { Error: not null } or { State.IsIncompatible: true } or { State.IsPrimary: false }
+            )
         )
         {
             var loss =
@@ -70,12 +73,16 @@ internal static class BootstrapRules
 
         if (copy.Follows != ServerState.ImportedServer)
         {
-            return new Act(new StartImport(source));
+            return context.Accepted.Resources.Limits.TryGetValue("memory", out var limit) && original.UsedMemory >= limit.Units
+                ? new Blocked(ValkeyBlockers.Importing, $"the data of {source} exceeds the memory limit of {limit}", "Raise the limit")
+                : new Act(new StartImport(source));
         }
 
         if (!copy.IsLinked)
         {
-            return new Progress($"the first copy of {source}. The log of pod {context.Live.Names.GetPod(0)} shows the progress");
+            return context.Live.Primary.IsOverdue
+                ? context.WaitFor(context.Live.Primary)
+                : new Progress($"the first copy of {source}. The log of pod {context.Live.Names.GetPod(0)} shows the progress");
         }
 
         if (context.Accepted.Import is not null)

@@ -16,9 +16,16 @@ internal static class LifecycleRules
         var isEmpty = context.Live.Slots.All(member => member is { Pod: null, Claim: null });
         if (isEmpty && context is { Live.Record.IsDeleted: true, Desired.Document.Tombstone: null })
         {
-            return new Act(
-                new WriteRecord(context.Desired.CreateRecord(), "the deleted cluster has no volumes, so a new one is being created")
-            );
+            return context.Live.PodCheck?.Rejection is { } rejection
+                ? new Blocked(rejection)
+                : new Act(
+                    new WriteRecord(context.Desired.CreateRecord(), "the deleted cluster has no volumes, so a new one is being created")
+                );
+        }
+
+        if (context is { Live.Record.IsDeleted: true, Desired.Document.Tombstone: null } && WaitForClaims(context) is { } wait)
+        {
+            return wait;
         }
 
         // A plan omits this step, because it does not change the cluster.
@@ -27,7 +34,14 @@ internal static class LifecycleRules
             return null;
         }
 
-        var updated = record with { IsSuspended = context.Desired.Document.IsSuspended, IsDeleted = context.Desired.Deletes(record) };
+        // A deletion may wait for a window. It counts from the moment when it stops the primary.
+        var primary = ObjectId.ForMember(record.Primary);
+        var hasStopped = !context.Live.Objects.ContainsKey(primary) || context.Live.Terminating.Contains(primary);
+        var updated = record with
+        {
+            IsSuspended = context.Desired.Document.IsSuspended,
+            IsDeleted = hasStopped && context.Desired.Deletes(record),
+        };
         return updated == record ? null : new Act(new WriteRecord(updated, "spec.suspend or the tombstone has changed"));
     }
 
@@ -85,7 +99,8 @@ internal static class LifecycleRules
         if (remaining.ToList() is [var next, ..])
         {
             return live.Terminating.Contains(next)
-                ? new Progress($"the deletion of {next.GetTarget(live.Names)}")
+                ? ObjectRules.WaitForRemoval(context, next.Type == ObjectType.StatefulSet ? [live.Slots[next.Index]] : [])
+                    ?? new Progress($"the deletion of {next.GetTarget(live.Names)}")
                 : new Act(new DeleteObject(next, EndsService: next.Type == ObjectType.StatefulSet));
         }
 
@@ -93,7 +108,7 @@ internal static class LifecycleRules
             context.Desired.Document.DeleteVolumes
             && live.Slots.FirstOrDefault(member => member.Claim is { IsTerminating: false }) is { } member
             ? new Act(new DeleteClaim(member.Index, LosesData: true))
-            : new Converged();
+            : WaitForClaims(context) ?? new Converged();
     }
 
     public static Decision<ValkeyStep>? CreateRecord(PlanningContext context)
@@ -122,7 +137,25 @@ internal static class LifecycleRules
     {
         if (!context.Record.IsApplied)
         {
-            return new Act(new WriteRecord(context.Record with { IsApplied = true }, "the manifest is applied"));
+            return new Act(
+                new WriteRecord(
+                    context.Record with
+                    {
+                        IsApplied = true,
+                        AppliedCount = context.Record.AppliedCount + 1,
+                    },
+                    "the manifest is applied"
+                )
+            );
+        }
+
+        if (context.Live.Primary.Server is { IsFull: true })
+        {
+            return new Blocked(
+                ValkeyBlockers.MemoryFull,
+                "the primary has reached maxmemory",
+                "Delete keys, raise config.maxmemory, or set config.maxmemory-policy. A higher memory limit needs a restart"
+            );
         }
 
         if (context.Desired.Document.Tombstone is not null)
@@ -142,4 +175,12 @@ internal static class LifecycleRules
             )
             : null;
     }
+
+    private static Decision<ValkeyStep>? WaitForClaims(PlanningContext context) =>
+        ObjectRules.WaitForRemoval(
+            context,
+            context.Live.Slots.Where(member =>
+                member.Claim is { IsTerminating: true } && !context.Live.Objects.ContainsKey(ObjectId.ForMember(member.Index))
+            )
+        );
 }

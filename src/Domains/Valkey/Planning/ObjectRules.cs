@@ -15,13 +15,16 @@ internal static class ObjectRules
         {
             // A running member gets its new template only with its restart, so that an eviction cannot spread a broken change.
             var hash = context.Live.Objects.GetValueOrDefault(id);
-            var awaitsRestart = id.Type == ObjectType.StatefulSet && context.IsOutdated(context.Live.Slots[id.Index]);
+            var member = context.Live.Slots[id.Index];
+            var awaitsRestart =
+                id.Type == ObjectType.StatefulSet && (context.IsOutdated(member) || member is { Pod: null, IsOverdue: false });
             if (
                 hash is null
                 || (hash != id.ComputeHash(context.Record) && !awaitsRestart && !IsProtected(context, id.GetTarget(context.Live.Names)))
             )
             {
-                return new Act(new ApplyObject(id));
+                var changesPrimary = hash is not null && id == ObjectId.ForMember(context.Record.Primary);
+                return (changesPrimary ? DataChecks.Check(context, context.Accepted) : null) ?? new Act(new ApplyObject(id));
             }
         }
 
@@ -46,12 +49,7 @@ internal static class ObjectRules
                 return new Act(new DeleteObject(id, EndsService: false));
             }
 
-            if (live.Objects.ContainsKey(id) || member is { Pod: not null } or { Claim.IsTerminating: true })
-            {
-                return new Progress($"the pod and the PVC of {context.GetName(member)} to be deleted");
-            }
-
-            if (member.Claim is not null)
+            if (!live.Objects.ContainsKey(id) && member is { Pod: null, Claim.IsTerminating: false })
             {
                 return new Act(new DeleteClaim(member.Index, LosesData: false));
             }
@@ -60,9 +58,22 @@ internal static class ObjectRules
         return null;
     }
 
+    public static Decision<ValkeyStep>? WaitForRemoval(PlanningContext context, IEnumerable<MemberLive> slots) =>
+        slots.FirstOrDefault(slot =>
+            slot is not { Pod: null, Claim: null } || context.Live.Objects.ContainsKey(ObjectId.ForMember(slot.Index))
+        ) switch
+        {
+            { Pod.IsStranded: true } slot => context.WaitFor(slot),
+            { } slot => new Progress($"the deletion of {context.GetName(slot)}"),
+            _ => null,
+        };
+
     public static Decision<ValkeyStep>? ExpandVolumes(PlanningContext context) =>
         context.Accepted.Storage is MemberStorage.Persistent { Size: var size }
-        && context.Live.Members.FirstOrDefault(member => member.Claim?.Size < size) is { } member
+        && context
+            .Live.Members.Take(context.Accepted.Size)
+            .FirstOrDefault(member => member.Claim is { IsUnbound: false } claim && claim.Size < size)
+            is { } member
             ? new Act(new GrowClaim(member.Index, size))
             : null;
 

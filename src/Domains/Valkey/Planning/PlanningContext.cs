@@ -19,6 +19,9 @@ internal sealed record PlanningContext(ValkeyDesired Desired, ValkeyLive Live, F
 
     public bool IsNew => Record.Operation is Operation.Bootstrap;
 
+    /// <summary>True if settings that differ from the accepted spec are only reported.</summary>
+    public bool KeepsDrift => Desired.Mode == DriftMode.Report && Record.IsApplied;
+
     public string GetName(MemberLive member) => Live.Names.GetMember(member.Index);
 
     public bool IsOutdated(MemberLive member) => member.Pod is { } pod && pod.Hash != ObjectId.ForMember(member.Index).ComputeHash(Record);
@@ -26,11 +29,11 @@ internal sealed record PlanningContext(ValkeyDesired Desired, ValkeyLive Live, F
     public bool NeedsRestart(MemberLive member) =>
         member.Pod is { IsTerminating: false } pod && (IsOutdated(member) || pod.IsRestartDue || RunsWithManualEdit(member));
 
-    /// <summary>Returns null if the manifest approves the effect.</summary>
+    /// <summary>Returns null if the effect is approved. The newest revision counts too, so that no wave delays a failover.</summary>
     public Decision<ValkeyStep>? RequireApproval(DataEffect effect)
     {
         var digest = ApprovalDigest.Compute(Desired.Cluster, [Live.Record?.Uid ?? ""], [effect], usedApprovals: 0);
-        return Desired.Document.Approvals.Contains(digest)
+        return Desired.Document.Approvals.Contains(digest) || Desired.Source.Approvals.Contains(digest)
             ? null
             : new Blocked(ApprovalRules.CreateBlocker(Desired.Document, [effect], digest));
     }
@@ -42,13 +45,27 @@ internal sealed record PlanningContext(ValkeyDesired Desired, ValkeyLive Live, F
     public Decision<ValkeyStep> WaitFor(MemberLive member)
     {
         var name = GetName(member);
+        const string RepairVolume =
+            "Raise spec.storage.size. If the volume is not full, see \"Repair a member\" in docs/valkey/failover.md";
+        var inspectPod = $"Check the events and the log of pod {Live.Names.GetPod(member.Index)}. The operator resumes automatically";
         return member switch
         {
-            { Server: not null } => new Progress($"{name} to synchronize and become ready"),
-            { Error: { } error, IsOverdue: true } => new Blocked(
+            { Pod.IsStranded: true } => new Blocked(
                 ValkeyBlockers.MemberDown,
-                $"{name} is down: {error}",
-                $"Check the events and the log of pod {Live.Names.GetPod(member.Index)}. The operator resumes automatically"
+                $"the node of {name} does not respond",
+                "Repair the node, or shut it down and delete its Node object"
+            ),
+            { Server.HasDiskError: true } => new Blocked(ValkeyBlockers.MemberDown, $"{name} cannot write to its volume", RepairVolume),
+            { Server: not null, IsOverdue: false } => new Progress($"{name} to synchronize and become ready"),
+            { Server: { IsPrimary: false, HasContact: false } } => new Blocked(
+                ValkeyBlockers.MemberDown,
+                $"{name} does not synchronize with the primary",
+                inspectPod
+            ),
+            { IsOverdue: true } => new Blocked(
+                ValkeyBlockers.MemberDown,
+                $"{name} is down: {member.Error ?? "its pod is not ready"}",
+                inspectPod
             ),
             { Error: { } error } => new Progress($"{name}: {error}"),
             _ => new Progress($"{name} to start"),

@@ -63,6 +63,15 @@ internal static class RoleRules
             : null;
     }
 
+    /// <summary>The Service excludes a pod that is not ready, for example because of its sidecar or its kubelet.</summary>
+    public static Decision<ValkeyStep>? RelievePrimary(PlanningContext context) =>
+        context.Live is { HasPrimary: true, IsSettled: true, Primary: { IsOutOfService: true, Server.HasDiskError: false } } live
+        && live.Routed == live.Primary.Index
+        && live.Replicas.Where(live.IsHealthy).MinBy(member => member.Server!.Version) is { } target
+            ? (live.WouldLackMemory(target.Server!.Settings!) ? DataChecks.Check(context, context.Accepted) : null)
+                ?? new Act(new SwitchOver(target.Index))
+            : null;
+
     /// <summary>A shrinking cluster keeps its fence until a member has left, unless the fence is already rejecting writes.</summary>
     private static bool NeedsFence(PlanningContext context) =>
         context.Record switch

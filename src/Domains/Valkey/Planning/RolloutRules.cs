@@ -15,48 +15,89 @@ internal static class RolloutRules
             ? null
             : ApplySettings(context)
                 ?? ObjectRules.DeleteRemoved(context)
+                ?? CheckVersions(context)
                 ?? Shrink(context)
                 ?? Grow(context)
                 ?? RestartReplica(context)
                 ?? MovePrimary(context)
                 ?? context.WaitUntilHealthy(context.Live.Members)
+                ?? ObjectRules.WaitForRemoval(context, context.Live.Slots.Skip(context.Record.Size))
                 ?? ObjectRules.WaitForVolumes(context);
 
     /// <summary>A change may be the fix for a pod that cannot start, so this rule does not wait for a healthy cluster.</summary>
     public static Decision<ValkeyStep>? ReplaceFailedPod(PlanningContext context)
     {
-        // A template that already fails on one member must not reach a second one.
-        var members = context.Live.Members;
-        var isTemplateSuspect = members.Any(member => member.Server is null && !context.NeedsRestart(member));
-        var failed = members.FirstOrDefault(member =>
-            context.NeedsRestart(member) && (context.IsNew || (member is { Pod.IsRunning: false, IsOverdue: true } && !isTemplateSuspect))
+        var failed = context.Live.Members.FirstOrDefault(member =>
+            context.NeedsRestart(member) && (context.IsNew || (member.IsOverdue && MayReplace(member)))
         );
         return failed is null ? null : Restart(context, failed);
+
+        // A running server may hold the only copy of recent writes, unless the cluster has another primary or no other member.
+        bool MayReplace(MemberLive member) =>
+            member switch
+            {
+                _ when context.Record.Size == 1 => member.Server is null || member.IsOutOfService,
+                _ when member == context.Live.Primary => member.Pod is { IsRunning: false }
+                    && !ListTemplateFailures(context).Any(other => other.Server is null),
+                _ => member is { Server: null, IsOutOfService: true } && (context.Live.HasPrimary || member.Pod is { IsRunning: false }),
+            };
     }
 
-    /// <summary>A pod that will be restarted keeps its settings, because a new maxmemory may exceed its old memory limit.</summary>
     private static Decision<ValkeyStep>? ApplySettings(PlanningContext context)
     {
-        var keepsDrift = context.Desired.Mode == DriftMode.Report && context.Record.IsApplied;
         var member = context.Live.Members.FirstOrDefault(member =>
             member.Server is { IsLoading: false, Settings: { } settings }
             && settings != context.Accepted.Settings
-            && context.Accepted.Settings.ListChangesFrom(settings).Any()
-            && !context.IsOutdated(member)
+            && member.GetTargetSettings(context.Accepted).ListChangesFrom(settings).Any()
         );
-        return member is null || keepsDrift ? null : new Act(new ApplySettings(member.Index));
+        return member is null || context.KeepsDrift ? null : new Act(new ApplySettings(member.Index));
     }
+
+    /// <summary>Kubernetes ignores the tag of an image that has a digest.</summary>
+    private static Decision<ValkeyStep>? CheckVersions(PlanningContext context) =>
+        context.Live.Members.FirstOrDefault(member =>
+            member is { Server: { } server, Pod.IsTerminating: false }
+            && server.Version != context.Accepted.Version
+            && !context.NeedsRestart(member)
+        )
+            is { } wrong
+            ? new Blocked(
+                ValkeyBlockers.WrongVersion,
+                $"{context.GetName(wrong)} runs {wrong.Server!.Version} instead of {context.Accepted.Version}",
+                "Correct spec.image, including its digest, or spec.version"
+            )
+            : null;
 
     private static Decision<ValkeyStep>? Shrink(PlanningContext context)
     {
         var last = context.Live.Members.Last();
-        return IsLeaving(context, last) && last != context.Live.Primary && ListStaying(context).All(context.Live.IsHealthy)
-            ? new Act(new RemoveReplica(last.Index))
-            : null;
+        if (!IsLeaving(context, last) || !ListStaying(context).All(context.Live.IsHealthy))
+        {
+            return null;
+        }
+
+        if (ListStaying(context).FirstOrDefault(member => member.Claim is { IsTerminating: true }) is { } endangered)
+        {
+            return new Blocked(
+                ValkeyBlockers.MemberDown,
+                $"the PVC of {context.GetName(endangered)} is being deleted, so the other members must stay",
+                "Follow \"Repair a member\" in docs/valkey/failover.md"
+            );
+        }
+
+        if (last != context.Live.Primary)
+        {
+            return new Act(new RemoveReplica(last.Index));
+        }
+
+        // The disruption budget allows no restart until a failed member has left.
+        return context.Live.Members.All(context.Live.IsHealthy) ? null : MovePrimary(context);
     }
 
     private static Decision<ValkeyStep>? Grow(PlanningContext context) =>
-        context.Record.Size < context.Accepted.Size && context.Live.Members.All(context.Live.IsHealthy)
+        context.Record.Size < context.Accepted.Size
+        && context.Live.Members.All(context.Live.IsHealthy)
+        && ObjectRules.WaitForRemoval(context, [context.Live.Slots[context.Record.Size]]) is null
             ? new Act(new AddReplica(context.Record.Size))
             : null;
 
@@ -69,10 +110,11 @@ internal static class RolloutRules
             return null;
         }
 
-        // An unhealthy replica goes first, unless the primary needs it for writes and the others are still synchronizing.
+        // An unhealthy replica goes first, unless the primary needs it for writes or the template has failed on another replica.
         var isLastLink = live.IsSynchronized(replica) && context.Record.IsFenced && live.Replicas.Count(live.IsSynchronized) == 1;
-        return WaitUntilStable(context, live.IsHealthy(replica) || isLastLink ? ListStaying(context).Append(live.Primary) : [])
-            ?? Restart(context, replica);
+        var others = ListStaying(context).Except([replica, live.Primary]);
+        var needed = live.IsHealthy(replica) || isLastLink ? others.Append(live.Primary) : others.Intersect(ListTemplateFailures(context));
+        return WaitUntilStable(context, needed) ?? Restart(context, replica);
     }
 
     private static Decision<ValkeyStep>? MovePrimary(PlanningContext context)
@@ -85,6 +127,16 @@ internal static class RolloutRules
 
         // The primary need not be ready, because the change may be the fix for a failing sidecar.
         var target = ListStaying(context).FirstOrDefault(member => member != primary);
+        if (target is not null && primary.Server is { HasDiskError: true })
+        {
+            return context.WaitFor(primary);
+        }
+
+        if (target is null && context.Accepted.Size > 1 && context.Live.IsHealthy(primary))
+        {
+            return null;
+        }
+
         return WaitUntilStable(context, ListStaying(context).Except([primary]))
             ?? (target is null ? Restart(context, primary) : new Act(new SwitchOver(target.Index)));
     }
@@ -99,11 +151,19 @@ internal static class RolloutRules
             $"restarting {context.GetName(member)} deletes its data, which may be the only copy"
         );
         return (keepsVolume || hasOtherCopy || context.IsNew ? null : context.RequireApproval(effect))
+            ?? (member == context.Live.Primary ? DataChecks.Check(context, context.Accepted) : null)
             ?? new Act(new RestartMember(member.Index));
     }
 
     private static Decision<ValkeyStep>? WaitUntilStable(PlanningContext context, IEnumerable<MemberLive> members) =>
         context.WaitUntilHealthy(members) ?? (context.Live.IsSettled ? null : new Progress("the cluster to stabilize"));
+
+    /// <summary>A template that fails on one member must not reach a second one, unless a healthy member proves that it works.</summary>
+    private static IEnumerable<MemberLive> ListTemplateFailures(PlanningContext context)
+    {
+        var updated = context.Live.Members.Where(member => !context.IsOutdated(member)).ToList();
+        return updated.Exists(context.Live.IsHealthy) ? [] : updated.Where(member => !context.NeedsRestart(member));
+    }
 
     private static bool IsLeaving(PlanningContext context, MemberLive member) => member.Index >= context.Accepted.Size;
 

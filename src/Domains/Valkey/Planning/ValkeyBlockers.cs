@@ -17,7 +17,7 @@ public static class ValkeyBlockers
     /// <remarks>Use the annotation in the message, or remove the annotation.</remarks>
     public static readonly BlockerRule Tombstone = new("valkey-tombstone");
 
-    /// <summary>A member has run a later minor or major release, whose files the requested release may not read.</summary>
+    /// <summary>The primary has run a later minor or major release, whose files the requested release may not read.</summary>
     /// <remarks>Revert <c>spec.version</c>, or restore a backup into a new cluster.</remarks>
     public static readonly BlockerRule Downgrade = new("valkey-downgrade");
 
@@ -33,11 +33,23 @@ public static class ValkeyBlockers
     /// <remarks>Repair the unreachable members. If their data is lost, delete their PVCs and pods.</remarks>
     public static readonly BlockerRule NoCandidate = new("valkey-no-candidate");
 
-    /// <summary>A member is not running or does not respond. Planned changes wait, and a failover needs an approval.</summary>
+    /// <summary>A member is down, cannot synchronize or cannot write to its volume. Planned changes wait.</summary>
     /// <remarks>Fix the cause in the message. To replace a replica, delete its PVC and its pod.</remarks>
     public static readonly BlockerRule MemberDown = new("valkey-member-down");
 
     /// <summary>The new memory limit is below the memory in use, so a restarted member could not load its data.</summary>
     /// <remarks>Reduce the data first, as the message describes.</remarks>
     public static readonly BlockerRule MemoryLimit = new("valkey-memory-limit");
+
+    /// <summary>The operator cannot read a password from the Secret that <c>spec.auth.secretName</c> names.</summary>
+    /// <remarks>Create the Secret with the key <c>password</c>, or correct the name.</remarks>
+    public static readonly BlockerRule Password = new("valkey-password");
+
+    /// <summary>The primary has reached <c>maxmemory</c> and cannot evict keys, so it rejects new data.</summary>
+    /// <remarks>Delete keys, provide more memory, or set <c>config.maxmemory-policy</c>.</remarks>
+    public static readonly BlockerRule MemoryFull = new("valkey-memory-full");
+
+    /// <summary>The image does not contain the release that <c>spec.version</c> names. The rollout stops at the first member.</summary>
+    /// <remarks>Correct <c>spec.image</c>, including its digest, or <c>spec.version</c>.</remarks>
+    public static readonly BlockerRule WrongVersion = new("valkey-wrong-version");
 }

@@ -22,6 +22,16 @@ internal static class ValkeyForecast
             Restart: steps.Count(step => step is RestartMember)
         );
         ImmutableArray<string> assumptions = summary.Add + summary.Restart > 0 ? ["each new pod starts and synchronizes"] : [];
+        if (start.Members.Any(member => member.Server is { HasDiskError: true }) && steps.Any(step => step is GrowClaim))
+        {
+            assumptions = assumptions.Add("the larger volume ends the write errors");
+        }
+
+        if (start.Primary.Server is { IsFull: true } && forecast.Stop is null)
+        {
+            assumptions = assumptions.Add("the change makes room for new data");
+        }
+
         var location = desired.Document.Entry;
         return new(
             start.Cluster,
@@ -43,7 +53,10 @@ internal static class ValkeyForecast
     public static Forecast<ValkeyLive, ValkeyStep> Simulate(ValkeyDesired desired, ValkeyLive start) =>
         Forecast.Simulate<ValkeyLive, ValkeyStep>(
             start.Cluster,
-            start,
+            start with
+            {
+                Slots = [.. start.Slots.Select(member => member with { StaysUnhealthy = member.IsOverdue || start.IsStalled(member) })],
+            },
             live => ValkeyPlanner.Rules.Decide(new(desired, live)).Decision,
             (live, step) => step.ListWrites(live).Aggregate(live, ValkeyModel.Apply),
             ValkeyModel.Advance,
@@ -75,9 +88,9 @@ internal static class ValkeyForecast
             yield return "clients need the new password as soon as the primary has moved or restarted";
         }
 
-        if (live.Primary.Server?.UsedMemory > desired.Spec.Settings.GetMaxMemory() && record.Spec.Settings != desired.Spec.Settings)
+        if (live.WouldLackMemory(desired.Spec.Settings))
         {
-            yield return "maxmemory is below the memory in use, so the primary will evict keys or reject writes";
+            yield return "maxmemory leaves no room for new data, so the primary will evict keys or reject writes";
         }
     }
 }

@@ -11,19 +11,28 @@ internal static class ValkeyModel
         write switch
         {
             Write.Store(var record) => live with { Record = record },
+            Write.Apply({ Type: ObjectType.StatefulSet, Index: var index }) when live.Slots[index] is { Pod: null, IsOverdue: true } =>
+                Apply(live.WithMember(index, member => member with { IsOverdue = false }), write),
             Write.Apply(var id) => WithoutDrift(live, id.GetTarget(live.Names)) with
             {
                 Objects = live.Objects.SetItem(id, id.ComputeHash(live.Record!)),
             },
             Write.Revert(var target) => WithoutDrift(live, target),
+            Write.Delete(var id) when IsStranded(live, id) => live with { Terminating = live.Terminating.Add(id) },
             Write.Delete(var id) => live with { Objects = live.Objects.Remove(id) },
             Write.Route => Apply(live with { Routed = live.Primary.Index }, new Write.Apply(new(ObjectType.ClientService))),
+            Write.DeletePod(var index) when live.Slots[index].Pod is { IsStranded: true } pod => live.WithMember(
+                index,
+                member => member with { Pod = pod with { IsTerminating = true } }
+            ),
             Write.DeletePod(var index) => WithoutDrift(live, $"Pod/{live.Names.GetPod(index)}")
                 .WithMember(index, member => new(index) { Claim = member.Claim }),
             Write.DeleteClaim(var index) => live.WithMember(index, member => member with { Claim = null }),
-            Write.ExpandClaim(var index, var size) => live.WithMember(
+            Write.ExpandClaim(var index, var size) => live.WithMember(index, member => Expand(member, size)),
+            // A new primary neither repairs nor breaks the link of a stalled replica.
+            Write.SetRole(var index, { } follows) when follows != index && live.Slots[index].StaysUnhealthy => live.WithMember(
                 index,
-                member => member with { Claim = member.Claim! with { Size = size } }
+                member => member with { Server = member.Server! with { Follows = follows } }
             ),
             Write.ToServer command => (live with { IsSettled = false }).WithMember(
                 command.Index,
@@ -35,9 +44,9 @@ internal static class ValkeyModel
     /// <summary>Returns the same instance if nothing would change without the operator.</summary>
     public static ValkeyLive Advance(ValkeyLive live)
     {
-        if (!live.Terminating.IsEmpty)
+        if (live.Terminating.RemoveAll(id => IsStranded(live, id)) is [_, ..] deleted)
         {
-            return live with { Objects = live.Objects.RemoveRange(live.Terminating), Terminating = [] };
+            return live with { Objects = live.Objects.RemoveRange(deleted), Terminating = live.Terminating.RemoveRange(deleted) };
         }
 
         ImmutableArray<MemberLive> slots = [.. live.Slots.Select(member => Advance(live, member))];
@@ -54,7 +63,7 @@ internal static class ValkeyModel
                 IsFenced = record.IsFenced,
             },
             Write.SetFence { IsFenced: var isFenced } => server with { IsFenced = isFenced },
-            Write.SetSettings => server with { Settings = record.Spec.Settings },
+            Write.SetSettings { Settings: var settings } => server with { Settings = settings, IsFull = false },
             Write.HandOver { Target: var target } => server with { Follows = target, IsLinked = true, Silence = TimeSpan.Zero },
             Write.AbortHandover => server with { IsHandingOver = false, Follows = null },
             Write.Disconnect => server with { HasStrandedClients = false },
@@ -64,6 +73,11 @@ internal static class ValkeyModel
     /// <summary>A pod that exists and does not respond is not expected to recover, so the plan reports that it waits.</summary>
     private static MemberLive Advance(ValkeyLive live, MemberLive member)
     {
+        if (member.Pod is { IsStranded: true })
+        {
+            return member;
+        }
+
         if (live.Objects.GetValueOrDefault(ObjectId.ForMember(member.Index)) is not { } hash)
         {
             return new(member.Index) { Claim = member.Claim is { IsTerminating: false } ? member.Claim : null };
@@ -74,9 +88,14 @@ internal static class ValkeyModel
             return Start(live, member, hash);
         }
 
-        if (member.Server is not { } server)
+        if (member is not { Server: { } server, StaysUnhealthy: false })
         {
             return member;
+        }
+
+        if (server.Follows == ServerState.ImportedServer && live.Source.State is { } source)
+        {
+            server = server with { History = source.History, Offset = source.Offset, Keys = source.Keys, UsedMemory = source.UsedMemory };
         }
 
         var isLinked = server.Follows == ServerState.ImportedServer || (live.HasPrimary && server.Follows == live.Primary.Index);
@@ -87,11 +106,24 @@ internal static class ValkeyModel
             Server = server with
             {
                 IsLoading = false,
+                IsCopying = false,
                 IsLinked = isLinked || server.IsLinked,
                 Silence = isLinked ? TimeSpan.Zero : server.Silence,
             },
         };
     }
+
+    private static bool IsStranded(ValkeyLive live, ObjectId id) =>
+        id.Type == ObjectType.StatefulSet && live.Slots[id.Index].Pod is { IsStranded: true };
+
+    private static MemberLive Expand(MemberLive member, Quantity size) =>
+        member with
+        {
+            Claim = member.Claim! with { Size = size },
+            Server = member.Server is { } server ? server with { HasDiskError = false } : null,
+            StaysUnhealthy = member is { StaysUnhealthy: true, Server.HasDiskError: false },
+            IsOverdue = member.IsOverdue && member.Server is not { HasDiskError: true },
+        };
 
     private static MemberLive Start(ValkeyLive live, MemberLive member, string hash)
     {
@@ -101,7 +133,7 @@ internal static class ValkeyModel
         var newClaim = record.Spec.Storage is MemberStorage.Persistent storage ? new ClaimLive("planned", storage.Size) : null;
         return new(member.Index)
         {
-            Pod = new("planned", hash, IsRunning: true, IsReady: false),
+            Pod = new("planned", hash, IsRunning: true, IsReady: false) { MemoryLimit = record.Spec.FormatMemoryLimit() },
             Claim = hasRole ? member.Claim : newClaim,
             Server = new("planned", hasRole ? storedRole : member.Index, record.Spec.Version)
             {

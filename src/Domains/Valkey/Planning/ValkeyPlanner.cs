@@ -15,26 +15,42 @@ internal static class ValkeyPlanner
             new("guard", LifecycleRules.StopIfUnsafe),
             new("delete", LifecycleRules.Delete),
             new("create", LifecycleRules.CreateRecord),
+            new("free-space", FreeSpace),
             new("resume", RoleRules.ResumeOperation),
             new("fail-over", context => FailoverRules.Decide(context) as Decision<ValkeyStep>.Act),
             new("roles", RoleRules.RepairRoles),
             new("accept", context => AcceptanceRules.Decide(context) as Decision<ValkeyStep>.Act),
+            new("relieve-primary", RoleRules.RelievePrimary),
             new("objects", ObjectRules.Apply),
             new("revert", ObjectRules.Revert),
             new("repair-pod", RolloutRules.ReplaceFailedPod),
-            new("volumes", ObjectRules.ExpandVolumes),
+            new(
+                "volumes",
+                context => context.Live is { FailedStep: nameof(GrowClaim), HasPrimary: true } ? null : ObjectRules.ExpandVolumes(context)
+            ),
             new("bootstrap", context => BootstrapRules.Decide(context) as Decision<ValkeyStep>.Act),
             new("await-primary", FailoverRules.Decide),
-            new("roll-out", context => RolloutRules.Decide(context) as Decision<ValkeyStep>.Act),
             new("refuse", AcceptanceRules.Decide),
+            new("roll-out", context => RolloutRules.Decide(context) as Decision<ValkeyStep>.Act),
+            new("retry-volumes", ObjectRules.ExpandVolumes),
             new("await-bootstrap", BootstrapRules.Decide),
             new("await-members", RolloutRules.Decide),
             new("finish", LifecycleRules.Finish)
         );
 
     /// <summary>A cluster whose deletion waits for a maintenance window keeps serving, so it keeps its failover.</summary>
-    public static Decision<ValkeyStep>? RepairPrimary(PlanningContext context) =>
+    public static Decision<ValkeyStep>? Repair(PlanningContext context) =>
         context.Live.Record is null
             ? null
-            : RoleRules.ResumeOperation(context) ?? FailoverRules.Decide(context) ?? RoleRules.RepairRoles(context);
+            : RoleRules.ResumeOperation(context)
+                ?? FailoverRules.Decide(context)
+                ?? RoleRules.RepairRoles(context)
+                ?? RoleRules.RelievePrimary(context)
+                ?? ObjectRules.ExpandVolumes(context);
+
+    /// <summary>A full volume cannot store a role, so a failing promotion takes turns with a pending expansion.</summary>
+    private static Decision<ValkeyStep>? FreeSpace(PlanningContext context) =>
+        context.Live.FailedStep == nameof(Promote)
+            ? AcceptanceRules.Decide(context) as Decision<ValkeyStep>.Act ?? ObjectRules.ExpandVolumes(context)
+            : null;
 }

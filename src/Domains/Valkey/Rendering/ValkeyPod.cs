@@ -85,6 +85,7 @@ internal static class ValkeyPod
         container.Env =
         [
             new() { Name = "MEMBER_HOST", Value = names.GetHost(index) },
+            new() { Name = ValkeyNames.MemoryLimitVariable, Value = spec.FormatMemoryLimit() },
             RenderSecretVariable("MEMBER_PASSWORD", spec.PasswordSecret ?? names.Secret, ValkeyNames.PasswordKey),
             RenderSecretVariable("MEMBER_INTERNAL_PASSWORD", names.Secret, ValkeyNames.InternalPasswordKey),
         ];
@@ -104,7 +105,7 @@ internal static class ValkeyPod
             Name = name,
             Image = $"{spec.Repository}:{spec.Tag}",
             Command = RenderCommand(script),
-            Resources = new() { Requests = RenderQuantities(spec.Resources.Requests), Limits = RenderQuantities(spec.Resources.Limits) },
+            Resources = MemberResources.Render(spec.Resources),
             SecurityContext = new()
             {
                 AllowPrivilegeEscalation = false,
@@ -135,7 +136,4 @@ internal static class ValkeyPod
                 SecretKeyRef = new() { Name = secret, Key = key },
             },
         };
-
-    private static Dictionary<string, ResourceQuantity>? RenderQuantities(ImmutableSortedDictionary<string, Quantity> quantities) =>
-        quantities.IsEmpty ? null : quantities.ToDictionary(entry => entry.Key, entry => new ResourceQuantity($"{entry.Value}"));
 }

@@ -45,7 +45,14 @@ internal sealed class ValkeyRendering(ValkeyDesired desired, ValkeyRecord record
             ObjectType.Secret => AddMetadata(id, RenderSecret(existing as V1Secret)),
             ObjectType.Settings => AddMetadata(
                 id,
-                new V1ConfigMap { Data = new Dictionary<string, string> { ["valkey.conf"] = FixedSettings + record.Spec.Settings.Text } }
+                new V1ConfigMap
+                {
+                    Data = new Dictionary<string, string>
+                    {
+                        ["valkey.conf"] = FixedSettings + record.Spec.Settings.Text,
+                        ["earlier-maxmemory"] = record.EarlierMaxMemory,
+                    },
+                }
             ),
             ObjectType.PeerService => AddMetadata(
                 id,

@@ -12,8 +12,10 @@ fi
 digest=$(printf %s "$MEMBER_PASSWORD" | sha256sum)
 {
   cat /config/valkey.conf
+  sed -n "s/^$MEMBER_MEMORY_LIMIT /maxmemory /p" /config/earlier-maxmemory
   echo "user default on #${digest%% *} ~* &* +@all -@admin"
   echo "user operator on >$MEMBER_INTERNAL_PASSWORD ~* &* +@all"
+  [ "$MEMBER_MEMORY_LIMIT" = 0 ] || echo "client-output-buffer-limit replica $((MEMBER_MEMORY_LIMIT / 4)) 0 0"
   echo "primaryuser operator"
   echo "primaryauth $MEMBER_INTERNAL_PASSWORD"
   echo "replica-announce-ip $MEMBER_HOST"

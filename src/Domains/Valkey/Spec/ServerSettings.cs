@@ -7,14 +7,13 @@ namespace GitOpsOperator.Domains.Valkey.Spec;
 internal sealed record ServerSettings([property: JsonPropertyName("Text")] string Text)
 {
     public const string MaxMemory = "maxmemory";
-    public const string Backlog = "repl-backlog-size";
+    public const string Policy = "maxmemory-policy";
 
     private static readonly (string Name, string Default)[] Supported =
     [
         (MaxMemory, "0"),
-        ("maxmemory-policy", "noeviction"),
+        (Policy, "noeviction"),
         ("appendfsync", "everysec"),
-        (Backlog, "10485760"),
         ("timeout", "0"),
         ("tcp-keepalive", "300"),
     ];
@@ -36,10 +35,20 @@ internal sealed record ServerSettings([property: JsonPropertyName("Text")] strin
         where before.Value != after.Value
         select (after.Name, before.Value, after.Value);
 
+    public string? FindValue(string name) => ListValues().FirstOrDefault(setting => setting.Name == name).Value;
+
+    /// <summary>Ranks the policy by the keys that it may evict: none, those with an expiry, or all.</summary>
+    public int RankPolicy() =>
+        FindValue(Policy)?.Split('-')[0] switch
+        {
+            "allkeys" => 2,
+            "volatile" => 1,
+            _ => 0,
+        };
+
     /// <summary>Returns <see cref="long.MaxValue"/> if the memory is unlimited.</summary>
-    public long GetMaxMemory() =>
-        long.TryParse(ListValues().FirstOrDefault(setting => setting.Name == MaxMemory).Value, CultureInfo.InvariantCulture, out var bytes)
-        && bytes > 0
-            ? bytes
-            : long.MaxValue;
+    public long GetMaxMemory() => ParseMaxMemory(FindValue(MaxMemory));
+
+    public static long ParseMaxMemory(string? digits) =>
+        long.TryParse(digits, CultureInfo.InvariantCulture, out var bytes) && bytes > 0 ? bytes : long.MaxValue;
 }

@@ -6,9 +6,6 @@ namespace GitOpsOperator.Domains.Valkey.Spec;
 
 internal sealed class ValkeyKind : DocumentKind
 {
-    /// <summary>The server raises a smaller backlog to this size, so the setting would never match the manifest.</summary>
-    private const int MinBacklogBytes = 16 << 10;
-
     public override string Domain => ValkeyNames.Application;
 
     public override string Name => "Valkey";
@@ -89,19 +86,8 @@ internal sealed class ValkeyKind : DocumentKind
             );
         }
 
-        var backlog = config?.GetQuantity(ServerSettings.Backlog)?.Units;
-        if (backlog < MinBacklogBytes)
-        {
-            config!.AddError(ServerSettings.Backlog, "must be at least 16Ki", ValkeyFields.Config);
-        }
-
         return ServerSettings.Create(name =>
-            name switch
-            {
-                ServerSettings.MaxMemory => $"{maxMemory ?? (limit * 60 / 100)}",
-                ServerSettings.Backlog => backlog?.ToString(CultureInfo.InvariantCulture),
-                _ => config?[name].ScalarText,
-            }
+            name == ServerSettings.MaxMemory ? $"{maxMemory ?? (limit * 60 / 100)}" : config?[name].ScalarText
         );
     }
 

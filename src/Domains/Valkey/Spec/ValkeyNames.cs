@@ -7,6 +7,7 @@ internal readonly record struct ValkeyNames(ClusterKey Cluster)
     public const int Port = 6379;
     public const int MaxMembers = 5;
     public const string InternalUser = "operator";
+    public const string MemoryLimitVariable = "MEMBER_MEMORY_LIMIT";
     public const string PasswordKey = "password";
     public const string InternalPasswordKey = "internal-password";
 

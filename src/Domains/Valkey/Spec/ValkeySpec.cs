@@ -53,6 +53,8 @@ internal sealed record ValkeySpec
 
     [JsonPropertyName("Mode")]
     public DriftMode? Mode { get; init; }
+
+    public string FormatMemoryLimit() => Resources.Limits.TryGetValue("memory", out var limit) ? $"{limit.Units}" : "0";
 }
 
 internal sealed record RestoreSource([property: JsonPropertyName("Claim")] string Claim, [property: JsonPropertyName("File")] string File);

@@ -1,4 +1,5 @@
 using GitOpsOperator.Domains.Valkey.Live;
+using GitOpsOperator.Reconcile.Members;
 using GitOpsOperator.Reconcile.Steps;
 
 namespace GitOpsOperator.Domains.Valkey.Steps;
@@ -11,10 +12,12 @@ internal sealed record DeleteObject(ObjectId Id, bool EndsService) : ValkeyStep
         {
             Symbol = StepSymbol.Remove,
         };
+        var losesData = before.Record?.Spec.Storage is MemberStorage.Ephemeral;
         return EndsService
             ? description with
             {
-                Risk = RiskClass.Outage,
+                Risk = losesData ? RiskClass.Data : RiskClass.Outage,
+                Undo = losesData ? null : description.Undo,
                 ClientImpact = "the cluster stops serving",
                 IsDisruptive = true,
             }

@@ -6,8 +6,21 @@ namespace GitOpsOperator.Domains.Valkey.Steps;
 /// <summary>Starts a new cluster, completes an interrupted promotion, or undoes an interrupted switchover.</summary>
 internal sealed record Promote(int Index) : ValkeyStep
 {
-    public override StepDescription Describe(ValkeyLive before) =>
-        DescribeHarmless(before, Index, $"make {before.Names.GetMember(Index)} the primary and route clients to it");
+    public override StepDescription Describe(ValkeyLive before)
+    {
+        var description = DescribeHarmless(before, Index, $"make {before.Names.GetMember(Index)} the primary and route clients to it");
+        if (before.Record!.Operation is Operation.Bootstrap { Import: { } source })
+        {
+            return description with { Undo = null, ClientImpact = $"later writes to {source} are not copied" };
+        }
+
+        return before is { HasPrimary: false, Record.Operation: null }
+            ? description with
+            {
+                Warning = new("FailedOver", "all members have lost their data, so the cluster has started empty"),
+            }
+            : description;
+    }
 
     public override ImmutableArray<Write> ListWrites(ValkeyLive live)
     {

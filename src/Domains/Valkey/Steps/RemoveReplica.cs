@@ -10,13 +10,15 @@ internal sealed record RemoveReplica(int Index) : ValkeyStep
         {
             Symbol = StepSymbol.Remove,
             Risk = RiskClass.Availability,
-            IsDisruptive = true,
+            IsDisruptive = !before.Slots[Index].IsOutOfService,
         };
 
     public override ImmutableArray<Write> ListWrites(ValkeyLive live)
     {
         // A replica that the failover rules no longer know must not keep the primary writable.
-        ImmutableArray<Write> detachment = live.Slots[Index].Server is { IsLoading: false } ? [new Write.SetRole(Index, Index)] : [];
+        ImmutableArray<Write> detachment = live.Slots[Index].Server is { IsLinked: true, HasDiskError: false }
+            ? [new Write.SetRole(Index, Index)]
+            : [];
         return [.. detachment, new Write.Store(live.Record! with { Size = Index })];
     }
 }

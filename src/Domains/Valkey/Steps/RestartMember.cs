@@ -15,9 +15,10 @@ internal sealed record RestartMember(int Index) : ValkeyStep
         ) with
         {
             Risk = RiskClass.Availability,
-            IsDisruptive = before.Slots[Index].Pod is { IsRunning: true },
+            IsDisruptive = before.Slots[Index] is { Pod.IsRunning: true, IsOutOfService: false },
         };
-        return before.Record switch
+
+        description = before.Record switch
         {
             { Size: > 1 } or { Operation: Operation.Bootstrap } => description,
             { Spec.Storage: MemberStorage.Ephemeral } => description with
@@ -28,6 +29,9 @@ internal sealed record RestartMember(int Index) : ValkeyStep
             },
             _ => description with { Risk = RiskClass.Outage, ClientImpact = "no service until the member has loaded its data" },
         };
+        return Index == before.Primary.Index
+            ? AddPrimaryRisks(description, before, before.Record.Spec.Version, before.Record.Spec.Settings)
+            : description;
     }
 
     public override ImmutableArray<Write> ListWrites(ValkeyLive live) =>

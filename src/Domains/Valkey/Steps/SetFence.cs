@@ -14,7 +14,8 @@ internal sealed record SetFence(bool IsFenced) : ValkeyStep
         // The record never claims a fence that a member lacks.
         var record = new Write.Store(live.Record! with { IsFenced = IsFenced });
         var members = live
-            .Members.Where(member => member.Server is { IsLoading: false })
+            .Members.Where(member => member.Server is { IsLoading: false } server && (IsFenced || server.IsFenced))
+            .OrderBy(member => member != live.Primary)
             .Select(member => new Write.SetFence(member.Index, IsFenced));
         return IsFenced ? [.. members, record] : [record, .. members];
     }

@@ -5,23 +5,31 @@ namespace GitOpsOperator.Domains.Valkey.Steps;
 
 internal sealed record SwitchOver(int Index) : ValkeyStep
 {
-    public override StepDescription Describe(ValkeyLive before) =>
-        DescribeHarmless(
+    public override StepDescription Describe(ValkeyLive before)
+    {
+        var description = DescribeHarmless(
             before,
             Index,
             $"hand over the primary role from {before.Names.GetMember(before.Primary.Index)} to {before.Names.GetMember(Index)}"
         ) with
         {
             Risk = RiskClass.Availability,
-            IsDisruptive = true,
+            IsDisruptive = !before.Primary.IsOutOfService,
+
             ClientImpact = "writes fail briefly and clients reconnect. No acknowledged write is lost",
         };
+        var target = before.Slots[Index].Server!;
+        return AddPrimaryRisks(description, before, target.Version, target.Settings!);
+    }
 
     public override ImmutableArray<Write> ListWrites(ValkeyLive live)
     {
         var (record, previous) = (live.Record!, live.Primary.Index);
         return
         [
+            // These writes change nothing. They fail before the handover if a member cannot store its role.
+            new Write.SetFence(previous, record.IsFenced),
+            new Write.SetFence(Index, record.IsFenced),
             new Write.Store(record with { Operation = new Operation.Switchover(live.Primary.Server!.RunId) }),
             new Write.HandOver(previous, Index),
             new Write.SetRole(Index, null),

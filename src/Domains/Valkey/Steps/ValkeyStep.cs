@@ -1,4 +1,5 @@
 using GitOpsOperator.Domains.Valkey.Live;
+using GitOpsOperator.Domains.Valkey.Spec;
 using GitOpsOperator.Reconcile.Steps;
 
 namespace GitOpsOperator.Domains.Valkey.Steps;
@@ -9,6 +10,22 @@ internal abstract record ValkeyStep : IStep<ValkeyLive>
     public abstract StepDescription Describe(ValkeyLive before);
 
     public abstract ImmutableArray<Write> ListWrites(ValkeyLive live);
+
+    /// <summary>Adds the permanent effects of a step after which the primary runs the given version and settings.</summary>
+    protected static StepDescription AddPrimaryRisks(
+        StepDescription description,
+        ValkeyLive before,
+        Version version,
+        ServerSettings settings
+    )
+    {
+        if (before.WouldLackMemory(settings))
+        {
+            return description with { Risk = RiskClass.Data, Undo = null, ClientImpact = "keys are evicted or writes are rejected" };
+        }
+
+        return before.Record!.IsPermanentUpgrade(version) ? description with { Undo = null } : description;
+    }
 
     /// <summary>Describes a step that clients do not notice. Other steps override the properties that differ.</summary>
     protected static StepDescription DescribeHarmless(ValkeyLive live, int? index, string sentence, bool isMinor = false) =>

@@ -1,4 +1,5 @@
 using GitOpsOperator.Domains.Valkey.Live;
+using GitOpsOperator.Domains.Valkey.Spec;
 
 namespace GitOpsOperator.Domains.Valkey.Steps;
 
@@ -34,7 +35,7 @@ internal abstract record Write
     /// <summary>Sets the fence and stores it on the volume.</summary>
     public sealed record SetFence(int Index, bool IsFenced) : ToServer(Index);
 
-    public sealed record SetSettings(int Index) : ToServer(Index);
+    public sealed record SetSettings(int Index, ServerSettings Settings) : ToServer(Index);
 
     /// <summary>Pauses writes until the target has caught up, and then swaps the two roles without storing them.</summary>
     public sealed record HandOver(int Index, int Target) : ToServer(Index);

@@ -1,0 +1,72 @@
+using GitOpsOperator.Domains.Valkey.Live;
+using GitOpsOperator.Reconcile.Members;
+
+namespace GitOpsOperator.Domains.Valkey.Observing;
+
+/// <summary>Adds the facts about one cluster that need more than one observation.</summary>
+internal sealed class ValkeyTimers(TimeProvider time, TimeSpan settle, TimeSpan grace)
+{
+    /// <summary>A copy can wait for another one, or fail and start again. This limit covers all attempts.</summary>
+    private static readonly TimeSpan SynchronizationLimit = TimeSpan.FromMinutes(30);
+
+    /// <summary>Expiring keys let some writes succeed, so a primary counts as full until it has rejected none for this period.</summary>
+    private static readonly TimeSpan MemoryErrorPeriod = TimeSpan.FromSeconds(45);
+
+    private readonly Lock _lock = new();
+    private readonly ConditionTimer<string> _timer = new();
+    private ServerState? _lastPrimary;
+    private long? _lastMemoryErrorAt;
+
+    public ValkeyLive Apply(ValkeyLive live)
+    {
+        lock (_lock)
+        {
+            var primary = MarkIfFull(live.Primary.Server);
+            var timed = live with
+            {
+                IsSettled = _timer.Measure("settled", ComputeFingerprint(live), time) >= settle,
+                Slots = [.. live.Slots.Select(member => MarkIfOverdue(live, member))],
+            };
+            return timed.WithMember(live.Primary.Index, member => member with { Server = primary });
+        }
+    }
+
+    private MemberLive MarkIfOverdue(ValkeyLive live, MemberLive member)
+    {
+        var isDown = member.Server is null && live.Objects.ContainsKey(ObjectId.ForMember(member.Index));
+        var lacksLink =
+            member.Server is { IsPrimary: false, HasContact: false } server
+            && (live.HasPrimary || server.Follows == ServerState.ImportedServer);
+        var fault = isDown || (live.IsStalled(member) && !lacksLink) ? $"{member.Pod?.Uid} {isDown}" : null;
+        var timeWithFault = _timer.Measure($"fault {member.Index}", fault, time);
+        var timeWithoutLink = _timer.Measure($"link {member.Index}", lacksLink ? member.Server!.RunId : null, time);
+        return member with { IsOverdue = timeWithFault >= grace || timeWithoutLink >= SynchronizationLimit };
+    }
+
+    private ServerState? MarkIfFull(ServerState? primary)
+    {
+        if ((primary?.RunId, primary?.Settings) != (_lastPrimary?.RunId, _lastPrimary?.Settings))
+        {
+            _lastMemoryErrorAt = null;
+        }
+        else if (primary?.MemoryErrors > _lastPrimary?.MemoryErrors)
+        {
+            _lastMemoryErrorAt = time.GetTimestamp();
+        }
+
+        _lastPrimary = primary;
+        return _lastMemoryErrorAt is { } errorAt && time.GetElapsedTime(errorAt) < MemoryErrorPeriod
+            ? primary! with
+            {
+                IsFull = true,
+            }
+            : primary;
+    }
+
+    /// <summary>Includes the operation, so that a failed switchover is not repeated immediately.</summary>
+    private static string ComputeFingerprint(ValkeyLive live) =>
+        live.Record?.Operation
+        + string.Concat(
+            live.Members.Select(member => (member.Pod?.Uid, member.Server?.RunId, member.Server?.Follows, member.Server?.HasContact))
+        );
+}

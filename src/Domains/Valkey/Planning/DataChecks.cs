@@ -1,0 +1,68 @@
+using GitOpsOperator.Domains.Valkey.Live;
+using GitOpsOperator.Domains.Valkey.Spec;
+using GitOpsOperator.Domains.Valkey.Steps;
+using GitOpsOperator.Reconcile.Deciding;
+using GitOpsOperator.Reconcile.Reporting;
+using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Domains.Valkey.Steps.ValkeyStep>;
+
+namespace GitOpsOperator.Domains.Valkey.Planning;
+
+/// <summary>Stops a spec with which the members could not read or keep the current data.</summary>
+internal static class DataChecks
+{
+    public static Decision<ValkeyStep>? Check(PlanningContext context, ValkeySpec spec)
+    {
+        if (context.Record.HighestVersion is { } highest && spec.Version < new Version(highest.Major, highest.Minor))
+        {
+            return new Refused(ValkeyBlockers.Downgrade, $"cannot downgrade from {highest} to {spec.Version}", "Revert spec.version");
+        }
+
+        // A starting member loads all data, whatever maxmemory is.
+        if (
+            spec.Resources.Limits.TryGetValue("memory", out var limit)
+            && context.Live.Members.Max(member => member.Server?.UsedMemory) >= limit.Units
+        )
+        {
+            return new Refused(
+                ValkeyBlockers.MemoryLimit,
+                $"cannot restart members with a memory limit of {limit}, because they use more",
+                "Revert the limit. Lower config.maxmemory or delete keys first, and then run BGREWRITEAOF on each member"
+            );
+        }
+
+        var staysUnchanged = context.KeepsDrift && context.Accepted == spec && !context.Live.Members.Any(context.NeedsRestart);
+        return context.IsNew || staysUnchanged ? null : RequireApprovalForEviction(context, spec);
+    }
+
+    private static Decision<ValkeyStep>? RequireApprovalForEviction(PlanningContext context, ValkeySpec spec)
+    {
+        var limit = spec.Settings.GetMaxMemory();
+        var mayEvict = context.Live.HasPrimary
+            ? context.Live.WouldLackMemory(spec.Settings) || context.Live.WouldLackMemory(context.Live.Primary.GetTargetSettings(spec))
+            : limit < FindHighestLimit(context) || spec.Settings.RankPolicy() != context.Accepted.Settings.RankPolicy();
+        if (!mayEvict)
+        {
+            return null;
+        }
+
+        var comparison = context.Live.HasPrimary ? "leaves no room for new data" : "cannot be compared with the memory in use";
+        var lowest =
+            context.Live.HasPrimary && !context.Live.WouldLackMemory(spec.Settings)
+                ? context.Live.Primary.Server!.Settings!.GetMaxMemory()
+                : limit;
+        var loss = $"maxmemory ({ByteSize.Format(lowest)}) {comparison}, so the primary may evict keys or reject writes";
+        return context.RequireApproval(new($"maxmemory {limit} {spec.Settings.RankPolicy()}", $"{context.Record.AppliedCount}", loss));
+    }
+
+    /// <summary>Returns the highest maxmemory under which an unreachable primary may have stored its data.</summary>
+    private static long FindHighestLimit(PlanningContext context)
+    {
+        var template = ObjectId.ForMember(context.Record.Primary);
+        var isPending =
+            !context.Record.IsApplied && context.Live.Objects.GetValueOrDefault(template) != template.ComputeHash(context.Record);
+        return (isPending ? context.Record.ListEarlierMaxMemory() : [])
+            .Select(line => ServerSettings.ParseMaxMemory(line.Split(' ')[^1]))
+            .Append(context.Accepted.Settings.GetMaxMemory())
+            .Max();
+    }
+}

@@ -1,0 +1,272 @@
+using GitOpsOperator.Domains.Valkey.Live;
+using GitOpsOperator.Domains.Valkey.Observing;
+using GitOpsOperator.Domains.Valkey.Planning;
+using GitOpsOperator.Domains.Valkey.Steps;
+using GitOpsOperator.Reconcile.Plans;
+using static GitOpsOperator.Domains.Valkey.Planning.ValkeyForecast;
+using static GitOpsOperator.Domains.Valkey.Tests.Scene;
+
+namespace GitOpsOperator.Domains.Valkey.Tests;
+
+/// <summary>Covers partial failures, and conditions that arise after a manifest was accepted.</summary>
+public sealed class DegradedClusterTests
+{
+    private static readonly ValkeyDesired Desired = Desire();
+    private static readonly ValkeyLive Healthy = Converge(Desired);
+
+    [Fact]
+    public void Primary_that_stays_unready_hands_over_without_waiting_for_a_window()
+    {
+        var live = Healthy.WithMember(0, member => member with { IsOverdue = true, Pod = member.Pod! with { IsReady = false } });
+
+        Assert.False(Assert.IsType<SwitchOver>(Simulate(Desired, live).Actions[0]).Describe(live).IsDisruptive);
+        Assert.Equal(ValkeyBlockers.MemberDown, Simulate(Desired, live).Stop?.Kind);
+        Assert.Null(Simulate(Desire("version: 9.1.1"), live).Stop);
+    }
+
+    [Fact]
+    public void Upgrade_can_be_reverted_until_the_handover()
+    {
+        var upgrade = Desire("version: 9.2.0");
+        var live = Accept(upgrade).WithMember(1, _ => Converge(upgrade).Slots[1]);
+
+        Assert.Equal([new RestartMember(1)], Simulate(Desired, live).Actions.OfType<RestartMember>());
+        Assert.Equal(nameof(SwitchOver), Assert.Single(Simulate(upgrade, Healthy).Steps, step => !step.Reversible).Kind);
+    }
+
+    [Fact]
+    public void Refused_manifest_pauses_the_change_that_it_withdraws() =>
+        Assert.Empty(Simulate(Desire("storage: {size: 1Gi}"), Accept(Desire("size: 1"))).Actions);
+
+    [Fact]
+    public void Disk_error_blocks_the_cluster_until_the_volume_grows()
+    {
+        var live = Healthy.WithServer(0, server => server with { HasDiskError = true });
+
+        Assert.Equal(ValkeyBlockers.MemberDown, Desired.Decide(live).Blocker?.Kind);
+        Assert.Equal("DiskError", ValkeyReport.Create(Desired, live, Desired.Decide(live), note: null).Outage?.Reason);
+        Assert.Null(Simulate(Desire("storage: {size: 3Gi}"), live).Stop);
+    }
+
+    [Fact]
+    public void Unfinished_promotion_does_not_prevent_an_expansion()
+    {
+        var live = Healthy with
+        {
+            FailedStep = nameof(Promote),
+            Record = Healthy.Record! with { Operation = new Operation.Promotion("planned") },
+        };
+
+        Assert.Equal(
+            3,
+            Simulate(Desire("storage: {size: 3Gi}"), live).Actions.TakeWhile(step => step is not Promote).Count(step => step is GrowClaim)
+        );
+    }
+
+    [Fact]
+    public void Data_that_outgrows_a_waiting_change_needs_an_approval()
+    {
+        var smaller = Desire("resources: {limits: {memory: 600Mi}}");
+        var live = Accept(smaller).WithServer(0, server => server with { UsedMemory = 500 << 20 });
+        var digest = Simulate(smaller, live).Stop?.Approval;
+
+        Assert.NotNull(digest);
+        Assert.Null(Simulate(smaller.Approve(digest), live).Stop);
+        Assert.Equal(nameof(SwitchOver), Assert.Single(Simulate(smaller.Approve(digest), live).Steps, step => !step.Reversible).Kind);
+    }
+
+    [Theory]
+    [InlineData("size: 3")]
+    [InlineData("mode: report")]
+    public void Manually_raised_maxmemory_is_lowered_below_the_data_only_with_an_approval(string change)
+    {
+        var live = Healthy.WithServer(
+            0,
+            server => server with { Settings = Desire("config: {maxmemory: 900Mi}").Spec.Settings, UsedMemory = 800 << 20 }
+        );
+        var digest = Simulate(Desire(change), live).Stop?.Approval;
+
+        Assert.NotNull(digest);
+        Assert.Contains(Simulate(Desire(change).Approve(digest), live).Steps, step => !step.Reversible);
+    }
+
+    [Fact]
+    public void Failed_template_does_not_reach_a_replica_that_is_synchronizing()
+    {
+        var broken = Desire("version: 9.9.9");
+        var live = Crash(Accept(broken).WithMember(1, _ => Converge(broken).Slots[1]), 1)
+            .WithServer(2, server => server with { IsLinked = false, IsCopying = true });
+
+        Assert.Empty(Simulate(broken, live).Actions.OfType<RestartMember>());
+    }
+
+    [Fact]
+    public void Approval_of_a_failover_counts_while_a_wave_holds_its_manifest()
+    {
+        var live = Crash(LosePrimary(Healthy), 1);
+        var held = Desired with { Source = Desired.Source with { Approvals = [Desired.Decide(live).Blocker!.Approval!] } };
+
+        Assert.Contains(new FailOver(2), Simulate(held, live).Actions);
+    }
+
+    [Theory]
+    [InlineData(true, PlanVerdict.Changes)]
+    [InlineData(false, PlanVerdict.Waits)]
+    public void Plan_expects_a_replica_to_recover_only_while_it_receives_data(bool isCopying, PlanVerdict verdict) =>
+        Assert.Equal(
+            verdict,
+            Simulate(Desire("size: 4"), Healthy.WithServer(2, server => server with { IsLinked = false, IsCopying = isCopying })).Verdict
+        );
+
+    [Fact]
+    public void Approval_of_evictions_does_not_cover_the_same_change_later()
+    {
+        var smaller = Desire("config: {maxmemory: 200Mi}");
+        var approved = smaller.Approve(smaller.Decide(Healthy).Blocker!.Approval!);
+
+        Assert.NotNull(approved.Decide(Converge(Desired, Converge(approved, Healthy))).Blocker?.Approval);
+    }
+
+    [Fact]
+    public void Revert_repairs_a_replica_while_the_other_one_is_down()
+    {
+        var live = Crash(Crash(Healthy.WithMember(1, _ => Converge(Desire("version: 9.9.9")).Slots[1]), 1), 2);
+
+        Assert.Contains(new RestartMember(1), Simulate(Desired, live).Actions);
+    }
+
+    [Fact]
+    public void Failed_member_leaves_before_a_healthy_one_is_evicted()
+    {
+        var live = Converge(Desired, new SwitchOver(2).ListWrites(Healthy).Aggregate(Healthy, ValkeyModel.Apply)).WithServer(1, _ => null);
+        var actions = Simulate(Desire("size: 1", "version: 9.1.1"), live).Actions;
+
+        Assert.Contains(new RemoveReplica(1), actions.TakeWhile(step => step is not RestartMember));
+    }
+
+    [Fact]
+    public void Settings_do_not_wait_for_a_restart_except_for_the_maxmemory_of_another_limit()
+    {
+        var desired = Desire("resources: {limits: {memory: 8Gi}}", "config: {timeout: 60}");
+
+        Assert.Contains(new ApplySettings(0), Simulate(desired, Healthy).Actions.TakeWhile(step => step is not RestartMember));
+        Assert.Equal(Desire("config: {timeout: 60}").Spec.Settings, Healthy.Primary.GetTargetSettings(desired.Spec));
+    }
+
+    [Fact]
+    public void Rejected_writes_are_an_outage_until_the_settings_change()
+    {
+        var timers = new ValkeyTimers(TimeProvider.System, TimeSpan.Zero, TimeSpan.Zero);
+        Assert.Null(Desired.Decide(timers.Apply(Healthy.WithServer(0, server => server with { MemoryErrors = 5 }))).Blocker);
+
+        var live = timers.Apply(Healthy.WithServer(0, server => server with { MemoryErrors = 6 }));
+
+        Assert.Equal(ValkeyBlockers.MemoryFull, Desired.Decide(live).Blocker?.Kind);
+        Assert.Null(Desired.Decide(timers.Apply(Converge(Desire("config: {maxmemory: 800Mi}"), live))).Blocker);
+    }
+
+    [Fact]
+    public void Pod_on_a_failed_node_is_reported_but_does_not_stop_a_shrink()
+    {
+        var live = Healthy.WithMember(
+            2,
+            member => member with { Server = null, Pod = member.Pod! with { IsReady = false, IsStranded = true } }
+        );
+        var forecast = Simulate(Desire("size: 1", "storage: {size: 3Gi}"), live);
+
+        Assert.Equal((1, ValkeyBlockers.MemberDown), (forecast.End.Record!.Size, forecast.Stop?.Kind));
+        Assert.Single(forecast.Actions, step => step is GrowClaim);
+    }
+
+    [Fact]
+    public void Partly_rejected_expansion_can_be_withdrawn()
+    {
+        var larger = Desire("storage: {size: 3Gi}");
+
+        Assert.Null(Simulate(Desired, Accept(larger).WithMember(0, _ => Converge(larger).Primary)).Stop);
+    }
+
+    [Fact]
+    public void Repair_of_a_single_member_does_not_lower_its_memory_unchecked()
+    {
+        var smaller = Desire("size: 1", "resources: {limits: {memory: 600Mi}}");
+        var live = Converge(Desire("size: 1"));
+        var accepted = Simulate(smaller, live).Actions[0].ListWrites(live).Aggregate(live, ValkeyModel.Apply);
+
+        Assert.Null(Simulate(smaller, accepted).Stop);
+        Assert.NotNull(Simulate(smaller, Crash(accepted, 0)).Stop?.Approval);
+    }
+
+    /// <summary>Each member is healthy, crashed or unready because of its template. A corrected template must repair them all.</summary>
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    [InlineData(3)]
+    public void Corrected_template_repairs_every_combination_of_failed_members(int size)
+    {
+        IEnumerable<ValkeyLive> states = [Converge(Desire($"size: {size}"))];
+        foreach (var index in Enumerable.Range(0, size))
+        {
+            states = states.SelectMany(live =>
+                new[]
+                {
+                    live,
+                    Crash(live, index),
+                    live.WithMember(index, member => member with { IsOverdue = true, Pod = member.Pod! with { IsReady = false } }),
+                }
+            );
+        }
+
+        Assert.All(states, live => Assert.Null(Simulate(Desire("version: 9.1.1"), live).Stop));
+    }
+
+    [Fact]
+    public void Image_with_another_version_stops_the_rollout()
+    {
+        var upgrade = Desire("version: 9.1.1");
+        var live = Accept(upgrade).WithMember(1, member => member with { Pod = Converge(upgrade).Slots[1].Pod });
+
+        Assert.Equal(ValkeyBlockers.WrongVersion, Simulate(upgrade, live).Stop?.Kind);
+    }
+
+    [Fact]
+    public void Full_cache_loses_its_eviction_policy_only_with_an_approval()
+    {
+        var live = Converge(Desire("config: {maxmemory-policy: allkeys-lru}"));
+
+        Assert.Null(Simulate(Desired, live).Stop);
+        Assert.NotNull(Simulate(Desired, live.WithServer(0, server => server with { UsedMemory = 610 << 20 })).Stop?.Approval);
+    }
+
+    [Fact]
+    public void Unreachable_primary_counts_as_full() =>
+        Assert.Empty(Simulate(Desire("config: {maxmemory-policy: allkeys-lru}"), Healthy.WithServer(0, _ => null)).Actions);
+
+    [Fact]
+    public void Rejected_expansion_does_not_delay_other_changes()
+    {
+        var actions = Simulate(
+            Desire("storage: {size: 3Gi}", "config: {timeout: 60}"),
+            Healthy with
+            {
+                FailedStep = nameof(GrowClaim),
+            }
+        ).Actions;
+
+        Assert.InRange(actions.IndexOf(new ApplySettings(2)), 0, actions.IndexOf(actions.OfType<GrowClaim>().First()));
+    }
+
+    [Fact]
+    public void Shrink_keeps_the_replicas_while_the_remaining_volume_is_being_deleted()
+    {
+        var live = Healthy.WithMember(0, member => member with { Claim = member.Claim! with { IsTerminating = true } });
+
+        Assert.Equal(3, Simulate(Desire("size: 1"), live).End.Record!.Size);
+    }
+
+    private static ValkeyLive Accept(ValkeyDesired desired) =>
+        Healthy with
+        {
+            Record = Healthy.Record! with { Spec = desired.Spec, IsApplied = false },
+        };
+}
