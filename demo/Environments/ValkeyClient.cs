@@ -5,8 +5,6 @@ using GitOpsOperator.Sandbox.Launch;
 
 namespace GitOpsOperator.Demo.Environments;
 
-internal sealed record AcknowledgedWrite(string Value, TimeSpan Time, string Server);
-
 /// <summary>Uses a Valkey in the sandbox as an application or an administrator would.</summary>
 internal sealed class ValkeyClient(SandboxEnvironment environment, string name, CancellationToken cancellationToken) : IAsyncDisposable
 {
@@ -21,20 +19,13 @@ internal sealed class ValkeyClient(SandboxEnvironment environment, string name, 
 
     private string Service => $"valkey-{name}.default.svc";
 
-    /// <param name="fields">Further fields of the spec, in YAML's flow style.</param>
-    public string WriteManifest(int size, string memory = "256Mi", params string[] fields) =>
-        $$"""
-            apiVersion: gitops-operator.dev/v1alpha1
-            kind: Valkey
-            metadata:
-              name: {{name}}
-            spec:
-              size: {{size}}
-              version: 9.1.0
-              storage: {size: 1Gi}
-              resources: {limits: {memory: {{memory}} } }
-
-            """ + string.Concat(fields.Select(line => $"  {line}\n"));
+    /// <param name="fields">Fields of the spec that add to the defaults or replace them, in YAML's flow style.</param>
+    public string WriteManifest(int size, string memory = "256Mi", params string[] fields)
+    {
+        string[] defaults = [$"size: {size}", "version: 9.1.0", "storage: {size: 1Gi}", $"resources: {{limits: {{memory: {memory}}}}}"];
+        return $"apiVersion: gitops-operator.dev/v1alpha1\nkind: Valkey\nmetadata:\n  name: {name}\nspec:\n"
+            + string.Concat(fields.UnionBy(defaults, line => line.Split(':')[0]).Select(line => $"  {line}\n"));
+    }
 
     public string GetPod(int index) => $"valkey-{name}-{index}-0";
 
@@ -84,19 +75,15 @@ internal sealed class ValkeyClient(SandboxEnvironment environment, string name, 
     }
 
     /// <param name="start">The number of writes before the period.</param>
-    public TimeSpan MeasureLongestPause(int start)
-    {
-        var writes = _writes.Skip(start - 1).ToList();
-        return writes.Zip(writes.Skip(1), (before, after) => after.Time - before.Time).Max();
-    }
+    public TimeSpan MeasureLongestPause(int start) => AcknowledgedWrite.MeasureLongestPause([.. _writes.Skip(start - 1)]);
 
     public ValueTask DisposeAsync() => _writer?.DisposeAsync() ?? ValueTask.CompletedTask;
 
     private void RecordWrite(string line)
     {
-        if (line.Split(' ') is [var value, var time, var server] && long.TryParse(time, CultureInfo.InvariantCulture, out var milliseconds))
+        if (AcknowledgedWrite.Parse(line) is { } write)
         {
-            _writes.Enqueue(new(value, TimeSpan.FromMilliseconds(milliseconds), server));
+            _writes.Enqueue(write);
         }
     }
 

@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Drift.Owners;
+using GitOpsOperator.EndToEnd.Tests.Valkey;
 using GitOpsOperator.TestKit.Drift;
 
 namespace GitOpsOperator.EndToEnd.Tests;
@@ -9,6 +10,7 @@ namespace GitOpsOperator.EndToEnd.Tests;
 public sealed class RealServerDriftTests
 {
     private const string DriftFile = "drift/default/orders.yaml";
+    private const string ValkeyDriftFile = "drift/default/valkey-carts.yaml";
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
@@ -32,21 +34,18 @@ public sealed class RealServerDriftTests
             await run.KubectlAsync(["patch", edit.Target, "--type=json", "-p", edit.Patch], Token);
         }
 
-        var report = await UntilReportedAsync(run, [.. edits.Select(edit => edit.Target)]);
+        var report = await UntilReportedAsync(run.Sandbox, DriftFile, [.. edits.Select(edit => edit.Target)]);
         await run.KubectlAsync(["delete", "pod", "orders-0-0"], Token);
         await run.UntilPodReadyAsync("orders-0-0", Token);
-        foreach (var command in report.Select(entry => entry["action"].Split("run: kubectl ")).Where(parts => parts.Length == 2))
-        {
-            await run.KubectlAsync([.. command[1].Split(' ').Select(word => word.Trim('\''))], Token);
-        }
+        await FollowAdviceAsync(run.Sandbox, report);
 
-        await UntilReportedAsync(run, "spec.containers[etcd].env[GOGC]");
+        await UntilReportedAsync(run.Sandbox, DriftFile, "spec.containers[etcd].env[GOGC]");
         await run.ConvergedAsync(await run.CommitAsync(1, version, Token, "  tls: {}"), 1, Token);
         Assert.DoesNotContain(await ListOwnedAsync(run.KubectlAsync), item => edits.Any(edit => edit.IsPresentIn(item)));
         Assert.Equal(0, (await run.TryOperatorAsync(["diff"], Token)).ExitCode);
 
         await run.KubectlAsync(["delete", "pvc", "data-orders-0-0", "--wait=false"], Token);
-        await UntilReportedAsync(run, "PersistentVolumeClaim/data-orders-0-0");
+        await UntilReportedAsync(run.Sandbox, DriftFile, "PersistentVolumeClaim/data-orders-0-0");
     }
 
     [Theory]
@@ -100,6 +99,57 @@ public sealed class RealServerDriftTests
         }
     }
 
+    [Fact]
+    public async Task Each_edit_and_deletion_of_a_Valkey_object_is_reported_and_corrected()
+    {
+        await using var run = await ValkeyRun.StartAsync(RealApiServer.Assets());
+        var suspended = run.Carts.WriteManifest(2, fields: "suspend: true");
+        await run.CommitAsync(run.Carts.WriteManifest(2));
+        await run.Carts.SendAsync("SET", "cart", "full");
+        var objects = (await ListOwnedAsync(run.Sandbox.KubectlAsync)).ToDictionary(RawObjects.FormatTarget);
+        Assert.True(objects.Remove("ConfigMap/valkey-carts-record"));
+        Assert.True(objects.Remove("Secret/valkey-carts-auth", out var secret));
+
+        foreach (var operation in Enum.GetValues<EditOperation>())
+        {
+            await run.CommitAsync(suspended, "valkey-suspended");
+            MatrixEdit[] edits =
+            [
+                .. objects.Values.SelectMany(item => MatrixEdit.Create(item, operation)),
+                new(secret, "/metadata/labels/app.kubernetes.io~1managed-by", "edited"),
+            ];
+            await FollowAdviceAsync(run.Sandbox, await EditAsync(edits));
+            await run.CommitAsync(run.Carts.WriteManifest(2));
+            Assert.DoesNotContain(await ListOwnedAsync(run.Sandbox.KubectlAsync), item => edits.Any(edit => edit.IsPresentIn(item)));
+        }
+
+        await run.CommitAsync(suspended, "valkey-suspended");
+        string[] recreated = [.. objects.Keys.Where(target => target.Split('/')[0] is not ("Pod" or "PersistentVolumeClaim"))];
+        await run.KubectlAsync(["delete", .. recreated]);
+        await UntilReportedAsync(run.Sandbox, ValkeyDriftFile, recreated);
+        await run.CommitAsync(run.Carts.WriteManifest(2));
+        Assert.Equal("full", await run.Carts.SendAsync("GET", "cart"));
+
+        // The operator can only report these changes.
+        await EditAsync([.. MatrixEdit.Create(secret, EditOperation.Change)]);
+        await run.KubectlAsync("delete", "pvc", "data-valkey-carts-1-0", "--wait=false");
+        await UntilReportedAsync(run.Sandbox, ValkeyDriftFile, "data.password", "PersistentVolumeClaim/data-valkey-carts-1-0");
+
+        async Task<List<Dictionary<string, string>>> EditAsync(MatrixEdit[] edits)
+        {
+            await Task.WhenAll(edits.Select(edit => run.KubectlAsync("patch", edit.Target, "--type=json", "-p", edit.Patch)));
+            return await UntilReportedAsync(run.Sandbox, ValkeyDriftFile, [.. edits.Select(edit => edit.Target)]);
+        }
+    }
+
+    private static async Task FollowAdviceAsync(SandboxRun run, List<Dictionary<string, string>> report)
+    {
+        foreach (var command in report.Select(entry => entry["action"].Split("run: kubectl ")).Where(parts => parts.Length == 2))
+        {
+            await run.KubectlAsync([.. command[1].Split(' ').Select(word => word.Trim('\''))], Token);
+        }
+    }
+
     /// <summary>A controller releases a pod that loses a label of its selector, so the pod's edit uses another label.</summary>
     private static IEnumerable<MatrixEdit> ChooseMonitoringEdit(JsonNode item) =>
         $"{item["kind"]}" == "Pod"
@@ -122,10 +172,14 @@ public sealed class RealServerDriftTests
     }
 
     /// <param name="locations">The objects or fields that must have drift.</param>
-    private static async Task<List<Dictionary<string, string>>> UntilReportedAsync(EtcdRun run, params string[] locations) =>
+    private static async Task<List<Dictionary<string, string>>> UntilReportedAsync(
+        SandboxRun run,
+        string file,
+        params string[] locations
+    ) =>
         ListDrift(
-            await run.Sandbox.UntilFileAsync(
-                DriftFile,
+            await run.UntilFileAsync(
+                file,
                 string.Join(", ", locations),
                 yaml => yaml is not null && !locations.Except(ListDrift(yaml).SelectMany(entry => entry.Values)).Any(),
                 Token
@@ -139,6 +193,6 @@ public sealed class RealServerDriftTests
                 .Values.OfType<List<object>>()
                 .SelectMany(entries => entries.Cast<Dictionary<object, object>>())
                 .Select(entry => entry.ToDictionary(field => $"{field.Key}", field => $"{field.Value}"))
-                .Where(entry => entry["class"] is "drift" or "domain"),
+                .Where(entry => entry["class"] is "drift" or "domain" && !entry.ContainsKey("curedAt")),
         ];
 }

@@ -12,12 +12,13 @@ internal sealed class ValkeyRun(SandboxRun sandbox) : IAsyncDisposable
 
     public ValkeyClient Carts { get; } = new(sandbox.Environment, "carts", Token);
 
-    public static async Task<ValkeyRun> StartAsync()
+    /// <param name="assets">The folder of a real kube-apiserver, if the test needs one.</param>
+    public static async Task<ValkeyRun> StartAsync(string? assets = null)
     {
         await SandboxSupport.SkipUnlessAvailableAsync();
         Assert.SkipUnless(Directory.Exists(Path.Combine(Binaries.Folder, "valkey-server")), "Valkey is missing. Run make binaries");
         var folder = Directory.CreateTempSubdirectory("valkey-").FullName;
-        var assets =
+        assets ??=
             Environment.GetEnvironmentVariable("TEST_KUBERNETES") == "real"
                 ? Environment.GetEnvironmentVariable("KUBEBUILDER_ASSETS")
                 : null;

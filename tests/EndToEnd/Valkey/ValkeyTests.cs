@@ -93,6 +93,28 @@ public sealed class ValkeyTests(ITestOutputHelper output)
         Assert.Equal("full", await run.Carts.SendAsync("GET", "cart"));
     }
 
+    [Fact]
+    public async Task Restarted_member_keeps_its_maxmemory_while_a_larger_limit_is_pending_and_reports_full_memory()
+    {
+        await using var run = await ValkeyRun.StartAsync();
+        await run.CommitAsync(run.Carts.WriteManifest(2));
+        await run.CommitAsync(run.Carts.WriteManifest(2, fields: "config: {maxmemory: 20Mi}"));
+        await run.CommitAsync(run.Carts.WriteManifest(2, "8Gi", "nodeSelector: {size: missing}"), "valkey-member-down");
+        await run.Carts.StartWritingAsync();
+
+        await run.InjectAsync("kill", 0);
+
+        await run.Carts.WaitForWritesAsync();
+        Assert.Equal("maxmemory\n20971520", await run.Carts.AdministerAsync(0, "CONFIG", "GET", "maxmemory"));
+        await run.Carts.SendAsync("SETRANGE", "large", "30000000", "x");
+        await run.Sandbox.UntilFileAsync(
+            run.Carts.StatusPath,
+            "an outage",
+            text => text!.Contains("MemoryFull", StringComparison.Ordinal),
+            ValkeyRun.Token
+        );
+    }
+
     /// <summary>Adds the quoted value of a remediation as an annotation.</summary>
     private static string Annotate(string manifest, string name, string remediation) =>
         manifest.Replace(

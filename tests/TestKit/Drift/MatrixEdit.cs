@@ -51,12 +51,17 @@ public sealed record MatrixEdit(JsonNode Original, string Path, JsonNode? Value)
     private static (string Path, string Value)? ChooseField(JsonNode item, EditOperation operation) =>
         ($"{item["kind"]}", operation) switch
         {
+            ("StatefulSet", EditOperation.Change) when Read(item, $"{Container}/args") is null => ($"{Container}/command/0", "\"env\""),
             ("StatefulSet" or "DaemonSet", EditOperation.Change) => ($"{Container}/args/0", "\"--max-request-bytes=1024\""),
             ("StatefulSet" or "DaemonSet", EditOperation.Add) when Read(item, $"{Container}/env") is null => (
                 $"{Container}/env",
                 """[{"name":"GOGC","value":"1"}]"""
             ),
             ("StatefulSet" or "DaemonSet", EditOperation.Add) => ($"{Container}/env/0", """{"name":"GOGC","value":"1"}"""),
+            ("StatefulSet", EditOperation.Remove) when Read(item, $"{Container}/livenessProbe") is null => (
+                $"{Container}/readinessProbe",
+                "null"
+            ),
             ("StatefulSet" or "DaemonSet", EditOperation.Remove) => ($"{Container}/livenessProbe", "null"),
             ("Pod", EditOperation.Change) => ("/spec/containers/0/image", $"\"mirror.example/{Read(item, "/spec/containers/0/image")}\""),
             ("Pod", EditOperation.Remove) => ("/metadata/labels/app.kubernetes.io~1managed-by", "null"),

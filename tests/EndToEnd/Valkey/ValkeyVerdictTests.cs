@@ -1,0 +1,101 @@
+using System.Text.Json.Nodes;
+using GitOpsOperator.Demo;
+using GitOpsOperator.Domains.Valkey.Planning;
+using GitOpsOperator.Domains.Valkey.Spec;
+using GitOpsOperator.Reconcile.Deciding;
+
+namespace GitOpsOperator.EndToEnd.Tests.Valkey;
+
+/// <summary>Plans a change of each field with the CLI, commits it, and compares the plan with the outcome on real servers.</summary>
+public sealed class ValkeyVerdictTests(ITestOutputHelper output)
+{
+    /// <summary>Each entry is one commit. Fields that lead to the same steps share a commit, because restarts are slow.</summary>
+    private static readonly string[][] Changes =
+    [
+        ["restore: {claim: backups, file: a.rdb}"],
+        ["importFrom: {endpoint: 'old.default.svc:6379'}"],
+        ["storage: {size: 512Mi}"],
+        ["auth: {secretName: missing}"],
+        ["suspend: true"],
+        [
+            "config: {timeout: 600}",
+            "storage: {size: 2Gi}",
+            "networkPolicy: {clients: [{ipBlock: {cidr: 0.0.0.0/0}}]}",
+            "failover: {mode: Manual}",
+            "mode: report",
+            "deletionPolicy: Delete",
+            "deleteVolumes: true",
+        ],
+        [
+            "version: 9.1.0",
+            "image: {tag: 9.1.0-trixie}",
+            "resources: {limits: {memory: 300Mi}}",
+            "auth: {secretName: valkey-carts-auth}",
+            "nodeSelector: {kubernetes.io/os: linux}",
+            "affinity: {nodeAffinity: {preferredDuringSchedulingIgnoredDuringExecution: [{weight: 1, preference: {}}]}}",
+            "tolerations: [{key: cache, operator: Exists}]",
+            "topologySpreadConstraints: [{maxSkew: 1, topologyKey: kubernetes.io/hostname, whenUnsatisfiable: ScheduleAnyway}]",
+            "priorityClassName: cache",
+            "imagePullSecrets: [{name: registry}]",
+            "podLabels: {team: shop}",
+            "podAnnotations: {team: shop}",
+            "podTemplate: {spec: {terminationGracePeriodSeconds: 20}}",
+        ],
+        ["size: 2"],
+    ];
+
+    private static CancellationToken Token => ValkeyRun.Token;
+
+    [Fact]
+    public void Every_manifest_field_has_a_change() =>
+        Assert.Empty(
+            ValkeyFields
+                .Table.GetFields(ValkeyFields.Spec)
+                .Select(field => field.Name)
+                .Except(Changes.SelectMany(lines => lines.Select(GetField)))
+        );
+
+    [Theory]
+    [InlineData(1, false)]
+    [InlineData(3, true)]
+    public async Task Verdict_and_steps_match_the_outcome(int size, bool hasFrozenReplica)
+    {
+        await using var run = await ValkeyRun.StartAsync();
+        await run.CommitAsync(run.Carts.WriteManifest(size));
+        if (hasFrozenReplica)
+        {
+            await run.InjectAsync("stop", 2);
+            await run.WaitAsync(ValkeyBlockers.MemberDown.Id);
+        }
+
+        string[] accepted = [];
+        foreach (var change in Changes)
+        {
+            string[] fields = [.. change.UnionBy(accepted, GetField)];
+            var rule = await AssertPlanMatchesAsync(run, run.Carts.WriteManifest(size, fields: fields));
+            output.WriteLine($"{change[0]}: {rule ?? "converged"}");
+            accepted = rule is null || rule == ValkeyBlockers.MemberDown.Id ? fields : accepted;
+        }
+
+        Assert.Contains(Changes[^2][0], accepted);
+    }
+
+    /// <returns>The rule that has stopped the change, or null if the cluster has converged.</returns>
+    private static async Task<string?> AssertPlanMatchesAsync(ValkeyRun run, string manifest)
+    {
+        var (clone, environment) = (run.Sandbox.Clone, run.Sandbox.Environment);
+        await File.WriteAllTextAsync(Path.Combine(clone.Folder, run.Carts.File), manifest, Token);
+        var result = await environment.PlanAsync([clone.Folder, "--output", "json"], Token);
+        Assert.True(result.ExitCode != 2, result.Error + result.Output);
+        var steps = await PlannedChange.ReadAsync(result.Output, new(environment.KubectlAsync), Token);
+        var planned = Assert.Single(JsonNode.Parse(result.Output)!["clusters"]!.AsArray())!["stop"]?["rule"]?.ToString();
+
+        // The CLI observes the cluster once, so it cannot know that a wait has exceeded the grace period.
+        var expected = planned == ReconcileBlockers.Waiting.Id ? ValkeyBlockers.MemberDown.Id : planned;
+        await run.CommitAsync(manifest, expected);
+        Assert.Empty(expected is null ? await steps.CompareAsync(GitContext.StepDeadline, Token) : []);
+        return expected;
+    }
+
+    private static string GetField(string line) => line.Split(':')[0];
+}
