@@ -45,7 +45,7 @@ COPY deploy/etcd-tls/rbac.yaml deploy/etcd-tls/
 COPY deploy/prometheus/rbac.yaml deploy/prometheus/
 COPY deploy/valkey/rbac.yaml deploy/valkey/
 COPY examples/ examples/
-RUN dotnet publish src/Operator/Operator.csproj -c Release -r "$(cat /rid)" --self-contained --no-restore \
+RUN dotnet publish src/Operator/Operator.csproj -c Release -r "$(cat /rid)" --self-contained --no-restore -p:RunAnalyzers=false \
       -p:PublishReadyToRun=true -p:PublishReadyToRunComposite=true -p:DebugType=none -p:PublishDocumentationFile=false -p:PublishReferencesDocumentationFiles=false -o /app \
  && ls /app/libgit2-*.so \
  && mkdir /state

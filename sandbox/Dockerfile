@@ -23,7 +23,7 @@ RUN case "${TARGETARCH:-amd64}" in \
 
 COPY BannedSymbols.txt .editorconfig ./
 COPY sandbox/ sandbox/
-RUN dotnet publish sandbox/Sandbox.csproj -c Release -r "$(cat /rid)" --self-contained --no-restore \
+RUN dotnet publish sandbox/Sandbox.csproj -c Release -r "$(cat /rid)" --self-contained --no-restore -p:RunAnalyzers=false \
       -p:DebugType=none -p:PublishDocumentationFile=false -p:PublishReferencesDocumentationFiles=false -o /app
 
 FROM $BASE
