@@ -15,6 +15,9 @@ internal sealed class DriftMemory
     /// <summary>The users and roles that etcd last matched. The box is null until they are known.</summary>
     private volatile StrongBox<EtcdAuth?>? _appliedAuth;
 
+    /// <summary>The members whose pods have not been given the voter label yet.</summary>
+    private volatile int[] _awaitingRole = [];
+
     /// <summary>Whether the cluster has had quorum since it was last stopped. The record does not show that it is resuming.</summary>
     public bool HasServed { get; private set; }
 
@@ -24,6 +27,9 @@ internal sealed class DriftMemory
     /// <summary>True from a deletion until every member has a pod again. A deletion also removes the shared objects.</summary>
     public bool IsRecreating { get; private set; }
 
+    /// <summary>The operator labels the template before the pod, and can be interrupted in between.</summary>
+    public bool AwaitsRole(int index) => _awaitingRole.Contains(index);
+
     public void Observe(EtcdLive live)
     {
         var isComplete = live.Membership is not null && live.Members.All(member => member is { Entry: null } or { Pod: not null });
@@ -31,6 +37,12 @@ internal sealed class DriftMemory
         IsRecreating = live.Record is { Deleted: not null } || (IsRecreating && !isComplete);
         var shouldRun = live.Record is { ClusterId: not null, Hibernates: false, Deleted: null, Successor: not { IsRestored: true } };
         HasServed = shouldRun && (HasServed || live.Membership is not null);
+        _awaitingRole =
+        [
+            .. from member in live.Members
+            where member.Pod is { VoterRole: false } && (member.StatefulSet is { VoterRole: false } || AwaitsRole(member.Index))
+            select member.Index,
+        ];
         if (live.Record is { HasAuth: false })
         {
             _appliedAuth = new(null);

@@ -47,7 +47,7 @@ internal sealed class MemberDrift(KubernetesView view, MemberTarget target, Memb
             .. setFacts,
             .. memory.AddLoadedSettings(member.Index, pod, CompareBoot()),
             .. volumeFacts,
-            .. ComparePodMetadata(set, pod),
+            .. ComparePodMetadata(set, pod).Where(fact => !IsRoleLabel(fact) || !memory.AwaitsRole(member.Index)),
             .. ComparePodSpec(set, setFacts, pod, startedAt),
             .. IsRestarting
                 ? [EtcdStateDrift.SkipProcess(_names.GetMemberName(member.Index), "the member is restarting")]
@@ -250,9 +250,9 @@ internal sealed class MemberDrift(KubernetesView view, MemberTarget target, Memb
         const string RoleAction = "the label is restored once the member can serve clients";
         return ExcludePendingChanges(facts, liveSet, pod)
             .Select(fact => IsRoleLabel(fact) ? fact with { Reverts = false, Action = RoleAction } : fact);
-
-        static bool IsRoleLabel(DriftFact fact) => fact.Path.Contains(ObjectLabels.Role, StringComparison.Ordinal);
     }
+
+    private static bool IsRoleLabel(DriftFact fact) => fact.Path.Contains(ObjectLabels.Role, StringComparison.Ordinal);
 
     /// <summary>
     /// Omits differences that result from a Git change that has not been rolled out yet. A pod field has not drifted if it matches the pod

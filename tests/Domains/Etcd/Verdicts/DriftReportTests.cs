@@ -1,3 +1,4 @@
+using System.Text.Json.Nodes;
 using GitOpsOperator.Domains.Etcd.Tests.Simulation;
 using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Sandbox.Api;
@@ -43,6 +44,28 @@ public sealed class DriftReportTests
         Assert.True(day.Report.Members.Select(member => member.Name).SequenceEqual(["orders-0", "orders-1", "orders-2"]), day.Transcript);
         Assert.Equal(0, day.Report.CountDrift());
         Assert.True(plan.Verdict == PlanVerdict.Changes, PlanText.Write(plan));
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Missing_voter_label_is_drift_unless_the_template_has_just_gained_it(bool isBeingLabeled)
+    {
+        using var cluster = new ClusterScenario("converged");
+        var day = cluster.Day;
+        day.IsPredictable = false;
+        cluster.Run(new("{suspend: true}"));
+        day.Edit(Kinds.Pod, "orders-0-0", CreateLabelPatch(null));
+        foreach (var role in new[] { isBeingLabeled ? null : "voter", "voter" })
+        {
+            day.Edit(Kinds.StatefulSet, "orders-0", new() { ["spec"] = new JsonObject { ["template"] = CreateLabelPatch(role) } });
+            cluster.Pass(seconds: 40);
+        }
+
+        Assert.Equal(!isBeingLabeled, day.Report!.Drifts.Any(entry => entry is { IsOpen: true, Fact.Target: "Pod/orders-0-0" }));
+
+        static JsonObject CreateLabelPatch(string? role) =>
+            new() { ["metadata"] = new JsonObject { ["labels"] = new JsonObject { ["gitops-operator.dev/role"] = role } } };
     }
 
     [Fact]
