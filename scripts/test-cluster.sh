@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Runs the cluster tier, which installs the operator's image with the Helm chart on real Kubernetes.
 # See docs/development/testing-on-kubernetes.md.
-# Usage: test-cluster.sh [standard|hostile|migration]...
+# Usage: test-cluster.sh [standard|hostile|migration|valkey]...
 #   TEST_CLUSTER_KUBECONFIG    the kubeconfig of a disposable cluster. By default, the script starts a local cluster and builds the images.
 #   TEST_CLUSTER_NODE_COMMAND  a program that accepts the arguments "stop NODE" and "start NODE". For kind, use docker.
 #   TEST_CLUSTER_IMAGE, TEST_CLUSTER_SANDBOX_IMAGE, TEST_CLUSTER_PREVIOUS_IMAGE  the images, as NAME:TAG
@@ -12,9 +12,9 @@ cd "$(dirname "$0")/.." || exit
 . scripts/test-runner.sh
 
 profiles=("$@")
-((${#profiles[@]} > 0)) || profiles=(standard hostile migration)
+((${#profiles[@]} > 0)) || profiles=(standard hostile migration valkey)
 for profile in "${profiles[@]}"; do
-  [[ $profile =~ ^(standard|hostile|migration)$ ]] || abort "Invalid profile \"$profile\": use standard, hostile or migration."
+  [[ $profile =~ ^(standard|hostile|migration|valkey)$ ]] || abort "Invalid profile \"$profile\": use standard, hostile, migration or valkey."
 done
 
 version=$(sed -n 's/.*<Version>\(.*\)<.*/\1/p' Directory.Build.props)
@@ -40,11 +40,11 @@ mkdir -p "$results"
 prepare "$results" "$tiers" "$(find_project EndToEnd)"
 
 if [ -n "$is_local" ]; then
+  images=("$TEST_CLUSTER_IMAGE" "$TEST_CLUSTER_SANDBOX_IMAGE")
+  [[ ${profiles[*]} != *standard* ]] || images+=("$TEST_CLUSTER_PREVIOUS_IMAGE" "$TEST_CLUSTER_PREVIOUS_COMMIT")
   echo "Building the images (log: $results/images.log)"
   {
-    scripts/cluster/fetch.sh && scripts/cluster/server-images.sh \
-      && scripts/cluster/build-images.sh "$TEST_CLUSTER_IMAGE" "$TEST_CLUSTER_SANDBOX_IMAGE" "$TEST_CLUSTER_PREVIOUS_IMAGE" \
-        "$TEST_CLUSTER_PREVIOUS_COMMIT"
+    scripts/cluster/fetch.sh && scripts/cluster/server-images.sh && scripts/cluster/build-images.sh "${images[@]}"
   } >"$results/images.log" 2>&1 || abort "Cannot build the images." "$results/images.log"
 
   # up.sh refuses to replace a cluster, so the cleanup below never deletes a cluster that another run has started.

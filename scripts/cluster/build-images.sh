@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Builds three images from the project's Dockerfiles into CLUSTER_CACHE/images, without using a container registry.
-#   build-images.sh OPERATOR_IMAGE SANDBOX_IMAGE PREVIOUS_IMAGE PREVIOUS_COMMIT
+# Builds images from the project's Dockerfiles into CLUSTER_CACHE/images, without using a container registry.
+#   build-images.sh OPERATOR_IMAGE SANDBOX_IMAGE [PREVIOUS_IMAGE PREVIOUS_COMMIT]
 # The Dockerfiles' base images are replaced through their build arguments:
 #   SDK   Debian 13 with this machine's .NET SDK. Like Ubuntu 24.04, Debian 13 has the packages libssl3t64 and tzdata-legacy.
 #   BASE  the libraries of the packages in scripts/image-base.txt, copied from the SDK image
@@ -11,7 +11,7 @@ set -euo pipefail
 . "$checkout/scripts/downloads/lock.sh"
 # shellcheck source=scripts/downloads/debian.sh
 . "$checkout/scripts/downloads/debian.sh"
-(($# == 4)) || fail "usage: build-images.sh OPERATOR_IMAGE SANDBOX_IMAGE PREVIOUS_IMAGE PREVIOUS_COMMIT"
+(($# == 2 || $# == 4)) || fail "usage: build-images.sh OPERATOR_IMAGE SANDBOX_IMAGE [PREVIOUS_IMAGE PREVIOUS_COMMIT]"
 
 work=$cache/build
 mkdir -p "$work/kustomize" "$cache/images"
@@ -83,6 +83,7 @@ build_image "$checkout" "$1" operator --volume "$work/kustomize:/kustomize:ro" -
   --build-arg KUSTOMIZE_URL=file:///kustomize/kustomize.tar.gz --build-arg "KUSTOMIZE_SHA256=$(sha256sum <"$kustomize" | cut -c 1-64)"
 build_image "$checkout" "$2" sandbox --file sandbox/Dockerfile
 
+(($# == 4)) || exit 0
 rm -rf "$work/previous"
 mkdir "$work/previous"
 git -C "$checkout" archive "$4" | tar -x -C "$work/previous"

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Packages the etcd, Prometheus and Alertmanager programs of scripts/binaries.sh as images in CLUSTER_CACHE/images, because the local
+# Packages the server programs of scripts/binaries.sh as images in CLUSTER_CACHE/images, because the local
 # cluster cannot pull images. Each image has its official name and the version of its program as the tag. The chart's init containers
 # use fixed tags, so the newest program of each major version also gets those tags.
 set -euo pipefail
@@ -70,6 +70,16 @@ for program in prometheus alertmanager; do
     write_image "$names" "$root" "${archives[-1]}" \
       "{\"Entrypoint\": [\"/bin/$program\"], \"User\": \"nobody\", \"WorkingDir\": \"/$program\"}"
   done
+done
+
+# Only one Valkey release is available, so the upgrade test uses a second tag of it.
+for version in $(list_versions valkey-server); do
+  names=docker.io/valkey/valkey:$version,docker.io/valkey/valkey:$version-trixie
+  is_cached valkey "$names" && continue
+  create_root bin "$binaries/valkey-server/$version"/valkey-{server,cli}
+  ln -s valkey-server "$root/bin/valkey-check-rdb"
+  add_shell
+  write_image "$names" "$root" "${archives[-1]}" '{"Cmd": ["/bin/valkey-server"]}'
 done
 rm -rf "$root"
 

@@ -49,7 +49,7 @@ internal static class ClusterManifests
     /// <param name="further">More lines of the spec, indented by two spaces.</param>
     public static async Task<string> EtcdAsync(string name, int size, string version, string further)
     {
-        var lines = (await InitAsync($"etcd/{name}", ClusterRun.EtcdNamespace))
+        var lines = (await InitAsync($"etcd/{name}", ClusterRun.DatabaseNamespace))
             .Split('\n')
             .Where(line =>
                 !line.StartsWith("  size:", StringComparison.Ordinal) && !line.StartsWith("  version:", StringComparison.Ordinal)

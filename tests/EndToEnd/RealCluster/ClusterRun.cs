@@ -9,13 +9,13 @@ namespace GitOpsOperator.EndToEnd.Tests.RealCluster;
 /// <summary>The namespaces and the Git repository of one test on real Kubernetes.</summary>
 internal sealed class ClusterRun : IAsyncDisposable
 {
-    public const string EtcdNamespace = "shop";
+    public const string DatabaseNamespace = "shop";
 
     /// <summary>The namespace of examples/prometheus/access.yaml.</summary>
     public const string MonitoringNamespace = "monitoring";
 
     /// <summary>The namespaces in which the operator or its workloads run.</summary>
-    public static readonly string[] Namespaces = [EtcdNamespace, MonitoringNamespace, OperatorAccess.Namespace];
+    public static readonly string[] Namespaces = [DatabaseNamespace, MonitoringNamespace, OperatorAccess.Namespace];
 
     private static readonly string[] AllNamespaces = [.. Namespaces, GatewayPod.Namespace];
 
@@ -47,7 +47,7 @@ internal sealed class ClusterRun : IAsyncDisposable
 
     public string CloneFolder => _clone.Folder;
 
-    /// <summary>The first worker runs the gateway and the etcd client, so a test must not drain or stop it.</summary>
+    /// <summary>The first worker runs the gateway and the database client, so a test must not drain or stop it.</summary>
     public string[] Workers { get; }
 
     public RunWatchdog Watchdog { get; }

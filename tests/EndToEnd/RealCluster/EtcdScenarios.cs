@@ -8,7 +8,7 @@ namespace GitOpsOperator.EndToEnd.Tests.RealCluster;
 /// <param name="requiresSeparateNodes">Whether the manifests use required pod anti-affinity.</param>
 internal sealed class EtcdScenarios(ClusterRun run, bool requiresSeparateNodes)
 {
-    private const string Namespace = ClusterRun.EtcdNamespace;
+    private const string Namespace = ClusterRun.DatabaseNamespace;
     private const string Orders = $"{Namespace}/orders";
     private const string Members = "gitops-operator.dev/cluster=orders,app.kubernetes.io/name=etcd";
 
@@ -102,7 +102,7 @@ internal sealed class EtcdScenarios(ClusterRun run, bool requiresSeparateNodes)
             async () =>
             {
                 await KubectlAsync("drain", node, "--ignore-daemonsets", "--delete-emptydir-data", WaitLimit);
-                await AssertEvictionIsRefusedAsync(run.Workers[1]);
+                await AssertEvictionIsRefusedAsync(run.Workers[1], Members);
             },
             () => KubectlAsync("uncordon", node)
         );
@@ -201,17 +201,6 @@ internal sealed class EtcdScenarios(ClusterRun run, bool requiresSeparateNodes)
         [
             .. list.Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(line => line.Split(',')[0]).Order(StringComparer.Ordinal),
         ];
-    }
-
-    /// <summary>With one member down, the PodDisruptionBudget must protect the remaining members.</summary>
-    private static async Task AssertEvictionIsRefusedAsync(string node)
-    {
-        var drain = await ProgramRun.RunAsync(
-            KubectlCommand("drain", node, "--pod-selector", Members, "--delete-emptydir-data", "--dry-run=server", "--timeout=3s"),
-            null,
-            TestContext.Current.CancellationToken
-        );
-        Assert.Contains("disruption budget", drain.Error, StringComparison.Ordinal);
     }
 
     private async Task AssertSurvivesAsync(Func<Task> disrupt, Func<Task> recover)

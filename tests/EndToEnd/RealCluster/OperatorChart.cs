@@ -15,6 +15,17 @@ internal sealed class OperatorChart(ClusterRun run)
 
     public Task InstallAsync() => InstallAsync(Chart, OperatorImage);
 
+    /// <summary>Keeps the operator on the first node, so that the measured failover times exclude its own failover.</summary>
+    public Task InstallForValkeyAsync() =>
+        InstallAsync(
+            Chart,
+            OperatorImage,
+            "--set",
+            "config.valkey.enabled=true,config.prometheus.enabled=false,config.alertmanager.enabled=false",
+            "--set",
+            $@"nodeSelector.kubernetes\.io/hostname={run.Workers[0]}"
+        );
+
     /// <summary>Installs the previous release with that release's own chart.</summary>
     public async Task InstallPreviousAsync()
     {
@@ -71,7 +82,7 @@ internal sealed class OperatorChart(ClusterRun run)
         KubectlAsync("-n", OperatorAccess.Namespace, "rollout", "status", $"deployment/{Release}", WaitLimit);
 
     /// <summary>All timing settings except the polling interval keep their defaults.</summary>
-    private async Task InstallAsync(string chart, string image)
+    private async Task InstallAsync(string chart, string image, params string[] options)
     {
         var values = Path.Combine(run.Folder, "values.yaml");
         await File.WriteAllTextAsync(
@@ -84,7 +95,7 @@ internal sealed class OperatorChart(ClusterRun run)
             """,
             Token
         );
-        await HelmAsync(["install", Release, chart, "-n", OperatorAccess.Namespace, "--values", values, .. Select(image)]);
+        await HelmAsync(["install", Release, chart, "-n", OperatorAccess.Namespace, "--values", values, .. Select(image), .. options]);
         await UntilRolledOutAsync();
     }
 }

@@ -3,7 +3,7 @@ using static GitOpsOperator.EndToEnd.Tests.RealCluster.ClusterRun;
 namespace GitOpsOperator.EndToEnd.Tests.RealCluster;
 
 /// <summary>
-/// Runs the shipped image and Helm chart on real kubelets while a client writes to etcd. Each test needs the whole Kubernetes cluster, so
+/// Runs the shipped image and Helm chart on real kubelets while a client writes data. Each test needs the whole Kubernetes cluster, so
 /// scripts/test-cluster.sh runs them one at a time.
 /// </summary>
 [Tier(Tier.Cluster)]
@@ -48,6 +48,23 @@ public sealed class RealClusterTests
         await StepAsync("Tolerate the webhook", etcd.AssertWebhookIsToleratedAsync);
         await RunCoreScenariosAsync(run, etcd);
         await StepAsync("Remove the operator", EtcdScenarios.RemoveOperatorAsync);
+        await ClearAsync();
+    }
+
+    [Fact]
+    public async Task Valkey_loses_writes_only_with_the_node_of_its_primary()
+    {
+        await using var run = await StartAsync();
+        await RealKubernetes.KubectlAsync("label", "namespace", DatabaseNamespace, "pod-security.kubernetes.io/enforce=restricted");
+        var valkey = new ValkeyScenarios(run);
+
+        await StepAsync("Install the operator", new OperatorChart(run).InstallForValkeyAsync);
+        await StepAsync("Create a Valkey", valkey.CreateAsync);
+        await StepAsync("Check the installation", OperatorChart.CheckAsync);
+        await StepAsync("Upgrade Valkey", valkey.UpgradeAsync);
+        await StepAsync("Drain the primary's node", valkey.DrainPrimaryNodeAsync);
+        await StepAsync("Stop the primary's node", valkey.StopPrimaryNodeAsync);
+        await StepAsync("Restart all members without the operator", valkey.RestartWithoutOperatorAsync);
         await ClearAsync();
     }
 

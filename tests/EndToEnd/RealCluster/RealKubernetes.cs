@@ -73,6 +73,17 @@ internal static class RealKubernetes
         await KubectlAsync("wait", "--for=condition=Ready", $"node/{node}", WaitLimit);
     }
 
+    /// <summary>With one member down, the PodDisruptionBudget must protect the remaining members.</summary>
+    public static async Task AssertEvictionIsRefusedAsync(string node, string selector)
+    {
+        var drain = await ProgramRun.RunAsync(
+            KubectlCommand("drain", node, "--pod-selector", selector, "--delete-emptydir-data", "--dry-run=server", "--timeout=3s"),
+            null,
+            Token
+        );
+        Assert.Contains("disruption budget", drain.Error, StringComparison.Ordinal);
+    }
+
     private static string Setting(string name) =>
         Environment.GetEnvironmentVariable($"TEST_CLUSTER_{name}") is { Length: > 0 } value
             ? value

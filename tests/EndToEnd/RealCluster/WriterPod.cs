@@ -13,7 +13,7 @@ internal static partial class WriterPod
 
     private static readonly string[] Arguments =
     [
-        $"--endpoint=https://orders-client.{ClusterRun.EtcdNamespace}.svc:2379",
+        $"--endpoint=https://orders-client.{ClusterRun.DatabaseNamespace}.svc:2379",
         "--history=/data/history.jsonl",
         "--certificates=/certificates",
     ];
@@ -24,7 +24,7 @@ internal static partial class WriterPod
             $$"""
             apiVersion: v1
             kind: Pod
-            metadata: {name: {{Name}}, namespace: {{ClusterRun.EtcdNamespace}} }
+            metadata: {name: {{Name}}, namespace: {{ClusterRun.DatabaseNamespace}} }
             spec:
               nodeName: {{node}}
               restartPolicy: Never
@@ -40,7 +40,7 @@ internal static partial class WriterPod
                 - {name: certificates, secret: {secretName: orders-client-tls} }
             """
         );
-        await KubectlAsync("-n", ClusterRun.EtcdNamespace, "wait", "--for=condition=Ready", $"pod/{Name}", WaitLimit);
+        await KubectlAsync("-n", ClusterRun.DatabaseNamespace, "wait", "--for=condition=Ready", $"pod/{Name}", WaitLimit);
         await AssertWritingAsync();
     }
 
@@ -60,7 +60,18 @@ internal static partial class WriterPod
     private static async Task<ProgramRun.Result> VerifyAsync()
     {
         var result = await ProgramRun.RunAsync(
-            KubectlCommand(["-n", ClusterRun.EtcdNamespace, "exec", Name, "-c", Name, "--", "/app/gitops-sandbox", "verify", .. Arguments]),
+            KubectlCommand([
+                "-n",
+                ClusterRun.DatabaseNamespace,
+                "exec",
+                Name,
+                "-c",
+                Name,
+                "--",
+                "/app/gitops-sandbox",
+                "verify",
+                .. Arguments,
+            ]),
             null,
             TestContext.Current.CancellationToken
         );
