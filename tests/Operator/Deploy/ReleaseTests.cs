@@ -21,13 +21,16 @@ public sealed class ReleaseTests : IDisposable
         File.ReadAllLines(Checkout.File("deploy", "chart", "Chart.yaml"))
             .Single(line => line.StartsWith("version: ", StringComparison.Ordinal))[9..];
 
-    private static string[] Architectures => ["amd64", "arm64"];
+    /// <summary>Precompiling takes minutes for each platform, so a sampled run builds only the one that it can execute.</summary>
+    private static string[] Architectures => MatrixSample.Seed is null ? ["amd64", "arm64"] : [InstalledCommandLine.OwnArchitecture];
+
+    private static string[] Systems => MatrixSample.Seed is null ? ["linux", "darwin"] : ["linux"];
 
     [Fact]
     [Tier(Tier.Long)]
     public async Task Release_pins_the_image_by_digest_and_lists_a_checksum_for_every_file()
     {
-        // The release builds the program five times, so skip the test early if Helm is missing.
+        // The release builds the program several times, so skip the test early if Helm is missing.
         await Helm.RunAsync(Token, "version");
         var (code, text) = await ReleaseAsync(Version);
         Assert.True(code == 0, text);
@@ -63,10 +66,9 @@ public sealed class ReleaseTests : IDisposable
 
         using var commandLine = new InstalledCommandLine(_folder.FullName);
         await commandLine.AssertWorksAsync();
-        foreach (var architecture in Architectures)
+        foreach (var platform in from system in Systems from architecture in Architectures select $"{system}/{architecture}")
         {
-            await commandLine.AssertBuiltForAsync($"linux/{architecture}");
-            await commandLine.AssertBuiltForAsync($"darwin/{architecture}");
+            await commandLine.AssertBuiltForAsync(platform);
         }
 
         var parts = JsonNode.Parse(await File.ReadAllTextAsync(GetPath("gitops-operator.cdx.json"), Token))!;
@@ -186,6 +188,7 @@ public sealed class ReleaseTests : IDisposable
             [
                 $"IMAGE={Image}",
                 $"PINS={pins ?? string.Join(' ', (await ListToolsAsync()).Select(tool => $"{tool}@{Digest}"))}",
+                $"SYSTEMS={string.Join(' ', Systems)}",
                 $"ARCHITECTURES={string.Join(' ', Architectures)}",
                 Checkout.File("scripts", "release.sh"),
                 version,

@@ -5,11 +5,14 @@ namespace GitOpsOperator.TestKit.Tiers;
 /// <summary>Reduces a large combination matrix if <c>TEST_SAMPLE</c> holds a seed, as it does in <c>make test-long</c>.</summary>
 public static class MatrixSample
 {
+    public static int? Seed =>
+        Environment.GetEnvironmentVariable("TEST_SAMPLE") is { Length: > 0 } seed and not "all"
+            ? int.Parse(seed, CultureInfo.InvariantCulture)
+            : null;
+
     /// <summary>Returns random rows that together cover every value of every dimension. Without a seed, returns all rows.</summary>
     public static IEnumerable<TRow> SampleCovering<TRow>(this IEnumerable<TRow> rows, params Func<TRow, object>[] dimensions) =>
-        Environment.GetEnvironmentVariable("TEST_SAMPLE") is { Length: > 0 } seed and not "all"
-            ? rows.SampleCovering(int.Parse(seed, CultureInfo.InvariantCulture), dimensions)
-            : rows;
+        Seed is { } seed ? rows.SampleCovering(seed, dimensions) : rows;
 
     public static IEnumerable<TRow> SampleCovering<TRow>(this IEnumerable<TRow> rows, int seed, params Func<TRow, object>[] dimensions)
     {
