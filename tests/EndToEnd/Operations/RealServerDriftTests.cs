@@ -172,19 +172,21 @@ public sealed class RealServerDriftTests
     }
 
     /// <param name="locations">The objects or fields that must have drift.</param>
-    private static async Task<List<Dictionary<string, string>>> UntilReportedAsync(
-        SandboxRun run,
-        string file,
-        params string[] locations
-    ) =>
-        ListDrift(
+    private static async Task<List<Dictionary<string, string>>> UntilReportedAsync(SandboxRun run, string file, params string[] locations)
+    {
+        return ListReported(
             await run.UntilFileAsync(
                 file,
                 string.Join(", ", locations),
-                yaml => yaml is not null && !locations.Except(ListDrift(yaml).SelectMany(entry => entry.Values)).Any(),
+                yaml => yaml is not null && !locations.Except(ListReported(yaml).SelectMany(entry => entry.Values)).Any(),
                 Token
             )
         );
+
+        // A resolved entry may belong to an earlier edit. Certificates are the exception, because they are repaired during a suspension.
+        static List<Dictionary<string, string>> ListReported(string yaml) =>
+            ListDrift(yaml).FindAll(entry => !entry.ContainsKey("curedAt") || entry.GetValueOrDefault("path") == "data[tls.key]");
+    }
 
     private static List<Dictionary<string, string>> ListDrift(string yaml) =>
         [
@@ -193,6 +195,6 @@ public sealed class RealServerDriftTests
                 .Values.OfType<List<object>>()
                 .SelectMany(entries => entries.Cast<Dictionary<object, object>>())
                 .Select(entry => entry.ToDictionary(field => $"{field.Key}", field => $"{field.Value}"))
-                .Where(entry => entry["class"] is "drift" or "domain" && !entry.ContainsKey("curedAt")),
+                .Where(entry => entry["class"] is "drift" or "domain"),
         ];
 }

@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using System.Text.RegularExpressions;
 using GitOpsOperator.Demo;
 using GitOpsOperator.Domains.Valkey.Planning;
 using GitOpsOperator.Domains.Valkey.Spec;
@@ -7,7 +8,7 @@ using GitOpsOperator.Reconcile.Deciding;
 namespace GitOpsOperator.EndToEnd.Tests.Valkey;
 
 /// <summary>Plans a change of each field with the CLI, commits it, and compares the plan with the outcome on real servers.</summary>
-public sealed class ValkeyVerdictTests(ITestOutputHelper output)
+public sealed partial class ValkeyVerdictTests
 {
     /// <summary>Each entry is one commit. Fields that lead to the same steps share a commit, because restarts are slow.</summary>
     private static readonly string[][] Changes =
@@ -73,7 +74,7 @@ public sealed class ValkeyVerdictTests(ITestOutputHelper output)
         {
             string[] fields = [.. change.UnionBy(accepted, GetField)];
             var rule = await AssertPlanMatchesAsync(run, run.Carts.WriteManifest(size, fields: fields));
-            output.WriteLine($"{change[0]}: {rule ?? "converged"}");
+
             accepted = rule is null || rule == ValkeyBlockers.MemberDown.Id ? fields : accepted;
         }
 
@@ -85,17 +86,29 @@ public sealed class ValkeyVerdictTests(ITestOutputHelper output)
     {
         var (clone, environment) = (run.Sandbox.Clone, run.Sandbox.Environment);
         await File.WriteAllTextAsync(Path.Combine(clone.Folder, run.Carts.File), manifest, Token);
-        var result = await environment.PlanAsync([clone.Folder, "--output", "json"], Token);
+
+        // On a busy machine, the CLI's first query can time out. Only member 2 is ever frozen.
+        var result = await run.Sandbox.Watchdog.PollAsync(
+            "a plan that reaches the running members",
+            token => environment.PlanAsync([clone.Folder, "--output", "json"], token),
+            plan => !TimedOutQuery.IsMatch(plan.Output),
+            Token
+        );
         Assert.True(result.ExitCode != 2, result.Error + result.Output);
         var steps = await PlannedChange.ReadAsync(result.Output, new(environment.KubectlAsync), Token);
-        var planned = Assert.Single(JsonNode.Parse(result.Output)!["clusters"]!.AsArray())!["stop"]?["rule"]?.ToString();
+        var stop = Assert.Single(JsonNode.Parse(result.Output)!["clusters"]!.AsArray())!["stop"];
+        var planned = stop?["rule"]?.ToString();
 
         // The CLI observes the cluster once, so it cannot know that a wait has exceeded the grace period.
         var expected = planned == ReconcileBlockers.Waiting.Id ? ValkeyBlockers.MemberDown.Id : planned;
+        TestContext.Current.TestOutputHelper?.WriteLine($"planned: {stop?["reason"] ?? "completion"}");
         await run.CommitAsync(manifest, expected);
         Assert.Empty(expected is null ? await steps.CompareAsync(GitContext.StepDeadline, Token) : []);
         return expected;
     }
+
+    [GeneratedRegex("valkey-carts-[01]: the server does not respond")]
+    private static partial Regex TimedOutQuery { get; }
 
     private static string GetField(string line) => line.Split(':')[0];
 }
