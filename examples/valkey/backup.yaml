@@ -37,7 +37,8 @@ spec:
                   find /backups -maxdepth 1 -name 'carts-*.rdb' | sort -r | tail -n +7 | xargs rm -f
                   valkey-cli -h valkey-carts --user operator --rdb /backups/partial
                   valkey-check-rdb /backups/partial
-                  mv /backups/partial "/backups/carts-$(date -u +%F).rdb"
+                  mv /backups/partial "/backups/carts-$(date -u +%F-%H%M%S).rdb"
+                  ls /backups
               env:
                 # Copying the data is an administrative command, which the password for applications does not permit.
                 - name: REDISCLI_AUTH

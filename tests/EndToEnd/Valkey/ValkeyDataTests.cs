@@ -14,9 +14,20 @@ public sealed class ValkeyDataTests
         var file = await BackUpAsync(run);
 
         await using var copy = new ValkeyClient(run.Sandbox.Environment, "copy", ValkeyRun.Token);
+        var failed = await run.CommitAsync(
+            copy.WriteManifest(2, fields: "restore: {claim: carts-backups, file: missing.rdb}"),
+            "valkey-member-down",
+            copy
+        );
+        Assert.Contains("init container restore", failed.Blocked!.Reason, StringComparison.Ordinal);
         await run.CommitAsync(copy.WriteManifest(2, fields: $"restore: {{claim: carts-backups, file: {file}}}"), client: copy);
 
         Assert.Equal("first\nlast", await copy.SendAsync("LRANGE", "cart", "0", "-1"));
+        Assert.Contains(
+            "Ready to accept",
+            await run.Sandbox.Environment.ExecuteAsync([SandboxRun.OperatorProgram, "logs", "valkey/copy"], ValkeyRun.Token),
+            StringComparison.Ordinal
+        );
         Assert.DoesNotContain(
             "carts-backups",
             await run.KubectlAsync("get", "pod", copy.GetPod(0), "-o", "json"),
@@ -73,14 +84,8 @@ public sealed class ValkeyDataTests
             "the backup",
             async () => await run.KubectlAsync("get", "pod", "backup", "-o", "jsonpath={.status.phase}") == "Succeeded"
         );
-        var finishedAt = await run.KubectlAsync(
-            "get",
-            "pod",
-            "backup",
-            "-o",
-            "jsonpath={.status.containerStatuses[0].state.terminated.finishedAt}"
-        );
+        var log = await run.KubectlAsync("logs", "backup");
         await run.KubectlAsync("delete", "pod", "backup");
-        return $"carts-{finishedAt.Split('T')[0]}.rdb";
+        return Assert.Single(log.Split('\n'), line => line.StartsWith("carts-", StringComparison.Ordinal));
     }
 }

@@ -88,7 +88,14 @@ internal sealed class ValkeyDrift(ValkeyDesired desired, ValkeyLive live, Valkey
             || pod.GetAnnotation(ObjectLabels.DesiredHashAnnotation) != id.ComputeHash(record)
         )
         {
-            return [DriftFact.CreateNotChecked($"Pod/{name}", "", "the pod is missing or will be replaced")];
+            return
+            [
+                DriftFact.CreateNotChecked(
+                    $"Pod/{name}",
+                    "",
+                    pod is null ? "the pod is missing" : "the pod is waiting for its restart with a new template"
+                ),
+            ];
         }
 
         var setFacts = CompareObject(id);

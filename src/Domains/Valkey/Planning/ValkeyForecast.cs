@@ -12,7 +12,7 @@ internal static class ValkeyForecast
     {
         var forecast = Simulate(desired, start);
         var changes = SpecChanges
-            .List(start.Record?.Spec ?? desired.Spec, desired.Spec)
+            .List(start.Record?.Spec ?? desired.Spec with { Restore = null, Import = null }, desired.Spec)
             .Select(change => $"{change.Name} {change.Before} -> {change.After}");
         var steps = forecast.Actions;
         var summary = new PlanSummary(

@@ -35,7 +35,12 @@ internal sealed class ValkeyRendering(ValkeyDesired desired, ValkeyRecord record
         new() { [ObjectLabels.Application] = ValkeyNames.Application, [ObjectLabels.Cluster] = desired.Cluster.Name };
 
     private Dictionary<string, string> Labels =>
-        new(Selector) { [ObjectLabels.ManagedBy] = ObjectLabels.FieldManager, [ObjectLabels.Owner] = desired.Owner.Label };
+        new(Selector)
+        {
+            [ObjectLabels.Instance] = desired.Cluster.Name,
+            [ObjectLabels.ManagedBy] = ObjectLabels.FieldManager,
+            [ObjectLabels.Owner] = desired.Owner.Label,
+        };
 
     /// <param name="routed">The member for the client Service. The Service selects no member unless this is the recorded primary.</param>
     /// <param name="existing">The live object, or null if it does not exist.</param>
