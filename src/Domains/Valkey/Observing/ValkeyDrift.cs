@@ -137,6 +137,14 @@ internal sealed class ValkeyDrift(ValkeyDesired desired, ValkeyLive live, Valkey
                 Action
             );
         }
+        else if (record.Spec.PasswordSecret is null && (!record.IsApplied || live.Members.Any(member => member.Server is null)))
+        {
+            yield return DriftFact.CreateNotChecked(
+                $"Secret/{live.Names.Secret}",
+                "data.password",
+                "a member does not respond, or a change is in progress"
+            );
+        }
     }
 
     private IEnumerable<DriftFact> CompareClaim(MemberLive member)

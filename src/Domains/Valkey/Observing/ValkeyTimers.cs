@@ -37,10 +37,10 @@ internal sealed class ValkeyTimers(TimeProvider time, TimeSpan settle, TimeSpan 
         var lacksLink =
             member.Server is { IsPrimary: false, HasContact: false } server
             && (live.HasPrimary || server.Follows == ServerState.ImportedServer);
-        var fault = isDown || (live.IsStalled(member) && !lacksLink) ? $"{member.Pod?.Uid} {isDown}" : null;
-        var timeWithFault = _timer.Measure($"fault {member.Index}", fault, time);
+        var failure = isDown || (live.IsStalled(member) && !lacksLink) ? $"{member.Pod?.Uid} {isDown}" : null;
+        var timeWithFailure = _timer.Measure($"failure {member.Index}", failure, time);
         var timeWithoutLink = _timer.Measure($"link {member.Index}", lacksLink ? member.Server!.RunId : null, time);
-        return member with { IsOverdue = timeWithFault >= grace || timeWithoutLink >= SynchronizationLimit };
+        return member with { IsOverdue = timeWithFailure >= grace || timeWithoutLink >= SynchronizationLimit };
     }
 
     private ServerState? MarkIfFull(ServerState? primary)
