@@ -42,7 +42,7 @@ public sealed class PairDayTests
 
     public static IEnumerable<TheoryDataRow<string, string, int>> Cases =>
         (from pair in ListPairs() from delay in Delays select (pair, delay))
-            .SampleCovering(row => row.pair)
+            .SampleCovering(row => (row.pair.First, row.delay), row => (row.pair.Second, row.delay))
             .Select(row => new TheoryDataRow<string, string, int>(row.pair.First, row.pair.Second, row.delay));
 
     [Theory]
