@@ -87,6 +87,8 @@ run_tests() {
   [[ $project != tests/Domains/* ]] || settings+=(DOTNET_TC_CallCountThreshold=400 DOTNET_TC_CallCountingDelayMs=0)
   # The programs of an end-to-end test use about 14% less CPU if .NET never starts to count their method calls.
   [ "$area" != EndToEnd ] || settings+=(DOTNET_TC_CallCountingDelayMs=FFFFFFF)
+  # Dozens of mostly idle Go servers share the cores. With a single thread, they do not spin while they wait for work.
+  [[ $area != EndToEnd || $tiers == cluster ]] || settings+=(GOMAXPROCS=1)
   [ "$tiers" != check ] || settings+=(TEST_NO_PROCESSES=1)
   # The operator compares each cached result with a fresh computation.
   settings+=(TEST_VERIFY_CACHES=1)

@@ -21,7 +21,7 @@ public sealed class HistoryWriter(Uri service, string historyPath, TimeProvider 
     private static readonly TimeSpan PauseAfterFailure = TimeSpan.FromMilliseconds(50);
     private static readonly TimeSpan LeastRegisterPause = TimeSpan.FromMilliseconds(60);
     private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(1);
-    private static readonly TimeSpan LeasePause = TimeSpan.FromMilliseconds(250);
+    private static readonly TimeSpan LeastLeasePause = TimeSpan.FromMilliseconds(250);
 
     // On an idle watch, only a ping can detect a dead connection. etcd disconnects clients that ping more often than every 5 seconds.
     private static readonly TimeSpan PingAfter = TimeSpan.FromSeconds(6);
@@ -50,6 +50,7 @@ public sealed class HistoryWriter(Uri service, string historyPath, TimeProvider 
         var number = (int)(Stopwatch.GetTimestamp() % 100_000) * RegisterClients;
         var watcher = new PutWatcher(watches, revision + 1);
         watches.Append(new WatchEvent(WatchEventKind.Begun, revision + 1));
+        var leasePause = pause / 2 > LeastLeasePause ? pause / 2 : LeastLeasePause;
         using var over = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         Task[] clients =
         [
@@ -61,7 +62,7 @@ public sealed class HistoryWriter(Uri service, string historyPath, TimeProvider 
             .. Enumerable
                 .Range(number, LeaseHolders)
                 .Select(index => new LeaseHolder(leases, index, time))
-                .Select(holder => CallAsync(holder.CallAsync, LeasePause, over.Token)),
+                .Select(holder => CallAsync(holder.CallAsync, leasePause, over.Token)),
             CallAsync(channel => WatchAsync(watcher, channel, over.Token), TimeSpan.Zero, over.Token),
         ];
 

@@ -126,6 +126,13 @@ internal sealed record ContainerLaunch
         }
 
         line.Add("--clearenv");
+
+        // The sandbox has no CPU limits, so its own setting limits the threads of Go programs. A container can override it.
+        if (System.Environment.GetEnvironmentVariable("GOMAXPROCS") is { } threads)
+        {
+            line.AddRange(["--setenv", "GOMAXPROCS", threads]);
+        }
+
         foreach (var (name, value) in Environment)
         {
             line.AddRange(["--setenv", name, value]);

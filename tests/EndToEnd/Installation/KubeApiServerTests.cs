@@ -16,7 +16,7 @@ public sealed class KubeApiServerTests
         using var version = JsonDocument.Parse(await run.KubectlAsync(["get", "--raw", "/version"], cancellationToken));
 
         await run.ResizeAsync(1, cancellationToken);
-        await run.StartWriterAsync(cancellationToken);
+        await run.StartBusyWriterAsync(cancellationToken);
         var three = await run.ResizeAsync(3, cancellationToken);
         Assert.All(three.Members, member => Assert.True(member.Healthy, $"{member.Name} is not healthy at size 3"));
         await UntilListedAsync(

@@ -106,7 +106,7 @@ public sealed partial class OperatorKilledTests
     {
         await using var run = await EtcdRun.StartAsync(Binaries.Etcd(Binaries.Newer), Token);
         await run.ResizeAsync(3, Token);
-        await run.StartWriterAsync(Token);
+        await run.StartBusyWriterAsync(Token);
         var before = await AddsAsync(run, 3);
 
         string? commit = null;

@@ -61,7 +61,7 @@ public sealed class PullRequestTests
         await using var forge = await GitHubStandIn.StartAsync();
         await using var run = await EtcdRun.StartAsync(Binaries.Etcd(Binaries.Newer), cancellationToken, forge: forge);
         await run.ResizeAsync(3, cancellationToken);
-        await run.StartWriterAsync(cancellationToken);
+        await run.StartBusyWriterAsync(cancellationToken);
         forge.Open(Grow, await run.ProposeSizeAsync(Grow, 5, cancellationToken));
         await CommentAsync(forge, Grow, "add member orders-3 as a learner", cancellationToken);
 

@@ -19,7 +19,7 @@ public sealed class EtcdStoryTests
     {
         await using var run = await EtcdRun.StartAsync(OldVersion, Token);
         await run.ResizeAsync(1, Token);
-        await run.StartWriterAsync(Token);
+        await run.StartBusyWriterAsync(Token);
 
         await GrowWithOperatorCrashAsync(run);
         await UpgradeAsync(run);

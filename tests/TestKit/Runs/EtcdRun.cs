@@ -16,9 +16,10 @@ internal sealed class EtcdRun : IAsyncDisposable
     public const string StatusPath = "status/default/orders.yaml";
 
     /// <summary>
-    /// With four connections, this yields a write about every 100 ms. Faster writers starve the operator when tests run in parallel.
+    /// With four connections, this yields about 2.5 writes per second. At four times that rate, the load of parallel tests used a third of
+    /// two cores. Tests that count writes or measure pauses start a faster writer.
     /// </summary>
-    private static readonly TimeSpan WriterPause = TimeSpan.FromMilliseconds(400);
+    private static readonly TimeSpan WriterPause = TimeSpan.FromMilliseconds(1600);
 
     /// <summary>Starts the operator in the root of its image. Null if the operator uses the files of this machine.</summary>
     private readonly IReadOnlyList<string>? _commandInImage;

@@ -24,7 +24,7 @@ public sealed class DisturbedChangeTests
         var how = ChangeInProgress.All[change];
         await using var run = await EtcdRun.StartAsync(Binaries.Etcd(Binaries.Newer), Token);
         var before = await run.ResizeAsync(how.From, Token);
-        await run.StartWriterAsync(Token);
+        await run.StartBusyWriterAsync(Token);
 
         // The fault never targets the member that the current step changes.
         var victim = how.Victim(before, leader);
@@ -72,7 +72,7 @@ public sealed class DisturbedChangeTests
         var how = ChangeInProgress.All[change];
         await using var run = await EtcdRun.StartAsync(Binaries.Etcd(Binaries.Newer), Token);
         var before = await run.ResizeAsync(how.From, Token);
-        await run.StartWriterAsync(Token);
+        await run.StartBusyWriterAsync(Token);
         var victim = how.Victim(before, injectedFault == "kill");
 
         var effective = EtcdRun.Now();

@@ -18,7 +18,7 @@ public sealed class ResizeTests
         await using var run = await EtcdRun.StartAsync(Binaries.Etcd(role), cancellationToken);
 
         await run.ResizeAsync(1, cancellationToken);
-        await run.StartWriterAsync(cancellationToken);
+        await run.StartBusyWriterAsync(cancellationToken);
         var before = 1;
         foreach (var size in sizes)
         {
@@ -71,7 +71,7 @@ public sealed class ResizeTests
         var cancellationToken = TestContext.Current.CancellationToken;
         await using var run = await EtcdRun.StartAsync(Binaries.Etcd(Binaries.Newer), cancellationToken);
         await run.ResizeAsync(1, cancellationToken);
-        await run.StartWriterAsync(cancellationToken);
+        await run.StartBusyWriterAsync(cancellationToken);
 
         var before = await run.AccountAsync(cancellationToken);
         Assert.Empty(before.History.Lost(before.Stored));

@@ -25,7 +25,7 @@ public sealed partial class UpgradeTests
         var @new = Binaries.Etcd(to);
         await using var run = await EtcdRun.StartAsync(old, cancellationToken);
         var before = await run.ResizeAsync(size, cancellationToken);
-        await run.StartWriterAsync(cancellationToken);
+        await run.StartBusyWriterAsync(cancellationToken);
         var names = before.Members.Select(member => member.Name).Order().ToArray();
         Assert.Equal(
             size switch
