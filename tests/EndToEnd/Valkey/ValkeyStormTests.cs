@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Globalization;
+using GitOpsOperator.Demo.Environments;
 
 namespace GitOpsOperator.EndToEnd.Tests.Valkey;
 
@@ -69,6 +70,21 @@ public sealed class ValkeyStormTests(ITestOutputHelper output)
     {
         await Task.Delay(delay, ValkeyRun.Token);
         await run.Sandbox.Environment.KillOperatorAsync();
+        var previous = await ReadLeaderAsync();
         run.Sandbox.Environment.StartOperator();
+
+        // Otherwise, the next round's pause would include the expiry of the Lease.
+        await run.WaitUntilAsync("the new leader", async () => await ReadLeaderAsync() != previous);
+
+        Task<string> ReadLeaderAsync() =>
+            run.KubectlAsync(
+                "-n",
+                OperatorAccess.Namespace,
+                "get",
+                "lease",
+                "gitops-operator-default",
+                "-o",
+                "jsonpath={.spec.holderIdentity}"
+            );
     }
 }
