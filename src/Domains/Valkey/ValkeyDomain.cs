@@ -29,7 +29,7 @@ internal sealed class ValkeyDomain : ClusterDomain<ValkeyDesired, ValkeyLive, Va
 
     private readonly ValkeyObserver _observer;
     private readonly ValkeyOptions _options;
-    private readonly ConcurrentDictionary<ClusterKey, string?> _failedSteps = new();
+    private readonly ConcurrentDictionary<ClusterKey, StepHistory> _histories = new();
 
     public ValkeyDomain(DomainServices services, ValkeyOptions options)
         : base(
@@ -70,7 +70,7 @@ internal sealed class ValkeyDomain : ClusterDomain<ValkeyDesired, ValkeyLive, Va
             Policy = source.Policy,
             Suspend = record.IsSuspended,
         };
-        return BuildDesired(document, source with { Commit = record.Commit }, before: null);
+        return BuildDesired(document, source with { Commit = record.Commit }, before: null) with { IsFromRecord = true };
     }
 
     protected override async Task<ValkeyLive> ObserveAsync(ValkeyDesired desired, CancellationToken cancellationToken)
@@ -84,15 +84,31 @@ internal sealed class ValkeyDomain : ClusterDomain<ValkeyDesired, ValkeyLive, Va
             };
         }
 
-        return live with
+        return FindHistory(live.Cluster).ApplyTo(live, Services.Time) with
         {
-            FailedStep = _failedSteps.GetValueOrDefault(live.Cluster),
-            PodCheck = live.Record?.Spec == desired.Spec ? null : await CheckPodAsync(desired, live.Record, cancellationToken),
+            PodCheck = live.Record?.Spec == desired.Spec ? null : await CheckPodAsync(desired, live, cancellationToken),
             Drifts = live.Record is { } record
-                ? new ValkeyDrift(desired, live, record, View).Detect(Services.StartedAt)
+                ?
+                [
+                    .. new ValkeyDrift(desired, live, record, View).Detect(Services.StartedAt),
+                    .. await PasswordDrift.DetectAsync(live, record, new(Services, View, live.Names), cancellationToken),
+                ]
                 : [DriftFact.CreateNotChecked(DriftFact.AllTargets, "", "the cluster has no record")],
         };
     }
+
+    protected override async Task<ValkeyLive> ObserveForPlanAsync(
+        ValkeyDesired desired,
+        ValkeyLive? lastObserved,
+        CancellationToken cancellationToken
+    )
+    {
+        var live = await ObserveAsync(desired, cancellationToken);
+        return lastObserved is null ? AssumeStable(live) : live;
+    }
+
+    protected override ValkeyLive AssumeStable(ValkeyLive live) =>
+        ValkeyTimers.Estimate(live, Services.Time.GetUtcNow().UtcDateTime - Services.Grace);
 
     protected override (Decision<ValkeyStep> Decision, string Rule) Decide(ValkeyDesired desired, ValkeyLive live)
     {
@@ -136,11 +152,20 @@ internal sealed class ValkeyDomain : ClusterDomain<ValkeyDesired, ValkeyLive, Va
         CancellationToken cancellationToken
     )
     {
-        _failedSteps[live.Cluster] = step.GetType().Name;
-        var outcome = await new StepExecution(Services, View, desired, live).RunAsync(step, cancellationToken);
-        _failedSteps[live.Cluster] = outcome is StepOutcome.Done ? null : step.GetType().Name;
-        return outcome;
+        StepOutcome? outcome = null;
+        try
+        {
+            return outcome = await new StepExecution(Services, View, desired, live).RunAsync(step, cancellationToken);
+        }
+        finally
+        {
+            _histories[live.Cluster] = FindHistory(live.Cluster).Add(live, step, outcome, Services.Time);
+        }
     }
+
+    /// <summary>The recovery of an unready replica causes no pod event, but may permit a failover.</summary>
+    protected override bool NeedsPolling(ValkeyLive live) =>
+        live is { HasPrimary: false, Record: { IsDeleted: false, IsSuspended: false, Operation: not Operation.Bootstrap } };
 
     protected override TimeSpan? GetNextTimeout(ValkeyLive live) =>
         live is { HasPrimary: true, IsSettled: true } ? null : TimeSpan.FromSeconds(1);
@@ -174,11 +199,19 @@ internal sealed class ValkeyDomain : ClusterDomain<ValkeyDesired, ValkeyLive, Va
     protected override void ResetCluster(ClusterKey cluster)
     {
         _observer.Forget(cluster);
-        _failedSteps.TryRemove(cluster, out _);
+        _histories.TryRemove(cluster, out _);
     }
 
-    private async Task<PodCheck?> CheckPodAsync(ValkeyDesired desired, ValkeyRecord? record, CancellationToken cancellationToken)
+    private StepHistory FindHistory(ClusterKey cluster) => _histories.GetValueOrDefault(cluster) ?? new(Spec: null);
+
+    private async Task<PodCheck?> CheckPodAsync(ValkeyDesired desired, ValkeyLive live, CancellationToken cancellationToken)
     {
+        var record = live.Record;
+        if (record is not null && FailoverRules.Decide(new(desired, live)) is Decision<ValkeyStep>.Act)
+        {
+            return PodCheck.CreateUnchecked("a slow admission webhook would delay the failover");
+        }
+
         var rendering = new ValkeyRendering(desired, (record ?? desired.CreateRecord()) with { Spec = desired.Spec });
         if (
             record is null

@@ -70,7 +70,8 @@ internal static class ValkeyReport
                 "The client Service selects a member that is not ready"
             ),
             { Record: null } => new("Ready", null, "NoRecord", "The primary is unknown"),
-            { Primary: { Server: null, Pod.IsReady: true } } when live.Replicas.All(member => member.Pod is { IsReady: true }) => new(
+            { Primary: { Server: null, Pod.IsReady: true } }
+                when live.Record.Size == 1 || live.Replicas.Any(member => member.Pod is { IsReady: true }) => new(
                 "Ready",
                 null,
                 "PrimaryUnreachable",

@@ -194,6 +194,9 @@ public abstract class ClusterDomain<TDesired, TLive, TStep>(DomainServices servi
     /// </summary>
     protected internal virtual TimeSpan? GetNextTimeout(TLive live) => null;
 
+    /// <summary>Returns true if a blocked cluster must be observed as often as a cluster that waits for an expected event.</summary>
+    protected internal virtual bool NeedsPolling(TLive live) => false;
+
     /// <param name="note">The reason why the chosen step is incomplete, or null if there is no incomplete step.</param>
     protected internal abstract ClusterReport Report(TDesired desired, TLive live, Decision<TStep> decision, string? note);
 

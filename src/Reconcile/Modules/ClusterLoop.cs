@@ -315,7 +315,7 @@ internal sealed class ClusterLoop<TDesired, TLive, TStep> : IClusterControl
         {
             _schedule.ScheduleAfterStep();
         }
-        else if (pass.Decision is Decision<TStep>.Progress || pass.IncompleteReason is not null)
+        else if (pass.Decision is Decision<TStep>.Progress || pass.IncompleteReason is not null || _domain.NeedsPolling(pass.Live))
         {
             _schedule.ScheduleAfterWait(_domain.GetNextTimeout(pass.Live), pass.IsPostponed);
         }

@@ -141,7 +141,7 @@ public sealed class ServerContractTests : IAsyncDisposable
     {
         while (true)
         {
-            var state = (await server.ReadInfoAsync(Token)).ToState(new(new("valkey", "default", "carts")), import: null);
+            var state = (await server.ReadInfoAsync(Token)).ToState(new(new("valkey", "default", "carts")), index: 0, import: null);
             if (condition(state))
             {
                 return state;

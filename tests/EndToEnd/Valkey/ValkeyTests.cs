@@ -1,5 +1,7 @@
 using GitOpsOperator.Demo;
 using GitOpsOperator.Demo.Steps;
+using GitOpsOperator.Drift.Owners;
+using GitOpsOperator.Reconcile.Deciding;
 
 namespace GitOpsOperator.EndToEnd.Tests.Valkey;
 
@@ -113,6 +115,43 @@ public sealed class ValkeyTests(ITestOutputHelper output)
             text => text!.Contains("MemoryFull", StringComparison.Ordinal),
             ValkeyRun.Token
         );
+    }
+
+    [Fact]
+    public async Task Lower_memory_limit_compacts_the_files_and_a_rotated_password_or_a_hidden_outage_is_reported()
+    {
+        const string Auth = "auth: {secretName: own}";
+        await using var run = await ValkeyRun.StartAsync();
+        await run.KubectlAsync("create", "secret", "generic", "own", "--from-literal=password=first");
+        await run.CommitAsync(run.Carts.WriteManifest(1, fields: Auth));
+        await run.Carts.AdministerAsync(0, "CONFIG", "SET", "auto-aof-rewrite-percentage", "0");
+        await run.Carts.AdministerAsync(0, "SETRANGE", "large", "70000000", "x");
+        await run.Carts.AdministerAsync(0, "CONFIG", "SET", "lazyfree-lazy-user-del", "no");
+        await run.Carts.AdministerAsync(0, "DEL", "large");
+
+        await run.CommitAsync(run.Carts.WriteManifest(1, "64Mi", Auth));
+
+        Assert.Matches(@"used_memory_peak:\d{7}\s", await run.Carts.AdministerAsync(0, "INFO", "memory"));
+
+        await run.KubectlAsync("patch", "secret", "own", "--type=merge", "-p", """{"data": {"password": "c2Vjb25k"}}""");
+        await WaitForTextAsync(run.Carts.StatusPath.Replace("status/", "drift/", StringComparison.Ordinal), "accepted by all members");
+
+        await run.KubectlAsync("label", "pdb", "valkey-carts", "--overwrite", $"{ObjectLabels.Cluster}=other");
+        await run.WaitAsync(ReconcileBlockers.ForeignObjects.Id);
+        await run.InjectAsync("stop", 0);
+        await WaitForTextAsync(run.Carts.StatusPath, "NoPrimary");
+
+        // A node drain must be able to evict a single member that is not ready.
+        var eviction = Path.Combine(run.Sandbox.Folder, "eviction.json");
+        await File.WriteAllTextAsync(
+            eviction,
+            """{"apiVersion": "policy/v1", "kind": "Eviction", "metadata": {"name": "valkey-carts-0-0"}}""",
+            ValkeyRun.Token
+        );
+        await run.KubectlAsync("create", "--raw", "/api/v1/namespaces/default/pods/valkey-carts-0-0/eviction", "-f", eviction);
+
+        Task WaitForTextAsync(string file, string expected) =>
+            run.Sandbox.UntilFileAsync(file, expected, text => text?.Contains(expected, StringComparison.Ordinal) == true, ValkeyRun.Token);
     }
 
     /// <summary>Adds the quoted value of a remediation as an annotation.</summary>

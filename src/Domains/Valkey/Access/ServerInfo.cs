@@ -20,7 +20,8 @@ internal sealed class ServerInfo(string text)
 
     private string? this[string name] => _values[name].FirstOrDefault();
 
-    public ServerState ToState(ValkeyNames names, ImportSource? import)
+    /// <param name="index">The index of the member that has responded.</param>
+    public ServerState ToState(ValkeyNames names, int index, ImportSource? import)
     {
         var isLinked = this["master_link_status"] == "up";
         var isLoading = this["loading"] == "1";
@@ -31,7 +32,7 @@ internal sealed class ServerInfo(string text)
         // A replica that has no position in a replication stream reports 0 or 1.
         var hasOffset = offset > 1 && !isLoading && !isCopying;
         var databases = _values.Where(entry => entry.Key.StartsWith("db", StringComparison.Ordinal)).SelectMany(entry => entry);
-        return new(RunId, IsPrimary ? null : FindUpstream(names, import), ParseVersion(this["valkey_version"]))
+        return new(RunId, IsPrimary ? null : FindUpstream(names, index, import), ParseVersion(this["valkey_version"]))
         {
             IsLinked = isLinked,
             Silence = secondsSinceContact is >= 0 and <= int.MaxValue ? TimeSpan.FromSeconds(secondsSinceContact.Value) : TimeSpan.MaxValue,
@@ -42,18 +43,22 @@ internal sealed class ServerInfo(string text)
             IsCopying = isCopying,
             IsHandingOver = IsHandingOver,
             HasDiskError = this["aof_last_write_status"] == "err",
+            IsRewriting = this["aof_rewrite_in_progress"] == "1" || this["aof_rewrite_scheduled"] == "1",
+            HasRewriteError = this["aof_last_bgrewrite_status"] == "err",
             MemoryErrors = ParseNumber(this["errorstat_OOM"]?.Split('=')[^1]) ?? 0,
             IsFull = this["maxmemory_policy"] == "noeviction" && ParseNumber(this["current_eviction_exceeded_time"]) >= 1000,
             UsedMemory = ParseNumber(this["used_memory"]) ?? long.MaxValue,
+            MemoryToLoad = ParseNumber(this["used_memory_peak"]) ?? long.MaxValue,
             IsIncompatible = ParseVersion(this["redis_version"]) >= FirstIncompatibleRedis || this["cluster_enabled"] == "1",
         };
     }
 
-    private int FindUpstream(ValkeyNames names, ImportSource? import) =>
+    private int FindUpstream(ValkeyNames names, int index, ImportSource? import) =>
         $"{this["master_host"]}:{this["master_port"]}" switch
         {
             var address when address == $"{import}" => ServerState.ImportedServer,
             _ when ParseNumber(this["master_port"]) != ValkeyNames.Port => ServerState.UnknownServer,
+            _ when this["master_host"] == ValkeyNames.Loopback => index,
             _ => names.FindIndex(this["master_host"]) ?? ServerState.UnknownServer,
         };
 

@@ -1,4 +1,3 @@
-using System.Security.Cryptography;
 using System.Text;
 using GitOpsOperator.Domains.Valkey.Live;
 using GitOpsOperator.Domains.Valkey.Spec;
@@ -19,8 +18,7 @@ internal sealed class ServerQueries(DomainServices services, KubernetesView view
 
     private TimeSpan Deadline => services.Connections is null ? TimeSpan.FromSeconds(2) : PodConnections.Deadline;
 
-    public string InternalPassword =>
-        ReadKey(view.Secrets!.Find(names.Cluster.Namespace, names.Secret), names.Secret, ValkeyNames.InternalPasswordKey);
+    public string InternalPassword => ReadGeneratedKey(ValkeyNames.InternalPasswordKey);
 
     /// <summary>Connects to the pod's IP address, because DNS caches keep the address of a replaced pod for up to 30 seconds.</summary>
     public Task<ServerConnection> ConnectAsync(MemberLive member, CancellationToken cancellationToken)
@@ -53,14 +51,14 @@ internal sealed class ServerQueries(DomainServices services, KubernetesView view
                     throw new IOException("another member responds at the pod's IP address");
                 }
 
-                var state = (await connection.ReadInfoAsync(token)).ToState(names, import);
+                var state = (await connection.ReadInfoAsync(token)).ToState(names, member.Index, import);
                 var clients = state.IsPrimary
                     ? ""
                     : $"{await connection.SendAsync(["CLIENT", "LIST", "TYPE", "normal", "USER", "default"], token)}";
                 var user = (await connection.SendAsync(["ACL", "GETUSER", "default"], token)).ToDictionary();
                 return state with
                 {
-                    AcceptsGeneratedPassword = ((string[])user["passwords"]!).Contains(HashGeneratedPassword()),
+                    PasswordHashes = new((string[])user["passwords"]!),
                     IsFenced = $"{config.GetValueOrDefault(Fence)}" == "1",
                     Settings = ServerSettings.Create(name => config.GetValueOrDefault(name)?.ToString()),
 
@@ -83,7 +81,7 @@ internal sealed class ServerQueries(DomainServices services, KubernetesView view
                     password,
                     token
                 );
-                return (await connection.ReadInfoAsync(token)).ToState(names, import: null);
+                return (await connection.ReadInfoAsync(token)).ToState(names, ServerState.ImportedServer, import: null);
             },
             cancellationToken
         );
@@ -104,10 +102,12 @@ internal sealed class ServerQueries(DomainServices services, KubernetesView view
         return ReadKey(secret ?? throw new IOException(error), name, ValkeyNames.PasswordKey);
     }
 
-    private string? HashGeneratedPassword() =>
-        view.Secrets!.Find(names.Cluster.Namespace, names.Secret)?.Data?.TryGetValue(ValkeyNames.PasswordKey, out var password) == true
-            ? Convert.ToHexStringLower(SHA256.HashData(password))
-            : null;
+    /// <summary>Reads the password that a member would start with.</summary>
+    /// <exception cref="IOException">The Secret or its key is missing.</exception>
+    public async Task<string> ReadClientPasswordAsync(ValkeySpec spec, CancellationToken cancellationToken) =>
+        await ReadPasswordAsync(spec.PasswordSecret, cancellationToken) ?? ReadGeneratedKey(ValkeyNames.PasswordKey);
+
+    private string ReadGeneratedKey(string key) => ReadKey(view.Secrets!.Find(names.Cluster.Namespace, names.Secret), names.Secret, key);
 
     private static string ReadKey(V1Secret? secret, string name, string key) =>
         secret?.Data?.TryGetValue(key, out var value) == true && value.Length > 0

@@ -45,7 +45,7 @@ internal sealed class ServerWriter(DomainServices services, ServerQueries querie
                 [
                     SetCredentials(ValkeyNames.InternalUser, queries.InternalPassword),
                     SetFence(record.IsFenced),
-                    follows is null ? ["REPLICAOF", "NO", "ONE"] : ["REPLICAOF", .. GetAddress(follows.Value)],
+                    follows is null ? ["REPLICAOF", "NO", "ONE"] : ["REPLICAOF", .. GetAddress(write.Index, follows.Value)],
                     StoreOnVolume,
                 ],
                 cancellationToken
@@ -56,7 +56,8 @@ internal sealed class ServerWriter(DomainServices services, ServerQueries querie
                 ["CONFIG", "SET", .. settings.ListValues().SelectMany(setting => new[] { setting.Name, setting.Value })],
                 cancellationToken
             ),
-            Write.HandOver { Target: var target } => HandOverAsync(server, target, cancellationToken),
+            Write.HandOver { Target: var target } => HandOverAsync(write.Index, target, cancellationToken),
+            Write.RewriteFiles => server.SendAsync(["BGREWRITEAOF"], cancellationToken),
             Write.AbortHandover => server.SendAsync(["FAILOVER", "ABORT"], cancellationToken),
             Write.Disconnect => server.SendAsync(["CLIENT", "KILL", "USER", "default"], cancellationToken),
             _ => throw new ArgumentOutOfRangeException(nameof(write)),
@@ -81,11 +82,12 @@ internal sealed class ServerWriter(DomainServices services, ServerQueries querie
         );
     }
 
-    private async Task HandOverAsync(ServerConnection primary, int target, CancellationToken cancellationToken)
+    private async Task HandOverAsync(int index, int target, CancellationToken cancellationToken)
     {
+        var primary = _connections[index];
         var startedAt = services.Time.GetTimestamp();
         await primary.SendAsync(
-            ["FAILOVER", "TO", .. GetAddress(target), "TIMEOUT", $"{HandoverLimit.TotalMilliseconds}"],
+            ["FAILOVER", "TO", .. GetAddress(index, target), "TIMEOUT", $"{HandoverLimit.TotalMilliseconds}"],
             cancellationToken
         );
         while ((await primary.ReadInfoAsync(cancellationToken)).IsHandingOver)
@@ -108,7 +110,7 @@ internal sealed class ServerWriter(DomainServices services, ServerQueries querie
         }
     }
 
-    private string[] GetAddress(int index) => [live.Names.GetHost(index), $"{ValkeyNames.Port}"];
+    private string[] GetAddress(int from, int to) => [from == to ? ValkeyNames.Loopback : live.Names.GetHost(to), $"{ValkeyNames.Port}"];
 
     private static string[] SetCredentials(string user, string password) => ["CONFIG", "SET", "primaryuser", user, "primaryauth", password];
 

@@ -36,18 +36,20 @@ internal sealed class StepExecution(DomainServices services, KubernetesView view
 
         var queries = new ServerQueries(services, view, live.Names);
         using var servers = new ServerWriter(services, queries, live);
+        Write? current = null;
         try
         {
             if (step is RestartMember or AddReplica)
             {
                 // The new pod could not start without its password.
-                await queries.ReadPasswordAsync(_record!.Spec.PasswordSecret ?? live.Names.Secret, cancellationToken);
+                await queries.ReadClientPasswordAsync(_record!.Spec, cancellationToken);
             }
 
             var writes = step.ListWrites(live);
             await servers.ConnectAsync(writes.OfType<Write.ToServer>().Select(write => write.Index), cancellationToken);
             foreach (var write in writes)
             {
+                current = write;
                 services.Leadership.EnsureLeader();
                 await (
                     write is Write.ToServer command
@@ -60,7 +62,7 @@ internal sealed class StepExecution(DomainServices services, KubernetesView view
         }
         catch (Exception error) when (error is IOException or KubernetesCallException { StatusCode: HttpStatusCode.TooManyRequests })
         {
-            return new StepOutcome.NotYet(error.Message);
+            return current is Write.ToServer { IsOptional: true } ? new StepOutcome.Done() : new StepOutcome.NotYet(error.Message);
         }
     }
 

@@ -40,8 +40,7 @@ internal sealed record ServerState(string RunId, int? Follows, Version Version)
     /// <summary>True while a replica receives a full copy.</summary>
     public bool IsCopying { get; init; }
 
-    /// <summary>True if applications can log in with the password in the generated Secret.</summary>
-    public bool AcceptsGeneratedPassword { get; init; }
+    public PasswordHashes? PasswordHashes { get; init; }
 
     public bool IsHandingOver { get; init; }
 
@@ -53,6 +52,11 @@ internal sealed record ServerState(string RunId, int? Follows, Version Version)
     /// <summary>True if the last write to the append-only file failed. A primary then rejects writes.</summary>
     public bool HasDiskError { get; init; }
 
+    public bool IsRewriting { get; init; }
+
+    /// <summary>True if the last rewrite of the append-only file failed, so the file keeps growing.</summary>
+    public bool HasRewriteError { get; init; }
+
     /// <summary>The number of commands that this process has rejected for lack of memory.</summary>
     public long MemoryErrors { get; init; }
 
@@ -60,6 +64,11 @@ internal sealed record ServerState(string RunId, int? Follows, Version Version)
     public bool IsFull { get; init; }
 
     public long UsedMemory { get; init; }
+
+    /// <summary>
+    /// An upper bound of the memory that a restart needs. Until its next rewrite, the append-only file still contains deleted keys.
+    /// </summary>
+    public long MemoryToLoad { get; init; }
 
     public ServerSettings? Settings { get; init; }
 

@@ -23,6 +23,9 @@ internal sealed record ValkeyDesired(ValkeyDocument Document, DocumentSource Sou
 
     public bool AssignsUserIds { get; init; } = true;
 
+    /// <summary>True if the operator has no manifest from Git, so <see cref="Document"/> was rebuilt from the record.</summary>
+    public bool IsFromRecord { get; init; }
+
     public bool Deletes(ValkeyRecord? record) => Document.Tombstone is { } uid && (record is null || record.Uid == uid);
 
     public ValkeyRecord CreateRecord() =>

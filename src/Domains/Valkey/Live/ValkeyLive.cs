@@ -42,6 +42,9 @@ internal sealed record ValkeyLive(ClusterKey Cluster)
     /// <summary>The name of the last step if it did not complete. The planner then lets independent steps go first.</summary>
     public string? FailedStep { get; init; }
 
+    /// <summary>The cause of the last failed handover, while the operator pauses its attempts.</summary>
+    public string? HandoverError { get; init; }
+
     public PodCheck? PodCheck { get; init; }
 
     public IEnumerable<MemberLive> Members => Slots.Take(Record?.Size ?? 0);
@@ -54,6 +57,10 @@ internal sealed record ValkeyLive(ClusterKey Cluster)
     public bool HasPrimary => Primary.Server is { IsPrimary: true, IsLoading: false };
 
     public bool IsSynchronized(MemberLive member) => member.Server is { HasContact: true } server && server.Follows == Primary.Index;
+
+    /// <summary>Returns true if the primary rejects writes without this replica.</summary>
+    public bool IsLastLink(MemberLive member) =>
+        Record is { IsFenced: true } && IsSynchronized(member) && Replicas.Count(IsSynchronized) == 1;
 
     public bool IsHealthy(MemberLive member) =>
         member is { Pod: { IsReady: true, IsTerminating: false }, Server.HasDiskError: false }
@@ -124,6 +131,8 @@ internal sealed record PodLive(string Uid, string? Hash, bool IsRunning, bool Is
     public bool IsStranded { get; init; }
 
     public bool IsRestartDue { get; init; }
+
+    public DateTime? UnreadySince { get; init; }
 }
 
 internal sealed record ClaimLive(string Uid, Quantity? Size)
@@ -132,7 +141,14 @@ internal sealed record ClaimLive(string Uid, Quantity? Size)
 
     public bool IsUnbound { get; init; }
 
-    public bool IsExpanding { get; init; }
+    /// <summary>The size that the volume provides, if that is less than the requested <see cref="Size"/>.</summary>
+    public Quantity? SizeBeforeExpansion { get; init; }
+
+    public Quantity? Capacity => SizeBeforeExpansion ?? Size;
+
+    /// <summary>Kubernetes lets a failed expansion be repeated with a smaller size that still exceeds the capacity.</summary>
+    public bool NeedsRequest(Quantity size) =>
+        !IsUnbound && Capacity < size && (Size < size || (Size > size && ExpansionError is not null));
 
     public string? ExpansionError { get; init; }
 }

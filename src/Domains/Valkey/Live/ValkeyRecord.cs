@@ -38,7 +38,7 @@ internal sealed record ValkeyRecord
     [JsonPropertyName("IsApplied")]
     public bool IsApplied { get; init; }
 
-    /// <summary>The number of specs that the cluster has reached. An approval of evictions expires when it changes.</summary>
+    /// <summary>The number of times that the cluster has reached its spec. An approval of evictions expires when it changes.</summary>
     [JsonPropertyName("AppliedCount")]
     public int AppliedCount { get; init; }
 
@@ -74,6 +74,11 @@ internal sealed record ValkeyRecord
     /// <summary>Keeps the cluster deleted if the operator restarts while Git is unreachable.</summary>
     [JsonPropertyName("IsDeleted")]
     public bool IsDeleted { get; init; }
+
+    /// <summary>Keeps a change paused that a newer manifest has replaced, if the operator restarts while Git is unreachable.</summary>
+    [JsonPropertyName("IsWithdrawn")]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsWithdrawn { get; init; }
 
     /// <summary>Returns true if a primary with this version prevents a return to the current one.</summary>
     public bool IsPermanentUpgrade(Version version) =>
@@ -117,5 +122,11 @@ internal abstract record Operation
     public sealed record Switchover([property: JsonPropertyName("RunId")] string RunId) : Operation;
 
     /// <summary>The recorded primary is new, and the Service may not select it yet. An interrupted promotion is completed.</summary>
-    public sealed record Promotion([property: JsonPropertyName("RunId")] string RunId) : Operation;
+    public sealed record Promotion([property: JsonPropertyName("RunId")] string RunId) : Operation
+    {
+        /// <summary>True if writes may be lost, which the step that completes the promotion must report.</summary>
+        [JsonPropertyName("IsFailover")]
+        [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+        public bool IsFailover { get; init; }
+    }
 }

@@ -36,7 +36,6 @@ internal sealed class ValkeyDrift(ValkeyDesired desired, ValkeyLive live, Valkey
             .. ObjectId.List(record.Size).SelectMany(id => CompareObject(id)),
             .. live.Members.SelectMany(member => ComparePod(member.Index, startedAt)),
             .. live.Members.SelectMany(CompareServer),
-            .. ComparePassword(),
             .. live.Members.SelectMany(CompareClaim),
         ];
 
@@ -116,35 +115,6 @@ internal sealed class ValkeyDrift(ValkeyDesired desired, ValkeyLive live, Valkey
                     ];
                 }
             );
-    }
-
-    private IEnumerable<DriftFact> ComparePassword()
-    {
-        const string Action = "not corrected: restore the previous password, or restart the cluster to apply the new one";
-        if (
-            record is { IsApplied: true, Spec.PasswordSecret: null }
-            && live.Members.Any(member => member.Server is { AcceptsGeneratedPassword: false })
-        )
-        {
-            yield return new(
-                $"Secret/{live.Names.Secret}",
-                "data.password",
-                DriftClass.Domain,
-                "accepted by all members",
-                "rejected",
-                null,
-                Reverts: false,
-                Action
-            );
-        }
-        else if (record.Spec.PasswordSecret is null && (!record.IsApplied || live.Members.Any(member => member.Server is null)))
-        {
-            yield return DriftFact.CreateNotChecked(
-                $"Secret/{live.Names.Secret}",
-                "data.password",
-                "a member does not respond, or a change is in progress"
-            );
-        }
     }
 
     private IEnumerable<DriftFact> CompareClaim(MemberLive member)

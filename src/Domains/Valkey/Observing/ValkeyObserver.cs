@@ -16,6 +16,9 @@ namespace GitOpsOperator.Domains.Valkey.Observing;
 /// <summary>Reads a cluster's objects from the watch cache, and queries each member.</summary>
 internal sealed class ValkeyObserver(DomainServices services, KubernetesView view)
 {
+    /// <summary>A kubelet expands a mounted file system within about two minutes, if the driver supports that.</summary>
+    private static readonly TimeSpan ResizeLimit = TimeSpan.FromMinutes(5);
+
     private readonly ConcurrentDictionary<ClusterKey, ValkeyTimers> _timers = new();
 
     public async Task<ValkeyLive> ObserveAsync(ValkeyDesired desired, CancellationToken cancellationToken)
@@ -41,7 +44,7 @@ internal sealed class ValkeyObserver(DomainServices services, KubernetesView vie
         async Task<MemberLive> ObserveMemberAsync(int index)
         {
             var member = ReadMember(desired, index);
-            if (member.Pod is not { IsRunning: true } || live.Obstacle is not null)
+            if (member.Pod is not { IsRunning: true })
             {
                 return member;
             }
@@ -69,24 +72,23 @@ internal sealed class ValkeyObserver(DomainServices services, KubernetesView vie
             .Where(item => item is not null && !BelongsTo(item, cluster))
             .Select(item => item.Name())
             .ToList();
-        if (foreignNames.Count > 0)
-        {
-            var reason = $"these objects have another owner: {string.Join(", ", foreignNames.Distinct())}";
-            return new(cluster) { Obstacle = new(ReconcileBlockers.ForeignObjects, reason, ReconcileBlockers.ForeignObjectsRemediation) };
-        }
-
-        var selector = view.Services.Find(cluster.Namespace, names.ClientService)?.Spec?.Selector;
+        var reason = $"these objects have another owner, so no failover happens: {string.Join(", ", foreignNames.Distinct())}";
+        var hasOtherOwner = stored is not null && !BelongsTo(stored, cluster);
+        var selector = hasOtherOwner ? null : view.Services.Find(cluster.Namespace, names.ClientService)?.Spec?.Selector;
         return new(cluster)
         {
-            Record = stored is null
-                ? null
-                : ResultCache
-                    .For(stored)
-                    .GetOrCompute(
-                        ValkeyRecord.Key,
-                        inputs: null,
-                        () => ValkeyRecord.Parse(stored.Data?.AsReadOnly().GetValueOrDefault(ValkeyRecord.Key))
-                    ),
+            Obstacle =
+                foreignNames.Count > 0 ? new(ReconcileBlockers.ForeignObjects, reason, ReconcileBlockers.ForeignObjectsRemediation) : null,
+            Record =
+                stored is null || hasOtherOwner
+                    ? null
+                    : ResultCache
+                        .For(stored)
+                        .GetOrCompute(
+                            ValkeyRecord.Key,
+                            inputs: null,
+                            () => ValkeyRecord.Parse(stored.Data?.AsReadOnly().GetValueOrDefault(ValkeyRecord.Key))
+                        ),
             RecordVersion = stored?.ResourceVersion(),
             Objects = objects.ToImmutableDictionary(
                 entry => entry.Id,
@@ -127,19 +129,32 @@ internal sealed class ValkeyObserver(DomainServices services, KubernetesView vie
                     ?.Value,
                 IsTerminating = pod.DeletionTimestamp() is not null,
                 IsStranded = PodMessages.IsNodeUnresponsive(pod),
+                UnreadySince = PodMessages.IsReady(pod)
+                    ? null
+                    : pod.Status?.Conditions?.FirstOrDefault(condition => condition.Type == "Ready")?.LastTransitionTime
+                        ?? pod.CreationTimestamp(),
                 IsRestartDue = services.Restarts.IsDue(desired.Cluster, desired.Document.RestartBefore, pod.CreationTimestamp()),
             },
         };
     }
 
-    private static ClaimLive? ReadClaim(V1PersistentVolumeClaim? claim) =>
+    private ClaimLive? ReadClaim(V1PersistentVolumeClaim? claim) =>
         claim is null
             ? null
             : new(claim.Uid(), ClaimRequest.GetSize(claim))
             {
                 IsTerminating = claim.DeletionTimestamp() is not null,
                 IsUnbound = claim.Status?.Phase != "Bound",
-                IsExpanding = ClaimRequest.GetCapacity(claim) < ClaimRequest.GetSize(claim),
-                ExpansionError = ClaimRequest.FindExpansionError(claim),
+                SizeBeforeExpansion =
+                    ClaimRequest.GetCapacity(claim) is { } capacity && capacity < ClaimRequest.GetSize(claim) ? capacity : null,
+                ExpansionError = ClaimRequest.FindExpansionError(claim) ?? FindPendingResize(claim),
             };
+
+    private string? FindPendingResize(V1PersistentVolumeClaim claim) =>
+        claim
+            .Status?.Conditions?.FirstOrDefault(condition => condition is { Type: "FileSystemResizePending", Status: "True" })
+            ?.LastTransitionTime
+        < services.Time.GetUtcNow().UtcDateTime - ResizeLimit
+            ? "the file system grows only when its pod restarts, so delete the pods one at a time"
+            : null;
 }

@@ -31,15 +31,35 @@ internal sealed class ValkeyTimers(TimeProvider time, TimeSpan settle, TimeSpan 
         }
     }
 
+    /// <summary>Replaces the timers for a command, which observes only once. The pods show since when they have not been ready.</summary>
+    public static ValkeyLive Estimate(ValkeyLive live, DateTime graceStart) =>
+        live with
+        {
+            IsSettled = true,
+            Slots =
+            [
+                .. from member in live.Slots
+                select member with
+                {
+                    IsOverdue = member.IsOverdue || (HasFailed(live, member) && member.Pod?.UnreadySince <= graceStart),
+                },
+            ],
+        };
+
+    private static bool HasFailed(ValkeyLive live, MemberLive member) =>
+        member.Server is null
+            ? live.Objects.ContainsKey(ObjectId.ForMember(member.Index))
+            : live.IsStalled(member) && !LacksLink(live, member);
+
+    private static bool LacksLink(ValkeyLive live, MemberLive member) =>
+        member.Server is { IsPrimary: false, HasContact: false } server
+        && (live.HasPrimary || server.Follows == ServerState.ImportedServer);
+
     private MemberLive MarkIfOverdue(ValkeyLive live, MemberLive member)
     {
-        var isDown = member.Server is null && live.Objects.ContainsKey(ObjectId.ForMember(member.Index));
-        var lacksLink =
-            member.Server is { IsPrimary: false, HasContact: false } server
-            && (live.HasPrimary || server.Follows == ServerState.ImportedServer);
-        var failure = isDown || (live.IsStalled(member) && !lacksLink) ? $"{member.Pod?.Uid} {isDown}" : null;
+        var failure = HasFailed(live, member) ? $"{member.Pod?.Uid} {member.Server is null}" : null;
         var timeWithFailure = _timer.Measure($"failure {member.Index}", failure, time);
-        var timeWithoutLink = _timer.Measure($"link {member.Index}", lacksLink ? member.Server!.RunId : null, time);
+        var timeWithoutLink = _timer.Measure($"link {member.Index}", LacksLink(live, member) ? member.Server!.RunId : null, time);
         return member with { IsOverdue = timeWithFailure >= grace || timeWithoutLink >= SynchronizationLimit };
     }
 

@@ -19,6 +19,15 @@ internal static class AcceptanceRules
             return new Act(new WriteRecord(record with { HighestVersion = version }, $"the primary runs {version}"));
         }
 
+        if (desired.IsFromRecord && record.IsWithdrawn)
+        {
+            return new Blocked(
+                ValkeyBlockers.Withdrawn,
+                "the change in progress is paused, because a newer manifest has replaced it",
+                "Make a valid manifest available in Git"
+            );
+        }
+
         var path = desired.Source.IsDraft ? record.Path : desired.Document.Entry.Path;
         if (record.Spec == desired.Spec)
         {
@@ -34,6 +43,7 @@ internal static class AcceptanceRules
             Commit = desired.Commit,
             Path = path,
             IsApplied = false,
+            IsWithdrawn = false,
             EarlierMaxMemory = UpdateEarlierMaxMemory(record, desired.Spec),
             Held = null,
             Operation = context.IsNew && desired.Spec.Import is { } source ? new Operation.Bootstrap(source) : record.Operation,
@@ -77,12 +87,12 @@ internal static class AcceptanceRules
         return context.Live.PodCheck?.Rejection is { } rejection ? new Blocked(rejection) : null;
     }
 
-    /// <summary>Compares with the PVCs, so that a user can withdraw an expansion that Kubernetes has rejected.</summary>
+    /// <summary>Compares with the PVCs, so that a user can withdraw an expansion that Kubernetes or the driver has rejected.</summary>
     private static bool CanChangeStorage(PlanningContext context) =>
         (context.Accepted.Storage, context.Desired.Spec.Storage) switch
         {
             (MemberStorage.Persistent before, MemberStorage.Persistent after) => before.StorageClassName == after.StorageClassName
-                && (after.Size >= before.Size || !(context.Live.Members.Min(member => member.Claim?.Size?.Units) > after.Size.Units)),
+                && (after.Size >= before.Size || !(context.Live.Members.Min(member => member.Claim?.Capacity?.Units) > after.Size.Units)),
             var (before, after) => before == after,
         };
 

@@ -26,13 +26,40 @@ internal static class DataChecks
             return new Refused(
                 ValkeyBlockers.MemoryLimit,
                 $"cannot restart members with a memory limit of {limit}, because they use more",
-                "Revert the limit. Lower config.maxmemory or delete keys first, and then run BGREWRITEAOF on each member"
+                "Revert the limit. Lower config.maxmemory or delete keys first"
             );
         }
 
         var staysUnchanged = context.KeepsDrift && context.Accepted == spec && !context.Live.Members.Any(context.NeedsRestart);
         return context.IsNew || staysUnchanged ? null : RequireApprovalForEviction(context, spec);
     }
+
+    /// <summary>Returns null if the member can load its files within the accepted memory limit, or cannot be asked.</summary>
+    public static Decision<ValkeyStep>? FitFilesIntoMemory(PlanningContext context, MemberLive member)
+    {
+        if (
+            member.Pod?.MemoryLimit == context.Accepted.FormatMemoryLimit()
+            || !context.Accepted.Resources.Limits.TryGetValue("memory", out var limit)
+            || member is not { Claim: not null, Server: { IsLoading: false } server }
+            || server.MemoryToLoad < limit.Units
+        )
+        {
+            return null;
+        }
+
+        return server.IsRewriting
+            ? new Progress($"{context.GetName(member)} to rewrite its append-only file")
+            : CheckRewrite(context, member) ?? new Act(new RewriteFiles(member.Index));
+    }
+
+    public static Decision<ValkeyStep>? CheckRewrite(PlanningContext context, MemberLive member) =>
+        member.Server is { HasRewriteError: true }
+            ? new Blocked(
+                ValkeyBlockers.MemberDown,
+                $"{context.GetName(member)} cannot rewrite its append-only file, so the file keeps growing",
+                "Follow \"Repair a member\" in docs/valkey/failover.md"
+            )
+            : null;
 
     private static Decision<ValkeyStep>? RequireApprovalForEviction(PlanningContext context, ValkeySpec spec)
     {
@@ -51,7 +78,11 @@ internal static class DataChecks
                 ? context.Live.Primary.Server!.Settings!.GetMaxMemory()
                 : limit;
         var loss = $"maxmemory ({ByteSize.Format(lowest)}) {comparison}, so the primary may evict keys or reject writes";
-        return context.RequireApproval(new($"maxmemory {limit} {spec.Settings.RankPolicy()}", $"{context.Record.AppliedCount}", loss));
+
+        // Drift does not survive a restart, so an approval to revert it ends with the primary's process.
+        var process = context.Record.IsApplied && context.Accepted == spec ? context.Live.Primary.Server?.RunId : null;
+        var occasion = $"{context.Record.AppliedCount}{process}";
+        return context.RequireApproval(new($"maxmemory {limit} {spec.Settings.RankPolicy()}", occasion, loss));
     }
 
     /// <summary>Returns the highest maxmemory under which an unreachable primary may have stored its data.</summary>

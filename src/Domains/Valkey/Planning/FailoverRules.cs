@@ -103,7 +103,7 @@ internal static class FailoverRules
 
         if (!context.Record.IsFenced)
         {
-            return "with fewer than three members, the failed primary may still accept writes";
+            return "the failed primary may still accept writes, because the cluster did not have three healthy members";
         }
 
         return context.Accepted.HasManualFailover || context.Desired.Spec.HasManualFailover ? "failover.mode is Manual" : null;
@@ -129,7 +129,7 @@ internal static class FailoverRules
             "all members have lost their data, so the cluster would start empty"
         );
         return (context.Accepted.Storage is MemberStorage.Ephemeral ? null : context.RequireApproval(effect))
-            ?? new Act(new Promote(live.Primary.Index));
+            ?? new Act(new Promote(live.Primary.Index, IsFailover: true));
     }
 
     /// <summary>The approval covers one state of all members, so a forgotten annotation cannot approve a later failover.</summary>

@@ -13,6 +13,11 @@ internal static class LifecycleRules
 
     public static Decision<ValkeyStep>? RecordSwitches(PlanningContext context)
     {
+        if (context.Live.Obstacle is not null)
+        {
+            return null;
+        }
+
         var isEmpty = context.Live.Slots.All(member => member is { Pod: null, Claim: null });
         if (isEmpty && context is { Live.Record.IsDeleted: true, Desired.Document.Tombstone: null })
         {
@@ -41,8 +46,9 @@ internal static class LifecycleRules
         {
             IsSuspended = context.Desired.Document.IsSuspended,
             IsDeleted = hasStopped && context.Desired.Deletes(record),
+            IsWithdrawn = context.Desired.IsFromRecord ? record.IsWithdrawn : !record.IsApplied && record.Spec != context.Desired.Spec,
         };
-        return updated == record ? null : new Act(new WriteRecord(updated, "spec.suspend or the tombstone has changed"));
+        return updated == record ? null : new Act(new WriteRecord(updated, "the manifest has paused, resumed or deleted the cluster"));
     }
 
     public static Decision<ValkeyStep>? StopIfUnsafe(PlanningContext context)
@@ -156,6 +162,11 @@ internal static class LifecycleRules
                 "the primary has reached maxmemory",
                 "Delete keys, raise config.maxmemory, or set config.maxmemory-policy. A higher memory limit needs a restart"
             );
+        }
+
+        if (context.Live.Members.FirstOrDefault(member => member.Server is { HasRewriteError: true }) is { } failing)
+        {
+            return DataChecks.CheckRewrite(context, failing);
         }
 
         if (context.Desired.Document.Tombstone is not null)

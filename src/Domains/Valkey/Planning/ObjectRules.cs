@@ -70,20 +70,19 @@ internal static class ObjectRules
 
     public static Decision<ValkeyStep>? ExpandVolumes(PlanningContext context) =>
         context.Accepted.Storage is MemberStorage.Persistent { Size: var size }
-        && context
-            .Live.Members.Take(context.Accepted.Size)
-            .FirstOrDefault(member => member.Claim is { IsUnbound: false } claim && claim.Size < size)
-            is { } member
+        && context.Live.Members.Take(context.Accepted.Size).FirstOrDefault(member => member.Claim?.NeedsRequest(size) == true) is { } member
             ? new Act(new GrowClaim(member.Index, size))
             : null;
 
     public static Decision<ValkeyStep>? WaitForVolumes(PlanningContext context) =>
-        context.Live.Members.FirstOrDefault(member => member.Claim is { IsExpanding: true }) switch
+        context.Live.Members.FirstOrDefault(member =>
+            member.Claim?.SizeBeforeExpansion < (context.Accepted.Storage as MemberStorage.Persistent)?.Size
+        ) switch
         {
             { Claim.ExpansionError: { } error } member => new Blocked(
                 ReconcileBlockers.StorageChange,
                 $"cannot expand the volume of {context.GetName(member)}: {error}",
-                "Check the events of its PVC"
+                "Check the events of its PVC, or correct spec.storage.size"
             ),
             { } member => new Progress($"the volume of {context.GetName(member)} to expand"),
             _ => null,

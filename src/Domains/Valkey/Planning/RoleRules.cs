@@ -22,7 +22,9 @@ internal static class RoleRules
         {
             _ when runId is null || FailoverRules.FindManualPrimary(context.Live) is not null => null,
             { IsHandingOver: true } => new Act(new AbortSwitchover(primary.Index)),
-            { IsLoading: false } server when server.IsPrimary || server.RunId == runId => new Act(new Promote(primary.Index)),
+            { IsLoading: false } server when server.IsPrimary || server.RunId == runId => new Act(
+                new Promote(primary.Index, IsFailover: context.Record.Operation is Operation.Promotion { IsFailover: true })
+            ),
             _ => null,
         };
     }

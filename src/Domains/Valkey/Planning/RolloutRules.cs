@@ -111,9 +111,9 @@ internal static class RolloutRules
         }
 
         // An unhealthy replica goes first, unless the primary needs it for writes or the template has failed on another replica.
-        var isLastLink = live.IsSynchronized(replica) && context.Record.IsFenced && live.Replicas.Count(live.IsSynchronized) == 1;
         var others = ListStaying(context).Except([replica, live.Primary]);
-        var needed = live.IsHealthy(replica) || isLastLink ? others.Append(live.Primary) : others.Intersect(ListTemplateFailures(context));
+        var isInUse = live.IsHealthy(replica) || live.IsLastLink(replica);
+        var needed = isInUse ? others.Append(live.Primary) : others.Intersect(ListTemplateFailures(context));
         return WaitUntilStable(context, needed) ?? Restart(context, replica);
     }
 
@@ -138,8 +138,17 @@ internal static class RolloutRules
         }
 
         return WaitUntilStable(context, ListStaying(context).Except([primary]))
-            ?? (target is null ? Restart(context, primary) : new Act(new SwitchOver(target.Index)));
+            ?? (target is null ? Restart(context, primary) : HandOver(context, target));
     }
+
+    private static Decision<ValkeyStep> HandOver(PlanningContext context, MemberLive target) =>
+        context.Live.HandoverError is { } error
+            ? new Blocked(
+                ValkeyBlockers.HandoverFailed,
+                $"cannot hand over the primary role: {error}",
+                $"Check the logs of both members, or reduce the writes. The operator retries every {Duration.Format(StepHistory.HandoverPause)}"
+            )
+            : new Act(new SwitchOver(target.Index));
 
     private static Decision<ValkeyStep> Restart(PlanningContext context, MemberLive member)
     {
@@ -152,6 +161,7 @@ internal static class RolloutRules
         );
         return (keepsVolume || hasOtherCopy || context.IsNew ? null : context.RequireApproval(effect))
             ?? (member == context.Live.Primary ? DataChecks.Check(context, context.Accepted) : null)
+            ?? DataChecks.FitFilesIntoMemory(context, member)
             ?? new Act(new RestartMember(member.Index));
     }
 

@@ -22,9 +22,12 @@ internal static class ValkeyForecast
             Restart: steps.Count(step => step is RestartMember)
         );
         ImmutableArray<string> assumptions = summary.Add + summary.Restart > 0 ? ["each new pod starts and synchronizes"] : [];
-        if (start.Members.Any(member => member.Server is { HasDiskError: true }) && steps.Any(step => step is GrowClaim))
+        if (steps.Any(step => step is GrowClaim))
         {
-            assumptions = assumptions.Add("the larger volume ends the write errors");
+            var hasErrors = start.Members.Any(member => member.Server is { HasDiskError: true } or { HasRewriteError: true });
+            assumptions = assumptions.Add(
+                $"the storage driver expands the mounted volumes{(hasErrors ? ", which ends the write errors" : "")}"
+            );
         }
 
         if (start.Primary.Server is { IsFull: true } && forecast.Stop is null)

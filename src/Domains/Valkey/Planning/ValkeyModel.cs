@@ -66,6 +66,7 @@ internal static class ValkeyModel
             Write.SetSettings { Settings: var settings } => server with { Settings = settings, IsFull = false },
             Write.HandOver { Target: var target } => server with { Follows = target, IsLinked = true, Silence = TimeSpan.Zero },
             Write.AbortHandover => server with { IsHandingOver = false, Follows = null },
+            Write.RewriteFiles => server with { MemoryToLoad = 0 },
             Write.Disconnect => server with { HasStrandedClients = false },
             _ => server,
         };
@@ -102,11 +103,12 @@ internal static class ValkeyModel
         return member with
         {
             Pod = member.Pod with { IsReady = server.IsPrimary || isLinked },
-            Claim = member.Claim is { ExpansionError: null } claim ? claim with { IsExpanding = false } : member.Claim,
+            Claim = member.Claim is { ExpansionError: null } claim ? claim with { SizeBeforeExpansion = null } : member.Claim,
             Server = server with
             {
                 IsLoading = false,
                 IsCopying = false,
+                IsRewriting = false,
                 IsLinked = isLinked || server.IsLinked,
                 Silence = isLinked ? TimeSpan.Zero : server.Silence,
             },
@@ -119,8 +121,8 @@ internal static class ValkeyModel
     private static MemberLive Expand(MemberLive member, Quantity size) =>
         member with
         {
-            Claim = member.Claim! with { Size = size },
-            Server = member.Server is { } server ? server with { HasDiskError = false } : null,
+            Claim = member.Claim! with { Size = size, ExpansionError = member.Claim.Size > size ? null : member.Claim.ExpansionError },
+            Server = member.Server is { } server ? server with { HasDiskError = false, HasRewriteError = false } : null,
             StaysUnhealthy = member is { StaysUnhealthy: true, Server.HasDiskError: false },
             IsOverdue = member.IsOverdue && member.Server is not { HasDiskError: true },
         };

@@ -87,6 +87,7 @@ internal sealed class ValkeyRendering(ValkeyDesired desired, ValkeyRecord record
             ObjectType.NetworkPolicy => AddMetadata(id, RenderNetworkPolicy()),
 
             // maxUnavailable would not count a member whose pod is missing, because each member has its own StatefulSet.
+            // The budget does not select a single member, because Kubernetes would refuse to evict it while it is not ready.
             ObjectType.DisruptionBudget => AddMetadata(
                 id,
                 new V1PodDisruptionBudget
@@ -94,7 +95,7 @@ internal sealed class ValkeyRendering(ValkeyDesired desired, ValkeyRecord record
                     Spec = new()
                     {
                         MinAvailable = record.Size - 1,
-                        Selector = new() { MatchLabels = Selector },
+                        Selector = new() { MatchLabels = record.Size == 1 ? SelectMember(null) : Selector },
                     },
                 }
             ),

@@ -6,7 +6,7 @@ cd /data
 if [ -s valkey.conf ] && [ -s appendonlydir/appendonly.aof.manifest ]; then
   stored=$(sed -n -e '/^replicaof /p' -e '/^min-replicas-to-write /p' valkey.conf)
 else
-  stored="replicaof $MEMBER_HOST 6379"
+  stored="replicaof 127.0.0.1 6379"
 fi
 : "${MEMBER_PASSWORD:?the password is empty}" "${MEMBER_INTERNAL_PASSWORD:?the password is empty}"
 digest=$(printf %s "$MEMBER_PASSWORD" | sha256sum)

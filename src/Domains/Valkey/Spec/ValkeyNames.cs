@@ -6,6 +6,10 @@ internal readonly record struct ValkeyNames(ClusterKey Cluster)
     public const string Application = "valkey";
     public const int Port = 6379;
     public const int MaxMembers = 5;
+
+    /// <summary>A detached member follows this address. A server resolves names on its main thread, so slow DNS would stall it.</summary>
+    public const string Loopback = "127.0.0.1";
+
     public const string InternalUser = "operator";
     public const string MemoryLimitVariable = "MEMBER_MEMORY_LIMIT";
     public const string PasswordKey = "password";

@@ -13,6 +13,11 @@ internal sealed record ApplySettings(int Index) : ValkeyStep
             : description;
     }
 
-    public override ImmutableArray<Write> ListWrites(ValkeyLive live) =>
-        [new Write.SetSettings(Index, live.Slots[Index].GetTargetSettings(live.Record!.Spec))];
+    public override ImmutableArray<Write> ListWrites(ValkeyLive live)
+    {
+        var record = live.Record!;
+        var change = new Write.SetSettings(Index, live.Slots[Index].GetTargetSettings(record.Spec));
+        var usesApproval = record.IsApplied && Index == record.Primary && live.WouldLackMemory(change.Settings);
+        return usesApproval ? [change, new Write.Store(record with { AppliedCount = record.AppliedCount + 1 })] : [change];
+    }
 }

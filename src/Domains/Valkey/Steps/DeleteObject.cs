@@ -19,7 +19,9 @@ internal sealed record DeleteObject(ObjectId Id, bool EndsService) : ValkeyStep
                 Risk = losesData ? RiskClass.Data : RiskClass.Outage,
                 Undo = losesData ? null : description.Undo,
                 ClientImpact = "the cluster stops serving",
-                IsDisruptive = true,
+
+                // The primary stops first. A later wait for a window would let a replica take over.
+                IsDisruptive = Id.Index == before.Primary.Index,
             }
             : description;
     }

@@ -18,5 +18,5 @@ internal sealed record FailOver(int Index) : ValkeyStep
         };
     }
 
-    public override ImmutableArray<Write> ListWrites(ValkeyLive live) => new Promote(Index).ListWrites(live);
+    public override ImmutableArray<Write> ListWrites(ValkeyLive live) => new Promote(Index, IsFailover: true).ListWrites(live);
 }

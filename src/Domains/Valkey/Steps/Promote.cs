@@ -4,7 +4,8 @@ using GitOpsOperator.Reconcile.Steps;
 namespace GitOpsOperator.Domains.Valkey.Steps;
 
 /// <summary>Starts a new cluster, completes an interrupted promotion, or undoes an interrupted switchover.</summary>
-internal sealed record Promote(int Index) : ValkeyStep
+/// <param name="IsFailover">True if writes may be lost.</param>
+internal sealed record Promote(int Index, bool IsFailover = false) : ValkeyStep
 {
     public override StepDescription Describe(ValkeyLive before)
     {
@@ -14,17 +15,16 @@ internal sealed record Promote(int Index) : ValkeyStep
             return description with { Undo = null, ClientImpact = $"later writes to {source} are not copied" };
         }
 
-        return before is { HasPrimary: false, Record.Operation: null }
-            ? description with
-            {
-                Warning = new("FailedOver", "all members have lost their data, so the cluster has started empty"),
-            }
-            : description;
+        var loss = before.Slots[Index].Server is { Keys: 0 }
+            ? "the new primary has no keys, so the cluster has started empty"
+            : $"failed over to {before.Names.GetMember(Index)}. Writes that did not reach the new primary are lost";
+        return IsFailover ? description with { Warning = new("FailedOver", loss) } : description;
     }
 
     public override ImmutableArray<Write> ListWrites(ValkeyLive live)
     {
-        var record = live.Record! with { Primary = Index, Operation = new Operation.Promotion(live.Slots[Index].Server!.RunId) };
+        var promotion = new Operation.Promotion(live.Slots[Index].Server!.RunId) { IsFailover = IsFailover };
+        var record = live.Record! with { Primary = Index, Operation = promotion };
 
         return
         [
@@ -32,10 +32,10 @@ internal sealed record Promote(int Index) : ValkeyStep
             new Write.SetRole(Index, null),
             new Write.Route(),
             new Write.Store(record with { Operation = null }),
-            // Writes need a replica, and the next observation may wait for the failed primary. These come last, because they may fail.
+            // Writes need a replica, and the next observation may wait for the failed primary.
             .. from member in live.Members
             where member.Index != Index && member.Server is { IsLoading: false }
-            select new Write.SetRole(member.Index, Index),
+            select new Write.SetRole(member.Index, Index) { IsOptional = true },
         ];
     }
 }

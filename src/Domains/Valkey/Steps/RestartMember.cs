@@ -15,7 +15,8 @@ internal sealed record RestartMember(int Index) : ValkeyStep
         ) with
         {
             Risk = RiskClass.Availability,
-            IsDisruptive = before.Slots[Index] is { Pod.IsRunning: true, IsOutOfService: false },
+            IsDisruptive =
+                before.Record.Operation is not Operation.Bootstrap && before.Slots[Index] is { Pod.IsRunning: true, IsOutOfService: false },
         };
 
         description = before.Record switch

@@ -27,7 +27,8 @@ internal sealed record SwitchOver(int Index) : ValkeyStep
         var (record, previous) = (live.Record!, live.Primary.Index);
         return
         [
-            // These writes change nothing. They fail before the handover if a member cannot store its role.
+            // These writes change nothing. They fail before the handover if a member or the Service cannot be updated.
+            new Write.Route(),
             new Write.SetFence(previous, record.IsFenced),
             new Write.SetFence(Index, record.IsFenced),
             new Write.Store(record with { Operation = new Operation.Switchover(live.Primary.Server!.RunId) }),

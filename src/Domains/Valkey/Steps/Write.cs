@@ -27,7 +27,11 @@ internal abstract record Write
     public sealed record ExpandClaim(int Index, Quantity Size) : Write;
 
     /// <summary>A write to a server. It fails if the process is not the one that was observed.</summary>
-    public abstract record ToServer(int Index) : Write;
+    public abstract record ToServer(int Index) : Write
+    {
+        /// <summary>True if a failure does not fail the step, because a later step repeats the write and reports its error.</summary>
+        public bool IsOptional { get; init; }
+    }
 
     /// <summary>Sets the role and the recorded fence, and stores both on the volume. See <see cref="ServerState.Follows"/>.</summary>
     public sealed record SetRole(int Index, int? Follows) : ToServer(Index);
@@ -41,6 +45,9 @@ internal abstract record Write
     public sealed record HandOver(int Index, int Target) : ToServer(Index);
 
     public sealed record AbortHandover(int Index) : ToServer(Index);
+
+    /// <summary>Starts to rewrite the append-only file in the background.</summary>
+    public sealed record RewriteFiles(int Index) : ToServer(Index);
 
     public sealed record Disconnect(int Index) : ToServer(Index);
 }

@@ -1,0 +1,169 @@
+using GitOpsOperator.Domains.Valkey.Live;
+using GitOpsOperator.Domains.Valkey.Observing;
+using GitOpsOperator.Domains.Valkey.Planning;
+using GitOpsOperator.Domains.Valkey.Steps;
+using GitOpsOperator.Reconcile.Deciding;
+using GitOpsOperator.Reconcile.Steps;
+using static GitOpsOperator.Domains.Valkey.Planning.ValkeyForecast;
+using static GitOpsOperator.Domains.Valkey.Tests.Scene;
+
+namespace GitOpsOperator.Domains.Valkey.Tests;
+
+/// <summary>Covers steps that fail or are interrupted, and changes that a user takes back.</summary>
+public sealed class RecoveryTests
+{
+    private static readonly ValkeyDesired Desired = Desire();
+    private static readonly ValkeyLive Healthy = Converge(Desired);
+
+    [Fact]
+    public void Failover_is_reported_wherever_it_is_interrupted()
+    {
+        var failed = LosePrimary(Healthy);
+        var required = new FailOver(2).ListWrites(failed).TakeWhile(write => write is not Write.ToServer { IsOptional: true }).ToList();
+
+        Assert.All(
+            Enumerable.Range(1, required.Count - 1),
+            count =>
+            {
+                var live = required.Take(count).Aggregate(failed, ValkeyModel.Apply);
+                Assert.Equal("FailedOver", Simulate(Desired, live).Actions[0].Describe(live).Warning?.Reason);
+            }
+        );
+    }
+
+    [Fact]
+    public void Repeatedly_failing_handover_pauses_until_later_or_until_the_next_commit()
+    {
+        var (time, upgrade) = (new ManualClock(), Desire("version: 9.1.1"));
+        var live = RunUntil<SwitchOver>(upgrade, Healthy);
+        var history = Enumerable
+            .Repeat(new StepOutcome.NotYet("too slow"), 3)
+            .Aggregate(new StepHistory(Spec: null), (next, outcome) => next.Add(live, new SwitchOver(1), outcome, time));
+
+        Assert.Equal(ValkeyBlockers.HandoverFailed, upgrade.Decide(history.ApplyTo(live, time)).Blocker?.Kind);
+        Assert.Null(history.ApplyTo(Healthy, time).HandoverError);
+        time.Elapsed = StepHistory.HandoverPause;
+        Assert.Null(Simulate(upgrade, history.ApplyTo(live, time)).Stop);
+    }
+
+    [Fact]
+    public void Withdrawn_shrink_stays_paused_after_a_restart_without_Git()
+    {
+        var shrink = Desire("size: 1");
+        var refused = Desire("storage: {size: 1Gi}");
+        var live = RunUntil<RemoveReplica>(shrink, Healthy);
+
+        var step = Assert.IsType<Decision<ValkeyStep>.Act>(LifecycleRules.RecordSwitches(new(refused, live, () => null!))).Step;
+        live = step.ListWrites(live).Aggregate(live, ValkeyModel.Apply);
+
+        Assert.Equal(ValkeyBlockers.Withdrawn, (shrink with { IsFromRecord = true }).Decide(live).Blocker?.Kind);
+        Assert.Equal(1, Converge(shrink, live).Record!.Size);
+    }
+
+    [Theory]
+    [InlineData("2Gi", 0)]
+    [InlineData("8Gi", 3)]
+    public void Expansion_that_the_driver_rejects_can_be_withdrawn_or_corrected(string size, int requests)
+    {
+        var typo = Desire("storage: {size: 8Ti}");
+        var live = Healthy.Members.Aggregate(
+            Converge(typo, Healthy),
+            (next, before) =>
+                next.WithMember(
+                    before.Index,
+                    member =>
+                        member with
+                        {
+                            Claim = member.Claim! with { SizeBeforeExpansion = before.Claim!.Size, ExpansionError = "quota" },
+                        }
+                )
+        );
+
+        var forecast = Simulate(Desire($"storage: {{size: {size}}}"), live);
+
+        Assert.Equal(ReconcileBlockers.StorageChange, Simulate(typo, live).Stop?.Kind);
+        Assert.Null(forecast.Stop);
+        Assert.Equal(requests, forecast.Actions.Count(step => step is GrowClaim));
+    }
+
+    [Fact]
+    public void Member_rewrites_its_files_before_it_restarts_with_less_memory_than_it_once_used()
+    {
+        var smaller = Desire("size: 1", "resources: {limits: {memory: 600Mi}}");
+        var live = RunUntil<RewriteFiles>(
+            smaller,
+            Converge(Desire("size: 1")).WithServer(0, server => server with { MemoryToLoad = 700 << 20 })
+        );
+        var history = new StepHistory(Spec: null).Add(live, new RewriteFiles(0), new StepOutcome.Done(), TimeProvider.System);
+
+        Assert.IsType<Decision<ValkeyStep>.Progress>(Decide(server => server with { IsRewriting = true }));
+        Assert.Equal(ValkeyBlockers.MemberDown, Decide(server => server with { HasRewriteError = true }).Blocker?.Kind);
+        Assert.Equal(new Decision<ValkeyStep>.Act(new RestartMember(0)), Decide(server => server));
+
+        Decision<ValkeyStep> Decide(Func<ServerState, ServerState> change) =>
+            smaller.Decide(history.ApplyTo(live.WithServer(0, change), TimeProvider.System));
+    }
+
+    [Fact]
+    public void Approval_to_revert_a_raised_maxmemory_is_used_only_once()
+    {
+        var approved = Desired.Approve(Desired.Decide(Raise(Healthy)).Blocker!.Approval!);
+
+        Assert.NotNull(approved.Decide(Raise(Converge(approved, Raise(Healthy)))).Blocker?.Approval);
+
+        static ValkeyLive Raise(ValkeyLive live) =>
+            live.WithServer(
+                0,
+                server => server with { Settings = Desire("config: {maxmemory: 900Mi}").Spec.Settings, UsedMemory = 800 << 20 }
+            );
+    }
+
+    [Fact]
+    public void Cluster_that_does_not_serve_waits_for_no_window()
+    {
+        var restoring = RunUntil<Promote>(Desire("restore: {claim: backups, file: a.rdb}"), new(Desired.Cluster));
+
+        Assert.False(new RestartMember(0).Describe(restoring).IsDisruptive);
+        Assert.Equal(
+            [0],
+            Enumerable.Range(0, 3).Where(index => new DeleteObject(ObjectId.ForMember(index), true).Describe(Healthy).IsDisruptive)
+        );
+    }
+
+    [Fact]
+    public void Command_plans_the_repair_of_a_member_that_has_been_down_for_the_grace_period()
+    {
+        var crashedAt = DateTime.UnixEpoch;
+        var corrected = Desire("size: 1", "version: 9.1.1");
+        var live = Crash(Converge(Desire("size: 1")), 0)
+            .WithMember(0, member => member with { IsOverdue = false, Pod = member.Pod! with { UnreadySince = crashedAt } });
+
+        Assert.NotNull(Simulate(corrected, ValkeyTimers.Estimate(live, crashedAt.AddSeconds(-1))).Stop);
+        Assert.Null(Simulate(corrected, ValkeyTimers.Estimate(live, crashedAt)).Stop);
+    }
+
+    /// <summary>Returns the state in which the planner first chooses a step of the given type.</summary>
+    private static ValkeyLive RunUntil<TStep>(ValkeyDesired desired, ValkeyLive live)
+        where TStep : ValkeyStep
+    {
+        for (var decision = desired.Decide(live); decision is not Decision<ValkeyStep>.Act(TStep); decision = desired.Decide(live))
+        {
+            var next = decision is Decision<ValkeyStep>.Act(var step)
+                ? step.ListWrites(live).Aggregate(live, ValkeyModel.Apply)
+                : ValkeyModel.Advance(live);
+            Assert.NotSame(live, next);
+            live = next;
+        }
+
+        return live;
+    }
+
+    private sealed class ManualClock : TimeProvider
+    {
+        public TimeSpan Elapsed { get; set; }
+
+        public override long TimestampFrequency => TimeSpan.TicksPerSecond;
+
+        public override long GetTimestamp() => Elapsed.Ticks;
+    }
+}
