@@ -19,6 +19,15 @@ internal sealed class DemoContext(Terminal terminal, SandboxEnvironment environm
     /// <summary>True if the operator has executed exactly the planned steps for every change so far.</summary>
     public bool IsAsPlanned { get; private set; } = true;
 
+    /// <summary>The reason why a step did not run. The demo continues, but does not end as a success.</summary>
+    public string? SkipReason { get; private set; }
+
+    public void Skip(string reason)
+    {
+        SkipReason = reason;
+        Terminal.Bad($"Skipped, because {reason}.");
+    }
+
     public async Task ResizeAsync(int from, int to, CancellationToken cancellationToken)
     {
         var commit = await CommitSizeAsync(from, to, cancellationToken);

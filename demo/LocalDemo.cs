@@ -109,6 +109,11 @@ public static partial class LocalDemo
             }
 
             terminal.Print(string.Create(CultureInfo.InvariantCulture, $"\nDone in {clock.Elapsed.TotalSeconds:F0} s."));
+            if (context.SkipReason is { } reason)
+            {
+                throw new DemoFailedException($"The demo is incomplete, because {reason}.");
+            }
+
             return nothingLost && context.IsAsPlanned ? 0 : 1;
         }
         catch (DemoFailedException failure)

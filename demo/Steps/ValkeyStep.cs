@@ -10,7 +10,7 @@ internal static class ValkeyStep
     {
         if (context.Environment.ValkeyCli is null)
         {
-            context.Terminal.Print("Skipped, because Valkey is not available. To download it, install micromamba.");
+            context.Skip("Valkey is not available. To download it, install micromamba");
             return;
         }
 
