@@ -29,6 +29,7 @@ spec:
           securityContext: {runAsNonRoot: true, runAsUser: 999, runAsGroup: 999, fsGroup: 999, seccompProfile: {type: RuntimeDefault}}
           containers:
             - name: backup
+              # Keep this version equal to spec.version, because older releases may reject the file.
               image: docker.io/valkey/valkey:9.1.0
               command:
                 - /bin/sh

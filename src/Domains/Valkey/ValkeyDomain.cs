@@ -84,7 +84,8 @@ internal sealed class ValkeyDomain : ClusterDomain<ValkeyDesired, ValkeyLive, Va
             };
         }
 
-        return FindHistory(live.Cluster).ApplyTo(live, Services.Time) with
+        live = FindHistory(live.Cluster).ApplyTo(live, Services.Time);
+        return live with
         {
             PodCheck = live.Record?.Spec == desired.Spec ? null : await CheckPodAsync(desired, live, cancellationToken),
             Drifts = live.Record is { } record
@@ -152,14 +153,20 @@ internal sealed class ValkeyDomain : ClusterDomain<ValkeyDesired, ValkeyLive, Va
         CancellationToken cancellationToken
     )
     {
-        StepOutcome? outcome = null;
         try
         {
-            return outcome = await new StepExecution(Services, View, desired, live).RunAsync(step, cancellationToken);
+            return Remember(await new StepExecution(Services, View, desired, live).RunAsync(step, cancellationToken));
         }
-        finally
+        catch (Exception error)
+        {
+            Remember(new StepOutcome.NotYet(error.Message));
+            throw;
+        }
+
+        StepOutcome Remember(StepOutcome outcome)
         {
             _histories[live.Cluster] = FindHistory(live.Cluster).Add(live, step, outcome, Services.Time);
+            return outcome;
         }
     }
 
@@ -207,7 +214,10 @@ internal sealed class ValkeyDomain : ClusterDomain<ValkeyDesired, ValkeyLive, Va
     private async Task<PodCheck?> CheckPodAsync(ValkeyDesired desired, ValkeyLive live, CancellationToken cancellationToken)
     {
         var record = live.Record;
-        if (record is not null && FailoverRules.Decide(new(desired, live)) is Decision<ValkeyStep>.Act)
+        if (
+            live is { Record: not null, FailedStep: not nameof(Promote) }
+            && FailoverRules.Decide(new(desired, live)) is Decision<ValkeyStep>.Act
+        )
         {
             return PodCheck.CreateUnchecked("a slow admission webhook would delay the failover");
         }

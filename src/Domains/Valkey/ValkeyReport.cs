@@ -78,6 +78,12 @@ internal static class ValkeyReport
                 "The operator cannot query the primary"
             ),
             { HasPrimary: false } => new("Ready", false, "NoPrimary", "The recorded primary is not serving"),
+            { IsPrimaryAlone: true, Primary.Server.HasDiskError: false } => new(
+                "Ready",
+                false,
+                "NoReplica",
+                "The primary rejects writes until a replica is connected. If none can return, set size: 1"
+            ),
             _ when live.Routed != live.Primary.Index || live.Primary.Pod is not { IsReady: true, IsTerminating: false } => new(
                 "Ready",
                 false,
@@ -95,13 +101,6 @@ internal static class ValkeyReport
                 false,
                 "MemoryFull",
                 "The primary rejects new data, because it has reached maxmemory"
-            ),
-            { Primary.Server.IsFenced: true }
-                when !live.Replicas.Any(member => live.IsSynchronized(member) || member is { Server: null, Pod.IsReady: true }) => new(
-                "Ready",
-                false,
-                "NoReplica",
-                "The primary rejects writes until a replica is connected. If none can return, set size: 1"
             ),
             _ => new("Ready", true, "Serving", "The primary serves clients"),
         };

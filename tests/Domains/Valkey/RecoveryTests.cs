@@ -42,28 +42,24 @@ public sealed class RecoveryTests
 
         Assert.Equal(ValkeyBlockers.HandoverFailed, upgrade.Decide(history.ApplyTo(live, time)).Blocker?.Kind);
         Assert.Null(history.ApplyTo(Healthy, time).HandoverError);
-        time.Elapsed = StepHistory.HandoverPause;
+        time.Elapsed = StepHistory.RetryPause;
         Assert.Null(Simulate(upgrade, history.ApplyTo(live, time)).Stop);
     }
 
     [Fact]
-    public void Withdrawn_shrink_stays_paused_after_a_restart_without_Git()
+    public void Shrink_pauses_after_a_restart_without_Git()
     {
         var shrink = Desire("size: 1");
-        var refused = Desire("storage: {size: 1Gi}");
         var live = RunUntil<RemoveReplica>(shrink, Healthy);
 
-        var step = Assert.IsType<Decision<ValkeyStep>.Act>(LifecycleRules.RecordSwitches(new(refused, live, () => null!))).Step;
-        live = step.ListWrites(live).Aggregate(live, ValkeyModel.Apply);
-
-        Assert.Equal(ValkeyBlockers.Withdrawn, (shrink with { IsFromRecord = true }).Decide(live).Blocker?.Kind);
+        Assert.Equal(ReconcileBlockers.DocumentUnread, (shrink with { IsFromRecord = true }).Decide(live).Blocker?.Kind);
         Assert.Equal(1, Converge(shrink, live).Record!.Size);
     }
 
     [Theory]
     [InlineData("2Gi", 0)]
     [InlineData("8Gi", 3)]
-    public void Expansion_that_the_driver_rejects_can_be_withdrawn_or_corrected(string size, int requests)
+    public void Expansion_that_the_driver_rejects_can_be_lowered_but_not_canceled(string size, int requests)
     {
         var typo = Desire("storage: {size: 8Ti}");
         var live = Healthy.Members.Aggregate(
@@ -82,7 +78,7 @@ public sealed class RecoveryTests
         var forecast = Simulate(Desire($"storage: {{size: {size}}}"), live);
 
         Assert.Equal(ReconcileBlockers.StorageChange, Simulate(typo, live).Stop?.Kind);
-        Assert.Null(forecast.Stop);
+        Assert.Equal(requests > 0 ? null : "Set spec.storage.size to more than 2Gi", forecast.Stop?.Remediation.ToString());
         Assert.Equal(requests, forecast.Actions.Count(step => step is GrowClaim));
     }
 
@@ -102,6 +98,58 @@ public sealed class RecoveryTests
 
         Decision<ValkeyStep> Decide(Func<ServerState, ServerState> change) =>
             smaller.Decide(history.ApplyTo(live.WithServer(0, change), TimeProvider.System));
+    }
+
+    [Fact]
+    public void Failed_rewrite_is_repeated_after_a_pause_without_a_window()
+    {
+        var time = new ManualClock();
+        var live = Healthy.WithServer(1, server => server with { HasRewriteError = true });
+        var history = new StepHistory(Spec: null).Add(live, new RewriteFiles(1), new StepOutcome.Done(), time);
+
+        Assert.Equal(ValkeyBlockers.MemberDown, Desired.Decide(history.ApplyTo(live, time)).Blocker?.Kind);
+        time.Elapsed = StepHistory.RetryPause;
+        Assert.False(Assert.Single(Simulate(Desired, history.ApplyTo(live, time)).Actions).Describe(live).IsDisruptive);
+    }
+
+    [Fact]
+    public void Unreachable_primary_gets_a_lower_limit_only_with_an_approval_even_if_maxmemory_stays()
+    {
+        string[] fields = ["size: 1", "config: {maxmemory: 400Mi}"];
+        var smaller = Desire([.. fields, "resources: {limits: {memory: 600Mi}}"]);
+
+        Assert.NotNull(Simulate(smaller, Crash(RunUntil<RestartMember>(smaller, Converge(Desire(fields))), 0)).Stop?.Approval);
+    }
+
+    [Fact]
+    public void Unready_primary_hands_over_only_to_a_replica_with_enough_memory()
+    {
+        var live = Healthy
+            .WithMember(0, member => member with { IsOverdue = true, Pod = member.Pod! with { IsReady = false } })
+            .WithServer(1, server => server with { Settings = Desire("config: {maxmemory: 200Mi}").Spec.Settings });
+
+        Assert.Equal(new Decision<ValkeyStep>.Act(new SwitchOver(2)), Desired.Decide(live));
+    }
+
+    [Fact]
+    public void Failover_offers_the_best_member_of_each_history()
+    {
+        var live = LosePrimary(Healthy).WithServer(1, server => server with { History = "newer" });
+        var blocker = Desired.Decide(live).Blocker!;
+        var alternative = blocker.Reason.Split("use the approval ")[1][..blocker.Approval!.Length];
+
+        Assert.Contains(new FailOver(2), Simulate(Desired.Approve(blocker.Approval), live).Actions);
+        Assert.Contains(new FailOver(1), Simulate(Desired.Approve(alternative), live).Actions);
+    }
+
+    [Fact]
+    public void Restarted_primary_without_replicas_reports_them_and_recovers_with_a_size_of_one()
+    {
+        var live = Crash(Crash(Healthy, 1), 2).WithMember(0, member => member with { Pod = member.Pod! with { IsReady = false } });
+
+        Assert.Equal(ValkeyBlockers.MemberDown, Desired.Decide(live).Blocker?.Kind);
+        Assert.Equal("NoReplica", ValkeyReport.Create(Desired, live, Desired.Decide(live), note: null).Outage?.Reason);
+        Assert.Null(Simulate(Desire("size: 1"), live).Stop);
     }
 
     [Fact]

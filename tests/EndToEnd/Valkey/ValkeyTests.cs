@@ -154,6 +154,35 @@ public sealed class ValkeyTests(ITestOutputHelper output)
             run.Sandbox.UntilFileAsync(file, expected, text => text?.Contains(expected, StringComparison.Ordinal) == true, ValkeyRun.Token);
     }
 
+    [Fact]
+    public async Task Former_primary_is_not_ready_until_it_has_synchronized()
+    {
+        await using var run = await ValkeyRun.StartAsync();
+        await run.CommitAsync(run.Carts.WriteManifest(3));
+        await run.Carts.StartWritingAsync();
+        await run.InjectAsync("stop", 0);
+        await run.WaitUntilAsync("the failover", async () => await run.Carts.FindPrimaryAsync() != 0);
+        await run.WaitForReplicasAsync(1);
+        await run.Sandbox.Environment.KillOperatorAsync();
+
+        await run.InjectAsync("kill", 0);
+
+        // The probe runs every two seconds, so it has run several times when the uptime has two digits.
+        await run.WaitUntilAsync("the restart", async () => await ReadPodAsync(".status.containerStatuses[0].restartCount") == "1");
+        await Eventually.SucceedsAsync(
+            async () => Assert.Matches(@"uptime_in_seconds:\d\d", await run.Carts.AdministerAsync(0, "INFO", "server")),
+            () => "",
+            ValkeyRun.Token
+        );
+        Assert.StartsWith("master", await run.Carts.AdministerAsync(0, "ROLE"), StringComparison.Ordinal);
+        Assert.Equal("false", await ReadPodAsync(".status.containerStatuses[0].ready"));
+
+        run.Sandbox.Environment.StartOperator();
+        await run.WaitUntilAsync("readiness", async () => await ReadPodAsync(".status.containerStatuses[0].ready") == "true");
+
+        Task<string> ReadPodAsync(string path) => run.KubectlAsync("get", "pod", run.Carts.GetPod(0), "-o", $"jsonpath={{{path}}}");
+    }
+
     /// <summary>Adds the quoted value of a remediation as an annotation.</summary>
     private static string Annotate(string manifest, string name, string remediation) =>
         manifest.Replace(

@@ -58,6 +58,11 @@ internal sealed record ValkeyLive(ClusterKey Cluster)
 
     public bool IsSynchronized(MemberLive member) => member.Server is { HasContact: true } server && server.Follows == Primary.Index;
 
+    /// <summary>True if the primary rejects writes for lack of a replica. After a restart, its pod is then not ready either.</summary>
+    public bool IsPrimaryAlone =>
+        Primary.Server is { IsFenced: true }
+        && !Replicas.Any(member => IsSynchronized(member) || member is { Server: null, Pod.IsReady: true });
+
     /// <summary>Returns true if the primary rejects writes without this replica.</summary>
     public bool IsLastLink(MemberLive member) =>
         Record is { IsFenced: true } && IsSynchronized(member) && Replicas.Count(IsSynchronized) == 1;
@@ -70,7 +75,7 @@ internal sealed record ValkeyLive(ClusterKey Cluster)
     public bool IsStalled(MemberLive member) =>
         HasPrimary
         && member.Server is { IsLoading: false, IsCopying: false } server
-        && (member.Index == Primary.Index || server.Follows == Primary.Index)
+        && (member.Index == Primary.Index ? server.HasDiskError || !IsPrimaryAlone : server.Follows == Primary.Index)
         && !IsHealthy(member);
 
     /// <summary>Returns true if the settings lower maxmemory below the data, or change which keys a full primary evicts.</summary>
@@ -104,6 +109,9 @@ internal sealed record MemberLive(int Index)
     /// <summary>True if the server has been unreachable or stalled for the grace period, or its copies keep failing.</summary>
     public bool IsOverdue { get; init; }
 
+    /// <summary>True if the operator's last attempt to rewrite the append-only file failed recently.</summary>
+    public bool IsRewritePaused { get; init; }
+
     /// <summary>Set only within a plan, for a member that was already stalled. The plan does not expect it to recover.</summary>
     public bool StaysUnhealthy { get; init; }
 
@@ -122,6 +130,8 @@ internal sealed record MemberLive(int Index)
 internal sealed record PodLive(string Uid, string? Hash, bool IsRunning, bool IsReady)
 {
     public string? MemoryLimit { get; init; }
+
+    public string? PasswordSecret { get; init; }
 
     public string? Address { get; init; }
 
@@ -146,9 +156,8 @@ internal sealed record ClaimLive(string Uid, Quantity? Size)
 
     public Quantity? Capacity => SizeBeforeExpansion ?? Size;
 
-    /// <summary>Kubernetes lets a failed expansion be repeated with a smaller size that still exceeds the capacity.</summary>
-    public bool NeedsRequest(Quantity size) =>
-        !IsUnbound && Capacity < size && (Size < size || (Size > size && ExpansionError is not null));
+    /// <summary>Kubernetes lets a pending expansion be lowered to any size that still exceeds the capacity.</summary>
+    public bool NeedsRequest(Quantity size) => !IsUnbound && Capacity < size && Size != size;
 
     public string? ExpansionError { get; init; }
 }

@@ -75,11 +75,6 @@ internal sealed record ValkeyRecord
     [JsonPropertyName("IsDeleted")]
     public bool IsDeleted { get; init; }
 
-    /// <summary>Keeps a change paused that a newer manifest has replaced, if the operator restarts while Git is unreachable.</summary>
-    [JsonPropertyName("IsWithdrawn")]
-    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
-    public bool IsWithdrawn { get; init; }
-
     /// <summary>Returns true if a primary with this version prevents a return to the current one.</summary>
     public bool IsPermanentUpgrade(Version version) =>
         HighestVersion is not null && HighestVersion < new Version(version.Major, version.Minor);

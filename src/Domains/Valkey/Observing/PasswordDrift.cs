@@ -7,7 +7,7 @@ namespace GitOpsOperator.Domains.Valkey.Observing;
 /// <summary>Members read their password only when they start. After a rotation, the next failover could therefore lock out clients.</summary>
 internal static class PasswordDrift
 {
-    private const string Path = "data.password";
+    public const string Path = "data.password";
 
     public static async Task<ImmutableArray<DriftFact>> DetectAsync(
         ValkeyLive live,
@@ -16,10 +16,11 @@ internal static class PasswordDrift
         CancellationToken cancellationToken
     )
     {
-        var target = $"Secret/{record.Spec.PasswordSecret ?? live.Names.Secret}";
-        if (!record.IsApplied || !live.HasPrimary)
+        var secret = record.Spec.PasswordSecret ?? live.Names.Secret;
+        var target = $"Secret/{secret}";
+        if (!live.HasPrimary)
         {
-            return [DriftFact.CreateNotChecked(target, Path, "a change or a failover is in progress")];
+            return [DriftFact.CreateNotChecked(target, Path, "the cluster has no primary")];
         }
 
         string password;
@@ -32,14 +33,14 @@ internal static class PasswordDrift
             return [DriftFact.CreateNotChecked(target, Path, $"{error.Message}. A new pod needs this password to start")];
         }
 
-        if (live.Members.Any(member => member.Server?.PasswordHashes?.Accepts(password) == false))
+        if (live.Members.Any(member => member.Pod?.PasswordSecret == secret && member.Server?.PasswordHashes?.Accepts(password) == false))
         {
             const string Action = "not corrected: restore the previous password, or restart the cluster to apply the new one";
             return [new(target, Path, DriftClass.Domain, "accepted by all members", "rejected", null, Reverts: false, Action)];
         }
 
-        return live.Members.Any(member => member.Server is null)
-            ? [DriftFact.CreateNotChecked(target, Path, "a member does not respond")]
+        return live.Members.Any(member => member.Server is null || member.Pod?.PasswordSecret != secret)
+            ? [DriftFact.CreateNotChecked(target, Path, "a member does not respond, or still uses another Secret")]
             : [];
     }
 }

@@ -126,8 +126,8 @@ internal sealed class ValkeyDrift(ValkeyDesired desired, ValkeyLive live, Valkey
         }
         else if (
             desired.Spec.Storage is MemberStorage.Persistent storage
-            && record.Spec.Storage == storage
-            && member.Claim?.Size > storage.Size
+            && (record.Spec.Storage == storage || live.Members.Any(other => other.Claim?.Capacity <= storage.Size))
+            && member.Claim?.Capacity > storage.Size
         )
         {
             yield return new(
@@ -135,7 +135,7 @@ internal sealed class ValkeyDrift(ValkeyDesired desired, ValkeyLive live, Valkey
                 "spec.resources.requests.storage",
                 DriftClass.Immutable,
                 $"{storage.Size}",
-                $"{member.Claim.Size}",
+                $"{member.Claim.Capacity}",
                 null,
                 Reverts: false,
                 "not corrected: a volume cannot shrink. Update spec.storage.size"

@@ -123,10 +123,8 @@ internal sealed class ValkeyObserver(DomainServices services, KubernetesView vie
             )
             {
                 Address = pod.Status?.PodIP,
-                MemoryLimit = pod
-                    .Spec?.Containers.SelectMany(entry => entry.Env ?? [])
-                    .FirstOrDefault(variable => variable.Name == ValkeyNames.MemoryLimitVariable)
-                    ?.Value,
+                MemoryLimit = FindVariable(pod, ValkeyNames.MemoryLimitVariable)?.Value,
+                PasswordSecret = FindVariable(pod, ValkeyNames.PasswordVariable)?.ValueFrom?.SecretKeyRef?.Name,
                 IsTerminating = pod.DeletionTimestamp() is not null,
                 IsStranded = PodMessages.IsNodeUnresponsive(pod),
                 UnreadySince = PodMessages.IsReady(pod)
@@ -137,6 +135,9 @@ internal sealed class ValkeyObserver(DomainServices services, KubernetesView vie
             },
         };
     }
+
+    private static V1EnvVar? FindVariable(V1Pod pod, string name) =>
+        pod.Spec?.Containers.SelectMany(container => container.Env ?? []).FirstOrDefault(variable => variable.Name == name);
 
     private ClaimLive? ReadClaim(V1PersistentVolumeClaim? claim) =>
         claim is null

@@ -19,15 +19,6 @@ internal static class AcceptanceRules
             return new Act(new WriteRecord(record with { HighestVersion = version }, $"the primary runs {version}"));
         }
 
-        if (desired.IsFromRecord && record.IsWithdrawn)
-        {
-            return new Blocked(
-                ValkeyBlockers.Withdrawn,
-                "the change in progress is paused, because a newer manifest has replaced it",
-                "Make a valid manifest available in Git"
-            );
-        }
-
         var path = desired.Source.IsDraft ? record.Path : desired.Document.Entry.Path;
         if (record.Spec == desired.Spec)
         {
@@ -43,7 +34,6 @@ internal static class AcceptanceRules
             Commit = desired.Commit,
             Path = path,
             IsApplied = false,
-            IsWithdrawn = false,
             EarlierMaxMemory = UpdateEarlierMaxMemory(record, desired.Spec),
             Held = null,
             Operation = context.IsNew && desired.Spec.Import is { } source ? new Operation.Bootstrap(source) : record.Operation,
@@ -56,9 +46,7 @@ internal static class AcceptanceRules
 
     private static string UpdateEarlierMaxMemory(ValkeyRecord record, ValkeySpec next)
     {
-        var lines = (record.IsApplied ? [] : record.ListEarlierMaxMemory()).Append(
-            $"{record.Spec.FormatMemoryLimit()} {record.Spec.Settings.FindValue(ServerSettings.MaxMemory)}"
-        );
+        var lines = (record.IsApplied ? [] : record.ListEarlierMaxMemory()).Append(record.Spec.FormatMemoryLimits());
         return string.Concat(lines.Where(line => line.Split(' ')[0] != next.FormatMemoryLimit()).Select(line => $"{line}\n"));
     }
 
@@ -72,6 +60,15 @@ internal static class AcceptanceRules
                 context.IsNew
                     ? "Delete the cluster with a tombstone and deleteVolumes: true, and then remove the tombstone"
                     : "Revert spec.storage, or restore a backup into a new cluster"
+            );
+        }
+
+        if (FindIrrevocableExpansion(context) is { } capacity)
+        {
+            return new Refused(
+                ReconcileBlockers.StorageChange,
+                "cannot cancel an expansion that Kubernetes has accepted, but its size can be lowered",
+                $"Set spec.storage.size to more than {capacity}"
             );
         }
 
@@ -95,6 +92,13 @@ internal static class AcceptanceRules
                 && (after.Size >= before.Size || !(context.Live.Members.Min(member => member.Claim?.Capacity?.Units) > after.Size.Units)),
             var (before, after) => before == after,
         };
+
+    /// <summary>Returns the capacity of a PVC whose pending request Kubernetes would not lower to the desired size.</summary>
+    private static Quantity? FindIrrevocableExpansion(PlanningContext context) =>
+        (context.Accepted.Storage, context.Desired.Spec.Storage) is (MemberStorage.Persistent before, MemberStorage.Persistent after)
+        && after.Size < before.Size
+            ? context.Live.Members.Select(member => member.Claim?.SizeBeforeExpansion).Where(capacity => capacity >= after.Size).Max()
+            : null;
 
     /// <summary>A source can always be removed. It can be corrected until its data is in use.</summary>
     private static bool CanChangeSource(PlanningContext context)

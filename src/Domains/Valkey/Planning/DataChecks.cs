@@ -34,7 +34,7 @@ internal static class DataChecks
         return context.IsNew || staysUnchanged ? null : RequireApprovalForEviction(context, spec);
     }
 
-    /// <summary>Returns null if the member can load its files within the accepted memory limit, or cannot be asked.</summary>
+    /// <summary>Returns null if the member can load its files within the accepted memory limit. <see cref="Check"/> covers an unreachable primary.</summary>
     public static Decision<ValkeyStep>? FitFilesIntoMemory(PlanningContext context, MemberLive member)
     {
         if (
@@ -47,37 +47,39 @@ internal static class DataChecks
             return null;
         }
 
-        return server.IsRewriting
-            ? new Progress($"{context.GetName(member)} to rewrite its append-only file")
-            : CheckRewrite(context, member) ?? new Act(new RewriteFiles(member.Index));
+        return RewriteFiles(context, member);
     }
 
-    public static Decision<ValkeyStep>? CheckRewrite(PlanningContext context, MemberLive member) =>
-        member.Server is { HasRewriteError: true }
-            ? new Blocked(
+    public static Decision<ValkeyStep> RewriteFiles(PlanningContext context, MemberLive member) =>
+        member switch
+        {
+            { Server.IsRewriting: true } => new Progress($"{context.GetName(member)} to rewrite its append-only file"),
+            { IsRewritePaused: true, Server.HasRewriteError: true } => new Blocked(
                 ValkeyBlockers.MemberDown,
                 $"{context.GetName(member)} cannot rewrite its append-only file, so the file keeps growing",
-                "Follow \"Repair a member\" in docs/valkey/failover.md"
-            )
-            : null;
+                $"Check its log, and raise spec.storage.size if it is full. The operator retries every {Duration.Format(StepHistory.RetryPause)}"
+            ),
+            _ => new Act(new RewriteFiles(member.Index)),
+        };
 
     private static Decision<ValkeyStep>? RequireApprovalForEviction(PlanningContext context, ValkeySpec spec)
     {
         var limit = spec.Settings.GetMaxMemory();
         var mayEvict = context.Live.HasPrimary
             ? context.Live.WouldLackMemory(spec.Settings) || context.Live.WouldLackMemory(context.Live.Primary.GetTargetSettings(spec))
-            : limit < FindHighestLimit(context) || spec.Settings.RankPolicy() != context.Accepted.Settings.RankPolicy();
+            : LowersMemory(context, spec) || spec.Settings.RankPolicy() != context.Accepted.Settings.RankPolicy();
         if (!mayEvict)
         {
             return null;
         }
 
-        var comparison = context.Live.HasPrimary ? "leaves no room for new data" : "cannot be compared with the memory in use";
         var lowest =
             context.Live.HasPrimary && !context.Live.WouldLackMemory(spec.Settings)
                 ? context.Live.Primary.Server!.Settings!.GetMaxMemory()
                 : limit;
-        var loss = $"maxmemory ({ByteSize.Format(lowest)}) {comparison}, so the primary may evict keys or reject writes";
+        var loss = context.Live.HasPrimary
+            ? $"maxmemory ({ByteSize.Format(lowest)}) leaves no room for new data, so the primary may evict keys or reject writes"
+            : "the new memory settings cannot be compared with the data, so the primary may evict keys, reject writes or fail to start";
 
         // Drift does not survive a restart, so an approval to revert it ends with the primary's process.
         var process = context.Record.IsApplied && context.Accepted == spec ? context.Live.Primary.Server?.RunId : null;
@@ -85,15 +87,17 @@ internal static class DataChecks
         return context.RequireApproval(new($"maxmemory {limit} {spec.Settings.RankPolicy()}", occasion, loss));
     }
 
-    /// <summary>Returns the highest maxmemory under which an unreachable primary may have stored its data.</summary>
-    private static long FindHighestLimit(PlanningContext context)
+    /// <summary>Returns true if an unreachable primary may have stored its data under a higher memory limit or maxmemory.</summary>
+    private static bool LowersMemory(PlanningContext context, ValkeySpec spec)
     {
         var template = ObjectId.ForMember(context.Record.Primary);
         var isPending =
             !context.Record.IsApplied && context.Live.Objects.GetValueOrDefault(template) != template.ComputeHash(context.Record);
+        var next = ParseLimits(spec.FormatMemoryLimits());
         return (isPending ? context.Record.ListEarlierMaxMemory() : [])
-            .Select(line => ServerSettings.ParseMaxMemory(line.Split(' ')[^1]))
-            .Append(context.Accepted.Settings.GetMaxMemory())
-            .Max();
+            .Append(context.Accepted.FormatMemoryLimits())
+            .Any(line => ParseLimits(line).Zip(next).Any(limits => limits.Second < limits.First));
+
+        static IEnumerable<long> ParseLimits(string line) => line.Split(' ').Select(ServerSettings.ParseMaxMemory);
     }
 }

@@ -3,6 +3,7 @@ using GitOpsOperator.Domains.Valkey.Steps;
 using GitOpsOperator.Reconcile.Approvals;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Members;
+using GitOpsOperator.Reconcile.Reporting;
 using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Domains.Valkey.Steps.ValkeyStep>;
 
 namespace GitOpsOperator.Domains.Valkey.Planning;
@@ -31,14 +32,19 @@ internal static class FailoverRules
             return context.WaitFor(live.Primary);
         }
 
-        if (ChooseCandidate(live) is not { } candidate)
+        if (ListCandidates(live) is not [var best, ..] candidates)
         {
             return RestartEmpty(context);
         }
 
-        if (FindDoubt(context) is { } doubt && RequireApproval(context, candidate, doubt) is { } approval)
+        var doubt = FindDoubt(context);
+        if (candidates.Find(member => doubt is null || RequireApproval(context, member, doubt) is null) is not { } candidate)
         {
-            return approval;
+            var alternatives =
+                from other in candidates.Skip(1)
+                let digest = RequireApproval(context, other, doubt!)!.Blocker!.Approval
+                select $". To promote {DescribeCandidate(context, other)} instead, use the approval {digest}";
+            return RequireApproval(context, best, doubt + string.Concat(alternatives));
         }
 
         // The next pass chooses again, from offsets that can no longer change.
@@ -71,15 +77,24 @@ internal static class FailoverRules
             );
     }
 
-    /// <summary>Among equals, prefers the oldest version, because it may be unable to replicate a newer one.</summary>
-    private static MemberLive? ChooseCandidate(ValkeyLive live) =>
-        live
-            .Members.Where(member => member.Server is { IsLoading: false } and ({ Offset: not null } or { Keys: > 0 }))
-            .OrderBy(member => IsFormerPrimary(live, member))
-            .ThenByDescending(member => member.Server!.Offset)
-            .ThenByDescending(member => member.Server!.Keys)
-            .ThenBy(member => member.Server!.Version)
-            .FirstOrDefault();
+    /// <summary>
+    /// Returns the best member of each replication history, because only a user can choose between histories. Among equals, prefers the
+    /// oldest version, which may be unable to replicate a newer one, and then the member that evicts least.
+    /// </summary>
+    private static List<MemberLive> ListCandidates(ValkeyLive live) =>
+        [
+            .. live
+                .Members.Where(member => member.Server is { IsLoading: false } and ({ Offset: not null } or { Keys: > 0 }))
+                .OrderBy(member => IsFormerPrimary(live, member))
+                .ThenByDescending(member => member.Server!.Offset)
+                .ThenByDescending(member => member.Server!.Keys)
+                .ThenBy(member => member.Server!.Version)
+                .ThenByDescending(member => member.Server!.Settings?.GetMaxMemory())
+                .DistinctBy(member => member.Server!.History),
+        ];
+
+    private static string DescribeCandidate(PlanningContext context, MemberLive member) =>
+        $"{context.GetName(member)} ({Plural.Format(member.Server!.Keys, "key")})";
 
     /// <summary>The offset of such a member counts writes that the cluster has discarded.</summary>
     private static bool IsFormerPrimary(ValkeyLive live, MemberLive member) =>
@@ -139,7 +154,8 @@ internal static class FailoverRules
         var position = server.IsPrimary || server.HasContact ? null : server.Offset;
         var processes = string.Join(',', context.Live.Replicas.Select(member => member.Server?.RunId));
         var loss =
-            $"promoting {name} in place of {context.GetName(context.Live.Primary)} discards every write that {name} lacks, and {doubt}";
+            $"promoting {DescribeCandidate(context, candidate)} in place of {context.GetName(context.Live.Primary)} "
+            + $"discards every write that {name} lacks, and {doubt}";
         return context.RequireApproval(new($"promote {candidate.Index}", $"{server.History} {position} {processes}", loss));
     }
 }

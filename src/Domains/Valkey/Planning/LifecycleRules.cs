@@ -46,9 +46,8 @@ internal static class LifecycleRules
         {
             IsSuspended = context.Desired.Document.IsSuspended,
             IsDeleted = hasStopped && context.Desired.Deletes(record),
-            IsWithdrawn = context.Desired.IsFromRecord ? record.IsWithdrawn : !record.IsApplied && record.Spec != context.Desired.Spec,
         };
-        return updated == record ? null : new Act(new WriteRecord(updated, "the manifest has paused, resumed or deleted the cluster"));
+        return updated == record ? null : new Act(new WriteRecord(updated, "spec.suspend or the tombstone has changed"));
     }
 
     public static Decision<ValkeyStep>? StopIfUnsafe(PlanningContext context)
@@ -166,7 +165,7 @@ internal static class LifecycleRules
 
         if (context.Live.Members.FirstOrDefault(member => member.Server is { HasRewriteError: true }) is { } failing)
         {
-            return DataChecks.CheckRewrite(context, failing);
+            return DataChecks.RewriteFiles(context, failing);
         }
 
         if (context.Desired.Document.Tombstone is not null)

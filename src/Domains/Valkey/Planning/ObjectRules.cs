@@ -75,9 +75,7 @@ internal static class ObjectRules
             : null;
 
     public static Decision<ValkeyStep>? WaitForVolumes(PlanningContext context) =>
-        context.Live.Members.FirstOrDefault(member =>
-            member.Claim?.SizeBeforeExpansion < (context.Accepted.Storage as MemberStorage.Persistent)?.Size
-        ) switch
+        context.Live.Members.FirstOrDefault(member => member.Claim is { SizeBeforeExpansion: not null }) switch
         {
             { Claim.ExpansionError: { } error } member => new Blocked(
                 ReconcileBlockers.StorageChange,

@@ -38,9 +38,11 @@ internal sealed record PlanningContext(ValkeyDesired Desired, ValkeyLive Live, F
             : new Blocked(ApprovalRules.CreateBlocker(Desired.Document, [effect], digest));
     }
 
-    /// <summary>Returns null if all the members are healthy.</summary>
+    /// <summary>Returns null if all the members are healthy. The primary comes last, because it may only wait for a replica.</summary>
     public Decision<ValkeyStep>? WaitUntilHealthy(IEnumerable<MemberLive> members) =>
-        members.FirstOrDefault(member => !Live.IsHealthy(member)) is { } unhealthy ? WaitFor(unhealthy) : null;
+        members.Where(member => !Live.IsHealthy(member)).MinBy(member => Live.IsPrimaryAlone && member == Live.Primary) is { } unhealthy
+            ? WaitFor(unhealthy)
+            : null;
 
     public Decision<ValkeyStep> WaitFor(MemberLive member)
     {

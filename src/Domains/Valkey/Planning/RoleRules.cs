@@ -67,11 +67,14 @@ internal static class RoleRules
 
     /// <summary>The Service excludes a pod that is not ready, for example because of its sidecar or its kubelet.</summary>
     public static Decision<ValkeyStep>? RelievePrimary(PlanningContext context) =>
-        context.Live is { HasPrimary: true, IsSettled: true, Primary: { IsOutOfService: true, Server.HasDiskError: false } } live
+        context.Live is { HasPrimary: true, IsSettled: true, HandoverError: null } live
+        && live.Primary is { IsOutOfService: true, Server.HasDiskError: false }
         && live.Routed == live.Primary.Index
-        && live.Replicas.Where(live.IsHealthy).MinBy(member => member.Server!.Version) is { } target
-            ? (live.WouldLackMemory(target.Server!.Settings!) ? DataChecks.Check(context, context.Accepted) : null)
-                ?? new Act(new SwitchOver(target.Index))
+        && live
+            .Replicas.Where(member => live.IsHealthy(member) && !live.WouldLackMemory(member.Server!.Settings!))
+            .MinBy(member => member.Server!.Version)
+            is { } target
+            ? new Act(new SwitchOver(target.Index))
             : null;
 
     /// <summary>A shrinking cluster keeps its fence until a member has left, unless the fence is already rejecting writes.</summary>

@@ -11,6 +11,19 @@ namespace GitOpsOperator.Domains.Valkey.Planning;
 internal static class RolloutRules
 {
     public static Decision<ValkeyStep>? Decide(PlanningContext context) =>
+        ChooseNext(context) switch
+        {
+            Act(var step)
+                when context is { Desired.IsFromRecord: true, Record.IsApplied: false } && step.Describe(context.Live).IsDisruptive =>
+                new Blocked(
+                    ReconcileBlockers.DocumentUnread,
+                    "the change in progress is paused, because a manifest that the operator cannot use may have withdrawn it",
+                    "The change continues when the operator can use the manifest in Git"
+                ),
+            var decision => decision,
+        };
+
+    private static Decision<ValkeyStep>? ChooseNext(PlanningContext context) =>
         context.IsNew
             ? null
             : ApplySettings(context)
@@ -146,7 +159,7 @@ internal static class RolloutRules
             ? new Blocked(
                 ValkeyBlockers.HandoverFailed,
                 $"cannot hand over the primary role: {error}",
-                $"Check the logs of both members, or reduce the writes. The operator retries every {Duration.Format(StepHistory.HandoverPause)}"
+                $"Check the logs of both members, or reduce the writes. The operator retries every {Duration.Format(StepHistory.RetryPause)}"
             )
             : new Act(new SwitchOver(target.Index));
 

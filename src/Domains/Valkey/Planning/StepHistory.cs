@@ -5,10 +5,10 @@ using GitOpsOperator.Reconcile.Steps;
 
 namespace GitOpsOperator.Domains.Valkey.Planning;
 
-/// <summary>Remembers the results of a cluster's steps that no observation shows. A restarted operator merely repeats those steps.</summary>
+/// <summary>Remembers the results of a cluster's steps that no observation shows. A restarted operator repeats those steps.</summary>
 internal sealed record StepHistory(ValkeySpec? Spec)
 {
-    public static readonly TimeSpan HandoverPause = TimeSpan.FromMinutes(5);
+    public static readonly TimeSpan RetryPause = TimeSpan.FromMinutes(5);
 
     private const int HandoverAttempts = 3;
 
@@ -16,10 +16,10 @@ internal sealed record StepHistory(ValkeySpec? Spec)
 
     private (int Count, string Reason, long At)? FailedHandovers { get; init; }
 
-    private ImmutableHashSet<string> RewrittenProcesses { get; init; } = [];
+    /// <summary>The start of the last rewrite for each process.</summary>
+    private ImmutableDictionary<string, long> Rewrites { get; init; } = [];
 
-    /// <param name="outcome">Null if the step has thrown an exception.</param>
-    public StepHistory Add(ValkeyLive live, ValkeyStep step, StepOutcome? outcome, TimeProvider time)
+    public StepHistory Add(ValkeyLive live, ValkeyStep step, StepOutcome outcome, TimeProvider time)
     {
         var history = SelectCurrent(live) with { FailedStep = outcome is StepOutcome.Done ? null : step.GetType().Name };
         return (step, outcome) switch
@@ -31,7 +31,7 @@ internal sealed record StepHistory(ValkeySpec? Spec)
             (SwitchOver or FailOver, StepOutcome.Done) => history with { FailedHandovers = null },
             (RewriteFiles(var index), StepOutcome.Done) => history with
             {
-                RewrittenProcesses = history.RewrittenProcesses.Add(live.Slots[index].Server!.RunId),
+                Rewrites = history.Rewrites.SetItem(live.Slots[index].Server!.RunId, time.GetTimestamp()),
             },
             _ => history,
         };
@@ -43,22 +43,22 @@ internal sealed record StepHistory(ValkeySpec? Spec)
         return live with
         {
             FailedStep = FailedStep,
-            HandoverError =
-                history.FailedHandovers is (>= HandoverAttempts, var reason, var at) && time.GetElapsedTime(at) < HandoverPause
-                    ? reason
-                    : null,
-            Slots = [.. live.Slots.Select(history.MarkIfRewritten)],
+            HandoverError = history.FailedHandovers is (>= HandoverAttempts, var reason, var at) && IsRecent(at) ? reason : null,
+            Slots = [.. live.Slots.Select(MarkIfRewritten)],
         };
+
+        bool IsRecent(long timestamp) => time.GetElapsedTime(timestamp) < RetryPause;
+
+        MemberLive MarkIfRewritten(MemberLive member) =>
+            member.Server switch
+            {
+                null or { IsRewriting: true } => member,
+                var server when !history.Rewrites.ContainsKey(server.RunId) => member,
+                { HasRewriteError: true } server => member with { IsRewritePaused = IsRecent(history.Rewrites[server.RunId]) },
+                var server => member with { Server = server with { MemoryToLoad = 0 } },
+            };
     }
 
     /// <summary>A new spec may be the fix for a failure, or may need another rewrite.</summary>
     private StepHistory SelectCurrent(ValkeyLive live) => Spec == live.Record?.Spec ? this : new(live.Record?.Spec);
-
-    private MemberLive MarkIfRewritten(MemberLive member) =>
-        member.Server is { IsRewriting: false, HasRewriteError: false } server && RewrittenProcesses.Contains(server.RunId)
-            ? member with
-            {
-                Server = server with { MemoryToLoad = 0 },
-            }
-            : member;
 }

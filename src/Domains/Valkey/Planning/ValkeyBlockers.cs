@@ -56,8 +56,4 @@ public static class ValkeyBlockers
     /// <summary>Three handovers in a row have failed. Each attempt can pause writes, so the operator retries only every five minutes.</summary>
     /// <remarks>Check the logs of both members, or reduce the writes so that the replica can catch up.</remarks>
     public static readonly BlockerRule HandoverFailed = new("valkey-handover-failed");
-
-    /// <summary>A newer manifest has replaced an unfinished change, and the restarted operator cannot use that manifest.</summary>
-    /// <remarks>Restore the access to Git, or correct the manifest.</remarks>
-    public static readonly BlockerRule Withdrawn = new("valkey-withdrawn");
 }

@@ -1,4 +1,5 @@
 using GitOpsOperator.Domains.Valkey.Live;
+using GitOpsOperator.Domains.Valkey.Observing;
 using GitOpsOperator.Domains.Valkey.Spec;
 using GitOpsOperator.Domains.Valkey.Steps;
 using GitOpsOperator.Reconcile.Plans;
@@ -24,10 +25,12 @@ internal static class ValkeyForecast
         ImmutableArray<string> assumptions = summary.Add + summary.Restart > 0 ? ["each new pod starts and synchronizes"] : [];
         if (steps.Any(step => step is GrowClaim))
         {
-            var hasErrors = start.Members.Any(member => member.Server is { HasDiskError: true } or { HasRewriteError: true });
-            assumptions = assumptions.Add(
-                $"the storage driver expands the mounted volumes{(hasErrors ? ", which ends the write errors" : "")}"
-            );
+            assumptions = assumptions.Add("the storage driver expands the mounted volumes");
+        }
+
+        if (forecast.Stop is null && start.Members.Any(member => member.Server is { HasDiskError: true } or { HasRewriteError: true }))
+        {
+            assumptions = assumptions.Add("the members can write their files again");
         }
 
         if (start.Primary.Server is { IsFull: true } && forecast.Stop is null)
@@ -86,7 +89,8 @@ internal static class ValkeyForecast
             yield return "if the primary fails while a replica starts, the failover needs an approval";
         }
 
-        if (record.Spec.PasswordSecret != desired.Spec.PasswordSecret)
+        var isRotated = summary.Restart > 0 && live.Drifts.Any(fact => fact is { Path: PasswordDrift.Path, IsDrift: true });
+        if (isRotated || record.Spec.PasswordSecret != desired.Spec.PasswordSecret)
         {
             yield return "clients need the new password as soon as the primary has moved or restarted";
         }

@@ -66,7 +66,7 @@ internal static class ValkeyModel
             Write.SetSettings { Settings: var settings } => server with { Settings = settings, IsFull = false },
             Write.HandOver { Target: var target } => server with { Follows = target, IsLinked = true, Silence = TimeSpan.Zero },
             Write.AbortHandover => server with { IsHandingOver = false, Follows = null },
-            Write.RewriteFiles => server with { MemoryToLoad = 0 },
+            Write.RewriteFiles => server with { MemoryToLoad = 0, HasRewriteError = false },
             Write.Disconnect => server with { HasStrandedClients = false },
             _ => server,
         };
@@ -109,6 +109,7 @@ internal static class ValkeyModel
                 IsLoading = false,
                 IsCopying = false,
                 IsRewriting = false,
+                HasRewriteError = server is { HasRewriteError: true, IsRewriting: false },
                 IsLinked = isLinked || server.IsLinked,
                 Silence = isLinked ? TimeSpan.Zero : server.Silence,
             },
@@ -122,7 +123,8 @@ internal static class ValkeyModel
         member with
         {
             Claim = member.Claim! with { Size = size, ExpansionError = member.Claim.Size > size ? null : member.Claim.ExpansionError },
-            Server = member.Server is { } server ? server with { HasDiskError = false, HasRewriteError = false } : null,
+            Server = member.Server is { } server ? server with { HasDiskError = false } : null,
+            IsRewritePaused = false,
             StaysUnhealthy = member is { StaysUnhealthy: true, Server.HasDiskError: false },
             IsOverdue = member.IsOverdue && member.Server is not { HasDiskError: true },
         };

@@ -86,7 +86,7 @@ internal static class ValkeyPod
         [
             new() { Name = "MEMBER_HOST", Value = names.GetHost(index) },
             new() { Name = ValkeyNames.MemoryLimitVariable, Value = spec.FormatMemoryLimit() },
-            RenderSecretVariable("MEMBER_PASSWORD", spec.PasswordSecret ?? names.Secret, ValkeyNames.PasswordKey),
+            RenderSecretVariable(ValkeyNames.PasswordVariable, spec.PasswordSecret ?? names.Secret, ValkeyNames.PasswordKey),
             RenderSecretVariable("MEMBER_INTERNAL_PASSWORD", names.Secret, ValkeyNames.InternalPasswordKey),
         ];
         container.ReadinessProbe = new()

@@ -22,5 +22,6 @@ digest=$(printf %s "$MEMBER_PASSWORD" | sha256sum)
   echo "$stored"
 } >valkey.conf.new
 sync valkey.conf.new
+: >never-ready
 mv valkey.conf.new valkey.conf
 exec valkey-server /data/valkey.conf

@@ -18,7 +18,15 @@ internal sealed record Promote(int Index, bool IsFailover = false) : ValkeyStep
         var loss = before.Slots[Index].Server is { Keys: 0 }
             ? "the new primary has no keys, so the cluster has started empty"
             : $"failed over to {before.Names.GetMember(Index)}. Writes that did not reach the new primary are lost";
-        return IsFailover ? description with { Warning = new("FailedOver", loss) } : description;
+        return IsFailover
+            ? description with
+            {
+                Risk = RiskClass.Data,
+                Undo = null,
+                ClientImpact = "writes that did not reach the new primary are lost",
+                Warning = new("FailedOver", loss),
+            }
+            : description;
     }
 
     public override ImmutableArray<Write> ListWrites(ValkeyLive live)
