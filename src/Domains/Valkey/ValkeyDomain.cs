@@ -85,16 +85,27 @@ internal sealed class ValkeyDomain : ClusterDomain<ValkeyDesired, ValkeyLive, Va
         }
 
         live = FindHistory(live.Cluster).ApplyTo(live, Services.Time);
+        if (live.Record is not { } record)
+        {
+            return live with
+            {
+                PodCheck = await CheckPodAsync(desired, live, cancellationToken),
+                Drifts = [DriftFact.CreateNotChecked(DriftFact.AllTargets, "", "the cluster has no record")],
+            };
+        }
+
+        // Without a primary, a slow API server must not delay the failover.
+        var (password, error) = live.HasPrimary ? await ReadPasswordAsync(desired, record.Spec, cancellationToken) : default;
+        var startsPods = record.Spec != desired.Spec || live.Members.Any(new PlanningContext(desired, live).NeedsRestart);
         return live with
         {
-            PodCheck = live.Record?.Spec == desired.Spec ? null : await CheckPodAsync(desired, live, cancellationToken),
-            Drifts = live.Record is { } record
-                ?
-                [
-                    .. new ValkeyDrift(desired, live, record, View).Detect(Services.StartedAt),
-                    .. await PasswordDrift.DetectAsync(live, record, new(Services, View, live.Names), cancellationToken),
-                ]
-                : [DriftFact.CreateNotChecked(DriftFact.AllTargets, "", "the cluster has no record")],
+            PasswordError = error,
+            PodCheck = startsPods ? await CheckPodAsync(desired, live, cancellationToken) : null,
+            Drifts =
+            [
+                .. new ValkeyDrift(desired, live, record, View).Detect(Services.StartedAt),
+                .. PasswordDrift.Detect(live, record, password),
+            ],
         };
     }
 
@@ -240,21 +251,27 @@ internal sealed class ValkeyDomain : ClusterDomain<ValkeyDesired, ValkeyLive, Va
             record is null
             || desired.Spec.Size > record.Size
             || template.ComputeHash(record) != set.GetAnnotation(ObjectLabels.DesiredHashAnnotation);
-        return (startsPods ? await CheckPasswordAsync(desired, cancellationToken) : null)
-            ?? await DryRun.CheckAsync(set, current, cancellationToken);
+
+        // The API server accepts a pod whose Secret does not exist.
+        var needsSecret = startsPods && desired.Spec.PasswordSecret is not null;
+        return needsSecret && await ReadPasswordAsync(desired, desired.Spec, cancellationToken) is (_, { } error)
+            ? new(ValkeyBlockers.CreatePasswordBlocker(error), null)
+            : await DryRun.CheckAsync(set, current, cancellationToken);
     }
 
-    /// <summary>The API server accepts a pod whose Secret does not exist.</summary>
-    private async Task<PodCheck?> CheckPasswordAsync(ValkeyDesired desired, CancellationToken cancellationToken)
+    private async Task<(string? Password, string? Error)> ReadPasswordAsync(
+        ValkeyDesired desired,
+        ValkeySpec spec,
+        CancellationToken cancellationToken
+    )
     {
         try
         {
-            await new ServerQueries(Services, View, new(desired.Cluster)).ReadPasswordAsync(desired.Spec.PasswordSecret, cancellationToken);
-            return null;
+            return (await new ServerQueries(Services, View, new(desired.Cluster)).ReadClientPasswordAsync(spec, cancellationToken), null);
         }
         catch (IOException error)
         {
-            return new(new(ValkeyBlockers.Password, error.Message, "Provide the Secret, or correct spec.auth.secretName"), null);
+            return (null, error.Message);
         }
     }
 }

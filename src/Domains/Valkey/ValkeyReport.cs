@@ -82,7 +82,7 @@ internal static class ValkeyReport
                 "Ready",
                 false,
                 "NoReplica",
-                "The primary rejects writes until a replica is connected. If none can return, set size: 1"
+                "The primary rejects writes, and after a restart also reads, until a replica is connected. If none can return, set size: 1"
             ),
             _ when live.Routed != live.Primary.Index || live.Primary.Pod is not { IsReady: true, IsTerminating: false } => new(
                 "Ready",
@@ -107,11 +107,12 @@ internal static class ValkeyReport
 
     private static MemberReport DescribeMember(ValkeyLive live, MemberLive member)
     {
-        var isHealthy = live.IsHealthy(member);
+        var isHealthy = live.IsHealthy(member) && member.Server is { HasRewriteError: false };
         var detail = member.Server switch
         {
             null => member.Error ?? "not running",
             { HasDiskError: true } => "cannot write to its volume",
+            { HasRewriteError: true } => "cannot rewrite its append-only file",
             { IsLoading: true } => "loading its data",
             { Follows: ServerState.ImportedServer } => "copying the imported server",
             { Follows: var follows } when follows == member.Index => "detached",

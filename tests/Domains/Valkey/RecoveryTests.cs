@@ -42,7 +42,7 @@ public sealed class RecoveryTests
 
         Assert.Equal(ValkeyBlockers.HandoverFailed, upgrade.Decide(history.ApplyTo(live, time)).Blocker?.Kind);
         Assert.Null(history.ApplyTo(Healthy, time).HandoverError);
-        time.Elapsed = StepHistory.RetryPause;
+        time.Elapsed = StepHistory.HandoverPause;
         Assert.Null(Simulate(upgrade, history.ApplyTo(live, time)).Stop);
     }
 
@@ -59,7 +59,7 @@ public sealed class RecoveryTests
     [Theory]
     [InlineData("2Gi", 0)]
     [InlineData("8Gi", 3)]
-    public void Expansion_that_the_driver_rejects_can_be_lowered_but_not_canceled(string size, int requests)
+    public void Expansion_that_the_driver_rejects_can_be_lowered_or_withdrawn(string size, int requests)
     {
         var typo = Desire("storage: {size: 8Ti}");
         var live = Healthy.Members.Aggregate(
@@ -78,7 +78,8 @@ public sealed class RecoveryTests
         var forecast = Simulate(Desire($"storage: {{size: {size}}}"), live);
 
         Assert.Equal(ReconcileBlockers.StorageChange, Simulate(typo, live).Stop?.Kind);
-        Assert.Equal(requests > 0 ? null : "Set spec.storage.size to more than 2Gi", forecast.Stop?.Remediation.ToString());
+        Assert.Null(forecast.Stop);
+        Assert.Equal(requests == 0, ComputePlan(Desire($"storage: {{size: {size}}}"), live).Warnings.Any());
         Assert.Equal(requests, forecast.Actions.Count(step => step is GrowClaim));
     }
 
@@ -101,15 +102,55 @@ public sealed class RecoveryTests
     }
 
     [Fact]
-    public void Failed_rewrite_is_repeated_after_a_pause_without_a_window()
+    public void Failed_rewrite_is_reported_and_repeated_once_after_an_expansion()
     {
-        var time = new ManualClock();
+        var larger = Desire("storage: {size: 3Gi}");
         var live = Healthy.WithServer(1, server => server with { HasRewriteError = true });
-        var history = new StepHistory(Spec: null).Add(live, new RewriteFiles(1), new StepOutcome.Done(), time);
+        var expanded = RunUntil<RewriteFiles>(larger, live);
+        var history = new StepHistory(Spec: null).Add(
+            expanded,
+            new RewriteFiles(1),
+            new StepOutcome.NotYet("no fork"),
+            TimeProvider.System
+        );
 
-        Assert.Equal(ValkeyBlockers.MemberDown, Desired.Decide(history.ApplyTo(live, time)).Blocker?.Kind);
-        time.Elapsed = StepHistory.RetryPause;
-        Assert.False(Assert.Single(Simulate(Desired, history.ApplyTo(live, time)).Actions).Describe(live).IsDisruptive);
+        Assert.Equal(ValkeyBlockers.MemberDown, Desired.Decide(live).Blocker?.Kind);
+        Assert.False(ValkeyReport.Create(Desired, live, Desired.Decide(live), note: null).Members[1].Healthy);
+        Assert.Null(Simulate(larger, live).Stop);
+        Assert.Equal(ValkeyBlockers.MemberDown, larger.Decide(history.ApplyTo(expanded, TimeProvider.System)).Blocker?.Kind);
+    }
+
+    [Fact]
+    public void Leaving_primary_with_a_full_volume_is_expanded_so_that_it_can_hand_over()
+    {
+        var live = Converge(Desired, new SwitchOver(1).ListWrites(Healthy).Aggregate(Healthy, ValkeyModel.Apply))
+            .WithServer(1, server => server with { HasDiskError = true });
+
+        Assert.Null(Simulate(Desire("size: 1", "storage: {size: 3Gi}"), live).Stop);
+    }
+
+    [Fact]
+    public void Disabled_persistence_is_restored()
+    {
+        var live = Healthy.WithServer(
+            0,
+            server => server with { Settings = new(server.Settings!.Text.Replace("appendonly yes", "appendonly no")) }
+        );
+
+        Assert.Equal([new ApplySettings(0)], Simulate(Desired, live).Actions);
+    }
+
+    [Fact]
+    public void Accepted_restart_waits_while_its_pod_or_its_password_is_rejected()
+    {
+        var upgrade = Desire("version: 9.1.1");
+        var live = RunUntil<RestartMember>(upgrade, Healthy);
+        var rejection = new Blocker(ReconcileBlockers.WriteRefused, "denied", "Correct the manifest");
+
+        Assert.Equal(rejection, upgrade.Decide(live with { PodCheck = new(rejection, null) }).Blocker);
+        Assert.Equal(ValkeyBlockers.Password, upgrade.Decide(live with { PasswordError = "missing" }).Blocker?.Kind);
+        Assert.Equal(ValkeyBlockers.Password, Desired.Decide(Healthy with { PasswordError = "missing" }).Blocker?.Kind);
+        Assert.Null(Simulate(Desire("auth: {secretName: other}"), Healthy with { PasswordError = "missing" }).Stop);
     }
 
     [Fact]

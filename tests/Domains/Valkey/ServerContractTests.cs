@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using GitOpsOperator.Domains.Valkey.Access;
 using GitOpsOperator.Domains.Valkey.Live;
-using GitOpsOperator.Domains.Valkey.Rendering;
+using GitOpsOperator.Domains.Valkey.Spec;
 using GitOpsOperator.TestKit;
 
 namespace GitOpsOperator.Domains.Valkey.Tests;
@@ -80,6 +80,21 @@ public sealed class ServerContractTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task Server_reports_every_setting_in_the_form_that_the_operator_sends()
+    {
+        using var server = await StartAsync(LoopbackPorts.Free(), "appendonly no");
+        var settings = ServerSettings.Create(_ => null);
+
+        await server.SendAsync(
+            ["CONFIG", "SET", .. settings.ListValues().SelectMany(setting => new[] { setting.Name, setting.Value })],
+            Token
+        );
+
+        var reported = (await server.SendAsync(["CONFIG", "GET", .. ServerSettings.Names], Token)).ToDictionary();
+        Assert.Equal(settings, ServerSettings.Create(name => $"{reported[name]}"));
+    }
+
+    [Fact]
     public async Task Failed_command_of_a_transaction_is_reported()
     {
         using var server = await StartAsync(LoopbackPorts.Free(), setting: "");
@@ -114,7 +129,7 @@ public sealed class ServerContractTests : IAsyncDisposable
         var folder = _folder.CreateSubdirectory($"{port}").FullName;
         await File.AppendAllLinesAsync(
             $"{folder}/valkey.conf",
-            ["bind 127.0.0.1", $"port {port}", $"dir {folder}", ValkeyRendering.FixedSettings, setting],
+            ["bind 127.0.0.1", $"port {port}", $"dir {folder}", ServerSettings.Create(_ => null).Text, setting],
             Token
         );
         _servers.Add(

@@ -21,7 +21,7 @@ internal sealed class ServerWriter(DomainServices services, ServerQueries querie
     /// <exception cref="IOException">A member is unreachable or has restarted.</exception>
     public async Task ConnectAsync(IEnumerable<int> indexes, CancellationToken cancellationToken)
     {
-        foreach (var index in indexes.Distinct())
+        foreach (var index in indexes.Except(_connections.Keys).ToList())
         {
             var connection = _connections[index] = await queries.ConnectAsync(live.Slots[index], cancellationToken);
             if ((await connection.ReadInfoAsync(cancellationToken)).RunId != live.Slots[index].Server?.RunId)
@@ -31,10 +31,11 @@ internal sealed class ServerWriter(DomainServices services, ServerQueries querie
         }
     }
 
-    public Task SendAsync(Write.ToServer write, ValkeyRecord record, CancellationToken cancellationToken)
+    public async Task SendAsync(Write.ToServer write, ValkeyRecord record, CancellationToken cancellationToken)
     {
+        await ConnectAsync([write.Index], cancellationToken);
         var server = _connections[write.Index];
-        return write switch
+        var sending = write switch
         {
             Write.SetRole { Follows: ServerState.ImportedServer } => ImportAsync(
                 server,
@@ -62,6 +63,7 @@ internal sealed class ServerWriter(DomainServices services, ServerQueries querie
             Write.Disconnect => server.SendAsync(["CLIENT", "KILL", "USER", "default"], cancellationToken),
             _ => throw new ArgumentOutOfRangeException(nameof(write)),
         };
+        await sending;
     }
 
     public void Dispose()

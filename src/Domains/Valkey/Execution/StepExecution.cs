@@ -46,7 +46,10 @@ internal sealed class StepExecution(DomainServices services, KubernetesView view
             }
 
             var writes = step.ListWrites(live);
-            await servers.ConnectAsync(writes.OfType<Write.ToServer>().Select(write => write.Index), cancellationToken);
+            await servers.ConnectAsync(
+                writes.OfType<Write.ToServer>().Where(write => !write.IsOptional).Select(write => write.Index),
+                cancellationToken
+            );
             foreach (var write in writes)
             {
                 current = write;

@@ -45,6 +45,9 @@ internal sealed record ValkeyLive(ClusterKey Cluster)
     /// <summary>The cause of the last failed handover, while the operator pauses its attempts.</summary>
     public string? HandoverError { get; init; }
 
+    /// <summary>The reason why the accepted password cannot be read. No member can start without it.</summary>
+    public string? PasswordError { get; init; }
+
     public PodCheck? PodCheck { get; init; }
 
     public IEnumerable<MemberLive> Members => Slots.Take(Record?.Size ?? 0);
@@ -109,8 +112,8 @@ internal sealed record MemberLive(int Index)
     /// <summary>True if the server has been unreachable or stalled for the grace period, or its copies keep failing.</summary>
     public bool IsOverdue { get; init; }
 
-    /// <summary>True if the operator's last attempt to rewrite the append-only file failed recently.</summary>
-    public bool IsRewritePaused { get; init; }
+    /// <summary>True if the operator has asked this process to rewrite its append-only file since it accepted the spec.</summary>
+    public bool HasAttemptedRewrite { get; init; }
 
     /// <summary>Set only within a plan, for a member that was already stalled. The plan does not expect it to recover.</summary>
     public bool StaysUnhealthy { get; init; }
@@ -158,6 +161,8 @@ internal sealed record ClaimLive(string Uid, Quantity? Size)
 
     /// <summary>Kubernetes lets a pending expansion be lowered to any size that still exceeds the capacity.</summary>
     public bool NeedsRequest(Quantity size) => !IsUnbound && Capacity < size && Size != size;
+
+    public bool KeepsRequestAbove(Quantity size) => Size > size && Capacity >= size;
 
     public string? ExpansionError { get; init; }
 }

@@ -1,4 +1,3 @@
-using GitOpsOperator.Domains.Valkey.Access;
 using GitOpsOperator.Domains.Valkey.Live;
 using GitOpsOperator.Drift.Comparison;
 
@@ -9,28 +8,17 @@ internal static class PasswordDrift
 {
     public const string Path = "data.password";
 
-    public static async Task<ImmutableArray<DriftFact>> DetectAsync(
-        ValkeyLive live,
-        ValkeyRecord record,
-        ServerQueries queries,
-        CancellationToken cancellationToken
-    )
+    /// <param name="password">The password in the Secret, or null if it was not read.</param>
+    public static ImmutableArray<DriftFact> Detect(ValkeyLive live, ValkeyRecord record, string? password)
     {
         var secret = record.Spec.PasswordSecret ?? live.Names.Secret;
         var target = $"Secret/{secret}";
-        if (!live.HasPrimary)
+        if (password is null)
         {
-            return [DriftFact.CreateNotChecked(target, Path, "the cluster has no primary")];
-        }
-
-        string password;
-        try
-        {
-            password = await queries.ReadClientPasswordAsync(record.Spec, cancellationToken);
-        }
-        catch (IOException error)
-        {
-            return [DriftFact.CreateNotChecked(target, Path, $"{error.Message}. A new pod needs this password to start")];
+            return
+            [
+                DriftFact.CreateNotChecked(target, Path, live.HasPrimary ? "the password cannot be read" : "the cluster has no primary"),
+            ];
         }
 
         if (live.Members.Any(member => member.Pod?.PasswordSecret == secret && member.Server?.PasswordHashes?.Accepts(password) == false))

@@ -127,7 +127,7 @@ internal sealed class ValkeyDrift(ValkeyDesired desired, ValkeyLive live, Valkey
         else if (
             desired.Spec.Storage is MemberStorage.Persistent storage
             && (record.Spec.Storage == storage || live.Members.Any(other => other.Claim?.Capacity <= storage.Size))
-            && member.Claim?.Capacity > storage.Size
+            && member.Claim?.KeepsRequestAbove(storage.Size) == true
         )
         {
             yield return new(
@@ -135,10 +135,10 @@ internal sealed class ValkeyDrift(ValkeyDesired desired, ValkeyLive live, Valkey
                 "spec.resources.requests.storage",
                 DriftClass.Immutable,
                 $"{storage.Size}",
-                $"{member.Claim.Capacity}",
+                $"{member.Claim.Size}",
                 null,
                 Reverts: false,
-                "not corrected: a volume cannot shrink. Update spec.storage.size"
+                "not corrected: Kubernetes cannot lower this request. Update spec.storage.size, or replace the PVC"
             );
         }
     }

@@ -63,15 +63,6 @@ internal static class AcceptanceRules
             );
         }
 
-        if (FindIrrevocableExpansion(context) is { } capacity)
-        {
-            return new Refused(
-                ReconcileBlockers.StorageChange,
-                "cannot cancel an expansion that Kubernetes has accepted, but its size can be lowered",
-                $"Set spec.storage.size to more than {capacity}"
-            );
-        }
-
         if (!CanChangeSource(context))
         {
             return new Refused(
@@ -92,13 +83,6 @@ internal static class AcceptanceRules
                 && (after.Size >= before.Size || !(context.Live.Members.Min(member => member.Claim?.Capacity?.Units) > after.Size.Units)),
             var (before, after) => before == after,
         };
-
-    /// <summary>Returns the capacity of a PVC whose pending request Kubernetes would not lower to the desired size.</summary>
-    private static Quantity? FindIrrevocableExpansion(PlanningContext context) =>
-        (context.Accepted.Storage, context.Desired.Spec.Storage) is (MemberStorage.Persistent before, MemberStorage.Persistent after)
-        && after.Size < before.Size
-            ? context.Live.Members.Select(member => member.Claim?.SizeBeforeExpansion).Where(capacity => capacity >= after.Size).Max()
-            : null;
 
     /// <summary>A source can always be removed. It can be corrected until its data is in use.</summary>
     private static bool CanChangeSource(PlanningContext context)

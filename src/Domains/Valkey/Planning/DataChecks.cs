@@ -50,15 +50,21 @@ internal static class DataChecks
         return RewriteFiles(context, member);
     }
 
+    /// <summary>
+    /// A failing rewrite can fill the volume, and the server retries with its own backoff. The operator therefore tries once for each spec.
+    /// </summary>
     public static Decision<ValkeyStep> RewriteFiles(PlanningContext context, MemberLive member) =>
-        member switch
+        member.Server switch
         {
-            { Server.IsRewriting: true } => new Progress($"{context.GetName(member)} to rewrite its append-only file"),
-            { IsRewritePaused: true, Server.HasRewriteError: true } => new Blocked(
+            { IsRewriting: true } when !context.Record.IsApplied => new Progress(
+                $"{context.GetName(member)} to rewrite its append-only file"
+            ),
+            { HasRewriteError: true } when context.Record.IsApplied || member.HasAttemptedRewrite => new Blocked(
                 ValkeyBlockers.MemberDown,
                 $"{context.GetName(member)} cannot rewrite its append-only file, so the file keeps growing",
-                $"Check its log, and raise spec.storage.size if it is full. The operator retries every {Duration.Format(StepHistory.RetryPause)}"
+                "Check its log, and raise spec.storage.size or the memory limit"
             ),
+            { HasRewriteError: true } => ObjectRules.WaitForVolumes(context) ?? new Act(new RewriteFiles(member.Index)),
             _ => new Act(new RewriteFiles(member.Index)),
         };
 

@@ -140,6 +140,11 @@ internal static class LifecycleRules
 
     public static Decision<ValkeyStep>? Finish(PlanningContext context)
     {
+        if (context.Live.Members.FirstOrDefault(member => member.Server is { HasRewriteError: true }) is { } failing)
+        {
+            return DataChecks.RewriteFiles(context, failing);
+        }
+
         if (!context.Record.IsApplied)
         {
             return new Act(
@@ -163,9 +168,9 @@ internal static class LifecycleRules
             );
         }
 
-        if (context.Live.Members.FirstOrDefault(member => member.Server is { HasRewriteError: true }) is { } failing)
+        if (context.Live.PasswordError is { } error)
         {
-            return DataChecks.RewriteFiles(context, failing);
+            return new Blocked(ValkeyBlockers.CreatePasswordBlocker(error));
         }
 
         if (context.Desired.Document.Tombstone is not null)

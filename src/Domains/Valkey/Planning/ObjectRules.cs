@@ -70,12 +70,17 @@ internal static class ObjectRules
 
     public static Decision<ValkeyStep>? ExpandVolumes(PlanningContext context) =>
         context.Accepted.Storage is MemberStorage.Persistent { Size: var size }
-        && context.Live.Members.Take(context.Accepted.Size).FirstOrDefault(member => member.Claim?.NeedsRequest(size) == true) is { } member
+        && context
+            .Live.Members.Where(member => member.Index < context.Accepted.Size || member == context.Live.Primary)
+            .FirstOrDefault(member => member.Claim?.NeedsRequest(size) == true)
+            is { } member
             ? new Act(new GrowClaim(member.Index, size))
             : null;
 
     public static Decision<ValkeyStep>? WaitForVolumes(PlanningContext context) =>
-        context.Live.Members.FirstOrDefault(member => member.Claim is { SizeBeforeExpansion: not null }) switch
+        context.Live.Members.FirstOrDefault(member =>
+            member.Claim?.SizeBeforeExpansion < (context.Accepted.Storage as MemberStorage.Persistent)?.Size
+        ) switch
         {
             { Claim.ExpansionError: { } error } member => new Blocked(
                 ReconcileBlockers.StorageChange,

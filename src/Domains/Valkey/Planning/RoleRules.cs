@@ -67,7 +67,7 @@ internal static class RoleRules
 
     /// <summary>The Service excludes a pod that is not ready, for example because of its sidecar or its kubelet.</summary>
     public static Decision<ValkeyStep>? RelievePrimary(PlanningContext context) =>
-        context.Live is { HasPrimary: true, IsSettled: true, HandoverError: null } live
+        context.Live is { HasPrimary: true, IsSettled: true } live
         && live.Primary is { IsOutOfService: true, Server.HasDiskError: false }
         && live.Routed == live.Primary.Index
         && live

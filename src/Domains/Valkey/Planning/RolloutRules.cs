@@ -159,7 +159,7 @@ internal static class RolloutRules
             ? new Blocked(
                 ValkeyBlockers.HandoverFailed,
                 $"cannot hand over the primary role: {error}",
-                $"Check the logs of both members, or reduce the writes. The operator retries every {Duration.Format(StepHistory.RetryPause)}"
+                $"Check the logs of both members, or reduce the writes. The operator retries every {Duration.Format(StepHistory.HandoverPause)}"
             )
             : new Act(new SwitchOver(target.Index));
 
@@ -174,9 +174,19 @@ internal static class RolloutRules
         );
         return (keepsVolume || hasOtherCopy || context.IsNew ? null : context.RequireApproval(effect))
             ?? (member == context.Live.Primary ? DataChecks.Check(context, context.Accepted) : null)
+            ?? CheckNewPod(context)
             ?? DataChecks.FitFilesIntoMemory(context, member)
             ?? new Act(new RestartMember(member.Index));
     }
+
+    /// <summary>A policy or a Secret can change while a restart waits. The check of a refused manifest must not stop repairs.</summary>
+    private static Blocked? CheckNewPod(PlanningContext context) =>
+        context.Live switch
+        {
+            { PasswordError: { } error } => new(ValkeyBlockers.CreatePasswordBlocker(error)),
+            { PodCheck.Rejection: { } rejection } when context.Accepted == context.Desired.Spec => new(rejection),
+            _ => null,
+        };
 
     private static Decision<ValkeyStep>? WaitUntilStable(PlanningContext context, IEnumerable<MemberLive> members) =>
         context.WaitUntilHealthy(members) ?? (context.Live.IsSettled ? null : new Progress("the cluster to stabilize"));

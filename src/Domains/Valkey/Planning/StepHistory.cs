@@ -8,7 +8,8 @@ namespace GitOpsOperator.Domains.Valkey.Planning;
 /// <summary>Remembers the results of a cluster's steps that no observation shows. A restarted operator repeats those steps.</summary>
 internal sealed record StepHistory(ValkeySpec? Spec)
 {
-    public static readonly TimeSpan RetryPause = TimeSpan.FromMinutes(5);
+    /// <summary>Longer than the delay of the alert for blocked clusters, which each attempt resets.</summary>
+    public static readonly TimeSpan HandoverPause = TimeSpan.FromMinutes(20);
 
     private const int HandoverAttempts = 3;
 
@@ -16,8 +17,8 @@ internal sealed record StepHistory(ValkeySpec? Spec)
 
     private (int Count, string Reason, long At)? FailedHandovers { get; init; }
 
-    /// <summary>The start of the last rewrite for each process.</summary>
-    private ImmutableDictionary<string, long> Rewrites { get; init; } = [];
+    /// <summary>The processes that were asked to rewrite their files, and whether the rewrite has started.</summary>
+    private ImmutableDictionary<string, bool> Rewrites { get; init; } = [];
 
     public StepHistory Add(ValkeyLive live, ValkeyStep step, StepOutcome outcome, TimeProvider time)
     {
@@ -29,9 +30,9 @@ internal sealed record StepHistory(ValkeySpec? Spec)
                 FailedHandovers = (1 + (history.FailedHandovers?.Count ?? 0), failure.Reason, time.GetTimestamp()),
             },
             (SwitchOver or FailOver, StepOutcome.Done) => history with { FailedHandovers = null },
-            (RewriteFiles(var index), StepOutcome.Done) => history with
+            (RewriteFiles(var index), _) => history with
             {
-                Rewrites = history.Rewrites.SetItem(live.Slots[index].Server!.RunId, time.GetTimestamp()),
+                Rewrites = history.Rewrites.SetItem(live.Slots[index].Server!.RunId, outcome is StepOutcome.Done),
             },
             _ => history,
         };
@@ -43,20 +44,23 @@ internal sealed record StepHistory(ValkeySpec? Spec)
         return live with
         {
             FailedStep = FailedStep,
-            HandoverError = history.FailedHandovers is (>= HandoverAttempts, var reason, var at) && IsRecent(at) ? reason : null,
-            Slots = [.. live.Slots.Select(MarkIfRewritten)],
+            HandoverError =
+                history.FailedHandovers is (>= HandoverAttempts, var reason, var at) && time.GetElapsedTime(at) < HandoverPause
+                    ? reason
+                    : null,
+            Slots = [.. live.Slots.Select(history.MarkIfRewritten)],
         };
+    }
 
-        bool IsRecent(long timestamp) => time.GetElapsedTime(timestamp) < RetryPause;
+    private MemberLive MarkIfRewritten(MemberLive member)
+    {
+        if (member.Server is not { } server || !Rewrites.TryGetValue(server.RunId, out var hasStarted))
+        {
+            return member;
+        }
 
-        MemberLive MarkIfRewritten(MemberLive member) =>
-            member.Server switch
-            {
-                null or { IsRewriting: true } => member,
-                var server when !history.Rewrites.ContainsKey(server.RunId) => member,
-                { HasRewriteError: true } server => member with { IsRewritePaused = IsRecent(history.Rewrites[server.RunId]) },
-                var server => member with { Server = server with { MemoryToLoad = 0 } },
-            };
+        var hasSucceeded = hasStarted && server is { IsRewriting: false, HasRewriteError: false };
+        return member with { HasAttemptedRewrite = true, Server = hasSucceeded ? server with { MemoryToLoad = 0 } : server };
     }
 
     /// <summary>A new spec may be the fix for a failure, or may need another rewrite.</summary>

@@ -2,6 +2,7 @@ using GitOpsOperator.Domains.Valkey.Live;
 using GitOpsOperator.Domains.Valkey.Observing;
 using GitOpsOperator.Domains.Valkey.Spec;
 using GitOpsOperator.Domains.Valkey.Steps;
+using GitOpsOperator.Reconcile.Members;
 using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Reconcile.Writing;
 
@@ -87,6 +88,14 @@ internal static class ValkeyForecast
         if (record.IsFenced && summary.Add + summary.Restart > 0)
         {
             yield return "if the primary fails while a replica starts, the failover needs an approval";
+        }
+
+        if (
+            desired.Spec.Storage is MemberStorage.Persistent storage
+            && live.Members.Any(member => member.Claim is { SizeBeforeExpansion: not null } claim && claim.KeepsRequestAbove(storage.Size))
+        )
+        {
+            yield return "Kubernetes cannot cancel a requested expansion, so the volumes may still grow";
         }
 
         var isRotated = summary.Restart > 0 && live.Drifts.Any(fact => fact is { Path: PasswordDrift.Path, IsDrift: true });

@@ -10,6 +10,7 @@ internal static class ValkeyModel
     public static ValkeyLive Apply(ValkeyLive live, Write write) =>
         write switch
         {
+            Write.Store(var record) when record.Spec != live.Record?.Spec => Accept(live, record),
             Write.Store(var record) => live with { Record = record },
             Write.Apply({ Type: ObjectType.StatefulSet, Index: var index }) when live.Slots[index] is { Pod: null, IsOverdue: true } =>
                 Apply(live.WithMember(index, member => member with { IsOverdue = false }), write),
@@ -52,6 +53,16 @@ internal static class ValkeyModel
         ImmutableArray<MemberLive> slots = [.. live.Slots.Select(member => Advance(live, member))];
         return live.IsSettled && slots.SequenceEqual(live.Slots) ? live : live with { Slots = slots, IsSettled = true };
     }
+
+    /// <summary>Discards the failures that concern the previous spec, as <see cref="StepHistory"/> and the next observation do.</summary>
+    private static ValkeyLive Accept(ValkeyLive live, ValkeyRecord record) =>
+        live with
+        {
+            Record = record,
+            HandoverError = null,
+            PasswordError = record.Spec.PasswordSecret == live.Record?.Spec.PasswordSecret ? live.PasswordError : null,
+            Slots = [.. live.Slots.Select(member => member with { HasAttemptedRewrite = false })],
+        };
 
     private static ServerState Apply(ServerState server, Write.ToServer write, ValkeyRecord record) =>
         write switch
@@ -124,7 +135,6 @@ internal static class ValkeyModel
         {
             Claim = member.Claim! with { Size = size, ExpansionError = member.Claim.Size > size ? null : member.Claim.ExpansionError },
             Server = member.Server is { } server ? server with { HasDiskError = false } : null,
-            IsRewritePaused = false,
             StaysUnhealthy = member is { StaysUnhealthy: true, Server.HasDiskError: false },
             IsOverdue = member.IsOverdue && member.Server is not { HasDiskError: true },
         };

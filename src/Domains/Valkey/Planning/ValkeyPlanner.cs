@@ -48,9 +48,9 @@ internal static class ValkeyPlanner
                 ?? RoleRules.RelievePrimary(context)
                 ?? ObjectRules.ExpandVolumes(context);
 
-    /// <summary>A full volume cannot store a role, so a failing promotion takes turns with a pending expansion.</summary>
+    /// <summary>A full volume cannot store a role, so a failing change of roles takes turns with a pending expansion.</summary>
     private static Decision<ValkeyStep>? FreeSpace(PlanningContext context) =>
-        context.Live.FailedStep == nameof(Promote)
+        context.Live.FailedStep is nameof(Promote) or nameof(SwitchOver)
             ? AcceptanceRules.Decide(context) as Decision<ValkeyStep>.Act ?? ObjectRules.ExpandVolumes(context)
             : null;
 }

@@ -14,21 +14,6 @@ namespace GitOpsOperator.Domains.Valkey.Rendering;
 /// <summary>Renders the Kubernetes objects for the spec in a record.</summary>
 internal sealed class ValkeyRendering(ValkeyDesired desired, ValkeyRecord record)
 {
-    /// <summary>
-    /// The settings on which the failover rules depend. With <c>replica-serve-stale-data no</c>, a detached member would reject PSYNC with
-    /// an error that makes its followers, including itself, discard their offsets.
-    /// </summary>
-    public const string FixedSettings = """
-        appendonly yes
-        save ""
-        repl-diskless-load disabled
-        repl-diskless-sync-delay 0
-        repl-ping-replica-period 1
-        replica-serve-stale-data yes
-        min-replicas-max-lag 5
-
-        """;
-
     private ValkeyNames Names => new(desired.Cluster);
 
     private Dictionary<string, string> Selector =>
@@ -54,7 +39,7 @@ internal sealed class ValkeyRendering(ValkeyDesired desired, ValkeyRecord record
                 {
                     Data = new Dictionary<string, string>
                     {
-                        ["valkey.conf"] = FixedSettings + record.Spec.Settings.Text,
+                        ["valkey.conf"] = record.Spec.Settings.Text,
                         ["earlier-maxmemory"] = record.EarlierMaxMemory,
                     },
                 }

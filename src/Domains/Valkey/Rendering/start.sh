@@ -3,6 +3,8 @@
 # primary would erase its replicas.
 set -eu
 cd /data
+# A killed server leaves its temporary copies behind, and the append-only file makes dump.rdb redundant.
+rm -f temp-* dump.rdb
 if [ -s valkey.conf ] && [ -s appendonlydir/appendonly.aof.manifest ]; then
   stored=$(sed -n -e '/^replicaof /p' -e '/^min-replicas-to-write /p' valkey.conf)
 else
@@ -16,6 +18,7 @@ digest=$(printf %s "$MEMBER_PASSWORD" | sha256sum)
   echo "user default on #${digest%% *} ~* &* +@all -@admin"
   echo "user operator on >$MEMBER_INTERNAL_PASSWORD ~* &* +@all"
   [ "$MEMBER_MEMORY_LIMIT" = 0 ] || echo "client-output-buffer-limit replica $((MEMBER_MEMORY_LIMIT / 4)) 0 0"
+  echo 'save ""'
   echo "primaryuser operator"
   echo "primaryauth $MEMBER_INTERNAL_PASSWORD"
   echo "replica-announce-ip $MEMBER_HOST"

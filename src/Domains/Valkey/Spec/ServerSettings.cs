@@ -2,15 +2,31 @@ using System.Text.Json.Serialization;
 
 namespace GitOpsOperator.Domains.Valkey.Spec;
 
-/// <summary>The settings that a manifest can change, in the form that <c>CONFIG GET</c> returns.</summary>
+/// <summary>The settings that the operator compares and applies, in the form that <c>CONFIG GET</c> returns.</summary>
 /// <param name="Text">The settings as lines of a configuration file.</param>
 internal sealed record ServerSettings([property: JsonPropertyName("Text")] string Text)
 {
     public const string MaxMemory = "maxmemory";
     public const string Policy = "maxmemory-policy";
 
+    /// <summary>
+    /// The settings on which the failover rules depend. With <c>replica-serve-stale-data no</c>, a detached member would reject PSYNC with
+    /// an error that makes its followers, including itself, discard their offsets. By default, a replica with a full volume would crash.
+    /// </summary>
+    private static readonly (string Name, string Default)[] Fixed =
+    [
+        ("appendonly", "yes"),
+        ("repl-diskless-load", "disabled"),
+        ("repl-diskless-sync-delay", "0"),
+        ("repl-ping-replica-period", "1"),
+        ("replica-serve-stale-data", "yes"),
+        ("replica-ignore-disk-write-errors", "yes"),
+        ("min-replicas-max-lag", "5"),
+    ];
+
     private static readonly (string Name, string Default)[] Supported =
     [
+        .. Fixed,
         (MaxMemory, "0"),
         (Policy, "noeviction"),
         ("appendfsync", "everysec"),
@@ -19,6 +35,8 @@ internal sealed record ServerSettings([property: JsonPropertyName("Text")] strin
     ];
 
     public static IEnumerable<string> Names => Supported.Select(setting => setting.Name);
+
+    public static bool IsFixed(string name) => Fixed.Any(setting => setting.Name == name);
 
     /// <param name="findValue">Returns the value of a setting, or null for its default.</param>
     public static ServerSettings Create(Func<string, string?> findValue) =>

@@ -87,7 +87,11 @@ internal sealed class ValkeyKind : DocumentKind
         }
 
         return ServerSettings.Create(name =>
-            name == ServerSettings.MaxMemory ? $"{maxMemory ?? (limit * 60 / 100)}" : config?[name].ScalarText
+            name switch
+            {
+                ServerSettings.MaxMemory => $"{maxMemory ?? (limit * 60 / 100)}",
+                _ => ServerSettings.IsFixed(name) ? null : config?[name].ScalarText,
+            }
         );
     }
 

@@ -7,7 +7,7 @@ internal sealed record ApplySettings(int Index) : ValkeyStep
 {
     public override StepDescription Describe(ValkeyLive before)
     {
-        var description = DescribeHarmless(before, Index, $"apply spec.config to {before.Names.GetMember(Index)}");
+        var description = DescribeHarmless(before, Index, $"apply the settings to {before.Names.GetMember(Index)}");
         return Index == before.Primary.Index
             ? AddPrimaryRisks(description, before, before.Primary.Server!.Version, before.Primary.GetTargetSettings(before.Record!.Spec))
             : description;

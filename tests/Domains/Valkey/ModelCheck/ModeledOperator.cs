@@ -104,7 +104,7 @@ internal sealed class ModeledOperator(Safeguard removed)
                 Record = _records[world.Record],
                 Routed = world.Routed,
             },
-            (next, index) => next.WithMember(index, member => Observe(member, world[index]))
+            (next, index) => next.WithMember(index, member => Observe(member, world))
         );
         var decision = Desired.Decide(live);
         var digest = decision.Blocker?.Approval;
@@ -131,8 +131,10 @@ internal sealed class ModeledOperator(Safeguard removed)
         return _pendingNumbers[(write, rest)];
     }
 
-    private MemberLive Observe(MemberLive member, Node node)
+    private MemberLive Observe(MemberLive member, World world)
     {
+        var node = world[member.Index];
+        var hasReplica = World.Indexes.Any(other => world[other].IsLinked && world[other].Follows == member.Index);
         var keys = int.PopCount(node.Data);
         var isTakenForStale = removed == Safeguard.UnknownIsNotStale && node is { HasOffset: false, Follows: not null, Data: > 0 };
         var server = member.Server! with
@@ -154,7 +156,7 @@ internal sealed class ModeledOperator(Safeguard removed)
             Pod = member.Pod! with
             {
                 IsRunning = !node.IsDown,
-                IsReady = !node.IsDown && (node.IsLinked || node.Follows is null),
+                IsReady = !node.IsDown && (node.IsLinked || (node.Follows is null && (hasReplica || !node.IsFenced))),
                 IsRestartDue = node.IsOutdated,
             },
         };
