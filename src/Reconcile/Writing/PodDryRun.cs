@@ -55,11 +55,19 @@ public sealed class PodDryRun(IKubernetes client, KubernetesView view, TimeProvi
             return null;
         }
 
+        // Quotas are checked last, and still count the pod that the new pod replaces.
+        if (ExceedsQuota(error))
+        {
+            return current?.Spec is null || FormatResources(current) == FormatResources(next)
+                ? null
+                : PodCheck.CreateUnchecked(error.Message);
+        }
+
         // A policy may reject every pod that this account creates, and still admit the pods of a controller.
         async Task<bool> IsOnlyNewPodRefusedAsync() =>
             RefusedWrite.FindBlocker(error, next.Namespace()) is not null
             && current?.Spec is not null
-            && await FindRejectionAsync(current, cancellationToken) is null;
+            && (await FindRejectionAsync(current, cancellationToken) is not { } currentError || ExceedsQuota(currentError));
         var isCausedByChange = IsIndependentOfAccount(error) || await IsOnlyNewPodRefusedAsync();
         const string Fix =
             "Correct the manifest, or provide the object or exemption that the message names. The operator retries automatically";
@@ -91,6 +99,11 @@ public sealed class PodDryRun(IKubernetes client, KubernetesView view, TimeProvi
             where T : class, IKubernetesObject<V1ObjectMeta> =>
             name?.StartsWith(set.Name(), StringComparison.Ordinal) == false && objects.Find(set.Namespace(), name) is null;
     }
+
+    private static bool ExceedsQuota(KubernetesCallException error) => error.Message.Contains("exceeded quota", StringComparison.Ordinal);
+
+    private static string FormatResources(V1StatefulSet set) =>
+        KubernetesJson.Serialize(set.Spec.Template.Spec.Containers.Select(container => container.Resources ?? new()));
 
     private static bool IsIndependentOfAccount(KubernetesCallException error) =>
         (error.StatusCode == HttpStatusCode.UnprocessableEntity && !RefusedWrite.IsDeniedByAdmission(error))
@@ -129,9 +142,7 @@ public sealed class PodDryRun(IKubernetes client, KubernetesView view, TimeProvi
         }
         catch (HttpOperationException response)
         {
-            // Quotas are checked last, and still count the pod that the new pod replaces.
-            var error = new KubernetesCallException("create the pod in a dry run", response);
-            return error.Message.Contains("exceeded quota", StringComparison.Ordinal) ? null : error;
+            return new KubernetesCallException("create the pod in a dry run", response);
         }
     }
 
