@@ -96,11 +96,10 @@ internal sealed class ValkeyDomain : ClusterDomain<ValkeyDesired, ValkeyLive, Va
 
         // Without a primary, a slow API server must not delay the failover.
         var (password, error) = live.HasPrimary ? await ReadPasswordAsync(desired, record.Spec, cancellationToken) : default;
-        var startsPods = record.Spec != desired.Spec || live.Members.Any(new PlanningContext(desired, live).NeedsRestart);
         return live with
         {
             PasswordError = error,
-            PodCheck = startsPods ? await CheckPodAsync(desired, live, cancellationToken) : null,
+            PodCheck = StartsPods(new(desired, live)) ? await CheckPodAsync(desired, live, cancellationToken) : null,
             Drifts =
             [
                 .. new ValkeyDrift(desired, live, record, View).Detect(Services.StartedAt),
@@ -222,11 +221,19 @@ internal sealed class ValkeyDomain : ClusterDomain<ValkeyDesired, ValkeyLive, Va
 
     private StepHistory FindHistory(ClusterKey cluster) => _histories.GetValueOrDefault(cluster) ?? new(Spec: null);
 
+    private static bool StartsPods(PlanningContext context)
+    {
+        var (template, next) = (ObjectId.ForMember(0), context.Desired.Spec);
+        return context.Live.Members.Any(context.NeedsRestart)
+            || next.Size > context.Record.Size
+            || template.ComputeHash(context.Record with { Spec = next }) != template.ComputeHash(context.Record);
+    }
+
     private async Task<PodCheck?> CheckPodAsync(ValkeyDesired desired, ValkeyLive live, CancellationToken cancellationToken)
     {
         var record = live.Record;
         if (
-            live is { Record: not null, FailedStep: not nameof(Promote) }
+            live is { Record: not null, HasFailedRoleChange: false }
             && FailoverRules.Decide(new(desired, live)) is Decision<ValkeyStep>.Act
         )
         {
@@ -246,14 +253,9 @@ internal sealed class ValkeyDomain : ClusterDomain<ValkeyDesired, ValkeyLive, Va
         var set = rendering.RenderStatefulSet(index: 0, existing: null);
         var current = View.StatefulSets.Find(set.Namespace(), set.Name());
         set.Metadata.Name = desired.Document.ObjectName;
-        var template = ObjectId.ForMember(0);
-        var startsPods =
-            record is null
-            || desired.Spec.Size > record.Size
-            || template.ComputeHash(record) != set.GetAnnotation(ObjectLabels.DesiredHashAnnotation);
 
         // The API server accepts a pod whose Secret does not exist.
-        var needsSecret = startsPods && desired.Spec.PasswordSecret is not null;
+        var needsSecret = desired.Spec.PasswordSecret is not null;
         return needsSecret && await ReadPasswordAsync(desired, desired.Spec, cancellationToken) is (_, { } error)
             ? new(ValkeyBlockers.CreatePasswordBlocker(error), null)
             : await DryRun.CheckAsync(set, current, cancellationToken);
@@ -271,7 +273,8 @@ internal sealed class ValkeyDomain : ClusterDomain<ValkeyDesired, ValkeyLive, Va
         }
         catch (IOException error)
         {
-            return (null, error.Message);
+            // After a transient failure, the password is unknown. Each step that starts a pod reads it again.
+            return (null, error is HttpIOException ? null : error.Message);
         }
     }
 }

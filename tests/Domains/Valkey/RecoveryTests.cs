@@ -4,6 +4,7 @@ using GitOpsOperator.Domains.Valkey.Planning;
 using GitOpsOperator.Domains.Valkey.Steps;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Steps;
+using GitOpsOperator.Reconcile.Writing;
 using static GitOpsOperator.Domains.Valkey.Planning.ValkeyForecast;
 using static GitOpsOperator.Domains.Valkey.Tests.Scene;
 
@@ -129,15 +130,40 @@ public sealed class RecoveryTests
         Assert.Null(Simulate(Desire("size: 1", "storage: {size: 3Gi}"), live).Stop);
     }
 
-    [Fact]
-    public void Disabled_persistence_is_restored()
+    [Theory]
+    [InlineData("mode: correct")]
+    [InlineData("mode: report")]
+    public void Disabled_persistence_is_restored_before_a_restart(string mode)
     {
-        var live = Healthy.WithServer(
-            0,
-            server => server with { Settings = new(server.Settings!.Text.Replace("appendonly yes", "appendonly no")) }
-        );
+        var desired = Desire("size: 1", mode);
+        var live = Converge(desired)
+            .WithMember(0, member => member with { Pod = member.Pod! with { IsRestartDue = true } })
+            .WithServer(0, server => server with { Settings = new(server.Settings!.Text.Replace("appendonly yes", "appendonly no")) });
 
-        Assert.Equal([new ApplySettings(0)], Simulate(Desired, live).Actions);
+        Assert.IsType<ApplySettings>(Simulate(desired, live).Actions[0]);
+        live = RunUntil<RestartMember>(desired, live).WithServer(0, server => server with { IsRewriting = true });
+        Assert.IsType<Decision<ValkeyStep>.Progress>(desired.Decide(live));
+    }
+
+    [Theory]
+    [InlineData(1, true)]
+    [InlineData(3, false)]
+    public void Unchecked_pod_replaces_a_serving_primary_only_with_an_approval(int size, bool needsApproval)
+    {
+        var live = Converge(Desire($"size: {size}")) with { PodCheck = PodCheck.CreateUnchecked("a webhook did not respond") };
+
+        Assert.Equal(needsApproval, Simulate(Desire($"size: {size}", "version: 9.1.1"), live).Stop?.Approval is not null);
+    }
+
+    [Fact]
+    public void Higher_limit_that_never_started_is_reverted_without_an_approval()
+    {
+        var (single, huge) = (Desire("size: 1"), Desire("size: 1", "resources: {limits: {memory: 64Gi}}"));
+        var restarted = new RestartMember(0)
+            .ListWrites(Healthy)
+            .Aggregate(RunUntil<RestartMember>(huge, Converge(single)), ValkeyModel.Apply);
+
+        Assert.Null(Simulate(single, Crash(ValkeyModel.Advance(restarted), 0)).Stop);
     }
 
     [Fact]
@@ -196,9 +222,9 @@ public sealed class RecoveryTests
     [Fact]
     public void Approval_to_revert_a_raised_maxmemory_is_used_only_once()
     {
-        var approved = Desired.Approve(Desired.Decide(Raise(Healthy)).Blocker!.Approval!);
+        var approved = Desired.Approve(Simulate(Desired, Raise(Healthy)).Stop!.Approval!);
 
-        Assert.NotNull(approved.Decide(Raise(Converge(approved, Raise(Healthy)))).Blocker?.Approval);
+        Assert.NotNull(Simulate(approved, Raise(Converge(approved, Raise(Healthy)))).Stop?.Approval);
 
         static ValkeyLive Raise(ValkeyLive live) =>
             live.WithServer(

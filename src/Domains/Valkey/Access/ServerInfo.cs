@@ -29,8 +29,9 @@ internal sealed class ServerInfo(string text)
         var secondsSinceContact = ParseNumber(this[isLinked ? "master_last_io_seconds_ago" : "master_link_down_since_seconds"]);
         var offset = ParseNumber(this[IsPrimary ? "master_repl_offset" : "slave_repl_offset"]);
 
-        // A replica that has no position in a replication stream reports 0 or 1.
-        var hasOffset = offset > 1 && !isLoading && !isCopying;
+        // A replica that has no position in a replication stream reports 0 or 1. One that cannot write could not store a promotion.
+        var hasDiskError = this["aof_last_write_status"] == "err";
+        var hasOffset = offset > 1 && !isLoading && !isCopying && (IsPrimary || !hasDiskError);
         var databases = _values.Where(entry => entry.Key.StartsWith("db", StringComparison.Ordinal)).SelectMany(entry => entry);
         return new(RunId, IsPrimary ? null : FindUpstream(names, index, import), ParseVersion(this["valkey_version"]))
         {
@@ -42,7 +43,7 @@ internal sealed class ServerInfo(string text)
             IsLoading = isLoading,
             IsCopying = isCopying,
             IsHandingOver = IsHandingOver,
-            HasDiskError = this["aof_last_write_status"] == "err",
+            HasDiskError = hasDiskError,
             IsRewriting = this["aof_rewrite_in_progress"] == "1" || this["aof_rewrite_scheduled"] == "1",
             HasRewriteError = this["aof_last_bgrewrite_status"] == "err",
             MemoryErrors = ParseNumber(this["errorstat_OOM"]?.Split('=')[^1]) ?? 0,

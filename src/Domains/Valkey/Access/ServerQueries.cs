@@ -87,6 +87,7 @@ internal sealed class ServerQueries(DomainServices services, KubernetesView view
         );
 
     /// <exception cref="IOException">The Secret or its key is missing.</exception>
+    /// <exception cref="HttpIOException">The API server is unavailable.</exception>
     public async Task<string?> ReadPasswordAsync(string? name, CancellationToken cancellationToken)
     {
         if (name is null)
@@ -94,12 +95,16 @@ internal sealed class ServerQueries(DomainServices services, KubernetesView view
             return null;
         }
 
+        var unavailable = new V1Secret { Metadata = new() { Name = name } };
         var (secret, error) = await new SecretReader(services.Kubernetes, "gitops-operator-valkey").ReadAsync(
             names.Cluster.Namespace,
             name,
-            cancellationToken
+            cancellationToken,
+            lastSecret: unavailable
         );
-        return ReadKey(secret ?? throw new IOException(error), name, ValkeyNames.PasswordKey);
+        return secret == unavailable
+            ? throw new HttpIOException(HttpRequestError.Unknown, $"cannot read Secret {name}: the API server is unavailable")
+            : ReadKey(secret ?? throw new IOException(error), name, ValkeyNames.PasswordKey);
     }
 
     /// <summary>Reads the password that a member would start with.</summary>

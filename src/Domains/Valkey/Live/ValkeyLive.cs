@@ -42,6 +42,8 @@ internal sealed record ValkeyLive(ClusterKey Cluster)
     /// <summary>The name of the last step if it did not complete. The planner then lets independent steps go first.</summary>
     public string? FailedStep { get; init; }
 
+    public bool HasFailedRoleChange => FailedStep is nameof(Steps.Promote) or nameof(Steps.SwitchOver);
+
     /// <summary>The cause of the last failed handover, while the operator pauses its attempts.</summary>
     public string? HandoverError { get; init; }
 

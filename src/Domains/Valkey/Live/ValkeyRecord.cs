@@ -75,6 +75,11 @@ internal sealed record ValkeyRecord
     [JsonPropertyName("IsDeleted")]
     public bool IsDeleted { get; init; }
 
+    /// <summary>"LIMIT MAXMEMORY" with which the primary was last observed. Its data may need that much memory.</summary>
+    [JsonPropertyName("PrimaryLimits")]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? PrimaryLimits { get; init; }
+
     /// <summary>Returns true if a primary with this version prevents a return to the current one.</summary>
     public bool IsPermanentUpgrade(Version version) =>
         HighestVersion is not null && HighestVersion < new Version(version.Major, version.Minor);

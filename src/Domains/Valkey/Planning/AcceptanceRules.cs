@@ -19,6 +19,15 @@ internal static class AcceptanceRules
             return new Act(new WriteRecord(record with { HighestVersion = version }, $"the primary runs {version}"));
         }
 
+        if (
+            context.Live is { HasPrimary: true, Primary: var primary }
+            && FormatLimits(primary) is var limits
+            && limits != record.PrimaryLimits
+        )
+        {
+            return new Act(new WriteRecord(record with { PrimaryLimits = limits }, "the primary runs with other memory limits"));
+        }
+
         var path = desired.Source.IsDraft ? record.Path : desired.Document.Entry.Path;
         if (record.Spec == desired.Spec)
         {
@@ -43,6 +52,9 @@ internal static class AcceptanceRules
             ?? HoldIfWorseThanReviewed(context)
             ?? new Act(new WriteRecord(accepted, "the manifest is accepted"));
     }
+
+    private static string FormatLimits(MemberLive member) =>
+        $"{member.Pod?.MemoryLimit} {member.Server!.Settings?.FindValue(ServerSettings.MaxMemory)}";
 
     private static string UpdateEarlierMaxMemory(ValkeyRecord record, ValkeySpec next)
     {

@@ -18,7 +18,7 @@ internal static class BootstrapRules
         }
 
         var member = context.Live.Primary;
-        if (member is not { Server: { IsLoading: false } server, Pod.IsTerminating: false })
+        if (member is not { Server: { IsLoading: false, HasDiskError: false } server, Pod.IsTerminating: false })
         {
             return context.WaitFor(member);
         }

@@ -56,17 +56,18 @@ internal static class DataChecks
     public static Decision<ValkeyStep> RewriteFiles(PlanningContext context, MemberLive member) =>
         member.Server switch
         {
-            { IsRewriting: true } when !context.Record.IsApplied => new Progress(
-                $"{context.GetName(member)} to rewrite its append-only file"
-            ),
+            { IsRewriting: true } when !context.Record.IsApplied => WaitForRewrite(context, member),
             { HasRewriteError: true } when context.Record.IsApplied || member.HasAttemptedRewrite => new Blocked(
                 ValkeyBlockers.MemberDown,
                 $"{context.GetName(member)} cannot rewrite its append-only file, so the file keeps growing",
-                "Check its log, and raise spec.storage.size or the memory limit"
+                "Check its log, and raise spec.storage.size or the memory limit. The operator retries after any change of the spec"
             ),
             { HasRewriteError: true } => ObjectRules.WaitForVolumes(context) ?? new Act(new RewriteFiles(member.Index)),
             _ => new Act(new RewriteFiles(member.Index)),
         };
+
+    public static Decision<ValkeyStep> WaitForRewrite(PlanningContext context, MemberLive member) =>
+        new Progress($"{context.GetName(member)} to rewrite its append-only file");
 
     private static Decision<ValkeyStep>? RequireApprovalForEviction(PlanningContext context, ValkeySpec spec)
     {
@@ -94,16 +95,10 @@ internal static class DataChecks
     }
 
     /// <summary>Returns true if an unreachable primary may have stored its data under a higher memory limit or maxmemory.</summary>
-    private static bool LowersMemory(PlanningContext context, ValkeySpec spec)
-    {
-        var template = ObjectId.ForMember(context.Record.Primary);
-        var isPending =
-            !context.Record.IsApplied && context.Live.Objects.GetValueOrDefault(template) != template.ComputeHash(context.Record);
-        var next = ParseLimits(spec.FormatMemoryLimits());
-        return (isPending ? context.Record.ListEarlierMaxMemory() : [])
-            .Append(context.Accepted.FormatMemoryLimits())
-            .Any(line => ParseLimits(line).Zip(next).Any(limits => limits.Second < limits.First));
+    private static bool LowersMemory(PlanningContext context, ValkeySpec spec) =>
+        ParseLimits(context.Record.PrimaryLimits ?? context.Accepted.FormatMemoryLimits())
+            .Zip(ParseLimits(spec.FormatMemoryLimits()))
+            .Any(limits => limits.Second < limits.First);
 
-        static IEnumerable<long> ParseLimits(string line) => line.Split(' ').Select(ServerSettings.ParseMaxMemory);
-    }
+    private static IEnumerable<long> ParseLimits(string line) => line.Split(' ').Select(ServerSettings.ParseMaxMemory);
 }

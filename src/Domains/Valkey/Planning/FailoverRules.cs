@@ -78,8 +78,8 @@ internal static class FailoverRules
     }
 
     /// <summary>
-    /// Returns the best member of each replication history, because only a user can choose between histories. Among equals, prefers a
-    /// writable volume, the oldest version, which may be unable to replicate a newer one, and then the member that evicts least.
+    /// Returns the best member of each replication history, because only a user can choose between histories. Among equals, prefers the
+    /// oldest version, which may be unable to replicate a newer one, and then the member that evicts least.
     /// </summary>
     private static List<MemberLive> ListCandidates(ValkeyLive live) =>
         [
@@ -88,7 +88,6 @@ internal static class FailoverRules
                 .OrderBy(member => IsFormerPrimary(live, member))
                 .ThenByDescending(member => member.Server!.Offset)
                 .ThenByDescending(member => member.Server!.Keys)
-                .ThenBy(member => member.Server!.HasDiskError)
                 .ThenBy(member => member.Server!.Version)
                 .ThenByDescending(member => member.Server!.Settings?.GetMaxMemory())
                 .DistinctBy(member => member.Server!.History),

@@ -56,15 +56,15 @@ internal static class RolloutRules
             };
     }
 
-    private static Decision<ValkeyStep>? ApplySettings(PlanningContext context)
-    {
-        var member = context.Live.Members.FirstOrDefault(member =>
-            member.Server is { IsLoading: false, Settings: { } settings }
-            && settings != context.Accepted.Settings
-            && member.GetTargetSettings(context.Accepted).ListChangesFrom(settings).Any()
-        );
-        return member is null || context.KeepsDrift ? null : new Act(new ApplySettings(member.Index));
-    }
+    /// <summary>The failover rules depend on the fixed settings, so those are corrected in every mode.</summary>
+    private static Act? ApplySettings(PlanningContext context) =>
+        (
+            from member in context.Live.Members
+            where member.Server is { IsLoading: false, Settings: { } settings } && settings != context.Accepted.Settings
+            let step = new ApplySettings(member.Index, IsOnlyFixed: context.KeepsDrift)
+            where step.GetTarget(context.Live).ListChangesFrom(member.Server!.Settings!).Any()
+            select new Act(step)
+        ).FirstOrDefault();
 
     /// <summary>Kubernetes ignores the tag of an image that has a digest.</summary>
     private static Decision<ValkeyStep>? CheckVersions(PlanningContext context) =>
@@ -174,17 +174,24 @@ internal static class RolloutRules
         );
         return (keepsVolume || hasOtherCopy || context.IsNew ? null : context.RequireApproval(effect))
             ?? (member == context.Live.Primary ? DataChecks.Check(context, context.Accepted) : null)
-            ?? CheckNewPod(context)
+            ?? CheckNewPod(context, member)
+            // The first rewrite after appendonly was enabled creates the only current file, and delays the shutdown.
+            ?? (member is { Server.IsRewriting: true, IsOutOfService: false } ? DataChecks.WaitForRewrite(context, member) : null)
             ?? DataChecks.FitFilesIntoMemory(context, member)
             ?? new Act(new RestartMember(member.Index));
     }
 
     /// <summary>A policy or a Secret can change while a restart waits. The check of a refused manifest must not stop repairs.</summary>
-    private static Blocked? CheckNewPod(PlanningContext context) =>
+    private static Decision<ValkeyStep>? CheckNewPod(PlanningContext context, MemberLive member) =>
         context.Live switch
         {
-            { PasswordError: { } error } => new(ValkeyBlockers.CreatePasswordBlocker(error)),
-            { PodCheck.Rejection: { } rejection } when context.Accepted == context.Desired.Spec => new(rejection),
+            { PasswordError: { } error } => new Blocked(ValkeyBlockers.CreatePasswordBlocker(error)),
+            _ when context.Accepted != context.Desired.Spec => null,
+            { PodCheck.Rejection: { } rejection } => new Blocked(rejection),
+            { PodCheck.Warning: { } doubt, HasPrimary: true } when member == context.Live.Primary && !member.IsOutOfService =>
+                context.RequireApproval(
+                    new("restart unchecked", member.Pod!.Uid, $"the primary may not return from its restart, because {doubt}")
+                ),
             _ => null,
         };
 

@@ -21,13 +21,14 @@ internal static class ValkeyPlanner
             new("roles", RoleRules.RepairRoles),
             new("accept", context => AcceptanceRules.Decide(context) as Decision<ValkeyStep>.Act),
             new("relieve-primary", RoleRules.RelievePrimary),
-            new("objects", ObjectRules.Apply),
+            new("objects", context => ObjectRules.Apply(context) as Decision<ValkeyStep>.Act),
             new("revert", ObjectRules.Revert),
-            new("repair-pod", RolloutRules.ReplaceFailedPod),
+            new("repair-pod", context => RolloutRules.ReplaceFailedPod(context) as Decision<ValkeyStep>.Act),
             new(
                 "volumes",
                 context => context.Live is { FailedStep: nameof(GrowClaim), HasPrimary: true } ? null : ObjectRules.ExpandVolumes(context)
             ),
+            new("await-repair", context => ObjectRules.Apply(context) ?? RolloutRules.ReplaceFailedPod(context)),
             new("bootstrap", context => BootstrapRules.Decide(context) as Decision<ValkeyStep>.Act),
             new("await-primary", FailoverRules.Decide),
             new("refuse", AcceptanceRules.Decide),
@@ -50,7 +51,7 @@ internal static class ValkeyPlanner
 
     /// <summary>A full volume cannot store a role, so a failing change of roles takes turns with a pending expansion.</summary>
     private static Decision<ValkeyStep>? FreeSpace(PlanningContext context) =>
-        context.Live.FailedStep is nameof(Promote) or nameof(SwitchOver)
+        context.Live.HasFailedRoleChange
             ? AcceptanceRules.Decide(context) as Decision<ValkeyStep>.Act ?? ObjectRules.ExpandVolumes(context)
             : null;
 }

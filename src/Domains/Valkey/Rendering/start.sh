@@ -3,8 +3,8 @@
 # primary would erase its replicas.
 set -eu
 cd /data
-# A killed server leaves its temporary copies behind, and the append-only file makes dump.rdb redundant.
-rm -f temp-* dump.rdb
+# A killed server leaves its temporary copies behind.
+rm -f temp-*
 if [ -s valkey.conf ] && [ -s appendonlydir/appendonly.aof.manifest ]; then
   stored=$(sed -n -e '/^replicaof /p' -e '/^min-replicas-to-write /p' valkey.conf)
 else

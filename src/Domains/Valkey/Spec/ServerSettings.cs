@@ -11,7 +11,7 @@ internal sealed record ServerSettings([property: JsonPropertyName("Text")] strin
 
     /// <summary>
     /// The settings on which the failover rules depend. With <c>replica-serve-stale-data no</c>, a detached member would reject PSYNC with
-    /// an error that makes its followers, including itself, discard their offsets. By default, a replica with a full volume would crash.
+    /// an error that makes its followers, including itself, discard their offsets.
     /// </summary>
     private static readonly (string Name, string Default)[] Fixed =
     [
@@ -20,7 +20,6 @@ internal sealed record ServerSettings([property: JsonPropertyName("Text")] strin
         ("repl-diskless-sync-delay", "0"),
         ("repl-ping-replica-period", "1"),
         ("replica-serve-stale-data", "yes"),
-        ("replica-ignore-disk-write-errors", "yes"),
         ("min-replicas-max-lag", "5"),
     ];
 
@@ -54,6 +53,8 @@ internal sealed record ServerSettings([property: JsonPropertyName("Text")] strin
         select (after.Name, before.Value, after.Value);
 
     public string? FindValue(string name) => ListValues().FirstOrDefault(setting => setting.Name == name).Value;
+
+    public ServerSettings RestoreFixed() => Create(name => IsFixed(name) ? null : FindValue(name));
 
     /// <summary>Ranks the policy by the keys that it may evict: none, those with an expiry, or all.</summary>
     public int RankPolicy() =>
