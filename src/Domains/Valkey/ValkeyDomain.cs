@@ -232,12 +232,9 @@ internal sealed class ValkeyDomain : ClusterDomain<ValkeyDesired, ValkeyLive, Va
     private async Task<PodCheck?> CheckPodAsync(ValkeyDesired desired, ValkeyLive live, CancellationToken cancellationToken)
     {
         var record = live.Record;
-        if (
-            live is { Record: not null, HasFailedRoleChange: false }
-            && FailoverRules.Decide(new(desired, live)) is Decision<ValkeyStep>.Act
-        )
+        if (live is { Record: not null, MayLackSpace: false } && FailoverRules.Decide(new(desired, live)) is Decision<ValkeyStep>.Act)
         {
-            return PodCheck.CreateUnchecked("a slow admission webhook would delay the failover");
+            return PodCheck.CreateUnchecked("a slow admission webhook would delay the failover", PodDoubt.NoResponse);
         }
 
         var rendering = new ValkeyRendering(desired, (record ?? desired.CreateRecord()) with { Spec = desired.Spec });
@@ -255,10 +252,17 @@ internal sealed class ValkeyDomain : ClusterDomain<ValkeyDesired, ValkeyLive, Va
         set.Metadata.Name = desired.Document.ObjectName;
 
         // The API server accepts a pod whose Secret does not exist.
-        var needsSecret = desired.Spec.PasswordSecret is not null;
-        return needsSecret && await ReadPasswordAsync(desired, desired.Spec, cancellationToken) is (_, { } error)
-            ? new(ValkeyBlockers.CreatePasswordBlocker(error), null)
-            : await DryRun.CheckAsync(set, current, cancellationToken);
+        if (
+            desired.Spec.PasswordSecret is not null
+            && await ReadPasswordAsync(desired, desired.Spec, cancellationToken) is (null, var error)
+        )
+        {
+            return error is null
+                ? PodCheck.CreateUnchecked("cannot read its password", PodDoubt.NoResponse)
+                : new(ValkeyBlockers.CreatePasswordBlocker(error), null);
+        }
+
+        return await DryRun.CheckAsync(set, current, cancellationToken, addsPod: desired.Spec.Size > (record?.Size ?? 0));
     }
 
     private async Task<(string? Password, string? Error)> ReadPasswordAsync(

@@ -9,14 +9,6 @@ using k8s.Models;
 
 namespace GitOpsOperator.Reconcile.Writing;
 
-/// <summary>A problem with a new pod. Exactly one property is set.</summary>
-public sealed record PodCheck(Blocker? Rejection, string? Warning)
-{
-    public static PodCheck CreateUnchecked(string reason) => new(null, $"the new pod was not checked by the API server: {reason}");
-
-    public static string[] ListWarnings(PodCheck? check) => check?.Warning is { } warning ? [warning] : [];
-}
-
 /// <summary>
 /// Validates a pod template with a server-side dry run. It submits a pod, because Pod Security applies only to pods, and older API servers
 /// do not validate the pod spec of a StatefulSet.
@@ -33,22 +25,33 @@ public sealed class PodDryRun(IKubernetes client, KubernetesView view, TimeProvi
 
     /// <summary>Returns null if the API server accepts the pod of <paramref name="next"/>.</summary>
     /// <param name="current">The StatefulSet before the change, or null for a new cluster.</param>
-    public async Task<PodCheck?> CheckAsync(V1StatefulSet next, V1StatefulSet? current, CancellationToken cancellationToken)
+    /// <param name="addsPod">True if the pod replaces no other pod, so that an exceeded quota rejects it.</param>
+    public async Task<PodCheck?> CheckAsync(
+        V1StatefulSet next,
+        V1StatefulSet? current,
+        CancellationToken cancellationToken,
+        bool addsPod = false
+    )
     {
         using var timeout = new CancellationTokenSource(Deadline, time);
         using var linkedSource = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
         try
         {
-            return await ValidateAsync(next, current, linkedSource.Token) ?? FindMissingVolume(next);
+            return await ValidateAsync(next, current, addsPod, linkedSource.Token) ?? FindMissingVolume(next);
         }
         catch (Exception error)
             when (error is HttpRequestException or OperationCanceledException && !cancellationToken.IsCancellationRequested)
         {
-            return PodCheck.CreateUnchecked("the API server or an admission webhook did not respond");
+            return PodCheck.CreateUnchecked("the API server or an admission webhook did not respond", PodDoubt.NoResponse);
         }
     }
 
-    private async Task<PodCheck?> ValidateAsync(V1StatefulSet next, V1StatefulSet? current, CancellationToken cancellationToken)
+    private async Task<PodCheck?> ValidateAsync(
+        V1StatefulSet next,
+        V1StatefulSet? current,
+        bool addsPod,
+        CancellationToken cancellationToken
+    )
     {
         if (await FindRejectionAsync(next, cancellationToken) is not { } error)
         {
@@ -56,11 +59,10 @@ public sealed class PodDryRun(IKubernetes client, KubernetesView view, TimeProvi
         }
 
         // Quotas are checked last, and still count the pod that the new pod replaces.
-        if (ExceedsQuota(error))
+        if (ExceedsQuota(error) && !addsPod)
         {
-            return current?.Spec is null || FormatResources(current) == FormatResources(next)
-                ? null
-                : PodCheck.CreateUnchecked(error.Message);
+            var isSameSize = current?.Spec is not null && FormatResources(current) == FormatResources(next);
+            return isSameSize ? null : PodCheck.CreateUnchecked(error.Message, PodDoubt.MayFail);
         }
 
         // A policy may reject every pod that this account creates, and still admit the pods of a controller.
@@ -68,13 +70,22 @@ public sealed class PodDryRun(IKubernetes client, KubernetesView view, TimeProvi
             RefusedWrite.FindBlocker(error, next.Namespace()) is not null
             && current?.Spec is not null
             && (await FindRejectionAsync(current, cancellationToken) is not { } currentError || ExceedsQuota(currentError));
-        var isCausedByChange = IsIndependentOfAccount(error) || await IsOnlyNewPodRefusedAsync();
+        var isCausedByChange = ExceedsQuota(error) || IsIndependentOfAccount(error) || await IsOnlyNewPodRefusedAsync();
         const string Fix =
             "Correct the manifest, or provide the object or exemption that the message names. The operator retries automatically";
         return isCausedByChange
             ? new(new(ReconcileBlockers.WriteRefused, error.Message, Fix), null)
-            : PodCheck.CreateUnchecked(error.Message);
+            : PodCheck.CreateUnchecked(error.Message, Classify(error));
     }
+
+    private static PodDoubt Classify(KubernetesCallException error) =>
+        error.StatusCode switch
+        {
+            HttpStatusCode.TooManyRequests or >= HttpStatusCode.InternalServerError => PodDoubt.NoResponse,
+            HttpStatusCode.Forbidden when error.Message.Contains(" cannot create resource ", StringComparison.Ordinal) =>
+                PodDoubt.NoPermission,
+            _ => PodDoubt.MayFail,
+        };
 
     /// <summary>
     /// The API server accepts a pod whose volumes do not exist. This is only a warning, because another tool may create them from the same
@@ -103,7 +114,10 @@ public sealed class PodDryRun(IKubernetes client, KubernetesView view, TimeProvi
     private static bool ExceedsQuota(KubernetesCallException error) => error.Message.Contains("exceeded quota", StringComparison.Ordinal);
 
     private static string FormatResources(V1StatefulSet set) =>
-        KubernetesJson.Serialize(set.Spec.Template.Spec.Containers.Select(container => container.Resources ?? new()));
+        KubernetesJson.Serialize(
+            set.Spec.Template.Spec.Containers.Concat(set.Spec.Template.Spec.InitContainers ?? [])
+                .Select(container => container.Resources ?? new())
+        );
 
     private static bool IsIndependentOfAccount(KubernetesCallException error) =>
         (error.StatusCode == HttpStatusCode.UnprocessableEntity && !RefusedWrite.IsDeniedByAdmission(error))

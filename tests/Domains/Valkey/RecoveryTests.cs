@@ -23,7 +23,7 @@ public sealed class RecoveryTests
         var required = new FailOver(2).ListWrites(failed).TakeWhile(write => write is not Write.ToServer { IsOptional: true }).ToList();
 
         Assert.All(
-            Enumerable.Range(1, required.Count - 1),
+            Enumerable.Range(2, required.Count - 2),
             count =>
             {
                 var live = required.Take(count).Aggregate(failed, ValkeyModel.Apply);
@@ -146,13 +146,15 @@ public sealed class RecoveryTests
     }
 
     [Theory]
-    [InlineData(1, true)]
-    [InlineData(3, false)]
-    public void Unchecked_pod_replaces_a_serving_primary_only_with_an_approval(int size, bool needsApproval)
+    [InlineData(1, PodDoubt.MayFail, "needs-approval")]
+    [InlineData(1, PodDoubt.NoResponse, "waiting")]
+    [InlineData(1, PodDoubt.NoPermission, null)]
+    [InlineData(3, PodDoubt.MayFail, null)]
+    public void Doubtful_pod_does_not_replace_a_serving_primary(int size, PodDoubt doubt, string? rule)
     {
-        var live = Converge(Desire($"size: {size}")) with { PodCheck = PodCheck.CreateUnchecked("a webhook did not respond") };
+        var live = Converge(Desire($"size: {size}")) with { PodCheck = PodCheck.CreateUnchecked("a reason", doubt) };
 
-        Assert.Equal(needsApproval, Simulate(Desire($"size: {size}", "version: 9.1.1"), live).Stop?.Approval is not null);
+        Assert.Equal(rule, Simulate(Desire($"size: {size}", "version: 9.1.1"), live).Stop?.Rule);
     }
 
     [Fact]
@@ -164,6 +166,41 @@ public sealed class RecoveryTests
             .Aggregate(RunUntil<RestartMember>(huge, Converge(single)), ValkeyModel.Apply);
 
         Assert.Null(Simulate(single, Crash(ValkeyModel.Advance(restarted), 0)).Stop);
+    }
+
+    [Fact]
+    public void Corrected_pod_keeps_the_lower_limit_that_was_already_checked()
+    {
+        string[] fields = ["size: 1", "resources: {limits: {memory: 600Mi}}"];
+        var live = RunUntil<RestartMember>(Desire([.. fields, "version: 9.9.9"]), Converge(Desire("size: 1")));
+        live = ValkeyModel.Advance(new RestartMember(0).ListWrites(live).Aggregate(live, ValkeyModel.Apply));
+
+        Assert.Null(Simulate(Desire(fields), Crash(live, 0)).Stop);
+    }
+
+    [Theory]
+    [InlineData(100, null)]
+    [InlineData(101, "needs-approval")]
+    public void Candidate_whose_promotion_keeps_failing_gives_way(long offset, string? rule)
+    {
+        var live = LosePrimary(Healthy).WithServer(2, server => server with { RunId = "read-only", Offset = offset, Keys = 6 });
+        live = RunUntil<FailOver>(Desired, live);
+        var history = Enumerable
+            .Repeat(new StepOutcome.NotYet("cannot store"), 3)
+            .Aggregate(new StepHistory(Spec: null), (next, outcome) => next.Add(live, new FailOver(2), outcome, TimeProvider.System));
+        live = history.ApplyTo(live, TimeProvider.System);
+        var blocker = Desired.Decide(live).Blocker;
+
+        Assert.Equal(rule, blocker?.Rule);
+        Assert.Equal(new Decision<ValkeyStep>.Act(new FailOver(1)), Desired.Approve(blocker?.Approval ?? "").Decide(live));
+    }
+
+    [Fact]
+    public void Fixed_settings_are_restored_while_a_manifest_is_refused()
+    {
+        var live = Healthy.WithServer(0, server => server with { Settings = new(server.Settings!.Text.Replace("lag 5", "lag 0")) });
+
+        Assert.Equal([new ApplySettings(0, IsOnlyFixed: true)], Simulate(Desire("storage: {size: 1Gi}"), live).Actions);
     }
 
     [Fact]

@@ -29,9 +29,10 @@ internal sealed class ServerInfo(string text)
         var secondsSinceContact = ParseNumber(this[isLinked ? "master_last_io_seconds_ago" : "master_link_down_since_seconds"]);
         var offset = ParseNumber(this[IsPrimary ? "master_repl_offset" : "slave_repl_offset"]);
 
-        // A replica that has no position in a replication stream reports 0 or 1. One that cannot write could not store a promotion.
-        var hasDiskError = this["aof_last_write_status"] == "err";
-        var hasOffset = offset > 1 && !isLoading && !isCopying && (IsPrimary || !hasDiskError);
+        // A replica that has no position in a replication stream reports 0 or 1.
+        var hasOffset = offset > 1 && !isLoading && !isCopying;
+        var isRewriteScheduled = this["aof_rewrite_scheduled"] == "1";
+        var hasRewriteError = this["aof_last_bgrewrite_status"] == "err";
         var databases = _values.Where(entry => entry.Key.StartsWith("db", StringComparison.Ordinal)).SelectMany(entry => entry);
         return new(RunId, IsPrimary ? null : FindUpstream(names, index, import), ParseVersion(this["valkey_version"]))
         {
@@ -43,9 +44,10 @@ internal sealed class ServerInfo(string text)
             IsLoading = isLoading,
             IsCopying = isCopying,
             IsHandingOver = IsHandingOver,
-            HasDiskError = hasDiskError,
-            IsRewriting = this["aof_rewrite_in_progress"] == "1" || this["aof_rewrite_scheduled"] == "1",
-            HasRewriteError = this["aof_last_bgrewrite_status"] == "err",
+            HasDiskError = this["aof_last_write_status"] == "err",
+            IsRewriting = this["aof_rewrite_in_progress"] == "1" || (isRewriteScheduled && !hasRewriteError),
+            HasRewriteError = hasRewriteError,
+            LacksCurrentFiles = this["aof_enabled"] == "0" || (isRewriteScheduled && hasRewriteError),
             MemoryErrors = ParseNumber(this["errorstat_OOM"]?.Split('=')[^1]) ?? 0,
             IsFull = this["maxmemory_policy"] == "noeviction" && ParseNumber(this["current_eviction_exceeded_time"]) >= 1000,
             UsedMemory = ParseNumber(this["used_memory"]) ?? long.MaxValue,

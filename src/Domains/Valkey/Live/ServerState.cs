@@ -57,6 +57,9 @@ internal sealed record ServerState(string RunId, int? Follows, Version Version)
     /// <summary>True if the last rewrite of the append-only file failed, so the file keeps growing.</summary>
     public bool HasRewriteError { get; init; }
 
+    /// <summary>True if persistence is disabled, or its first rewrite has failed. A restart would load outdated data.</summary>
+    public bool LacksCurrentFiles { get; init; }
+
     /// <summary>The number of commands that this process has rejected for lack of memory.</summary>
     public long MemoryErrors { get; init; }
 

@@ -42,7 +42,8 @@ internal sealed record ValkeyLive(ClusterKey Cluster)
     /// <summary>The name of the last step if it did not complete. The planner then lets independent steps go first.</summary>
     public string? FailedStep { get; init; }
 
-    public bool HasFailedRoleChange => FailedStep is nameof(Steps.Promote) or nameof(Steps.SwitchOver);
+    /// <summary>True if the last step has failed, and accepting a larger volume may help.</summary>
+    public bool MayLackSpace => FailedStep is not (null or nameof(Steps.WriteRecord) or nameof(Steps.GrowClaim));
 
     /// <summary>The cause of the last failed handover, while the operator pauses its attempts.</summary>
     public string? HandoverError { get; init; }
@@ -116,6 +117,11 @@ internal sealed record MemberLive(int Index)
 
     /// <summary>True if the operator has asked this process to rewrite its append-only file since it accepted the spec.</summary>
     public bool HasAttemptedRewrite { get; init; }
+
+    /// <summary>True if several attempts to promote this process have failed, for example because its volume is read-only.</summary>
+    public bool HasFailedPromotions { get; init; }
+
+    public bool IsUnfitForPromotion => HasFailedPromotions || Server is { HasDiskError: true };
 
     /// <summary>Set only within a plan, for a member that was already stalled. The plan does not expect it to recover.</summary>
     public bool StaysUnhealthy { get; init; }

@@ -44,6 +44,7 @@ internal static class AcceptanceRules
             Path = path,
             IsApplied = false,
             EarlierMaxMemory = UpdateEarlierMaxMemory(record, desired.Spec),
+            PrimaryLimits = DataChecks.FindPrimaryLimits(context),
             Held = null,
             Operation = context.IsNew && desired.Spec.Import is { } source ? new Operation.Bootstrap(source) : record.Operation,
         };

@@ -69,6 +69,18 @@ internal static class DataChecks
     public static Decision<ValkeyStep> WaitForRewrite(PlanningContext context, MemberLive member) =>
         new Progress($"{context.GetName(member)} to rewrite its append-only file");
 
+    /// <summary>Returns the limits that the data is known to fit. A primary gets a lower limit only after the checks have passed.</summary>
+    public static string FindPrimaryLimits(PlanningContext context)
+    {
+        var (template, accepted) = (ObjectId.ForMember(context.Record.Primary), context.Accepted.FormatMemoryLimits());
+        var observed = context.Record.PrimaryLimits ?? accepted;
+        var isRestarting =
+            !context.Live.HasPrimary
+            && context.Live.Objects.GetValueOrDefault(template) == template.ComputeHash(context.Record)
+            && ParseLimits(accepted).First() < ParseLimits(observed).First();
+        return isRestarting ? accepted : observed;
+    }
+
     private static Decision<ValkeyStep>? RequireApprovalForEviction(PlanningContext context, ValkeySpec spec)
     {
         var limit = spec.Settings.GetMaxMemory();
@@ -96,9 +108,7 @@ internal static class DataChecks
 
     /// <summary>Returns true if an unreachable primary may have stored its data under a higher memory limit or maxmemory.</summary>
     private static bool LowersMemory(PlanningContext context, ValkeySpec spec) =>
-        ParseLimits(context.Record.PrimaryLimits ?? context.Accepted.FormatMemoryLimits())
-            .Zip(ParseLimits(spec.FormatMemoryLimits()))
-            .Any(limits => limits.Second < limits.First);
+        ParseLimits(FindPrimaryLimits(context)).Zip(ParseLimits(spec.FormatMemoryLimits())).Any(limits => limits.Second < limits.First);
 
     private static IEnumerable<long> ParseLimits(string line) => line.Split(' ').Select(ServerSettings.ParseMaxMemory);
 }

@@ -37,7 +37,7 @@ internal static class FailoverRules
             return RestartEmpty(context);
         }
 
-        var doubt = FindDoubt(context);
+        var doubt = FindDoubt(context, best);
         if (candidates.Find(member => doubt is null || RequireApproval(context, member, doubt) is null) is not { } candidate)
         {
             var alternatives =
@@ -85,7 +85,8 @@ internal static class FailoverRules
         [
             .. live
                 .Members.Where(member => member.Server is { IsLoading: false } and ({ Offset: not null } or { Keys: > 0 }))
-                .OrderBy(member => IsFormerPrimary(live, member))
+                .OrderBy(member => member.IsUnfitForPromotion)
+                .ThenBy(member => IsFormerPrimary(live, member))
                 .ThenByDescending(member => member.Server!.Offset)
                 .ThenByDescending(member => member.Server!.Keys)
                 .ThenBy(member => member.Server!.Version)
@@ -101,7 +102,7 @@ internal static class FailoverRules
         member.Server!.IsPrimary && live.Members.Count(other => other.Server?.History == member.Server.History) == 1;
 
     /// <summary>Returns the reason why the failover needs an approval, or null if the candidate is provably the best.</summary>
-    private static string? FindDoubt(PlanningContext context)
+    private static string? FindDoubt(PlanningContext context, MemberLive best)
     {
         // A primary that returned with data but without its role may be ahead of all replicas.
         var live = context.Live;
@@ -114,6 +115,11 @@ internal static class FailoverRules
         if (contenders.DistinctBy(member => member.Server!.History).Count() > 1)
         {
             return "the members followed different primaries, so their offsets cannot be compared";
+        }
+
+        if (contenders.Find(member => member.Server!.Offset > best.Server!.Offset) is { } ahead)
+        {
+            return $"{context.GetName(ahead)} has more writes, but cannot store the primary role on its volume";
         }
 
         if (!context.Record.IsFenced)

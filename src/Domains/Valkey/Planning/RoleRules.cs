@@ -59,6 +59,17 @@ internal static class RoleRules
             return new Act(new SetFence(needsFence));
         }
 
+        // The fence and the stored data depend on these settings, so no mode and no blocker may keep them changed.
+        if (
+            live.Members.FirstOrDefault(member =>
+                member.Server is { IsLoading: false, Settings: { } settings } && settings.HasChangedFixed()
+            ) is
+            { } edited
+        )
+        {
+            return new Act(new ApplySettings(edited.Index, IsOnlyFixed: true));
+        }
+
         // Clients can reconnect to the previous primary before their node has seen the change of the Service.
         return live.Replicas.FirstOrDefault(member => member.Server is { HasStrandedClients: true }) is { } replica
             ? new Act(new DisconnectClients(replica.Index))

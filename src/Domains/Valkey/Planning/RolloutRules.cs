@@ -1,8 +1,6 @@
 using GitOpsOperator.Domains.Valkey.Live;
 using GitOpsOperator.Domains.Valkey.Steps;
-using GitOpsOperator.Reconcile.Approvals;
 using GitOpsOperator.Reconcile.Deciding;
-using GitOpsOperator.Reconcile.Members;
 using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Domains.Valkey.Steps.ValkeyStep>;
 
 namespace GitOpsOperator.Domains.Valkey.Planning;
@@ -43,7 +41,7 @@ internal static class RolloutRules
         var failed = context.Live.Members.FirstOrDefault(member =>
             context.NeedsRestart(member) && (context.IsNew || (member.IsOverdue && MayReplace(member)))
         );
-        return failed is null ? null : Restart(context, failed);
+        return failed is null ? null : PodStartChecks.Restart(context, failed);
 
         // A running server may hold the only copy of recent writes, unless the cluster has another primary or no other member.
         bool MayReplace(MemberLive member) =>
@@ -56,15 +54,15 @@ internal static class RolloutRules
             };
     }
 
-    /// <summary>The failover rules depend on the fixed settings, so those are corrected in every mode.</summary>
-    private static Act? ApplySettings(PlanningContext context) =>
-        (
-            from member in context.Live.Members
-            where member.Server is { IsLoading: false, Settings: { } settings } && settings != context.Accepted.Settings
-            let step = new ApplySettings(member.Index, IsOnlyFixed: context.KeepsDrift)
-            where step.GetTarget(context.Live).ListChangesFrom(member.Server!.Settings!).Any()
-            select new Act(step)
-        ).FirstOrDefault();
+    private static Decision<ValkeyStep>? ApplySettings(PlanningContext context)
+    {
+        var member = context.Live.Members.FirstOrDefault(member =>
+            member.Server is { IsLoading: false, Settings: { } settings }
+            && settings != context.Accepted.Settings
+            && member.GetTargetSettings(context.Accepted).ListChangesFrom(settings).Any()
+        );
+        return member is null || context.KeepsDrift ? null : new Act(new ApplySettings(member.Index));
+    }
 
     /// <summary>Kubernetes ignores the tag of an image that has a digest.</summary>
     private static Decision<ValkeyStep>? CheckVersions(PlanningContext context) =>
@@ -111,7 +109,7 @@ internal static class RolloutRules
         context.Record.Size < context.Accepted.Size
         && context.Live.Members.All(context.Live.IsHealthy)
         && ObjectRules.WaitForRemoval(context, [context.Live.Slots[context.Record.Size]]) is null
-            ? new Act(new AddReplica(context.Record.Size))
+            ? PodStartChecks.FindRejection(context) ?? new Act(new AddReplica(context.Record.Size))
             : null;
 
     private static Decision<ValkeyStep>? RestartReplica(PlanningContext context)
@@ -127,7 +125,7 @@ internal static class RolloutRules
         var others = ListStaying(context).Except([replica, live.Primary]);
         var isInUse = live.IsHealthy(replica) || live.IsLastLink(replica);
         var needed = isInUse ? others.Append(live.Primary) : others.Intersect(ListTemplateFailures(context));
-        return WaitUntilStable(context, needed) ?? Restart(context, replica);
+        return WaitUntilStable(context, needed) ?? PodStartChecks.Restart(context, replica);
     }
 
     private static Decision<ValkeyStep>? MovePrimary(PlanningContext context)
@@ -151,7 +149,7 @@ internal static class RolloutRules
         }
 
         return WaitUntilStable(context, ListStaying(context).Except([primary]))
-            ?? (target is null ? Restart(context, primary) : HandOver(context, target));
+            ?? (target is null ? PodStartChecks.Restart(context, primary) : HandOver(context, target));
     }
 
     private static Decision<ValkeyStep> HandOver(PlanningContext context, MemberLive target) =>
@@ -162,38 +160,6 @@ internal static class RolloutRules
                 $"Check the logs of both members, or reduce the writes. The operator retries every {Duration.Format(StepHistory.HandoverPause)}"
             )
             : new Act(new SwitchOver(target.Index));
-
-    private static Decision<ValkeyStep> Restart(PlanningContext context, MemberLive member)
-    {
-        var keepsVolume = context.Accepted.Storage is MemberStorage.Persistent && member.Claim is not { IsTerminating: true };
-        var hasOtherCopy = context.Live.HasPrimary && member != context.Live.Primary;
-        var effect = new DataEffect(
-            "restart",
-            member.Pod!.Uid,
-            $"restarting {context.GetName(member)} deletes its data, which may be the only copy"
-        );
-        return (keepsVolume || hasOtherCopy || context.IsNew ? null : context.RequireApproval(effect))
-            ?? (member == context.Live.Primary ? DataChecks.Check(context, context.Accepted) : null)
-            ?? CheckNewPod(context, member)
-            // The first rewrite after appendonly was enabled creates the only current file, and delays the shutdown.
-            ?? (member is { Server.IsRewriting: true, IsOutOfService: false } ? DataChecks.WaitForRewrite(context, member) : null)
-            ?? DataChecks.FitFilesIntoMemory(context, member)
-            ?? new Act(new RestartMember(member.Index));
-    }
-
-    /// <summary>A policy or a Secret can change while a restart waits. The check of a refused manifest must not stop repairs.</summary>
-    private static Decision<ValkeyStep>? CheckNewPod(PlanningContext context, MemberLive member) =>
-        context.Live switch
-        {
-            { PasswordError: { } error } => new Blocked(ValkeyBlockers.CreatePasswordBlocker(error)),
-            _ when context.Accepted != context.Desired.Spec => null,
-            { PodCheck.Rejection: { } rejection } => new Blocked(rejection),
-            { PodCheck.Warning: { } doubt, HasPrimary: true } when member == context.Live.Primary && !member.IsOutOfService =>
-                context.RequireApproval(
-                    new("restart unchecked", member.Pod!.Uid, $"the primary may not return from its restart, because {doubt}")
-                ),
-            _ => null,
-        };
 
     private static Decision<ValkeyStep>? WaitUntilStable(PlanningContext context, IEnumerable<MemberLive> members) =>
         context.WaitUntilHealthy(members) ?? (context.Live.IsSettled ? null : new Progress("the cluster to stabilize"));

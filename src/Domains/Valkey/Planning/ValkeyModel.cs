@@ -61,7 +61,7 @@ internal static class ValkeyModel
             Record = record,
             HandoverError = null,
             PasswordError = record.Spec.PasswordSecret == live.Record?.Spec.PasswordSecret ? live.PasswordError : null,
-            Slots = [.. live.Slots.Select(member => member with { HasAttemptedRewrite = false })],
+            Slots = [.. live.Slots.Select(member => member with { HasAttemptedRewrite = false, HasFailedPromotions = false })],
         };
 
     private static ServerState Apply(ServerState server, Write.ToServer write, ValkeyRecord record) =>
@@ -74,10 +74,15 @@ internal static class ValkeyModel
                 IsFenced = record.IsFenced,
             },
             Write.SetFence { IsFenced: var isFenced } => server with { IsFenced = isFenced },
-            Write.SetSettings { Settings: var settings } => server with { Settings = settings, IsFull = false },
+            Write.SetSettings { Settings: var settings } => server with
+            {
+                Settings = settings,
+                IsFull = false,
+                LacksCurrentFiles = server is { LacksCurrentFiles: true, HasRewriteError: true },
+            },
             Write.HandOver { Target: var target } => server with { Follows = target, IsLinked = true, Silence = TimeSpan.Zero },
             Write.AbortHandover => server with { IsHandingOver = false, Follows = null },
-            Write.RewriteFiles => server with { MemoryToLoad = 0, HasRewriteError = false },
+            Write.RewriteFiles => server with { MemoryToLoad = 0, HasRewriteError = false, LacksCurrentFiles = false },
             Write.Disconnect => server with { HasStrandedClients = false },
             _ => server,
         };

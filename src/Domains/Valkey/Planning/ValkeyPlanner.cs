@@ -49,9 +49,9 @@ internal static class ValkeyPlanner
                 ?? RoleRules.RelievePrimary(context)
                 ?? ObjectRules.ExpandVolumes(context);
 
-    /// <summary>A full volume cannot store a role, so a failing change of roles takes turns with a pending expansion.</summary>
+    /// <summary>A full volume cannot store a role, so a failing step takes turns with a pending expansion.</summary>
     private static Decision<ValkeyStep>? FreeSpace(PlanningContext context) =>
-        context.Live.HasFailedRoleChange
+        context.Live.MayLackSpace
             ? AcceptanceRules.Decide(context) as Decision<ValkeyStep>.Act ?? ObjectRules.ExpandVolumes(context)
             : null;
 }

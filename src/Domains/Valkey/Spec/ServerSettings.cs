@@ -54,6 +54,8 @@ internal sealed record ServerSettings([property: JsonPropertyName("Text")] strin
 
     public string? FindValue(string name) => ListValues().FirstOrDefault(setting => setting.Name == name).Value;
 
+    public bool HasChangedFixed() => Fixed.Except(ListValues()).Any();
+
     public ServerSettings RestoreFixed() => Create(name => IsFixed(name) ? null : FindValue(name));
 
     /// <summary>Ranks the policy by the keys that it may evict: none, those with an expiry, or all.</summary>

@@ -6,9 +6,6 @@ namespace GitOpsOperator.Domains.Valkey.Steps;
 
 internal sealed record ApplySettings(int Index, bool IsOnlyFixed = false) : ValkeyStep
 {
-    public ServerSettings GetTarget(ValkeyLive live) =>
-        IsOnlyFixed ? live.Slots[Index].Server!.Settings!.RestoreFixed() : live.Slots[Index].GetTargetSettings(live.Record!.Spec);
-
     public override StepDescription Describe(ValkeyLive before)
     {
         var description = DescribeHarmless(before, Index, $"apply the settings to {before.Names.GetMember(Index)}");
@@ -24,4 +21,7 @@ internal sealed record ApplySettings(int Index, bool IsOnlyFixed = false) : Valk
         var usesApproval = record.IsApplied && Index == record.Primary && live.WouldLackMemory(change.Settings);
         return usesApproval ? [change, new Write.Store(record with { AppliedCount = record.AppliedCount + 1 })] : [change];
     }
+
+    private ServerSettings GetTarget(ValkeyLive live) =>
+        IsOnlyFixed ? live.Slots[Index].Server!.Settings!.RestoreFixed() : live.Slots[Index].GetTargetSettings(live.Record!.Spec);
 }

@@ -14,5 +14,7 @@ internal sealed record FailOver(int Index) : ValkeyStep
             Sentence = $"fail over from {before.Names.GetMember(before.Primary.Index)} to {before.Names.GetMember(Index)}",
         };
 
-    public override ImmutableArray<Write> ListWrites(ValkeyLive live) => Promotion.ListWrites(live);
+    /// <summary>The first write changes nothing. It fails before the record names a member that cannot store its role.</summary>
+    public override ImmutableArray<Write> ListWrites(ValkeyLive live) =>
+        [new Write.SetFence(Index, live.Record!.IsFenced), .. Promotion.ListWrites(live)];
 }

@@ -1,0 +1,68 @@
+using GitOpsOperator.Domains.Valkey.Live;
+using GitOpsOperator.Domains.Valkey.Steps;
+using GitOpsOperator.Reconcile.Deciding;
+using GitOpsOperator.Reconcile.Members;
+using GitOpsOperator.Reconcile.Writing;
+using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Domains.Valkey.Steps.ValkeyStep>;
+
+namespace GitOpsOperator.Domains.Valkey.Planning;
+
+/// <summary>Checks that a member can start, with its data, just before the operator replaces or adds its pod.</summary>
+internal static class PodStartChecks
+{
+    public static Decision<ValkeyStep> Restart(PlanningContext context, MemberLive member) =>
+        ProtectOnlyCopy(context, member)
+        ?? FindRejection(context)
+        ?? (member == context.Live.Primary ? DataChecks.Check(context, context.Accepted) ?? ProtectService(context) : null)
+        ?? DataChecks.FitFilesIntoMemory(context, member)
+        ?? new Act(new RestartMember(member.Index));
+
+    /// <summary>A policy or a Secret can change while a step waits. The check of a refused manifest must not stop repairs.</summary>
+    public static Decision<ValkeyStep>? FindRejection(PlanningContext context) =>
+        context.Live switch
+        {
+            { PasswordError: { } error } => new Blocked(ValkeyBlockers.CreatePasswordBlocker(error)),
+            { PodCheck.Rejection: { } rejection } when context.Accepted == context.Desired.Spec => new Blocked(rejection),
+            _ => null,
+        };
+
+    private static Decision<ValkeyStep>? ProtectOnlyCopy(PlanningContext context, MemberLive member)
+    {
+        if (context.IsNew || (context.Live.HasPrimary && member != context.Live.Primary))
+        {
+            return null;
+        }
+
+        if (
+            context.Accepted.Storage is MemberStorage.Ephemeral
+            || member is { Claim.IsTerminating: true } or { Server.LacksCurrentFiles: true }
+        )
+        {
+            var loss = $"restarting {context.GetName(member)} deletes its data, which may be the only copy";
+            return context.RequireApproval(new("restart", member.Pod!.Uid, loss));
+        }
+
+        // The first rewrite after appendonly was enabled creates the only current file, and delays the shutdown.
+        return member.Server is { IsRewriting: true } ? DataChecks.WaitForRewrite(context, member) : null;
+    }
+
+    /// <summary>If a serving primary restarts and its new pod is not created, no other member takes over.</summary>
+    private static Decision<ValkeyStep>? ProtectService(PlanningContext context)
+    {
+        if (context.IsNew || context.Live.Primary.Pod is not { IsReady: true } pod)
+        {
+            return null;
+        }
+
+        var template = ObjectId.ForMember(context.Record.Primary).ComputeHash(context.Record);
+        return context.Live.PodCheck switch
+        {
+            _ when context.Accepted != context.Desired.Spec => AcceptanceRules.Decide(context),
+            { Warning: { } doubt, Doubt: PodDoubt.NoResponse } => new Progress($"a result, because {doubt}"),
+            { Warning: { } doubt, Doubt: PodDoubt.MayFail } => context.RequireApproval(
+                new("restart unchecked", $"{pod.Uid} {template}", $"the primary may not return from its restart, because {doubt}")
+            ),
+            _ => null,
+        };
+    }
+}
