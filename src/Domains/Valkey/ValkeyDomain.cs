@@ -163,20 +163,14 @@ internal sealed class ValkeyDomain : ClusterDomain<ValkeyDesired, ValkeyLive, Va
         CancellationToken cancellationToken
     )
     {
+        var execution = new StepExecution(Services, View, desired, live);
         try
         {
-            return Remember(await new StepExecution(Services, View, desired, live).RunAsync(step, cancellationToken));
+            return await execution.RunAsync(step, cancellationToken);
         }
-        catch (Exception error)
+        finally
         {
-            Remember(new StepOutcome.NotYet(error.Message));
-            throw;
-        }
-
-        StepOutcome Remember(StepOutcome outcome)
-        {
-            _histories[live.Cluster] = FindHistory(live.Cluster).Add(live, step, outcome, Services.Time);
-            return outcome;
+            _histories[live.Cluster] = FindHistory(live.Cluster).Add(live, step, execution.Failure, Services.Time);
         }
     }
 
@@ -246,10 +240,20 @@ internal sealed class ValkeyDomain : ClusterDomain<ValkeyDesired, ValkeyLive, Va
             return new(RefusedWrite.CreateMissingNamespaceBlocker(desired.Cluster.Namespace), null);
         }
 
-        // The check ignores missing objects that are named after the StatefulSet. With this name, that covers the cluster's ConfigMap.
+        // The cache holds only the operator's own Secrets.
+        if (
+            !live.Objects.ContainsKey(new(ObjectType.Secret))
+            && await new ServerQueries(Services, View, live.Names).HasForeignSecretAsync(cancellationToken)
+        )
+        {
+            var reason = $"Secret {live.Names.Secret} has another owner, and the operator needs that name for its internal password";
+            return new(new(ReconcileBlockers.ForeignObjects, reason, "Move your password to a Secret with another name"), null);
+        }
+
+        // The check ignores missing objects that are named after the StatefulSet. With this name, that is the cluster's ConfigMap.
         var set = rendering.RenderStatefulSet(index: 0, existing: null);
         var current = View.StatefulSets.Find(set.Namespace(), set.Name());
-        set.Metadata.Name = desired.Document.ObjectName;
+        set.Metadata.Name = live.Names.Settings;
 
         // The API server accepts a pod whose Secret does not exist.
         if (
@@ -262,7 +266,7 @@ internal sealed class ValkeyDomain : ClusterDomain<ValkeyDesired, ValkeyLive, Va
                 : new(ValkeyBlockers.CreatePasswordBlocker(error), null);
         }
 
-        return await DryRun.CheckAsync(set, current, cancellationToken, addsPod: desired.Spec.Size > (record?.Size ?? 0));
+        return await DryRun.CheckAsync(set, current, cancellationToken);
     }
 
     private async Task<(string? Password, string? Error)> ReadPasswordAsync(

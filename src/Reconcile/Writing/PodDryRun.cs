@@ -25,19 +25,20 @@ public sealed class PodDryRun(IKubernetes client, KubernetesView view, TimeProvi
 
     /// <summary>Returns null if the API server accepts the pod of <paramref name="next"/>.</summary>
     /// <param name="current">The StatefulSet before the change, or null for a new cluster.</param>
-    /// <param name="addsPod">True if the pod replaces no other pod, so that an exceeded quota rejects it.</param>
-    public async Task<PodCheck?> CheckAsync(
-        V1StatefulSet next,
-        V1StatefulSet? current,
-        CancellationToken cancellationToken,
-        bool addsPod = false
-    )
+    public async Task<PodCheck?> CheckAsync(V1StatefulSet next, V1StatefulSet? current, CancellationToken cancellationToken) =>
+        (await ValidateInTimeAsync(next, current, cancellationToken), FindMissingVolume(next)) switch
+        {
+            ({ Warning: { } doubt }, { } missing) => missing with { Warning = $"{missing.Warning}. In addition, {doubt}" },
+            var (check, missing) => check ?? missing,
+        };
+
+    private async Task<PodCheck?> ValidateInTimeAsync(V1StatefulSet next, V1StatefulSet? current, CancellationToken cancellationToken)
     {
         using var timeout = new CancellationTokenSource(Deadline, time);
         using var linkedSource = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
         try
         {
-            return await ValidateAsync(next, current, addsPod, linkedSource.Token) ?? FindMissingVolume(next);
+            return await ValidateAsync(next, current, linkedSource.Token);
         }
         catch (Exception error)
             when (error is HttpRequestException or OperationCanceledException && !cancellationToken.IsCancellationRequested)
@@ -46,12 +47,7 @@ public sealed class PodDryRun(IKubernetes client, KubernetesView view, TimeProvi
         }
     }
 
-    private async Task<PodCheck?> ValidateAsync(
-        V1StatefulSet next,
-        V1StatefulSet? current,
-        bool addsPod,
-        CancellationToken cancellationToken
-    )
+    private async Task<PodCheck?> ValidateAsync(V1StatefulSet next, V1StatefulSet? current, CancellationToken cancellationToken)
     {
         if (await FindRejectionAsync(next, cancellationToken) is not { } error)
         {
@@ -59,7 +55,7 @@ public sealed class PodDryRun(IKubernetes client, KubernetesView view, TimeProvi
         }
 
         // Quotas are checked last, and still count the pod that the new pod replaces.
-        if (ExceedsQuota(error) && !addsPod)
+        if (ExceedsQuota(error))
         {
             var isSameSize = current?.Spec is not null && FormatResources(current) == FormatResources(next);
             return isSameSize ? null : PodCheck.CreateUnchecked(error.Message, PodDoubt.MayFail);
@@ -70,7 +66,7 @@ public sealed class PodDryRun(IKubernetes client, KubernetesView view, TimeProvi
             RefusedWrite.FindBlocker(error, next.Namespace()) is not null
             && current?.Spec is not null
             && (await FindRejectionAsync(current, cancellationToken) is not { } currentError || ExceedsQuota(currentError));
-        var isCausedByChange = ExceedsQuota(error) || IsIndependentOfAccount(error) || await IsOnlyNewPodRefusedAsync();
+        var isCausedByChange = IsIndependentOfAccount(error) || await IsOnlyNewPodRefusedAsync();
         const string Fix =
             "Correct the manifest, or provide the object or exemption that the message names. The operator retries automatically";
         return isCausedByChange

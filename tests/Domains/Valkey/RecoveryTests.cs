@@ -3,7 +3,6 @@ using GitOpsOperator.Domains.Valkey.Observing;
 using GitOpsOperator.Domains.Valkey.Planning;
 using GitOpsOperator.Domains.Valkey.Steps;
 using GitOpsOperator.Reconcile.Deciding;
-using GitOpsOperator.Reconcile.Steps;
 using GitOpsOperator.Reconcile.Writing;
 using static GitOpsOperator.Domains.Valkey.Planning.ValkeyForecast;
 using static GitOpsOperator.Domains.Valkey.Tests.Scene;
@@ -38,8 +37,8 @@ public sealed class RecoveryTests
         var (time, upgrade) = (new ManualClock(), Desire("version: 9.1.1"));
         var live = RunUntil<SwitchOver>(upgrade, Healthy);
         var history = Enumerable
-            .Repeat(new StepOutcome.NotYet("too slow"), 3)
-            .Aggregate(new StepHistory(Spec: null), (next, outcome) => next.Add(live, new SwitchOver(1), outcome, time));
+            .Repeat(new StepFailure("too slow", new Write.HandOver(0, 1)), 3)
+            .Aggregate(new StepHistory(Spec: null), (next, failure) => next.Add(live, new SwitchOver(1), failure, time));
 
         Assert.Equal(ValkeyBlockers.HandoverFailed, upgrade.Decide(history.ApplyTo(live, time)).Blocker?.Kind);
         Assert.Null(history.ApplyTo(Healthy, time).HandoverError);
@@ -92,7 +91,7 @@ public sealed class RecoveryTests
             smaller,
             Converge(Desire("size: 1")).WithServer(0, server => server with { MemoryToLoad = 700 << 20 })
         );
-        var history = new StepHistory(Spec: null).Add(live, new RewriteFiles(0), new StepOutcome.Done(), TimeProvider.System);
+        var history = new StepHistory(Spec: null).Add(live, new RewriteFiles(0), failure: null, TimeProvider.System);
 
         Assert.IsType<Decision<ValkeyStep>.Progress>(Decide(server => server with { IsRewriting = true }));
         Assert.Equal(ValkeyBlockers.MemberDown, Decide(server => server with { HasRewriteError = true }).Blocker?.Kind);
@@ -108,12 +107,7 @@ public sealed class RecoveryTests
         var larger = Desire("storage: {size: 3Gi}");
         var live = Healthy.WithServer(1, server => server with { HasRewriteError = true });
         var expanded = RunUntil<RewriteFiles>(larger, live);
-        var history = new StepHistory(Spec: null).Add(
-            expanded,
-            new RewriteFiles(1),
-            new StepOutcome.NotYet("no fork"),
-            TimeProvider.System
-        );
+        var history = new StepHistory(Spec: null).Add(expanded, new RewriteFiles(1), new("no fork"), TimeProvider.System);
 
         Assert.Equal(ValkeyBlockers.MemberDown, Desired.Decide(live).Blocker?.Kind);
         Assert.False(ValkeyReport.Create(Desired, live, Desired.Decide(live), note: null).Members[1].Healthy);
@@ -181,18 +175,36 @@ public sealed class RecoveryTests
     [Theory]
     [InlineData(100, null)]
     [InlineData(101, "needs-approval")]
-    public void Candidate_whose_promotion_keeps_failing_gives_way(long offset, string? rule)
+    public void Candidate_gives_way_only_while_it_cannot_store_its_role(long offset, string? rule)
     {
         var live = LosePrimary(Healthy).WithServer(2, server => server with { RunId = "read-only", Offset = offset, Keys = 6 });
         live = RunUntil<FailOver>(Desired, live);
-        var history = Enumerable
-            .Repeat(new StepOutcome.NotYet("cannot store"), 3)
-            .Aggregate(new StepHistory(Spec: null), (next, outcome) => next.Add(live, new FailOver(2), outcome, TimeProvider.System));
-        live = history.ApplyTo(live, TimeProvider.System);
-        var blocker = Desired.Decide(live).Blocker;
+        var time = new ManualClock();
+        var failure = new StepFailure("cannot store", new Write.SetFence(2, IsFenced: true));
+        var unreachable = new StepHistory(Spec: null).Add(live, new FailOver(2), failure, time);
+        var rejected = unreachable.Add(live, new FailOver(2), failure with { IsRejected = true }, time);
+        var blocker = Desired.Decide(rejected.ApplyTo(live, time)).Blocker;
 
         Assert.Equal(rule, blocker?.Rule);
-        Assert.Equal(new Decision<ValkeyStep>.Act(new FailOver(1)), Desired.Approve(blocker?.Approval ?? "").Decide(live));
+        Assert.Equal(
+            new Decision<ValkeyStep>.Act(new FailOver(1)),
+            Desired.Approve(blocker?.Approval ?? "").Decide(rejected.ApplyTo(live, time))
+        );
+        Assert.Equal(Desired.Decide(live), Desired.Decide(unreachable.ApplyTo(live, time)));
+        time.Elapsed = TimeSpan.FromMinutes(1);
+        Assert.Equal(Desired.Decide(live), Desired.Decide(rejected.ApplyTo(live, time)));
+    }
+
+    [Fact]
+    public void Member_that_never_starts_does_not_prevent_a_failover_and_can_be_corrected_or_withdrawn()
+    {
+        var larger = Desire("size: 4");
+        var live = Crash(RunUntil<WriteRecord>(larger, RunUntil<AddReplica>(larger, Healthy)), 3);
+
+        Assert.Equal(ValkeyBlockers.MemberDown, larger.Decide(live).Blocker?.Kind);
+        Assert.Contains(new FailOver(2), Simulate(larger, LosePrimary(live)).Actions);
+        Assert.Equal(4, Converge(Desire("size: 4", "version: 9.1.1"), live).Record!.Size);
+        Assert.Null(Converge(Desired, live).Slots[3].Claim);
     }
 
     [Fact]

@@ -99,7 +99,7 @@ public sealed class ServerContractTests : IAsyncDisposable
     {
         using var server = await StartAsync(LoopbackPorts.Free(), setting: "");
 
-        await Assert.ThrowsAsync<IOException>(() =>
+        await Assert.ThrowsAsync<RejectedChangeException>(() =>
             server.SendTogetherAsync(
                 [
                     ["PING"],

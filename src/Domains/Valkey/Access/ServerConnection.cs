@@ -80,6 +80,11 @@ internal sealed class ServerConnection(ConnectionMultiplexer multiplexer, Stream
             var server = multiplexer.GetServer(multiplexer.GetEndPoints(configuredOnly: true)[0]);
             return await server.ExecuteAsync(command[0], [.. command.Skip(1)], CommandFlags.None).WaitAsync(cancellationToken);
         }
+        catch (RedisConnectionException error) when (command is ["EXEC"] && error.FailureType == ConnectionFailureType.ProtocolFailure)
+        {
+            // The library treats an error among the replies as a protocol failure, and discards its text.
+            throw new RejectedChangeException(error);
+        }
         catch (Exception error) when (error is RedisException or TimeoutException)
         {
             throw new IOException($"{command[0]} failed: {(error is RedisServerException ? error.Message : "no response")}", error);
@@ -94,11 +99,7 @@ internal sealed class ServerConnection(ConnectionMultiplexer multiplexer, Stream
             await SendAsync(command, cancellationToken);
         }
 
-        var results = (RedisResult[])(await SendAsync(["EXEC"], cancellationToken))!;
-        if (results.FirstOrDefault(result => result.Resp2Type == ResultType.Error) is { } error)
-        {
-            throw new IOException($"the server rejected a change: {error}");
-        }
+        await SendAsync(["EXEC"], cancellationToken);
     }
 
     public async Task<ServerInfo> ReadInfoAsync(CancellationToken cancellationToken) =>

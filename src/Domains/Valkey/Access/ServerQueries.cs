@@ -2,6 +2,7 @@ using System.Text;
 using GitOpsOperator.Domains.Valkey.Live;
 using GitOpsOperator.Domains.Valkey.Spec;
 using GitOpsOperator.Drift.Cache;
+using GitOpsOperator.Drift.Owners;
 using GitOpsOperator.Reconcile.Connecting;
 using GitOpsOperator.Reconcile.Modules;
 using GitOpsOperator.Reconcile.References;
@@ -17,6 +18,8 @@ internal sealed class ServerQueries(DomainServices services, KubernetesView view
     private const string AnnouncedHost = "replica-announce-ip";
 
     private TimeSpan Deadline => services.Connections is null ? TimeSpan.FromSeconds(2) : PodConnections.Deadline;
+
+    private SecretReader Secrets => new(services.Kubernetes, "gitops-operator-valkey");
 
     public string InternalPassword => ReadGeneratedKey(ValkeyNames.InternalPasswordKey);
 
@@ -96,12 +99,7 @@ internal sealed class ServerQueries(DomainServices services, KubernetesView view
         }
 
         var unavailable = new V1Secret { Metadata = new() { Name = name } };
-        var (secret, error) = await new SecretReader(services.Kubernetes, "gitops-operator-valkey").ReadAsync(
-            names.Cluster.Namespace,
-            name,
-            cancellationToken,
-            lastSecret: unavailable
-        );
+        var (secret, error) = await Secrets.ReadAsync(names.Cluster.Namespace, name, cancellationToken, lastSecret: unavailable);
         return secret == unavailable
             ? throw new HttpIOException(HttpRequestError.Unknown, $"cannot read Secret {name}: the API server is unavailable")
             : ReadKey(secret ?? throw new IOException(error), name, ValkeyNames.PasswordKey);
@@ -111,6 +109,10 @@ internal sealed class ServerQueries(DomainServices services, KubernetesView view
     /// <exception cref="IOException">The Secret or its key is missing.</exception>
     public async Task<string> ReadClientPasswordAsync(ValkeySpec spec, CancellationToken cancellationToken) =>
         await ReadPasswordAsync(spec.PasswordSecret, cancellationToken) ?? ReadGeneratedKey(ValkeyNames.PasswordKey);
+
+    public async Task<bool> HasForeignSecretAsync(CancellationToken cancellationToken) =>
+        (await Secrets.ReadAsync(names.Cluster.Namespace, names.Secret, cancellationToken)).Secret is { } secret
+        && !Ownership.IsOwned(secret.Metadata, services.Owner);
 
     private string ReadGeneratedKey(string key) => ReadKey(view.Secrets!.Find(names.Cluster.Namespace, names.Secret), names.Secret, key);
 

@@ -21,6 +21,9 @@ internal sealed class StepExecution(DomainServices services, KubernetesView view
     private ValkeyRecord? _record = live.Record;
     private string? _recordVersion = live.RecordVersion;
 
+    /// <summary>Null once the step has completed.</summary>
+    public StepFailure? Failure { get; private set; } = new("the step has not completed");
+
     private WritableKinds Kinds => _objects.Kinds;
 
     private ValkeyRendering Rendering => new(desired, _record!);
@@ -61,12 +64,14 @@ internal sealed class StepExecution(DomainServices services, KubernetesView view
                 );
             }
 
-            return new StepOutcome.Done();
+            Failure = null;
         }
         catch (Exception error) when (error is IOException or KubernetesCallException { StatusCode: HttpStatusCode.TooManyRequests })
         {
-            return current is Write.ToServer { IsOptional: true } ? new StepOutcome.Done() : new StepOutcome.NotYet(error.Message);
+            Failure = current is Write.ToServer { IsOptional: true } ? null : new(error.Message, current, error is RejectedChangeException);
         }
+
+        return Failure is null ? new StepOutcome.Done() : new StepOutcome.NotYet(Failure.Reason);
     }
 
     private Task SendAsync(Write write, CancellationToken cancellationToken) =>

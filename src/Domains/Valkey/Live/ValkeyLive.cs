@@ -60,6 +60,9 @@ internal sealed record ValkeyLive(ClusterKey Cluster)
 
     public IEnumerable<MemberLive> Replicas => Members.Where(member => member.Index != Primary.Index);
 
+    /// <summary>The next member, which counts for failovers and the disruption budget only once its server responds.</summary>
+    public MemberLive? Joining => Record is { } record && record.Size < record.Spec.Size ? Slots[record.Size] : null;
+
     public bool HasPrimary => Primary.Server is { IsPrimary: true, IsLoading: false };
 
     public bool IsSynchronized(MemberLive member) => member.Server is { HasContact: true } server && server.Follows == Primary.Index;
@@ -118,10 +121,10 @@ internal sealed record MemberLive(int Index)
     /// <summary>True if the operator has asked this process to rewrite its append-only file since it accepted the spec.</summary>
     public bool HasAttemptedRewrite { get; init; }
 
-    /// <summary>True if several attempts to promote this process have failed, for example because its volume is read-only.</summary>
-    public bool HasFailedPromotions { get; init; }
+    /// <summary>True if the process has just failed to store its role, for example because its volume is read-only.</summary>
+    public bool CannotStoreRole { get; init; }
 
-    public bool IsUnfitForPromotion => HasFailedPromotions || Server is { HasDiskError: true };
+    public bool IsUnfitForPromotion => CannotStoreRole || Server is { HasDiskError: true };
 
     /// <summary>Set only within a plan, for a member that was already stalled. The plan does not expect it to recover.</summary>
     public bool StaysUnhealthy { get; init; }

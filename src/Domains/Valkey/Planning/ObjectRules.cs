@@ -44,7 +44,7 @@ internal static class ObjectRules
         foreach (var member in live.Slots.Skip(context.Record.Size))
         {
             var id = ObjectId.ForMember(member.Index);
-            if (live.Objects.ContainsKey(id) && !live.Terminating.Contains(id))
+            if (live.Objects.ContainsKey(id) && !live.Terminating.Contains(id) && !IsStarted(context, member))
             {
                 return new Act(new DeleteObject(id, EndsService: false));
             }
@@ -56,6 +56,15 @@ internal static class ObjectRules
         }
 
         return null;
+    }
+
+    /// <summary>Returns true for the joining member if it has the current template. With another template, it is created again.</summary>
+    public static bool IsStarted(PlanningContext context, MemberLive member)
+    {
+        var id = ObjectId.ForMember(member.Index);
+        return member == context.Live.Joining
+            && context.Live.Objects.GetValueOrDefault(id) == id.ComputeHash(context.Record)
+            && !context.Live.Terminating.Contains(id);
     }
 
     public static Decision<ValkeyStep>? WaitForRemoval(PlanningContext context, IEnumerable<MemberLive> slots) =>

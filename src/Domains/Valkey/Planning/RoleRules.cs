@@ -83,7 +83,7 @@ internal static class RoleRules
         && live.Routed == live.Primary.Index
         && live
             .Replicas.Where(member => live.IsHealthy(member) && !live.WouldLackMemory(member.Server!.Settings!))
-            .MinBy(member => member.Server!.Version)
+            .MinBy(member => (member.CannotStoreRole, member.Server!.Version))
             is { } target
             ? new Act(new SwitchOver(target.Index))
             : null;

@@ -32,6 +32,7 @@ internal static class RolloutRules
                 ?? RestartReplica(context)
                 ?? MovePrimary(context)
                 ?? context.WaitUntilHealthy(context.Live.Members)
+                ?? (context.Live.Joining is { IsOverdue: true } joining ? context.WaitFor(joining) : null)
                 ?? ObjectRules.WaitForRemoval(context, context.Live.Slots.Skip(context.Record.Size))
                 ?? ObjectRules.WaitForVolumes(context);
 
@@ -105,12 +106,28 @@ internal static class RolloutRules
         return context.Live.Members.All(context.Live.IsHealthy) ? null : MovePrimary(context);
     }
 
-    private static Decision<ValkeyStep>? Grow(PlanningContext context) =>
-        context.Record.Size < context.Accepted.Size
-        && context.Live.Members.All(context.Live.IsHealthy)
-        && ObjectRules.WaitForRemoval(context, [context.Live.Slots[context.Record.Size]]) is null
-            ? PodStartChecks.FindRejection(context) ?? new Act(new AddReplica(context.Record.Size))
-            : null;
+    /// <summary>A member that does not start stops nothing else, because the other changes may make room for it.</summary>
+    private static Decision<ValkeyStep>? Grow(PlanningContext context)
+    {
+        if (context.Live.Joining is not { } member || !context.Live.Members.All(context.Live.IsHealthy))
+        {
+            return null;
+        }
+
+        if (!ObjectRules.IsStarted(context, member))
+        {
+            return ObjectRules.WaitForRemoval(context, [member]) is null
+                ? PodStartChecks.FindRejection(context) ?? new Act(new AddReplica(member.Index))
+                : null;
+        }
+
+        if (member is { Server: not null, Pod.IsTerminating: false })
+        {
+            return new Act(new WriteRecord(context.Record with { Size = member.Index + 1 }, $"{context.GetName(member)} has started"));
+        }
+
+        return member.IsOverdue ? null : context.WaitFor(member);
+    }
 
     private static Decision<ValkeyStep>? RestartReplica(PlanningContext context)
     {
@@ -137,7 +154,7 @@ internal static class RolloutRules
         }
 
         // The primary need not be ready, because the change may be the fix for a failing sidecar.
-        var target = ListStaying(context).FirstOrDefault(member => member != primary);
+        var target = ListStaying(context).Except([primary]).MinBy(member => member.CannotStoreRole);
         if (target is not null && primary.Server is { HasDiskError: true })
         {
             return context.WaitFor(primary);

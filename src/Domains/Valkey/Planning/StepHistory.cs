@@ -1,7 +1,6 @@
 using GitOpsOperator.Domains.Valkey.Live;
 using GitOpsOperator.Domains.Valkey.Spec;
 using GitOpsOperator.Domains.Valkey.Steps;
-using GitOpsOperator.Reconcile.Steps;
 
 namespace GitOpsOperator.Domains.Valkey.Planning;
 
@@ -13,40 +12,38 @@ internal sealed record StepHistory(ValkeySpec? Spec)
 
     private const int MaxAttempts = 3;
 
+    private static readonly TimeSpan RejectionLifetime = TimeSpan.FromMinutes(1);
+
     private string? FailedStep { get; init; }
 
     private (int Count, string Reason, long At)? FailedHandovers { get; init; }
 
-    /// <summary>The ID of the candidate's process for each failed failover.</summary>
-    private ImmutableList<string> FailedPromotions { get; init; } = [];
+    /// <summary>The time at which each process last failed to store its role.</summary>
+    private ImmutableDictionary<string, long> Rejections { get; init; } = [];
 
     /// <summary>The processes that were asked to rewrite their files, and whether the rewrite has started.</summary>
     private ImmutableDictionary<string, bool> Rewrites { get; init; } = [];
 
-    public StepHistory Add(ValkeyLive live, ValkeyStep step, StepOutcome outcome, TimeProvider time)
+    /// <param name="failure">Null if the step has completed.</param>
+    public StepHistory Add(ValkeyLive live, ValkeyStep step, StepFailure? failure, TimeProvider time)
     {
-        var history = SelectCurrent(live) with { FailedStep = outcome is StepOutcome.Done ? null : step.GetType().Name };
-        return (step, outcome) switch
+        var history = SelectCurrent(live) with { FailedStep = failure is null ? null : step.GetType().Name };
+        return (step, failure) switch
         {
-            (SwitchOver, StepOutcome.NotYet failure) => history with
+            (RewriteFiles(var index), _) => history with { Rewrites = history.Rewrites.SetItem(GetRunId(index), failure is null) },
+            (_, { Write: Write.HandOver }) => history with
             {
                 FailedHandovers = (1 + (history.FailedHandovers?.Count ?? 0), failure.Reason, time.GetTimestamp()),
             },
-            (FailOver(var index), StepOutcome.NotYet) when !live.Slots[index].HasFailedPromotions => history with
+            (_, { IsRejected: true, Write: Write.ToServer(var index) }) => history with
             {
-                FailedPromotions = history.FailedPromotions.Add(live.Slots[index].Server!.RunId),
+                Rejections = history.Rejections.SetItem(GetRunId(index), time.GetTimestamp()),
             },
-            (SwitchOver or FailOver or Promote { IsFailover: true }, StepOutcome.Done) => history with
-            {
-                FailedHandovers = null,
-                FailedPromotions = [],
-            },
-            (RewriteFiles(var index), _) => history with
-            {
-                Rewrites = history.Rewrites.SetItem(live.Slots[index].Server!.RunId, outcome is StepOutcome.Done),
-            },
+            (SwitchOver or FailOver, null) => history with { FailedHandovers = null },
             _ => history,
         };
+
+        string GetRunId(int index) => live.Slots[index].Server!.RunId;
     }
 
     public ValkeyLive ApplyTo(ValkeyLive live, TimeProvider time)
@@ -57,7 +54,7 @@ internal sealed record StepHistory(ValkeySpec? Spec)
             FailedStep = FailedStep,
             HandoverError =
                 history.FailedHandovers is (>= MaxAttempts, var reason, var at) && time.GetElapsedTime(at) < HandoverPause ? reason : null,
-            Slots = [.. live.Slots.Select(history.MarkIfRewritten).Select(history.MarkIfPromotionsFail)],
+            Slots = [.. live.Slots.Select(history.MarkIfRewritten).Select(member => history.MarkIfRejecting(member, time))],
         };
     }
 
@@ -72,10 +69,10 @@ internal sealed record StepHistory(ValkeySpec? Spec)
         return member with { HasAttemptedRewrite = true, Server = hasSucceeded ? server with { MemoryToLoad = 0 } : server };
     }
 
-    private MemberLive MarkIfPromotionsFail(MemberLive member) =>
+    private MemberLive MarkIfRejecting(MemberLive member, TimeProvider time) =>
         member with
         {
-            HasFailedPromotions = FailedPromotions.Count(runId => runId == member.Server?.RunId) >= MaxAttempts,
+            CannotStoreRole = Rejections.TryGetValue(member.Server?.RunId ?? "", out var at) && time.GetElapsedTime(at) < RejectionLifetime,
         };
 
     /// <summary>A new spec may be the fix for a failure, or may need another rewrite.</summary>

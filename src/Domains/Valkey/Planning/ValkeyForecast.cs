@@ -23,7 +23,8 @@ internal static class ValkeyForecast
             Replace: 0,
             Restart: steps.Count(step => step is RestartMember)
         );
-        ImmutableArray<string> assumptions = summary.Add + summary.Restart > 0 ? ["each new pod starts and synchronizes"] : [];
+        ImmutableArray<string> assumptions =
+            summary.Add + summary.Restart > 0 ? ["each new pod fits the quotas and nodes, starts and synchronizes"] : [];
         if (steps.Any(step => step is GrowClaim))
         {
             assumptions = assumptions.Add("the storage driver expands the mounted volumes");

@@ -11,5 +11,5 @@ internal sealed record AddReplica(int Index) : ValkeyStep
             Symbol = StepSymbol.Add,
         };
 
-    public override ImmutableArray<Write> ListWrites(ValkeyLive live) => [new Write.Store(live.Record! with { Size = Index + 1 })];
+    public override ImmutableArray<Write> ListWrites(ValkeyLive live) => [new Write.Apply(ObjectId.ForMember(Index))];
 }
