@@ -75,7 +75,7 @@ internal sealed class ValkeyDomain : ClusterDomain<ValkeyDesired, ValkeyLive, Va
 
     protected override async Task<ValkeyLive> ObserveAsync(ValkeyDesired desired, CancellationToken cancellationToken)
     {
-        var live = await _observer.ObserveAsync(desired, cancellationToken);
+        var live = FindHistory(desired.Cluster).ApplyTo(await _observer.ObserveAsync(desired, cancellationToken), Services.Time);
         if (live.Obstacle is not null || desired.Deletes(live.Record))
         {
             return live with
@@ -84,7 +84,6 @@ internal sealed class ValkeyDomain : ClusterDomain<ValkeyDesired, ValkeyLive, Va
             };
         }
 
-        live = FindHistory(live.Cluster).ApplyTo(live, Services.Time);
         if (live.Record is not { } record)
         {
             return live with

@@ -57,8 +57,7 @@ public sealed class PodDryRun(IKubernetes client, KubernetesView view, TimeProvi
         // Quotas are checked last, and still count the pod that the new pod replaces.
         if (ExceedsQuota(error))
         {
-            var isSameSize = current?.Spec is not null && FormatResources(current) == FormatResources(next);
-            return isSameSize ? null : PodCheck.CreateUnchecked(error.Message, PodDoubt.MayFail);
+            return PodCheck.CreateUnchecked(error.Message, PodDoubt.MayFail);
         }
 
         // A policy may reject every pod that this account creates, and still admit the pods of a controller.
@@ -108,12 +107,6 @@ public sealed class PodDryRun(IKubernetes client, KubernetesView view, TimeProvi
     }
 
     private static bool ExceedsQuota(KubernetesCallException error) => error.Message.Contains("exceeded quota", StringComparison.Ordinal);
-
-    private static string FormatResources(V1StatefulSet set) =>
-        KubernetesJson.Serialize(
-            set.Spec.Template.Spec.Containers.Concat(set.Spec.Template.Spec.InitContainers ?? [])
-                .Select(container => container.Resources ?? new())
-        );
 
     private static bool IsIndependentOfAccount(KubernetesCallException error) =>
         (error.StatusCode == HttpStatusCode.UnprocessableEntity && !RefusedWrite.IsDeniedByAdmission(error))

@@ -202,6 +202,10 @@ public sealed class RecoveryTests
         var live = Crash(RunUntil<WriteRecord>(larger, RunUntil<AddReplica>(larger, Healthy)), 3);
 
         Assert.Equal(ValkeyBlockers.MemberDown, larger.Decide(live).Blocker?.Kind);
+        Assert.Empty(
+            Simulate(larger, live.WithMember(1, member => member with { Pod = member.Pod! with { IsRestartDue = true } })).Actions
+        );
+        Assert.NotNull(Simulate(larger, ValkeyTimers.Estimate(live.WithMember(3, _ => new(3)), DateTime.UnixEpoch)).Stop);
         Assert.Contains(new FailOver(2), Simulate(larger, LosePrimary(live)).Actions);
         Assert.Equal(4, Converge(Desire("size: 4", "version: 9.1.1"), live).Record!.Size);
         Assert.Null(Converge(Desired, live).Slots[3].Claim);

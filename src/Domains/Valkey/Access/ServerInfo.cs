@@ -6,6 +6,8 @@ namespace GitOpsOperator.Domains.Valkey.Access;
 /// <summary>A response to <c>INFO</c> (https://valkey.io/commands/info/).</summary>
 internal sealed class ServerInfo(string text)
 {
+    private const int Databases = 16;
+
     private static readonly Version FirstIncompatibleRedis = new(7, 3);
 
     private readonly ILookup<string, string> _values = text.Split("\r\n")
@@ -33,14 +35,14 @@ internal sealed class ServerInfo(string text)
         var hasOffset = offset > 1 && !isLoading && !isCopying;
         var isRewriteScheduled = this["aof_rewrite_scheduled"] == "1";
         var hasRewriteError = this["aof_last_bgrewrite_status"] == "err";
-        var databases = _values.Where(entry => entry.Key.StartsWith("db", StringComparison.Ordinal)).SelectMany(entry => entry);
+        var databases = _values.Where(entry => entry.Key.StartsWith("db", StringComparison.Ordinal)).ToList();
         return new(RunId, IsPrimary ? null : FindUpstream(names, index, import), ParseVersion(this["valkey_version"]))
         {
             IsLinked = isLinked,
             Silence = secondsSinceContact is >= 0 and <= int.MaxValue ? TimeSpan.FromSeconds(secondsSinceContact.Value) : TimeSpan.MaxValue,
             History = this["master_replid"] ?? RunId,
             Offset = hasOffset ? offset : null,
-            Keys = databases.Sum(counts => ParseNumber(counts.Split('=', ',').ElementAtOrDefault(1)) ?? 0),
+            Keys = databases.Sum(counts => ParseNumber(counts.First().Split('=', ',').ElementAtOrDefault(1)) ?? 0),
             IsLoading = isLoading,
             IsCopying = isCopying,
             IsHandingOver = IsHandingOver,
@@ -52,7 +54,10 @@ internal sealed class ServerInfo(string text)
             IsFull = this["maxmemory_policy"] == "noeviction" && ParseNumber(this["current_eviction_exceeded_time"]) >= 1000,
             UsedMemory = ParseNumber(this["used_memory"]) ?? long.MaxValue,
             MemoryToLoad = ParseNumber(this["used_memory_peak"]) ?? long.MaxValue,
-            IsIncompatible = ParseVersion(this["redis_version"]) >= FirstIncompatibleRedis || this["cluster_enabled"] == "1",
+            IsIncompatible =
+                ParseVersion(this["redis_version"]) >= FirstIncompatibleRedis
+                || this["cluster_enabled"] == "1"
+                || databases.Any(entry => ParseNumber(entry.Key[2..]) >= Databases),
         };
     }
 

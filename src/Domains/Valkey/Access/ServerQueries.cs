@@ -62,7 +62,8 @@ internal sealed class ServerQueries(DomainServices services, KubernetesView view
                 return state with
                 {
                     PasswordHashes = new((string[])user["passwords"]!),
-                    IsFenced = $"{config.GetValueOrDefault(Fence)}" == "1",
+                    IsFenced = $"{config.GetValueOrDefault(Fence)}" != "0",
+                    RequiresSeveralReplicas = $"{config.GetValueOrDefault(Fence)}" is not ("0" or "1"),
                     Settings = ServerSettings.Create(name => config.GetValueOrDefault(name)?.ToString()),
 
                     // A connection belongs to the default user until it has authenticated, so new connections are ignored.

@@ -46,6 +46,9 @@ internal sealed record ServerState(string RunId, int? Follows, Version Version)
 
     public bool IsFenced { get; init; }
 
+    /// <summary>True if the fence was raised manually, so that the loss of one replica can stop writes.</summary>
+    public bool RequiresSeveralReplicas { get; init; }
+
     /// <summary>True if applications are connected to a replica, which rejects their writes.</summary>
     public bool HasStrandedClients { get; init; }
 
@@ -75,6 +78,6 @@ internal sealed record ServerState(string RunId, int? Follows, Version Version)
 
     public ServerSettings? Settings { get; init; }
 
-    /// <summary>True for a Redis that is newer than 7.2, whose snapshots Valkey cannot load, and for a shard in cluster mode.</summary>
+    /// <summary>True for a Redis newer than 7.2, a shard in cluster mode, or a server that uses more than 16 databases.</summary>
     public bool IsIncompatible { get; init; }
 }

@@ -41,7 +41,8 @@ internal sealed class ValkeyTimers(TimeProvider time, TimeSpan settle, TimeSpan 
                 .. from member in live.Slots
                 select member with
                 {
-                    IsOverdue = member.IsOverdue || (HasFailed(live, member) && member.Pod?.UnreadySince <= graceStart),
+                    IsOverdue =
+                        member.IsOverdue || (HasFailed(live, member) && (member.Pod is null || member.Pod.UnreadySince <= graceStart)),
                 },
             ],
         };

@@ -66,7 +66,7 @@ internal static class BootstrapRules
         {
             return new Refused(
                 ValkeyBlockers.Importing,
-                $"cannot import {source}, because it is newer than Redis 7.2 or in cluster mode",
+                $"cannot import {source}, because it is newer than Redis 7.2, is in cluster mode, or uses more than 16 databases",
                 "Create an empty cluster, and copy the keys with a client"
             );
         }

@@ -78,8 +78,8 @@ internal static class FailoverRules
     }
 
     /// <summary>
-    /// Returns the best member of each replication history, because only a user can choose between histories. Among equals, prefers the
-    /// oldest version, which may be unable to replicate a newer one, and then the member that evicts least.
+    /// Returns the best member of each replication history, because only a user can choose between histories. Among equals, prefers a
+    /// pod that can become ready, then the oldest version, which may be unable to replicate a newer one, and then the highest maxmemory.
     /// </summary>
     private static List<MemberLive> ListCandidates(ValkeyLive live) =>
         [
@@ -89,6 +89,7 @@ internal static class FailoverRules
                 .ThenBy(member => IsFormerPrimary(live, member))
                 .ThenByDescending(member => member.Server!.Offset)
                 .ThenByDescending(member => member.Server!.Keys)
+                .ThenBy(member => member.Pod is { IsStranded: true } or { IsTerminating: true })
                 .ThenBy(member => member.Server!.Version)
                 .ThenByDescending(member => member.Server!.Settings?.GetMaxMemory())
                 .DistinctBy(member => member.Server!.History),

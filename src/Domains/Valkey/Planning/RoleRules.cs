@@ -53,7 +53,9 @@ internal static class RoleRules
         var needsFence = NeedsFence(context);
         if (
             needsFence != context.Record.IsFenced
-            || live.Members.Any(member => member.Server is { IsLoading: false } server && server.IsFenced != needsFence)
+            || live.Members.Any(member =>
+                member.Server is { IsLoading: false } server && (server.IsFenced != needsFence || server.RequiresSeveralReplicas)
+            )
         )
         {
             return new Act(new SetFence(needsFence));

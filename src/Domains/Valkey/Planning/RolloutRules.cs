@@ -32,7 +32,6 @@ internal static class RolloutRules
                 ?? RestartReplica(context)
                 ?? MovePrimary(context)
                 ?? context.WaitUntilHealthy(context.Live.Members)
-                ?? (context.Live.Joining is { IsOverdue: true } joining ? context.WaitFor(joining) : null)
                 ?? ObjectRules.WaitForRemoval(context, context.Live.Slots.Skip(context.Record.Size))
                 ?? ObjectRules.WaitForVolumes(context);
 
@@ -106,7 +105,7 @@ internal static class RolloutRules
         return context.Live.Members.All(context.Live.IsHealthy) ? null : MovePrimary(context);
     }
 
-    /// <summary>A member that does not start stops nothing else, because the other changes may make room for it.</summary>
+    /// <summary>Restarts wait for a new member, because its pod could take their node, or may show that the template fails.</summary>
     private static Decision<ValkeyStep>? Grow(PlanningContext context)
     {
         if (context.Live.Joining is not { } member || !context.Live.Members.All(context.Live.IsHealthy))
@@ -126,7 +125,9 @@ internal static class RolloutRules
             return new Act(new WriteRecord(context.Record with { Size = member.Index + 1 }, $"{context.GetName(member)} has started"));
         }
 
-        return member.IsOverdue ? null : context.WaitFor(member);
+        const string Alternative = "If the other members must make room first, revert spec.size and raise it in a later commit";
+        var wait = context.WaitFor(member);
+        return wait.Blocker is { } blocker ? new Blocked(blocker.Kind, blocker.Reason, $"{blocker.Remediation}. {Alternative}") : wait;
     }
 
     private static Decision<ValkeyStep>? RestartReplica(PlanningContext context)

@@ -73,7 +73,7 @@ internal static class ValkeyModel
                 IsLinked = server.IsLinked && server.Follows == follows,
                 IsFenced = record.IsFenced,
             },
-            Write.SetFence { IsFenced: var isFenced } => server with { IsFenced = isFenced },
+            Write.SetFence { IsFenced: var isFenced } => server with { IsFenced = isFenced, RequiresSeveralReplicas = false },
             Write.SetSettings { Settings: var settings } => server with
             {
                 Settings = settings,
@@ -102,7 +102,7 @@ internal static class ValkeyModel
 
         if (member.Pod is not { IsTerminating: false })
         {
-            return Start(live, member, hash);
+            return member is { Pod: null, IsOverdue: true } ? member : Start(live, member, hash);
         }
 
         if (member is not { Server: { } server, StaysUnhealthy: false })
