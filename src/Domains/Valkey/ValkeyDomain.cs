@@ -95,16 +95,16 @@ internal sealed class ValkeyDomain : ClusterDomain<ValkeyDesired, ValkeyLive, Va
 
         // Without a primary, a slow API server must not delay the failover.
         var (password, error) = live.HasPrimary ? await ReadPasswordAsync(desired, record.Spec, cancellationToken) : default;
-        return live with
+        live = live with
         {
             PasswordError = error,
-            PodCheck = StartsPods(new(desired, live)) ? await CheckPodAsync(desired, live, cancellationToken) : null,
             Drifts =
             [
                 .. new ValkeyDrift(desired, live, record, View).Detect(Services.StartedAt),
                 .. PasswordDrift.Detect(live, record, password),
             ],
         };
+        return StartsPods(new(desired, live)) ? live with { PodCheck = await CheckPodAsync(desired, live, cancellationToken) } : live;
     }
 
     protected override async Task<ValkeyLive> ObserveForPlanAsync(

@@ -134,7 +134,11 @@ public sealed class PlanTests
         var live = Scene.Converge(desired);
         live = live.Members.Aggregate(
             live,
-            (next, member) => next.WithMember(member.Index, _ => member with { Pod = member.Pod! with { IsReady = false, Hash = "old" } })
+            (next, member) =>
+                next.WithMember(
+                    member.Index,
+                    _ => member with { IsOverdue = true, Pod = member.Pod! with { IsReady = false, Hash = "old" } }
+                )
         );
 
         Assert.IsType<RestartMember>(Assert.IsType<Decision<ValkeyStep>.Act>(desired.Decide(live)).Step);
@@ -176,9 +180,10 @@ public sealed class PlanTests
     }
 
     [Theory]
-    [InlineData(true, "cannot be compared")]
-    [InlineData(false, "exceeds maxmemory")]
-    public void Import_ends_only_with_an_approval_if_it_may_lose_keys(bool isSourceGone, string reason)
+    [InlineData(true, false, "cannot be compared")]
+    [InlineData(false, false, "exceeds maxmemory")]
+    [InlineData(false, true, "could not run some commands")]
+    public void Import_ends_only_with_an_approval_if_it_may_lose_keys(bool isSourceGone, bool hasSkippedCommands, string reason)
     {
         var live = ValkeyForecast
             .Simulate(Scene.Desire("importFrom: {endpoint: 'old:6379'}"), new(Desired.Cluster))
@@ -190,6 +195,7 @@ public sealed class PlanTests
                         Follows = ServerState.ImportedServer,
                         IsLinked = true,
                         Offset = 9,
+                        HasSkippedCommands = hasSkippedCommands,
                         Keys = 9,
                         UsedMemory = 700 << 20,
                     }

@@ -142,13 +142,37 @@ public sealed class RecoveryTests
     [Theory]
     [InlineData(1, PodDoubt.MayFail, "needs-approval")]
     [InlineData(1, PodDoubt.NoResponse, "waiting")]
-    [InlineData(1, PodDoubt.NoPermission, null)]
+    [InlineData(1, PodDoubt.NoPermission, "needs-approval")]
     [InlineData(3, PodDoubt.MayFail, null)]
     public void Doubtful_pod_does_not_replace_a_serving_primary(int size, PodDoubt doubt, string? rule)
     {
         var live = Converge(Desire($"size: {size}")) with { PodCheck = PodCheck.CreateUnchecked("a reason", doubt) };
 
         Assert.Equal(rule, Simulate(Desire($"size: {size}", "version: 9.1.1"), live).Stop?.Rule);
+    }
+
+    [Fact]
+    public void Command_without_the_permission_for_a_dry_run_plans_the_restart()
+    {
+        var live = Converge(Desire("size: 1")) with { PodCheck = PodCheck.CreateUnchecked("forbidden", PodDoubt.NoPermission) };
+
+        Assert.Null(Simulate(Desire("size: 1", "version: 9.1.1"), ValkeyTimers.Estimate(live, DateTime.UnixEpoch)).Stop);
+    }
+
+    [Theory]
+    [InlineData(1, 1)]
+    [InlineData(1, 3)]
+    [InlineData(3, 4)]
+    public void Moment_without_readiness_permits_no_restart_that_had_to_wait(int before, int after)
+    {
+        var desired = Desire($"size: {after}", "version: 9.9.9");
+        var live = Converge(Desire($"size: {before}")) with { PodCheck = PodCheck.CreateUnchecked("quota", PodDoubt.MayFail) };
+        live =
+            after == 1 ? Simulate(desired, live).End : Crash(RunUntil<WriteRecord>(desired, RunUntil<AddReplica>(desired, live)), before);
+
+        var unready = live.WithMember(before - 1, member => member with { Pod = member.Pod! with { IsReady = false } });
+
+        Assert.IsNotType<Decision<ValkeyStep>.Act>(desired.Decide(unready with { IsSettled = true }));
     }
 
     [Fact]

@@ -50,6 +50,7 @@ internal sealed class ServerInfo(string text)
             IsRewriting = this["aof_rewrite_in_progress"] == "1" || (isRewriteScheduled && !hasRewriteError),
             HasRewriteError = hasRewriteError,
             LacksCurrentFiles = this["aof_enabled"] == "0" || (isRewriteScheduled && hasRewriteError),
+            HasSkippedCommands = ParseNumber(this["unexpected_error_replies"]) > 0,
             MemoryErrors = ParseNumber(this["errorstat_OOM"]?.Split('=')[^1]) ?? 0,
             IsFull = this["maxmemory_policy"] == "noeviction" && ParseNumber(this["current_eviction_exceeded_time"]) >= 1000,
             UsedMemory = ParseNumber(this["used_memory"]) ?? long.MaxValue,

@@ -28,11 +28,15 @@ internal sealed class ServerQueries(DomainServices services, KubernetesView view
     {
         var address = member.Pod?.Address ?? throw new IOException("the pod has no IP address");
         services.Connections?.AddHost(address, new(names.Cluster.Namespace, names.GetPod(member.Index)));
-        return ServerConnection.OpenAsync(
-            services.Connections,
-            new(address, ValkeyNames.Port),
-            ValkeyNames.InternalUser,
-            InternalPassword,
+        return RunWithDeadlineAsync(
+            token =>
+                ServerConnection.OpenAsync(
+                    services.Connections,
+                    new(address, ValkeyNames.Port),
+                    ValkeyNames.InternalUser,
+                    InternalPassword,
+                    token
+                ),
             cancellationToken
         );
     }
@@ -55,9 +59,7 @@ internal sealed class ServerQueries(DomainServices services, KubernetesView view
                 }
 
                 var state = (await connection.ReadInfoAsync(token)).ToState(names, member.Index, import);
-                var clients = state.IsPrimary
-                    ? ""
-                    : $"{await connection.SendAsync(["CLIENT", "LIST", "TYPE", "normal", "USER", "default"], token)}";
+                var clients = state.IsPrimary ? "" : $"{await connection.SendAsync(["CLIENT", "LIST", "USER", "default"], token)}";
                 var user = (await connection.SendAsync(["ACL", "GETUSER", "default"], token)).ToDictionary();
                 return state with
                 {
@@ -127,19 +129,27 @@ internal sealed class ServerQueries(DomainServices services, KubernetesView view
         CancellationToken cancellationToken
     )
     {
-        using var timeout = new CancellationTokenSource(Deadline, services.Time);
-        using var linked = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
         try
         {
-            return (await queryAsync(linked.Token), null);
+            return (await RunWithDeadlineAsync(queryAsync, cancellationToken), null);
         }
         catch (IOException error)
         {
             return (null, error.Message);
         }
-        catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
+    }
+
+    private async Task<T> RunWithDeadlineAsync<T>(Func<CancellationToken, Task<T>> runAsync, CancellationToken cancellationToken)
+    {
+        using var timeout = new CancellationTokenSource(Deadline, services.Time);
+        using var linked = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
+        try
         {
-            return (null, "the server does not respond");
+            return await runAsync(linked.Token);
+        }
+        catch (OperationCanceledException error) when (!cancellationToken.IsCancellationRequested)
+        {
+            throw new IOException("the server does not respond", error);
         }
     }
 }

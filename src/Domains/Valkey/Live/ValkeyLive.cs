@@ -37,6 +37,9 @@ internal sealed record ValkeyLive(ClusterKey Cluster)
     /// <summary>True if processes, roles and links have not changed for the stabilization period.</summary>
     public bool IsSettled { get; init; }
 
+    /// <summary>True if a command has made this observation, so it lacks the operator's timers and permissions.</summary>
+    public bool IsEstimate { get; init; }
+
     public ImmutableArray<DriftFact> Drifts { get; init; } = [];
 
     /// <summary>The name of the last step if it did not complete. The planner then lets independent steps go first.</summary>
@@ -128,6 +131,8 @@ internal sealed record MemberLive(int Index)
 
     /// <summary>Set only within a plan, for a member that was already stalled. The plan does not expect it to recover.</summary>
     public bool StaysUnhealthy { get; init; }
+
+    public bool HasLastingFailure => IsOverdue || StaysUnhealthy;
 
     /// <summary>True if the member has not served for the grace period, so a step on it is a repair.</summary>
     public bool IsOutOfService => IsOverdue && Pod is not { IsReady: true, IsTerminating: false };

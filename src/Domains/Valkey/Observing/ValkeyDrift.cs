@@ -155,7 +155,7 @@ internal sealed class ValkeyDrift(ValkeyDesired desired, ValkeyLive live, Valkey
         [
             .. record.Spec.Settings.ListChangesFrom(settings),
             ("role", DescribeRole(server.Follows), DescribeRole(member.Index == record.Primary ? null : record.Primary)),
-            (ServerQueries.Fence, server.IsFenced ? "1" : "0", record.IsFenced ? "1" : "0"),
+            (ServerQueries.Fence, DescribeFence(server), record.IsFenced ? "1" : "0"),
         ];
         return from value in values
             where value.Live != value.Git
@@ -170,6 +170,13 @@ internal sealed class ValkeyDrift(ValkeyDesired desired, ValkeyLive live, Valkey
                 "corrected"
             );
     }
+
+    private static string DescribeFence(ServerState server) =>
+        server switch
+        {
+            { RequiresSeveralReplicas: true } => "more than 1",
+            _ => server.IsFenced ? "1" : "0",
+        };
 
     private string DescribeRole(int? follows) =>
         follows switch

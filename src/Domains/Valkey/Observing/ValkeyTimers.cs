@@ -36,6 +36,7 @@ internal sealed class ValkeyTimers(TimeProvider time, TimeSpan settle, TimeSpan 
         live with
         {
             IsSettled = true,
+            IsEstimate = true,
             Slots =
             [
                 .. from member in live.Slots

@@ -94,9 +94,14 @@ internal static class BootstrapRules
             );
         }
 
-        return copy.History == original.History && copy.Offset >= original.Offset
-            ? PromoteIfDataFits(context, copy)
-            : new Progress($"the last writes from {source}");
+        if (copy.History != original.History || !(copy.Offset >= original.Offset))
+        {
+            return new Progress($"the last writes from {source}");
+        }
+
+        var difference = $"the copy may differ from {source}, because it could not run some commands. See the log of its pod";
+        return (copy.HasSkippedCommands ? context.RequireApproval(new("end import", copy.RunId, difference)) : null)
+            ?? PromoteIfDataFits(context, copy);
     }
 
     /// <summary>A replica ignores maxmemory, so evictions would begin with the promotion.</summary>

@@ -19,7 +19,7 @@ internal static class LifecycleRules
         }
 
         var isEmpty = context.Live.Slots.All(member => member is { Pod: null, Claim: null });
-        if (isEmpty && context is { Live.Record.IsDeleted: true, Desired.Document.Tombstone: null })
+        if (isEmpty && context is { Live.Record.IsDeleted: true, Desired.Document: { Tombstone: null, IsSuspended: false } })
         {
             return context.Live.PodCheck?.Rejection is { } rejection
                 ? new Blocked(rejection)
@@ -45,7 +45,7 @@ internal static class LifecycleRules
         var updated = record with
         {
             IsSuspended = context.Desired.Document.IsSuspended,
-            IsDeleted = hasStopped && context.Desired.Deletes(record),
+            IsDeleted = (hasStopped && context.Desired.Deletes(record)) || (record.IsDeleted && context.Desired.Document.IsSuspended),
         };
         return updated == record ? null : new Act(new WriteRecord(updated, "spec.suspend or the tombstone has changed"));
     }

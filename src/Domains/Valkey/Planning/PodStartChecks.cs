@@ -49,7 +49,7 @@ internal static class PodStartChecks
     /// <summary>If a serving primary restarts and its new pod is not created, no other member takes over.</summary>
     private static Decision<ValkeyStep>? ProtectService(PlanningContext context)
     {
-        if (context.IsNew || context.Live.Primary.Pod is not { IsReady: true } pod)
+        if (context.IsNew || context.Live.Primary is not { IsOutOfService: false, Pod: { } pod })
         {
             return null;
         }
@@ -59,7 +59,8 @@ internal static class PodStartChecks
         {
             _ when context.Accepted != context.Desired.Spec => AcceptanceRules.Decide(context),
             { Warning: { } doubt, Doubt: PodDoubt.NoResponse } => new Progress($"a result, because {doubt}"),
-            { Warning: { } doubt, Doubt: PodDoubt.MayFail } => context.RequireApproval(
+            { Doubt: PodDoubt.NoPermission } when context.Live.IsEstimate => null,
+            { Warning: { } doubt } => context.RequireApproval(
                 new("restart unchecked", $"{pod.Uid} {template}", $"the primary may not return from its restart, because {doubt}")
             ),
             _ => null,

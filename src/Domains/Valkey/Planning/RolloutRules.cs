@@ -108,16 +108,22 @@ internal static class RolloutRules
     /// <summary>Restarts wait for a new member, because its pod could take their node, or may show that the template fails.</summary>
     private static Decision<ValkeyStep>? Grow(PlanningContext context)
     {
-        if (context.Live.Joining is not { } member || !context.Live.Members.All(context.Live.IsHealthy))
+        if (context.Live.Joining is not { } member)
         {
             return null;
         }
 
+        if (context.WaitUntilHealthy(context.Live.Members) is { } waitForMember)
+        {
+            // A restart may be the fix for a member that stays unhealthy.
+            return context.Live.Members.Any(other => other.HasLastingFailure) ? null : waitForMember;
+        }
+
         if (!ObjectRules.IsStarted(context, member))
         {
-            return ObjectRules.WaitForRemoval(context, [member]) is null
-                ? PodStartChecks.FindRejection(context) ?? new Act(new AddReplica(member.Index))
-                : null;
+            return ObjectRules.WaitForRemoval(context, [member])
+                ?? PodStartChecks.FindRejection(context)
+                ?? new Act(new AddReplica(member.Index));
         }
 
         if (member is { Server: not null, Pod.IsTerminating: false })
@@ -133,7 +139,9 @@ internal static class RolloutRules
     private static Decision<ValkeyStep>? RestartReplica(PlanningContext context)
     {
         var live = context.Live;
-        var replica = live.Replicas.Where(member => !IsLeaving(context, member) && context.NeedsRestart(member)).MinBy(live.IsHealthy);
+        var replica = live
+            .Replicas.Where(member => !IsLeaving(context, member) && context.NeedsRestart(member))
+            .MinBy(member => (live.IsHealthy(member), !member.HasLastingFailure));
         if (replica is null)
         {
             return null;
@@ -141,7 +149,7 @@ internal static class RolloutRules
 
         // An unhealthy replica goes first, unless the primary needs it for writes or the template has failed on another replica.
         var others = ListStaying(context).Except([replica, live.Primary]);
-        var isInUse = live.IsHealthy(replica) || live.IsLastLink(replica);
+        var isInUse = live.IsHealthy(replica) || live.IsLastLink(replica) || (live.IsSynchronized(replica) && !replica.HasLastingFailure);
         var needed = isInUse ? others.Append(live.Primary) : others.Intersect(ListTemplateFailures(context));
         return WaitUntilStable(context, needed) ?? PodStartChecks.Restart(context, replica);
     }
@@ -161,7 +169,7 @@ internal static class RolloutRules
             return context.WaitFor(primary);
         }
 
-        if (target is null && context.Accepted.Size > 1 && context.Live.IsHealthy(primary))
+        if (target is null && context.Accepted.Size > 1 && !primary.IsOutOfService)
         {
             return null;
         }

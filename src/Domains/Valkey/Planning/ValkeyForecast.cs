@@ -25,6 +25,11 @@ internal static class ValkeyForecast
         );
         ImmutableArray<string> assumptions =
             summary.Add + summary.Restart > 0 ? ["each new pod fits the quotas and nodes, starts and synchronizes"] : [];
+        if (desired.Spec.Size == 1 && summary.Restart > 0)
+        {
+            assumptions = assumptions.Add("the pod passes a dry run before its restart. Otherwise, that restart needs an approval");
+        }
+
         if (steps.Any(step => step is GrowClaim))
         {
             assumptions = assumptions.Add("the storage driver expands the mounted volumes");

@@ -11,7 +11,8 @@ internal sealed record ServerSettings([property: JsonPropertyName("Text")] strin
 
     /// <summary>
     /// The settings on which the failover rules depend. With <c>replica-serve-stale-data no</c>, a detached member would reject PSYNC with
-    /// an error that makes its followers, including itself, discard their offsets.
+    /// an error that makes its followers, including itself, discard their offsets. The priority keeps the Sentinels of an imported
+    /// server from choosing the member.
     /// </summary>
     private static readonly (string Name, string Default)[] Fixed =
     [
@@ -21,6 +22,7 @@ internal sealed record ServerSettings([property: JsonPropertyName("Text")] strin
         ("repl-ping-replica-period", "1"),
         ("replica-serve-stale-data", "yes"),
         ("min-replicas-max-lag", "5"),
+        ("replica-priority", "0"),
     ];
 
     private static readonly (string Name, string Default)[] Supported =
