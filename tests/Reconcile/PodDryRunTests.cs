@@ -20,18 +20,15 @@ public sealed class PodDryRunTests
     public async Task Dry_run_without_a_verdict_never_passes(HttpStatusCode status, string message, PodDoubt doubt) =>
         Assert.Equal(doubt, (await CheckAsync(status, message, CreateSet()))?.Doubt);
 
-    [Fact]
-    public async Task Missing_volume_is_found_without_the_permission_for_a_dry_run()
+    [Theory]
+    [InlineData("volumes: [{configMap: {name: exporter}}]")]
+    [InlineData("volumes: [{projected: {sources: [{configMap: {name: exporter}}]}}]")]
+    [InlineData("containers: [{envFrom: [{configMapRef: {name: exporter}}]}]")]
+    [InlineData("initContainers: [{env: [{valueFrom: {configMapKeyRef: {name: exporter}}}]}]")]
+    public async Task Missing_ConfigMap_is_found_without_the_permission_for_a_dry_run(string pod)
     {
         var set = CreateSet();
-        set.Spec.Template.Spec.Volumes =
-        [
-            new()
-            {
-                Name = "extra",
-                ConfigMap = new() { Name = "exporter" },
-            },
-        ];
+        set.Spec.Template.Spec = KubernetesYaml.Deserialize<V1PodSpec>(pod);
 
         var check = await CheckAsync(HttpStatusCode.Forbidden, MissingPermission, set);
 

@@ -9,7 +9,6 @@ using GitOpsOperator.Domains.Valkey.Spec;
 using GitOpsOperator.Domains.Valkey.Steps;
 using GitOpsOperator.Drift.Comparison;
 using GitOpsOperator.Drift.Ledger;
-using GitOpsOperator.Drift.Owners;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Members;
 using GitOpsOperator.Reconcile.Modules;
@@ -217,7 +216,8 @@ internal sealed class ValkeyDomain : ClusterDomain<ValkeyDesired, ValkeyLive, Va
     private static bool StartsPods(PlanningContext context)
     {
         var (template, next) = (ObjectId.ForMember(0), context.Desired.Spec);
-        return context.Live.Members.Any(context.NeedsRestart)
+        return context.Record.IsDeleted
+            || context.Live.Members.Any(context.NeedsRestart)
             || next.Size > context.Record.Size
             || template.ComputeHash(context.Record with { Spec = next }) != template.ComputeHash(context.Record);
     }
@@ -230,7 +230,8 @@ internal sealed class ValkeyDomain : ClusterDomain<ValkeyDesired, ValkeyLive, Va
             return PodCheck.CreateUnchecked("a slow admission webhook would delay the failover", PodDoubt.NoResponse);
         }
 
-        var rendering = new ValkeyRendering(desired, (record ?? desired.CreateRecord()) with { Spec = desired.Spec });
+        var isNew = record is null || (record.IsDeleted && live.Slots.All(member => member.Claim is null));
+        var rendering = new ValkeyRendering(desired, isNew ? desired.CreateRecord() : record! with { Spec = desired.Spec });
         if (
             record is null
             && await new RecordStore(Services.Kubernetes).IsNamespaceMissingAsync(rendering.RenderRecord(), cancellationToken)

@@ -26,7 +26,7 @@ public sealed class PodDryRun(IKubernetes client, KubernetesView view, TimeProvi
     /// <summary>Returns null if the API server accepts the pod of <paramref name="next"/>.</summary>
     /// <param name="current">The StatefulSet before the change, or null for a new cluster.</param>
     public async Task<PodCheck?> CheckAsync(V1StatefulSet next, V1StatefulSet? current, CancellationToken cancellationToken) =>
-        (await ValidateInTimeAsync(next, current, cancellationToken), FindMissingVolume(next)) switch
+        (await ValidateInTimeAsync(next, current, cancellationToken), FindMissingObjects(next)) switch
         {
             ({ Warning: { } doubt }, { } missing) => missing with { Warning = $"{missing.Warning}. In addition, {doubt}" },
             var (check, missing) => check ?? missing,
@@ -83,27 +83,46 @@ public sealed class PodDryRun(IKubernetes client, KubernetesView view, TimeProvi
         };
 
     /// <summary>
-    /// The API server accepts a pod whose volumes do not exist. This is only a warning, because another tool may create them from the same
+    /// The API server accepts a pod whose ConfigMaps or PVCs do not exist. This is only a warning, because another tool may create them from the same
     /// commit. The operator's own objects start with the StatefulSet's name, and are created later. Users' Secrets are not watched.
     /// </summary>
-    private PodCheck? FindMissingVolume(V1StatefulSet set)
+    private PodCheck? FindMissingObjects(V1StatefulSet set)
     {
-        var missingObjects = set.Spec.Template.Spec.Volumes?.Select(FindMissingSource).OfType<string>().ToArray();
+        var pod = set.Spec.Template.Spec;
+        string[] missingObjects =
+        [
+            .. from name in ListRequiredConfigMaps(pod).Distinct() where IsMissing(view.ConfigMaps, name) select $"ConfigMap {name}",
+            .. from volume in pod.Volumes ?? []
+            where IsMissing(view.Claims, volume.PersistentVolumeClaim?.ClaimName)
+            select $"PVC {volume.PersistentVolumeClaim.ClaimName}",
+        ];
         return missingObjects is [_, ..]
             ? new(null, $"the new pod cannot start until these objects exist: {string.Join(", ", missingObjects)}")
             : null;
 
-        string? FindMissingSource(V1Volume volume) =>
-            volume switch
-            {
-                { ConfigMap: { Optional: not true, Name: var name } } when IsMissing(view.ConfigMaps, name) => $"ConfigMap {name}",
-                { PersistentVolumeClaim.ClaimName: var name } when IsMissing(view.Claims, name) => $"PVC {name}",
-                _ => null,
-            };
-
         bool IsMissing<T>(CachedKind<T> objects, string? name)
             where T : class, IKubernetesObject<V1ObjectMeta> =>
             name?.StartsWith(set.Name(), StringComparison.Ordinal) == false && objects.Find(set.Namespace(), name) is null;
+    }
+
+    private static IEnumerable<string?> ListRequiredConfigMaps(V1PodSpec pod)
+    {
+        var volumes = pod.Volumes ?? [];
+        var containers = (pod.Containers ?? []).Concat(pod.InitContainers ?? []).ToList();
+        (string? Name, bool? IsOptional)[] references =
+        [
+            .. from volume in volumes select (volume.ConfigMap?.Name, volume.ConfigMap?.Optional),
+            .. from volume in volumes
+            from source in volume.Projected?.Sources ?? []
+            select (source.ConfigMap?.Name, source.ConfigMap?.Optional),
+            .. from container in containers
+            from source in container.EnvFrom ?? []
+            select (source.ConfigMapRef?.Name, source.ConfigMapRef?.Optional),
+            .. from container in containers
+            from variable in container.Env ?? []
+            select (variable.ValueFrom?.ConfigMapKeyRef?.Name, variable.ValueFrom?.ConfigMapKeyRef?.Optional),
+        ];
+        return references.Where(reference => reference.IsOptional != true).Select(reference => reference.Name);
     }
 
     private static bool ExceedsQuota(KubernetesCallException error) => error.Message.Contains("exceeded quota", StringComparison.Ordinal);

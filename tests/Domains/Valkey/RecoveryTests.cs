@@ -176,6 +176,25 @@ public sealed class RecoveryTests
     }
 
     [Fact]
+    public void Single_member_that_cannot_write_is_not_restarted()
+    {
+        var live = Converge(Desire("size: 1")).WithServer(0, server => server with { HasDiskError = true });
+
+        Assert.Equal(ValkeyBlockers.MemberDown, Simulate(Desire("size: 1", "version: 9.1.1"), live).Stop?.Kind);
+    }
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    public void Template_that_failed_on_a_new_member_does_not_reach_a_crashed_primary(int size)
+    {
+        var desired = Desire("version: 9.9.9");
+        var live = Crash(RunUntil<WriteRecord>(desired, RunUntil<AddReplica>(desired, Converge(Desire($"size: {size}")))), size);
+
+        Assert.DoesNotContain(new RestartMember(0), Simulate(desired, Crash(live, 0)).Actions);
+    }
+
+    [Fact]
     public void Higher_limit_that_never_started_is_reverted_without_an_approval()
     {
         var (single, huge) = (Desire("size: 1"), Desire("size: 1", "resources: {limits: {memory: 64Gi}}"));

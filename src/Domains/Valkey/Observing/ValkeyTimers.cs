@@ -37,6 +37,9 @@ internal sealed class ValkeyTimers(TimeProvider time, TimeSpan settle, TimeSpan 
         {
             IsSettled = true,
             IsEstimate = true,
+
+            // The operator may reach a source that the command cannot.
+            Source = (live.Source.State, Error: null),
             Slots =
             [
                 .. from member in live.Slots

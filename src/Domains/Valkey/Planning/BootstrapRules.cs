@@ -94,19 +94,20 @@ internal static class BootstrapRules
             );
         }
 
-        if (copy.History != original.History || !(copy.Offset >= original.Offset))
-        {
-            return new Progress($"the last writes from {source}");
-        }
-
-        var difference = $"the copy may differ from {source}, because it could not run some commands. See the log of its pod";
-        return (copy.HasSkippedCommands ? context.RequireApproval(new("end import", copy.RunId, difference)) : null)
-            ?? PromoteIfDataFits(context, copy);
+        return copy.History == original.History && copy.Offset >= original.Offset
+            ? PromoteIfDataFits(context, copy)
+            : new Progress($"the last writes from {source}");
     }
 
     /// <summary>A replica ignores maxmemory, so evictions would begin with the promotion.</summary>
     private static Decision<ValkeyStep> PromoteIfDataFits(PlanningContext context, ServerState server)
     {
+        const string Difference = "the copy may differ from its source, because it could not run some commands. See the log of its pod";
+        if (server.HasSkippedCommands && context.RequireApproval(new("skipped commands", server.RunId, Difference)) is { } approval)
+        {
+            return approval;
+        }
+
         var limit = context.Accepted.Settings.GetMaxMemory();
         if (server.Settings?.GetMaxMemory() != limit)
         {

@@ -20,12 +20,12 @@ internal static class DataChecks
         // A starting member loads all data, whatever maxmemory is.
         if (
             spec.Resources.Limits.TryGetValue("memory", out var limit)
-            && context.Live.Members.Max(member => member.Server?.UsedMemory) >= limit.Units
+            && context.Live.Members.Any(member => member.Server?.UsedMemory * GetHeadroom(member, limit) >= (double)limit.Units)
         )
         {
             return new Refused(
                 ValkeyBlockers.MemoryLimit,
-                $"cannot restart members with a memory limit of {limit}, because they use more",
+                $"cannot restart members with a memory limit of {limit}, because their data would not fit",
                 "Revert the limit. Lower config.maxmemory or delete keys first"
             );
         }
@@ -109,6 +109,10 @@ internal static class DataChecks
     /// <summary>Returns true if an unreachable primary may have stored its data under a higher memory limit or maxmemory.</summary>
     private static bool LowersMemory(PlanningContext context, ValkeySpec spec) =>
         ParseLimits(FindPrimaryLimits(context)).Zip(ParseLimits(spec.FormatMemoryLimits())).Any(limits => limits.Second < limits.First);
+
+    /// <summary>A lower limit must leave room for the allocator and the process, which the memory in use omits.</summary>
+    private static double GetHeadroom(MemberLive member, Quantity limit) =>
+        ServerSettings.ParseMaxMemory(member.Pod?.MemoryLimit) > limit.Units ? 1.1 : 1;
 
     private static IEnumerable<long> ParseLimits(string line) => line.Split(' ').Select(ServerSettings.ParseMaxMemory);
 }

@@ -18,14 +18,17 @@ internal static class LifecycleRules
             return null;
         }
 
+        if (context is { Live: { Record.IsDeleted: true, PodCheck.Rejection: { } rejection }, Desired.Document.Tombstone: null })
+        {
+            return new Blocked(rejection);
+        }
+
         var isEmpty = context.Live.Slots.All(member => member is { Pod: null, Claim: null });
         if (isEmpty && context is { Live.Record.IsDeleted: true, Desired.Document: { Tombstone: null, IsSuspended: false } })
         {
-            return context.Live.PodCheck?.Rejection is { } rejection
-                ? new Blocked(rejection)
-                : new Act(
-                    new WriteRecord(context.Desired.CreateRecord(), "the deleted cluster has no volumes, so a new one is being created")
-                );
+            return new Act(
+                new WriteRecord(context.Desired.CreateRecord(), "the deleted cluster has no volumes, so a new one is being created")
+            );
         }
 
         if (context is { Live.Record.IsDeleted: true, Desired.Document.Tombstone: null } && WaitForClaims(context) is { } wait)

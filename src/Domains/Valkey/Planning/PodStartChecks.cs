@@ -35,7 +35,7 @@ internal static class PodStartChecks
 
         if (
             context.Accepted.Storage is MemberStorage.Ephemeral
-            || member is { Claim.IsTerminating: true } or { Server.LacksCurrentFiles: true }
+            || member is { Claim.IsTerminating: true } or { Server: { LacksCurrentFiles: true } or { HasDiskError: true } }
         )
         {
             var loss = $"restarting {context.GetName(member)} deletes its data, which may be the only copy";

@@ -47,9 +47,9 @@ internal static class RolloutRules
         bool MayReplace(MemberLive member) =>
             member switch
             {
+                _ when member == context.Live.Primary && ListTemplateFailures(context).Any(other => other.Server is null) => false,
                 _ when context.Record.Size == 1 => member.Server is null || member.IsOutOfService,
-                _ when member == context.Live.Primary => member.Pod is { IsRunning: false }
-                    && !ListTemplateFailures(context).Any(other => other.Server is null),
+                _ when member == context.Live.Primary => member.Pod is { IsRunning: false },
                 _ => member is { Server: null, IsOutOfService: true } && (context.Live.HasPrimary || member.Pod is { IsRunning: false }),
             };
     }
@@ -164,7 +164,7 @@ internal static class RolloutRules
 
         // The primary need not be ready, because the change may be the fix for a failing sidecar.
         var target = ListStaying(context).Except([primary]).MinBy(member => member.CannotStoreRole);
-        if (target is not null && primary.Server is { HasDiskError: true })
+        if (primary.Server is { HasDiskError: true })
         {
             return context.WaitFor(primary);
         }
@@ -193,7 +193,11 @@ internal static class RolloutRules
     /// <summary>A template that fails on one member must not reach a second one, unless a healthy member proves that it works.</summary>
     private static IEnumerable<MemberLive> ListTemplateFailures(PlanningContext context)
     {
-        var updated = context.Live.Members.Where(member => !context.IsOutdated(member)).ToList();
+        var updated = context
+            .Live.Slots.Where(member =>
+                member.Index < context.Record.Size ? !context.IsOutdated(member) : ObjectRules.IsStarted(context, member)
+            )
+            .ToList();
         return updated.Exists(context.Live.IsHealthy) ? [] : updated.Where(member => !context.NeedsRestart(member));
     }
 
