@@ -36,7 +36,13 @@ internal sealed class MonitoringRun(FleetHost host, TestRepository repository)
         await run.CreateResourcesAsync(monitors);
         await using var running =
             executable == Upstream ? await run.StartUpstreamAsync(executable) : await run.StartOperatorAsync(executable);
-        return await run.MeasureAsync(running, monitors);
+        var usage = await run.MeasureAsync(running, monitors);
+        if (executable != Upstream)
+        {
+            await run.VerifyCompletionAsync(running, monitors);
+        }
+
+        return usage;
     }
 
     private async Task<MonitoringUsage> MeasureAsync(OperatorProcess running, int monitors)
@@ -56,6 +62,19 @@ internal sealed class MonitoringRun(FleetHost host, TestRepository repository)
         await ApplyAsync(MonitoringManifests.WriteRule(0, "Renamed"));
         await WaitForPrometheusAsync(running, "rules", "Renamed");
         return new(startup, 1000 * ((afterIdle - startup) / IdlePeriod), change, resident, clock.Elapsed);
+    }
+
+    /// <summary>A blocked operator is quiet too. The check runs last, so that its requests are not measured.</summary>
+    private async Task VerifyCompletionAsync(OperatorProcess running, int monitors)
+    {
+        var stored = await host.RunKubectlAsync("get", "--raw", "/apis/monitoring.coreos.com/v1/servicemonitors");
+        var statuses = stored.AsSpan().Count("\"bindings\"");
+        if (statuses != monitors)
+        {
+            throw new InvalidOperationException($"invalid measurement: only {statuses} of {monitors} monitors have a status");
+        }
+
+        await running.UntilAsync(async () => await FleetRun.CountConvergedAsync(running) == 1, PollInterval);
     }
 
     private async Task CreateResourcesAsync(int monitors)
