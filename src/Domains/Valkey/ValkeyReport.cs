@@ -33,7 +33,7 @@ internal static class ValkeyReport
             Summary =
                 isDeleted && phase == ClusterPhase.Converged
                     ? "deleted"
-                    : $"{live.Members.Count(live.IsHealthy)}/{desired.Spec.Size} healthy, {primary}",
+                    : $"{live.Members.Count(member => DescribeMember(live, member).Healthy)}/{desired.Spec.Size} healthy, {primary}",
             CurrentStep = step,
             Blocker = decision.Blocker,
             Members =
@@ -76,6 +76,12 @@ internal static class ValkeyReport
                 null,
                 "PrimaryUnreachable",
                 "The operator cannot query the primary"
+            ),
+            _ when FailoverRules.FindManualPrimary(live) is { Pod.IsReady: true } => new(
+                "Ready",
+                null,
+                "ManualPrimary",
+                "The client Service selects a member that was promoted outside Git"
             ),
             { HasPrimary: false } => new("Ready", false, "NoPrimary", "The recorded primary is not serving"),
             { IsPrimaryAlone: true, Primary.Server.HasDiskError: false } => new(

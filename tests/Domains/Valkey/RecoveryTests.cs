@@ -22,7 +22,7 @@ public sealed class RecoveryTests
         var required = new FailOver(2).ListWrites(failed).TakeWhile(write => write is not Write.ToServer { IsOptional: true }).ToList();
 
         Assert.All(
-            Enumerable.Range(2, required.Count - 2),
+            Enumerable.Range(3, required.Count - 3),
             count =>
             {
                 var live = required.Take(count).Aggregate(failed, ValkeyModel.Apply);
@@ -192,6 +192,27 @@ public sealed class RecoveryTests
         var live = Crash(RunUntil<WriteRecord>(desired, RunUntil<AddReplica>(desired, Converge(Desire($"size: {size}")))), size);
 
         Assert.DoesNotContain(new RestartMember(0), Simulate(desired, Crash(live, 0)).Actions);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Template_that_failed_on_one_replica_does_not_reach_the_other_one_when_it_is_down(bool hasPod)
+    {
+        var broken = Desire("version: 9.9.9");
+        var live = RunUntil<RestartMember>(broken, Healthy);
+        live = Crash(Crash(ValkeyModel.Advance(new RestartMember(1).ListWrites(live).Aggregate(live, ValkeyModel.Apply)), 1), 2);
+
+        Assert.Empty(Simulate(broken, live.WithMember(2, member => member with { Pod = hasPod ? member.Pod : null })).Actions);
+    }
+
+    [Fact]
+    public void Imported_keys_in_a_pod_are_discarded_only_with_an_approval()
+    {
+        string[] fields = ["storage: {ephemeral: true}", "importFrom: {endpoint: 'old:6379'}"];
+        var live = Simulate(Desire(fields), new(Desired.Cluster)).End.WithServer(0, server => server with { Keys = 9 });
+
+        Assert.NotNull(Simulate(Desire([.. fields, "resources: {limits: {memory: 2Gi}}"]), live).Stop?.Approval);
     }
 
     [Fact]

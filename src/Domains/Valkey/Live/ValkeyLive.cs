@@ -66,6 +66,10 @@ internal sealed record ValkeyLive(ClusterKey Cluster)
     /// <summary>The next member, which counts for failovers and the disruption budget only once its server responds.</summary>
     public MemberLive? Joining => Record is { } record && record.Size < record.Spec.Size ? Slots[record.Size] : null;
 
+    /// <summary>True until the cluster has served or has imported keys. A restore can be repeated from its file.</summary>
+    public bool HasNothingToLose =>
+        Record?.Operation is Operation.Bootstrap { Import: var source } && (source is null || Primary.Server is not { Keys: > 0 });
+
     public bool HasPrimary => Primary.Server is { IsPrimary: true, IsLoading: false };
 
     public bool IsSynchronized(MemberLive member) => member.Server is { HasContact: true } server && server.Follows == Primary.Index;

@@ -17,7 +17,8 @@ internal static class ObjectRules
             var hash = context.Live.Objects.GetValueOrDefault(id);
             var member = context.Live.Slots[id.Index];
             var awaitsRestart =
-                id.Type == ObjectType.StatefulSet && (context.IsOutdated(member) || member is { Pod: null, IsOverdue: false });
+                id.Type == ObjectType.StatefulSet
+                && (context.IsOutdated(member) || (member.Pod is null && (!member.IsOverdue || context.HasTemplateFailedToStart)));
             if (
                 hash is null
                 || (hash != id.ComputeHash(context.Record) && !awaitsRestart && !IsProtected(context, id.GetTarget(context.Live.Names)))

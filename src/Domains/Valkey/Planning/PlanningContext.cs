@@ -22,12 +22,23 @@ internal sealed record PlanningContext(ValkeyDesired Desired, ValkeyLive Live, F
     /// <summary>True if settings that differ from the accepted spec are only reported.</summary>
     public bool KeepsDrift => Desired.Mode == DriftMode.Report && Record.IsApplied;
 
+    public bool HasTemplateFailedToStart => ListTemplateFailures().Any(member => member is { Server: null, Pod: not { IsStranded: true } });
+
     public string GetName(MemberLive member) => Live.Names.GetMember(member.Index);
 
     public bool IsOutdated(MemberLive member) => member.Pod is { } pod && pod.Hash != ObjectId.ForMember(member.Index).ComputeHash(Record);
 
     public bool NeedsRestart(MemberLive member) =>
         member.Pod is { IsTerminating: false } pod && (IsOutdated(member) || pod.IsRestartDue || RunsWithManualEdit(member));
+
+    /// <summary>A template that fails on one member must not reach a second one, unless a healthy member proves that it works.</summary>
+    public IEnumerable<MemberLive> ListTemplateFailures()
+    {
+        var updated = Live
+            .Slots.Where(member => (member.Index < Record.Size || member == Live.Joining) && HasCurrentTemplate(member))
+            .ToList();
+        return updated.Exists(Live.IsHealthy) ? [] : updated.Where(member => !NeedsRestart(member));
+    }
 
     /// <summary>Returns null if the effect is approved. The newest revision counts too, so that no wave delays a failover.</summary>
     public Decision<ValkeyStep>? RequireApproval(DataEffect effect)
@@ -64,6 +75,11 @@ internal sealed record PlanningContext(ValkeyDesired Desired, ValkeyLive Live, F
                 $"{name} does not synchronize with the primary",
                 inspectPod
             ),
+            { IsOverdue: true, Server: null, Pod.IsRunning: true } => new Blocked(
+                ValkeyBlockers.MemberDown,
+                $"{name} is down: {member.Error}",
+                $"Check the log of pod {Live.Names.GetPod(member.Index)}. If its process hangs, delete the pod"
+            ),
             { IsOverdue: true } => new Blocked(
                 ValkeyBlockers.MemberDown,
                 $"{name} is down: {member.Error ?? "its pod is not ready"}",
@@ -72,6 +88,12 @@ internal sealed record PlanningContext(ValkeyDesired Desired, ValkeyLive Live, F
             { Error: { } error } => new Progress($"{name}: {error}"),
             _ => new Progress($"{name} to start"),
         };
+    }
+
+    private bool HasCurrentTemplate(MemberLive member)
+    {
+        var id = ObjectId.ForMember(member.Index);
+        return (member.Pod?.Hash ?? Live.Objects.GetValueOrDefault(id)) == id.ComputeHash(Record);
     }
 
     private bool RunsWithManualEdit(MemberLive member) =>

@@ -28,17 +28,20 @@ internal static class PodStartChecks
 
     private static Decision<ValkeyStep>? ProtectOnlyCopy(PlanningContext context, MemberLive member)
     {
-        if (context.IsNew || (context.Live.HasPrimary && member != context.Live.Primary))
+        if (context.Live.HasNothingToLose || (context.Live.HasPrimary && member != context.Live.Primary))
         {
             return null;
         }
 
         if (
             context.Accepted.Storage is MemberStorage.Ephemeral
-            || member is { Claim.IsTerminating: true } or { Server: { LacksCurrentFiles: true } or { HasDiskError: true } }
+            || member
+                is { Claim.IsTerminating: true }
+                    or { Server: { LacksCurrentFiles: true } or { HasDiskError: true } }
+                    or { Server: null, Pod.IsReady: true }
         )
         {
-            var loss = $"restarting {context.GetName(member)} deletes its data, which may be the only copy";
+            var loss = $"restarting {context.GetName(member)} may delete the only copy of its data";
             return context.RequireApproval(new("restart", member.Pod!.Uid, loss));
         }
 

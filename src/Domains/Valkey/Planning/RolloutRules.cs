@@ -47,7 +47,7 @@ internal static class RolloutRules
         bool MayReplace(MemberLive member) =>
             member switch
             {
-                _ when member == context.Live.Primary && ListTemplateFailures(context).Any(other => other.Server is null) => false,
+                _ when context.HasTemplateFailedToStart => false,
                 _ when context.Record.Size == 1 => member.Server is null || member.IsOutOfService,
                 _ when member == context.Live.Primary => member.Pod is { IsRunning: false },
                 _ => member is { Server: null, IsOutOfService: true } && (context.Live.HasPrimary || member.Pod is { IsRunning: false }),
@@ -150,7 +150,7 @@ internal static class RolloutRules
         // An unhealthy replica goes first, unless the primary needs it for writes or the template has failed on another replica.
         var others = ListStaying(context).Except([replica, live.Primary]);
         var isInUse = live.IsHealthy(replica) || live.IsLastLink(replica) || (live.IsSynchronized(replica) && !replica.HasLastingFailure);
-        var needed = isInUse ? others.Append(live.Primary) : others.Intersect(ListTemplateFailures(context));
+        var needed = isInUse ? others.Append(live.Primary) : others.Intersect(context.ListTemplateFailures());
         return WaitUntilStable(context, needed) ?? PodStartChecks.Restart(context, replica);
     }
 
@@ -189,17 +189,6 @@ internal static class RolloutRules
 
     private static Decision<ValkeyStep>? WaitUntilStable(PlanningContext context, IEnumerable<MemberLive> members) =>
         context.WaitUntilHealthy(members) ?? (context.Live.IsSettled ? null : new Progress("the cluster to stabilize"));
-
-    /// <summary>A template that fails on one member must not reach a second one, unless a healthy member proves that it works.</summary>
-    private static IEnumerable<MemberLive> ListTemplateFailures(PlanningContext context)
-    {
-        var updated = context
-            .Live.Slots.Where(member =>
-                member.Index < context.Record.Size ? !context.IsOutdated(member) : ObjectRules.IsStarted(context, member)
-            )
-            .ToList();
-        return updated.Exists(context.Live.IsHealthy) ? [] : updated.Where(member => !context.NeedsRestart(member));
-    }
 
     private static bool IsLeaving(PlanningContext context, MemberLive member) => member.Index >= context.Accepted.Size;
 

@@ -122,9 +122,15 @@ internal sealed class ValkeyKind : DocumentKind
             );
         }
 
-        if (!spec.Resources.Limits.ContainsKey("memory"))
+        if (!spec.Resources.Limits.TryGetValue("memory", out var limit))
         {
             section.Warn("resources", "missing memory limit, so a member can exhaust its node. Set limits.memory", ValkeyFields.Config);
+        }
+        else if (spec.Size > 1 && spec.Settings.GetMaxMemory() > limit.Units * 3 / 4)
+        {
+            const string Risk =
+                "maxmemory exceeds 75% of the memory limit, so the primary can be killed while it copies its data to a replica";
+            section.Warn("config", $"{Risk}. Lower maxmemory, or raise the limit", ValkeyFields.Config);
         }
     }
 }

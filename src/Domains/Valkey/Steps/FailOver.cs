@@ -14,7 +14,10 @@ internal sealed record FailOver(int Index) : ValkeyStep
             Sentence = $"fail over from {before.Names.GetMember(before.Primary.Index)} to {before.Names.GetMember(Index)}",
         };
 
-    /// <summary>The first write changes nothing. It fails before the record names a member that cannot store its role.</summary>
-    public override ImmutableArray<Write> ListWrites(ValkeyLive live) =>
-        [new Write.SetFence(Index, live.Record!.IsFenced), .. Promotion.ListWrites(live)];
+    /// <summary>The first writes change nothing. They fail before the record changes if the member or the Service cannot be updated.</summary>
+    public override ImmutableArray<Write> ListWrites(ValkeyLive live)
+    {
+        Write[] serviceProbe = live.Routed == live.Primary.Index ? [new Write.Apply(new(ObjectType.ClientService))] : [];
+        return [new Write.SetFence(Index, live.Record!.IsFenced), .. serviceProbe, .. Promotion.ListWrites(live)];
+    }
 }

@@ -21,13 +21,14 @@ internal sealed record RestartMember(int Index) : ValkeyStep
 
         description = before.Record switch
         {
-            { Size: > 1 } or { Operation: Operation.Bootstrap } => description,
+            _ when before.Record.Size > 1 || before.HasNothingToLose => description,
             { Spec.Storage: MemberStorage.Ephemeral } => description with
             {
                 Risk = RiskClass.Data,
                 Undo = null,
                 ClientImpact = "all keys are lost",
             },
+            { Operation: Operation.Bootstrap } => description,
             _ => description with { Risk = RiskClass.Outage, ClientImpact = "no service until the member has loaded its data" },
         };
         return Index == before.Primary.Index
