@@ -89,7 +89,7 @@ public sealed class RecoveryTests
         var smaller = Desire("size: 1", "resources: {limits: {memory: 600Mi}}");
         var live = RunUntil<RewriteFiles>(
             smaller,
-            Converge(Desire("size: 1")).WithServer(0, server => server with { MemoryToLoad = 700 << 20 })
+            Converge(Desire("size: 1")).WithServer(0, server => server with { MemoryToLoad = 590 << 20 })
         );
         var history = new StepHistory(Spec: null).Add(live, new RewriteFiles(0), failure: null, TimeProvider.System);
 
@@ -144,7 +144,8 @@ public sealed class RecoveryTests
     [InlineData(1, PodDoubt.NoResponse, "waiting")]
     [InlineData(1, PodDoubt.NoPermission, "needs-approval")]
     [InlineData(3, PodDoubt.MayFail, null)]
-    public void Doubtful_pod_does_not_replace_a_serving_primary(int size, PodDoubt doubt, string? rule)
+    [InlineData(3, PodDoubt.NoResponse, "waiting")]
+    public void Doubtful_pod_does_not_replace_a_member_that_is_needed(int size, PodDoubt doubt, string? rule)
     {
         var live = Converge(Desire($"size: {size}")) with { PodCheck = PodCheck.CreateUnchecked("a reason", doubt) };
 
@@ -186,12 +187,13 @@ public sealed class RecoveryTests
     [Theory]
     [InlineData(1)]
     [InlineData(2)]
-    public void Template_that_failed_on_a_new_member_does_not_reach_a_crashed_primary(int size)
+    public void Template_that_failed_on_a_new_member_does_not_reach_a_crashed_member(int size)
     {
         var desired = Desire("version: 9.9.9");
         var live = Crash(RunUntil<WriteRecord>(desired, RunUntil<AddReplica>(desired, Converge(Desire($"size: {size}")))), size);
 
-        Assert.DoesNotContain(new RestartMember(0), Simulate(desired, Crash(live, 0)).Actions);
+        Assert.Empty(Simulate(desired, Crash(live, size - 1)).Actions.OfType<RestartMember>());
+        Assert.Empty(Simulate(desired, Crash(live, 0)).Actions.OfType<RestartMember>());
     }
 
     [Theory]
@@ -203,7 +205,14 @@ public sealed class RecoveryTests
         var live = RunUntil<RestartMember>(broken, Healthy);
         live = Crash(Crash(ValkeyModel.Advance(new RestartMember(1).ListWrites(live).Aggregate(live, ValkeyModel.Apply)), 1), 2);
 
-        Assert.Empty(Simulate(broken, live.WithMember(2, member => member with { Pod = hasPod ? member.Pod : null })).Actions);
+        live = live.WithMember(2, member => member with { Pod = hasPod ? member.Pod : null });
+        var unlinked = live.Slots[1] with { Server = Healthy.Slots[1].Server! with { IsLinked = false, Version = broken.Spec.Version } };
+        var terminating = live.Slots[1] with { Pod = Healthy.Slots[1].Pod! with { IsTerminating = true } };
+
+        Assert.All(
+            [live.Slots[1], unlinked, terminating],
+            first => Assert.IsNotType<Decision<ValkeyStep>.Act>(broken.Decide(live.WithMember(1, _ => first)))
+        );
     }
 
     [Fact]
@@ -212,7 +221,10 @@ public sealed class RecoveryTests
         string[] fields = ["storage: {ephemeral: true}", "importFrom: {endpoint: 'old:6379'}"];
         var live = Simulate(Desire(fields), new(Desired.Cluster)).End.WithServer(0, server => server with { Keys = 9 });
 
-        Assert.NotNull(Simulate(Desire([.. fields, "resources: {limits: {memory: 2Gi}}"]), live).Stop?.Approval);
+        var larger = Desire([.. fields, "resources: {limits: {memory: 2Gi}}"]);
+
+        Assert.NotNull(Simulate(larger, live).Stop?.Approval);
+        Assert.NotNull(Simulate(larger, live.WithServer(0, _ => null)).Stop?.Approval);
     }
 
     [Fact]

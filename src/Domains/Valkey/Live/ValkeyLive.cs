@@ -68,7 +68,8 @@ internal sealed record ValkeyLive(ClusterKey Cluster)
 
     /// <summary>True until the cluster has served or has imported keys. A restore can be repeated from its file.</summary>
     public bool HasNothingToLose =>
-        Record?.Operation is Operation.Bootstrap { Import: var source } && (source is null || Primary.Server is not { Keys: > 0 });
+        Record?.Operation is Operation.Bootstrap { Import: var source }
+        && (source is null || Primary is { Server: { Keys: 0, IsLoading: false } } or { Server: null, Pod: not { IsRunning: true } });
 
     public bool HasPrimary => Primary.Server is { IsPrimary: true, IsLoading: false };
 

@@ -41,7 +41,7 @@ internal static class DataChecks
             member.Pod?.MemoryLimit == context.Accepted.FormatMemoryLimit()
             || !context.Accepted.Resources.Limits.TryGetValue("memory", out var limit)
             || member is not { Claim: not null, Server: { IsLoading: false } server }
-            || server.MemoryToLoad < limit.Units
+            || server.MemoryToLoad * GetHeadroom(member, limit) < (double)limit.Units
         )
         {
             return null;

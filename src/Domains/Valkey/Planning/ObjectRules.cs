@@ -18,7 +18,7 @@ internal static class ObjectRules
             var member = context.Live.Slots[id.Index];
             var awaitsRestart =
                 id.Type == ObjectType.StatefulSet
-                && (context.IsOutdated(member) || (member.Pod is null && (!member.IsOverdue || context.HasTemplateFailedToStart)));
+                && (context.IsOutdated(member) || (member.Pod is null && (!member.IsOverdue || context.HasTemplateFailed)));
             if (
                 hash is null
                 || (hash != id.ComputeHash(context.Record) && !awaitsRestart && !IsProtected(context, id.GetTarget(context.Live.Names)))

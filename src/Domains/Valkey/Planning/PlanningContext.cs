@@ -22,7 +22,11 @@ internal sealed record PlanningContext(ValkeyDesired Desired, ValkeyLive Live, F
     /// <summary>True if settings that differ from the accepted spec are only reported.</summary>
     public bool KeepsDrift => Desired.Mode == DriftMode.Report && Record.IsApplied;
 
-    public bool HasTemplateFailedToStart => ListTemplateFailures().Any(member => member is { Server: null, Pod: not { IsStranded: true } });
+    /// <summary>True if a member with the current template does not start or synchronize, although its node responds.</summary>
+    public bool HasTemplateFailed =>
+        ListTemplateFailures()
+            .Where(member => member.Pod is not { IsStranded: true })
+            .Any(member => member.Server is null || (Live.HasPrimary && member != Live.Primary && !Live.IsSynchronized(member)));
 
     public string GetName(MemberLive member) => Live.Names.GetMember(member.Index);
 
@@ -93,7 +97,7 @@ internal sealed record PlanningContext(ValkeyDesired Desired, ValkeyLive Live, F
     private bool HasCurrentTemplate(MemberLive member)
     {
         var id = ObjectId.ForMember(member.Index);
-        return (member.Pod?.Hash ?? Live.Objects.GetValueOrDefault(id)) == id.ComputeHash(Record);
+        return (member.Pod is { IsTerminating: false } pod ? pod.Hash : Live.Objects.GetValueOrDefault(id)) == id.ComputeHash(Record);
     }
 
     private bool RunsWithManualEdit(MemberLive member) =>

@@ -13,6 +13,7 @@ internal static class PodStartChecks
     public static Decision<ValkeyStep> Restart(PlanningContext context, MemberLive member) =>
         ProtectOnlyCopy(context, member)
         ?? FindRejection(context)
+        ?? WaitForDryRun(context, member)
         ?? (member == context.Live.Primary ? DataChecks.Check(context, context.Accepted) ?? ProtectService(context) : null)
         ?? DataChecks.FitFilesIntoMemory(context, member)
         ?? new Act(new RestartMember(member.Index));
@@ -49,6 +50,11 @@ internal static class PodStartChecks
         return member.Server is { IsRewriting: true } ? DataChecks.WaitForRewrite(context, member) : null;
     }
 
+    private static Progress? WaitForDryRun(PlanningContext context, MemberLive member) =>
+        !member.IsOutOfService && context.Live.PodCheck is { Warning: { } doubt, Doubt: PodDoubt.NoResponse }
+            ? new($"a result, because {doubt}")
+            : null;
+
     /// <summary>If a serving primary restarts and its new pod is not created, no other member takes over.</summary>
     private static Decision<ValkeyStep>? ProtectService(PlanningContext context)
     {
@@ -61,7 +67,6 @@ internal static class PodStartChecks
         return context.Live.PodCheck switch
         {
             _ when context.Accepted != context.Desired.Spec => AcceptanceRules.Decide(context),
-            { Warning: { } doubt, Doubt: PodDoubt.NoResponse } => new Progress($"a result, because {doubt}"),
             { Doubt: PodDoubt.NoPermission } when context.Live.IsEstimate => null,
             { Warning: { } doubt } => context.RequireApproval(
                 new("restart unchecked", $"{pod.Uid} {template}", $"the primary may not return from its restart, because {doubt}")

@@ -38,16 +38,16 @@ internal static class RolloutRules
     /// <summary>A change may be the fix for a pod that cannot start, so this rule does not wait for a healthy cluster.</summary>
     public static Decision<ValkeyStep>? ReplaceFailedPod(PlanningContext context)
     {
-        var failed = context.Live.Members.FirstOrDefault(member =>
-            context.NeedsRestart(member) && (context.IsNew || (member.IsOverdue && MayReplace(member)))
-        );
+        var failed = context
+            .Live.Replicas.Prepend(context.Live.Primary)
+            .FirstOrDefault(member => context.NeedsRestart(member) && (context.IsNew || (member.IsOverdue && MayReplace(member))));
         return failed is null ? null : PodStartChecks.Restart(context, failed);
 
         // A running server may hold the only copy of recent writes, unless the cluster has another primary or no other member.
         bool MayReplace(MemberLive member) =>
             member switch
             {
-                _ when context.HasTemplateFailedToStart => false,
+                _ when context.HasTemplateFailed => false,
                 _ when context.Record.Size == 1 => member.Server is null || member.IsOutOfService,
                 _ when member == context.Live.Primary => member.Pod is { IsRunning: false },
                 _ => member is { Server: null, IsOutOfService: true } && (context.Live.HasPrimary || member.Pod is { IsRunning: false }),
@@ -150,7 +150,9 @@ internal static class RolloutRules
         // An unhealthy replica goes first, unless the primary needs it for writes or the template has failed on another replica.
         var others = ListStaying(context).Except([replica, live.Primary]);
         var isInUse = live.IsHealthy(replica) || live.IsLastLink(replica) || (live.IsSynchronized(replica) && !replica.HasLastingFailure);
-        var needed = isInUse ? others.Append(live.Primary) : others.Intersect(context.ListTemplateFailures());
+        var needed = isInUse
+            ? others.Append(live.Primary)
+            : context.ListTemplateFailures().Except([replica, live.Primary]).Where(member => !IsLeaving(context, member));
         return WaitUntilStable(context, needed) ?? PodStartChecks.Restart(context, replica);
     }
 
