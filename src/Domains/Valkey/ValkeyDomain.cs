@@ -4,19 +4,15 @@ using GitOpsOperator.Domains.Valkey.Execution;
 using GitOpsOperator.Domains.Valkey.Live;
 using GitOpsOperator.Domains.Valkey.Observing;
 using GitOpsOperator.Domains.Valkey.Planning;
-using GitOpsOperator.Domains.Valkey.Rendering;
 using GitOpsOperator.Domains.Valkey.Spec;
 using GitOpsOperator.Domains.Valkey.Steps;
 using GitOpsOperator.Drift.Comparison;
 using GitOpsOperator.Drift.Ledger;
 using GitOpsOperator.Reconcile.Deciding;
-using GitOpsOperator.Reconcile.Members;
 using GitOpsOperator.Reconcile.Modules;
 using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Reconcile.Reporting;
 using GitOpsOperator.Reconcile.Steps;
-using GitOpsOperator.Reconcile.Writing;
-using k8s.Models;
 
 namespace GitOpsOperator.Domains.Valkey;
 
@@ -45,6 +41,8 @@ internal sealed class ValkeyDomain : ClusterDomain<ValkeyDesired, ValkeyLive, Va
         ) => (_observer, _options) = (new(Services, View), options);
 
     public override string Domain => ValkeyNames.Application;
+
+    private PodChecker PodChecker => new(Services, View, DryRun);
 
     public override bool IsChange(ClusterDocument document) =>
         _observer.ReadObjects(document.Key).Record is { } record && record.Spec != ((ValkeyDocument)document).Spec;
@@ -87,13 +85,14 @@ internal sealed class ValkeyDomain : ClusterDomain<ValkeyDesired, ValkeyLive, Va
         {
             return live with
             {
-                PodCheck = await CheckPodAsync(desired, live, cancellationToken),
+                PodCheck = await PodChecker.CheckAsync(desired, live, cancellationToken),
                 Drifts = [DriftFact.CreateNotChecked(DriftFact.AllTargets, "", "the cluster has no record")],
             };
         }
 
         // Without a primary, a slow API server must not delay the failover.
-        var (password, error) = live.HasPrimary ? await ReadPasswordAsync(desired, record.Spec, cancellationToken) : default;
+        var queries = new ServerQueries(Services, View, live.Names);
+        var (password, error) = live.HasPrimary ? await queries.TryReadClientPasswordAsync(record.Spec, cancellationToken) : default;
         live = live with
         {
             PasswordError = error,
@@ -103,7 +102,7 @@ internal sealed class ValkeyDomain : ClusterDomain<ValkeyDesired, ValkeyLive, Va
                 .. PasswordDrift.Detect(live, record, password),
             ],
         };
-        return StartsPods(new(desired, live)) ? live with { PodCheck = await CheckPodAsync(desired, live, cancellationToken) } : live;
+        return live with { PodCheck = await PodChecker.CheckAsync(desired, live, cancellationToken) };
     }
 
     protected override async Task<ValkeyLive> ObserveForPlanAsync(
@@ -212,77 +211,4 @@ internal sealed class ValkeyDomain : ClusterDomain<ValkeyDesired, ValkeyLive, Va
     }
 
     private StepHistory FindHistory(ClusterKey cluster) => _histories.GetValueOrDefault(cluster) ?? new(Spec: null);
-
-    private static bool StartsPods(PlanningContext context)
-    {
-        var (template, next) = (ObjectId.ForMember(0), context.Desired.Spec);
-        return context.Record.IsDeleted
-            || context.Live.Members.Any(context.NeedsRestart)
-            || next.Size > context.Record.Size
-            || template.ComputeHash(context.Record with { Spec = next }) != template.ComputeHash(context.Record);
-    }
-
-    private async Task<PodCheck?> CheckPodAsync(ValkeyDesired desired, ValkeyLive live, CancellationToken cancellationToken)
-    {
-        var record = live.Record;
-        if (live is { Record: not null, MayLackSpace: false } && FailoverRules.Decide(new(desired, live)) is Decision<ValkeyStep>.Act)
-        {
-            return PodCheck.CreateUnchecked("a slow admission webhook would delay the failover", PodDoubt.NoResponse);
-        }
-
-        var isNew = record is null || (record.IsDeleted && live.Slots.All(member => member.Claim is null));
-        var rendering = new ValkeyRendering(desired, isNew ? desired.CreateRecord() : record! with { Spec = desired.Spec });
-        if (
-            record is null
-            && await new RecordStore(Services.Kubernetes).IsNamespaceMissingAsync(rendering.RenderRecord(), cancellationToken)
-        )
-        {
-            return new(RefusedWrite.CreateMissingNamespaceBlocker(desired.Cluster.Namespace), null);
-        }
-
-        // The cache holds only the operator's own Secrets.
-        if (
-            !live.Objects.ContainsKey(new(ObjectType.Secret))
-            && await new ServerQueries(Services, View, live.Names).HasForeignSecretAsync(cancellationToken)
-        )
-        {
-            var reason = $"Secret {live.Names.Secret} has another owner, and the operator needs that name for its internal password";
-            return new(new(ReconcileBlockers.ForeignObjects, reason, "Move your password to a Secret with another name"), null);
-        }
-
-        // The check ignores missing objects that are named after the StatefulSet. With this name, that is the cluster's ConfigMap.
-        var set = rendering.RenderStatefulSet(index: 0, existing: null);
-        var current = View.StatefulSets.Find(set.Namespace(), set.Name());
-        set.Metadata.Name = live.Names.Settings;
-
-        // The API server accepts a pod whose Secret does not exist.
-        if (
-            desired.Spec.PasswordSecret is not null
-            && await ReadPasswordAsync(desired, desired.Spec, cancellationToken) is (null, var error)
-        )
-        {
-            return error is null
-                ? PodCheck.CreateUnchecked("cannot read its password", PodDoubt.NoResponse)
-                : new(ValkeyBlockers.CreatePasswordBlocker(error), null);
-        }
-
-        return await DryRun.CheckAsync(set, current, cancellationToken);
-    }
-
-    private async Task<(string? Password, string? Error)> ReadPasswordAsync(
-        ValkeyDesired desired,
-        ValkeySpec spec,
-        CancellationToken cancellationToken
-    )
-    {
-        try
-        {
-            return (await new ServerQueries(Services, View, new(desired.Cluster)).ReadClientPasswordAsync(spec, cancellationToken), null);
-        }
-        catch (IOException error)
-        {
-            // After a transient failure, the password is unknown. Each step that starts a pod reads it again.
-            return (null, error is HttpIOException ? null : error.Message);
-        }
-    }
 }

@@ -113,6 +113,19 @@ internal sealed class ServerQueries(DomainServices services, KubernetesView view
     public async Task<string> ReadClientPasswordAsync(ValkeySpec spec, CancellationToken cancellationToken) =>
         await ReadPasswordAsync(spec.PasswordSecret, cancellationToken) ?? ReadGeneratedKey(ValkeyNames.PasswordKey);
 
+    /// <summary>Returns neither a password nor an error after a transient failure. Each step that starts a pod reads it again.</summary>
+    public async Task<(string? Password, string? Error)> TryReadClientPasswordAsync(ValkeySpec spec, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return (await ReadClientPasswordAsync(spec, cancellationToken), null);
+        }
+        catch (IOException error)
+        {
+            return (null, error is HttpIOException ? null : error.Message);
+        }
+    }
+
     public async Task<bool> HasForeignSecretAsync(CancellationToken cancellationToken) =>
         (await Secrets.ReadAsync(names.Cluster.Namespace, names.Secret, cancellationToken)).Secret is { } secret
         && !Ownership.IsOwned(secret.Metadata, services.Owner);
