@@ -83,8 +83,9 @@ public sealed class PodDryRun(IKubernetes client, KubernetesView view, TimeProvi
         };
 
     /// <summary>
-    /// The API server accepts a pod whose ConfigMaps or PVCs do not exist. This is only a warning, because another tool may create them from the same
-    /// commit. The operator's own objects start with the StatefulSet's name, and are created later. Users' Secrets are not watched.
+    /// The API server accepts a pod whose ConfigMaps or PVCs do not exist. This is only a warning, because another tool may create them
+    /// from the same commit. The operator's own objects start with the StatefulSet's name, and are created later. Users' Secrets are not
+    /// watched.
     /// </summary>
     private PodCheck? FindMissingObjects(V1StatefulSet set)
     {

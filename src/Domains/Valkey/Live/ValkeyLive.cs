@@ -45,9 +45,6 @@ internal sealed record ValkeyLive(ClusterKey Cluster)
     /// <summary>The name of the last step if it did not complete. The planner then lets independent steps go first.</summary>
     public string? FailedStep { get; init; }
 
-    /// <summary>True if the last step has failed, and accepting a larger volume may help.</summary>
-    public bool MayLackSpace => FailedStep is not (null or nameof(Steps.WriteRecord) or nameof(Steps.GrowClaim));
-
     /// <summary>The cause of the last failed handover, while the operator pauses its attempts.</summary>
     public string? HandoverError { get; init; }
 

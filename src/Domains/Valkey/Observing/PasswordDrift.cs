@@ -1,12 +1,13 @@
 using GitOpsOperator.Domains.Valkey.Live;
+using GitOpsOperator.Domains.Valkey.Spec;
 using GitOpsOperator.Drift.Comparison;
 
 namespace GitOpsOperator.Domains.Valkey.Observing;
 
-/// <summary>Members read their password only when they start. After a rotation, the next failover could therefore lock out clients.</summary>
+/// <summary>Members read their password only when they start. After a rotation, a failover could lock out clients.</summary>
 internal static class PasswordDrift
 {
-    public const string Path = "data.password";
+    private const string Path = ValkeyNames.PasswordPath;
 
     /// <param name="password">The password in the Secret, or null if it was not read.</param>
     public static ImmutableArray<DriftFact> Detect(ValkeyLive live, ValkeyRecord record, string? password)

@@ -18,13 +18,13 @@ internal sealed class PodChecker(DomainServices services, KubernetesView view, P
     /// <summary>Returns null if the pod passes, or if no pod is about to start.</summary>
     public async Task<PodCheck?> CheckAsync(ValkeyDesired desired, ValkeyLive live, CancellationToken cancellationToken)
     {
-        var record = live.Record;
-        if (record is not null && !StartsPods(new(desired, live)))
+        var (record, context) = (live.Record, new PlanningContext(desired, live));
+        if (record is not null && !StartsPods(context))
         {
             return null;
         }
 
-        if (live is { Record: not null, MayLackSpace: false } && FailoverRules.Decide(new(desired, live)) is Decision<ValkeyStep>.Act)
+        if (record is not null && !context.MayLackSpace && FailoverRules.Decide(context) is Decision<ValkeyStep>.Act)
         {
             return PodCheck.CreateUnchecked("a slow admission webhook would delay the failover", PodDoubt.NoResponse);
         }

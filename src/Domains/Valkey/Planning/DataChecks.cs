@@ -34,7 +34,7 @@ internal static class DataChecks
         return context.IsNew || staysUnchanged ? null : RequireApprovalForEviction(context, spec);
     }
 
-    /// <summary>Returns null if the member can load its files within the accepted memory limit. <see cref="Check"/> covers an unreachable primary.</summary>
+    /// <summary>Returns null if the member can load its files. <see cref="Check"/> covers an unreachable primary.</summary>
     public static Decision<ValkeyStep>? FitFilesIntoMemory(PlanningContext context, MemberLive member)
     {
         if (

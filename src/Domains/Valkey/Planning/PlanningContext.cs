@@ -22,6 +22,9 @@ internal sealed record PlanningContext(ValkeyDesired Desired, ValkeyLive Live, F
     /// <summary>True if settings that differ from the accepted spec are only reported.</summary>
     public bool KeepsDrift => Desired.Mode == DriftMode.Report && Record.IsApplied;
 
+    /// <summary>True if the last step has failed, and accepting a larger volume may help.</summary>
+    public bool MayLackSpace => Live.FailedStep is not (null or nameof(WriteRecord) or nameof(GrowClaim));
+
     /// <summary>True if a member with the current template does not start or synchronize, although its node responds.</summary>
     public bool HasTemplateFailed =>
         ListTemplateFailures()

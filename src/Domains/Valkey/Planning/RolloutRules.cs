@@ -185,7 +185,8 @@ internal static class RolloutRules
             ? new Blocked(
                 ValkeyBlockers.HandoverFailed,
                 $"cannot hand over the primary role: {error}",
-                $"Check the logs of both members, or reduce the writes. The operator retries every {Duration.Format(StepHistory.HandoverPause)}"
+                $"Check the logs of both members, or reduce the writes. "
+                    + $"The operator retries every {Duration.Format(StepHistory.HandoverPause)}"
             )
             : new Act(new SwitchOver(target.Index));
 

@@ -53,7 +53,7 @@ public static class ValkeyBlockers
     /// <remarks>Correct <c>spec.image</c>, including its digest, or <c>spec.version</c>.</remarks>
     public static readonly BlockerRule WrongVersion = new("valkey-wrong-version");
 
-    /// <summary>Three handovers in a row have failed. Each attempt can pause writes, so the operator retries only every 20 minutes.</summary>
+    /// <summary>Three handovers in a row have failed. Each can pause writes, so the operator retries every 20 minutes.</summary>
     /// <remarks>Check the logs of both members, or reduce the writes so that the replica can catch up.</remarks>
     public static readonly BlockerRule HandoverFailed = new("valkey-handover-failed");
 

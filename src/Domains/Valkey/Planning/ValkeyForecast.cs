@@ -1,5 +1,4 @@
 using GitOpsOperator.Domains.Valkey.Live;
-using GitOpsOperator.Domains.Valkey.Observing;
 using GitOpsOperator.Domains.Valkey.Spec;
 using GitOpsOperator.Domains.Valkey.Steps;
 using GitOpsOperator.Reconcile.Members;
@@ -104,7 +103,7 @@ internal static class ValkeyForecast
             yield return "Kubernetes cannot cancel a requested expansion, so the volumes may still grow";
         }
 
-        var isRotated = summary.Restart > 0 && live.Drifts.Any(fact => fact is { Path: PasswordDrift.Path, IsDrift: true });
+        var isRotated = summary.Restart > 0 && live.Drifts.Any(fact => fact is { Path: ValkeyNames.PasswordPath, IsDrift: true });
         if (isRotated || record.Spec.PasswordSecret != desired.Spec.PasswordSecret)
         {
             yield return "clients need the new password as soon as the primary has moved or restarted";

@@ -51,7 +51,5 @@ internal static class ValkeyPlanner
 
     /// <summary>A full volume cannot store a role, so a failing step takes turns with a pending expansion.</summary>
     private static Decision<ValkeyStep>? FreeSpace(PlanningContext context) =>
-        context.Live.MayLackSpace
-            ? AcceptanceRules.Decide(context) as Decision<ValkeyStep>.Act ?? ObjectRules.ExpandVolumes(context)
-            : null;
+        context.MayLackSpace ? AcceptanceRules.Decide(context) as Decision<ValkeyStep>.Act ?? ObjectRules.ExpandVolumes(context) : null;
 }

@@ -14,6 +14,7 @@ internal readonly record struct ValkeyNames(ClusterKey Cluster)
     public const string MemoryLimitVariable = "MEMBER_MEMORY_LIMIT";
     public const string PasswordVariable = "MEMBER_PASSWORD";
     public const string PasswordKey = "password";
+    public const string PasswordPath = $"data.{PasswordKey}";
     public const string InternalPasswordKey = "internal-password";
 
     public string ClientService => $"valkey-{Cluster.Name}";

@@ -14,7 +14,7 @@ internal sealed record FailOver(int Index) : ValkeyStep
             Sentence = $"fail over from {before.Names.GetMember(before.Primary.Index)} to {before.Names.GetMember(Index)}",
         };
 
-    /// <summary>The first writes change nothing. They fail before the record changes if the member or the Service cannot be updated.</summary>
+    /// <summary>The first writes change nothing. They fail early if the member or the Service cannot be updated.</summary>
     public override ImmutableArray<Write> ListWrites(ValkeyLive live)
     {
         Write[] serviceProbe = live.Routed == live.Primary.Index ? [new Write.Apply(new(ObjectType.ClientService))] : [];
