@@ -257,11 +257,47 @@ public sealed class DegradedClusterTests
     }
 
     [Fact]
-    public void Shrink_keeps_the_replicas_while_the_remaining_volume_is_being_deleted()
-    {
-        var live = Healthy.WithMember(0, member => member with { Claim = member.Claim! with { IsTerminating = true } });
+    public void Shrink_keeps_the_replicas_while_the_remaining_files_are_at_risk() =>
+        Assert.All(
+            [
+                Healthy.WithMember(0, member => member with { Claim = member.Claim! with { IsTerminating = true } }),
+                Healthy.WithServer(0, server => server with { HasRewriteError = true }),
+            ],
+            live => Assert.Equal(3, Simulate(Desire("size: 1"), live).End.Record!.Size)
+        );
 
-        Assert.Equal(3, Simulate(Desire("size: 1"), live).End.Record!.Size);
+    [Fact]
+    public void Fence_returns_while_a_shrink_waits()
+    {
+        var live = Accept(Desire("size: 2"));
+
+        Assert.Equal(
+            new SetFence(true),
+            Simulate(Desire("size: 2"), live with { Record = live.Record! with { IsFenced = false } }).Actions[0]
+        );
+    }
+
+    [Theory]
+    [InlineData(100, 2)]
+    [InlineData(101, 1)]
+    public void Failover_avoids_a_pod_that_cannot_become_ready_unless_it_has_more_writes(long offset, int candidate)
+    {
+        var live = LosePrimary(Healthy)
+            .WithServer(2, server => server with { Offset = 100 })
+            .WithServer(1, server => server with { Offset = offset })
+            .WithMember(1, member => member with { Pod = member.Pod! with { HasUnreadySidecar = true } });
+
+        Assert.Contains(new FailOver(candidate), Simulate(Desired, live).Actions);
+    }
+
+    [Fact]
+    public void Clients_of_all_replicas_are_disconnected_in_one_step()
+    {
+        var live = Healthy
+            .WithServer(1, server => server with { HasStrandedClients = true })
+            .WithServer(2, server => server with { HasStrandedClients = true });
+
+        Assert.Equal([new Write.Disconnect(1), new Write.Disconnect(2)], Assert.Single(Simulate(Desired, live).Actions).ListWrites(live));
     }
 
     private static ValkeyLive Accept(ValkeyDesired desired) =>

@@ -184,37 +184,6 @@ public sealed class RecoveryTests
         Assert.Equal(ValkeyBlockers.MemberDown, Simulate(Desire("size: 1", "version: 9.1.1"), live).Stop?.Kind);
     }
 
-    [Theory]
-    [InlineData(1)]
-    [InlineData(2)]
-    public void Template_that_failed_on_a_new_member_does_not_reach_a_crashed_member(int size)
-    {
-        var desired = Desire("version: 9.9.9");
-        var live = Crash(RunUntil<WriteRecord>(desired, RunUntil<AddReplica>(desired, Converge(Desire($"size: {size}")))), size);
-
-        Assert.Empty(Simulate(desired, Crash(live, size - 1)).Actions.OfType<RestartMember>());
-        Assert.Empty(Simulate(desired, Crash(live, 0)).Actions.OfType<RestartMember>());
-    }
-
-    [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public void Template_that_failed_on_one_replica_does_not_reach_the_other_one_when_it_is_down(bool hasPod)
-    {
-        var broken = Desire("version: 9.9.9");
-        var live = RunUntil<RestartMember>(broken, Healthy);
-        live = Crash(Crash(ValkeyModel.Advance(new RestartMember(1).ListWrites(live).Aggregate(live, ValkeyModel.Apply)), 1), 2);
-
-        live = live.WithMember(2, member => member with { Pod = hasPod ? member.Pod : null });
-        var unlinked = live.Slots[1] with { Server = Healthy.Slots[1].Server! with { IsLinked = false, Version = broken.Spec.Version } };
-        var terminating = live.Slots[1] with { Pod = Healthy.Slots[1].Pod! with { IsTerminating = true } };
-
-        Assert.All(
-            [live.Slots[1], unlinked, terminating],
-            first => Assert.IsNotType<Decision<ValkeyStep>.Act>(broken.Decide(live.WithMember(1, _ => first)))
-        );
-    }
-
     [Fact]
     public void Imported_keys_in_a_pod_are_discarded_only_with_an_approval()
     {
@@ -236,6 +205,41 @@ public sealed class RecoveryTests
             .Aggregate(RunUntil<RestartMember>(huge, Converge(single)), ValkeyModel.Apply);
 
         Assert.Null(Simulate(single, Crash(ValkeyModel.Advance(restarted), 0)).Stop);
+    }
+
+    [Fact]
+    public void Upgrade_that_never_finished_loading_can_be_reverted()
+    {
+        var (single, upgrade) = (Desire("size: 1"), Desire("size: 1", "version: 9.2.0"));
+        var live = RunUntil<RestartMember>(upgrade, Converge(single));
+        var loading = ValkeyModel
+            .Advance(new RestartMember(0).ListWrites(live).Aggregate(live, ValkeyModel.Apply))
+            .WithMember(0, member => member with { Server = member.Server! with { IsLoading = true }, StaysUnhealthy = true });
+
+        Assert.IsType<Decision<ValkeyStep>.Progress>(upgrade.Decide(loading));
+        Assert.Null(Simulate(single, Crash(loading, 0)).Stop);
+    }
+
+    [Fact]
+    public void Member_that_is_killed_while_it_loads_becomes_overdue_between_two_attempts()
+    {
+        var time = new ManualClock();
+        var timers = new ValkeyTimers(time, TimeSpan.Zero, grace: TimeSpan.FromMinutes(10));
+        var crashed = Crash(Healthy, 1);
+        var loading = crashed.WithMember(
+            1,
+            member =>
+                member with
+                {
+                    Pod = member.Pod! with { IsRunning = true },
+                    Server = Healthy.Slots[1].Server! with { IsLoading = true },
+                }
+        );
+
+        Assert.False(timers.Apply(crashed).Slots[1].IsOverdue);
+        time.Elapsed = TimeSpan.FromMinutes(10);
+        Assert.False(timers.Apply(loading).Slots[1].IsOverdue);
+        Assert.True(timers.Apply(crashed).Slots[1].IsOverdue);
     }
 
     [Fact]
@@ -384,30 +388,5 @@ public sealed class RecoveryTests
 
         Assert.NotNull(Simulate(corrected, ValkeyTimers.Estimate(live, crashedAt.AddSeconds(-1))).Stop);
         Assert.Null(Simulate(corrected, ValkeyTimers.Estimate(live, crashedAt)).Stop);
-    }
-
-    /// <summary>Returns the state in which the planner first chooses a step of the given type.</summary>
-    private static ValkeyLive RunUntil<TStep>(ValkeyDesired desired, ValkeyLive live)
-        where TStep : ValkeyStep
-    {
-        for (var decision = desired.Decide(live); decision is not Decision<ValkeyStep>.Act(TStep); decision = desired.Decide(live))
-        {
-            var next = decision is Decision<ValkeyStep>.Act(var step)
-                ? step.ListWrites(live).Aggregate(live, ValkeyModel.Apply)
-                : ValkeyModel.Advance(live);
-            Assert.NotSame(live, next);
-            live = next;
-        }
-
-        return live;
-    }
-
-    private sealed class ManualClock : TimeProvider
-    {
-        public TimeSpan Elapsed { get; set; }
-
-        public override long TimestampFrequency => TimeSpan.TicksPerSecond;
-
-        public override long GetTimestamp() => Elapsed.Ticks;
     }
 }

@@ -61,4 +61,29 @@ internal static class Scene
         live.WithServer(0, _ => null)
             .WithServer(1, server => server with { Silence = TimeSpan.FromSeconds(10) })
             .WithServer(2, server => server with { Silence = TimeSpan.FromSeconds(10), Offset = 101 });
+
+    /// <summary>Returns the state in which the planner first chooses a step of the given type.</summary>
+    public static ValkeyLive RunUntil<TStep>(ValkeyDesired desired, ValkeyLive live)
+        where TStep : ValkeyStep
+    {
+        for (var decision = desired.Decide(live); decision is not Decision<ValkeyStep>.Act(TStep); decision = desired.Decide(live))
+        {
+            var next = decision is Decision<ValkeyStep>.Act(var step)
+                ? step.ListWrites(live).Aggregate(live, ValkeyModel.Apply)
+                : ValkeyModel.Advance(live);
+            Assert.NotSame(live, next);
+            live = next;
+        }
+
+        return live;
+    }
+
+    public sealed class ManualClock : TimeProvider
+    {
+        public TimeSpan Elapsed { get; set; }
+
+        public override long TimestampFrequency => TimeSpan.TicksPerSecond;
+
+        public override long GetTimestamp() => Elapsed.Ticks;
+    }
 }

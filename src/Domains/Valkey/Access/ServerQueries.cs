@@ -79,10 +79,14 @@ internal sealed class ServerQueries(DomainServices services, KubernetesView view
         QueryAsync(
             async token =>
             {
+                // The member resolves a short name in the cluster's namespace, which may not be the operator's.
+                var host = source.Host.Contains('.', StringComparison.Ordinal)
+                    ? source.Host
+                    : $"{source.Host}.{names.Cluster.Namespace}.svc";
                 var password = await ReadPasswordAsync(source.PasswordSecret, token);
                 using var connection = await ServerConnection.OpenAsync(
                     services.Connections,
-                    new(source.Host, source.Port),
+                    new(host, source.Port),
                     user: null,
                     password,
                     token
@@ -101,9 +105,8 @@ internal sealed class ServerQueries(DomainServices services, KubernetesView view
             return null;
         }
 
-        var unavailable = new V1Secret { Metadata = new() { Name = name } };
-        var (secret, error) = await Secrets.ReadAsync(names.Cluster.Namespace, name, cancellationToken, lastSecret: unavailable);
-        return secret == unavailable
+        var (secret, error) = await ReadSecretAsync(name, cancellationToken);
+        return (secret, error) is (null, null)
             ? throw new HttpIOException(HttpRequestError.Unknown, $"cannot read Secret {name}: the API server is unavailable")
             : ReadKey(secret ?? throw new IOException(error), name, ValkeyNames.PasswordKey);
     }
@@ -126,9 +129,21 @@ internal sealed class ServerQueries(DomainServices services, KubernetesView view
         }
     }
 
-    public async Task<bool> HasForeignSecretAsync(CancellationToken cancellationToken) =>
-        (await Secrets.ReadAsync(names.Cluster.Namespace, names.Secret, cancellationToken)).Secret is { } secret
-        && !Ownership.IsOwned(secret.Metadata, services.Owner);
+    /// <summary>Returns null if the API server is unavailable.</summary>
+    public async Task<bool?> HasForeignSecretAsync(CancellationToken cancellationToken) =>
+        await ReadSecretAsync(names.Secret, cancellationToken) switch
+        {
+            (null, null) => null,
+            var (secret, _) => secret is not null && !Ownership.IsOwned(secret.Metadata, services.Owner),
+        };
+
+    /// <summary>Returns neither a Secret nor an error if the API server is unavailable.</summary>
+    private async Task<(V1Secret? Secret, string? Error)> ReadSecretAsync(string name, CancellationToken cancellationToken)
+    {
+        var unavailable = new V1Secret { Metadata = new() { Name = name } };
+        var result = await Secrets.ReadAsync(names.Cluster.Namespace, name, cancellationToken, lastSecret: unavailable);
+        return result.Secret == unavailable ? default : result;
+    }
 
     private string ReadGeneratedKey(string key) => ReadKey(view.Secrets!.Find(names.Cluster.Namespace, names.Secret), names.Secret, key);
 

@@ -120,7 +120,7 @@ internal sealed record MemberLive(int Index)
     /// <summary>The reason why the server's state is unknown.</summary>
     public string? Error { get; init; }
 
-    /// <summary>True if the server has been unreachable or stalled for the grace period, or its copies keep failing.</summary>
+    /// <summary>True if the server has been unreachable, crashing or stalled for the grace period, or its copies keep failing.</summary>
     public bool IsOverdue { get; init; }
 
     /// <summary>True if the operator has asked this process to rewrite its append-only file since it accepted the spec.</summary>
@@ -160,6 +160,8 @@ internal sealed record PodLive(string Uid, string? Hash, bool IsRunning, bool Is
 
     /// <summary>True if the node does not respond, so Kubernetes cannot finish deleting the pod.</summary>
     public bool IsStranded { get; init; }
+
+    public bool HasUnreadySidecar { get; init; }
 
     public bool IsRestartDue { get; init; }
 

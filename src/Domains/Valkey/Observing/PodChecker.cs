@@ -42,7 +42,13 @@ internal sealed class PodChecker(DomainServices services, KubernetesView view, P
         var queries = new ServerQueries(services, view, live.Names);
 
         // The cache holds only the operator's own Secrets.
-        if (!live.Objects.ContainsKey(new(ObjectType.Secret)) && await queries.HasForeignSecretAsync(cancellationToken))
+        var isForeign = live.Objects.ContainsKey(new(ObjectType.Secret)) ? false : await queries.HasForeignSecretAsync(cancellationToken);
+        if (isForeign is null)
+        {
+            return PodCheck.CreateUnchecked($"cannot read Secret {live.Names.Secret}", PodDoubt.NoResponse);
+        }
+
+        if (isForeign.Value)
         {
             var reason = $"Secret {live.Names.Secret} has another owner, and the operator needs that name for its internal password";
             return new(new(ReconcileBlockers.ForeignObjects, reason, "Move your password to a Secret with another name"), null);

@@ -111,7 +111,8 @@ internal sealed class ValkeyObserver(DomainServices services, KubernetesView vie
             return member with { Error = $"its pod does not exist. Check the events of StatefulSet {names.GetMember(index)}" };
         }
 
-        var container = pod.Status?.ContainerStatuses?.FirstOrDefault(status => status.Name == ValkeyNames.Application);
+        List<V1ContainerStatus> containers = [.. pod.Status?.ContainerStatuses ?? [], .. pod.Status?.InitContainerStatuses ?? []];
+        var container = containers.Find(status => status.Name == ValkeyNames.Application);
         return member with
         {
             Error = PodMessages.FindNotReadyReason(pod, container) ?? "its container has not started",
@@ -127,6 +128,9 @@ internal sealed class ValkeyObserver(DomainServices services, KubernetesView vie
                 PasswordSecret = FindVariable(pod, ValkeyNames.PasswordVariable)?.ValueFrom?.SecretKeyRef?.Name,
                 IsTerminating = pod.DeletionTimestamp() is not null,
                 IsStranded = PodMessages.IsNodeUnresponsive(pod),
+                HasUnreadySidecar = containers.Exists(status =>
+                    status != container && status is { Ready: false, State.Terminated: not { ExitCode: 0 } }
+                ),
                 UnreadySince = PodMessages.IsReady(pod)
                     ? null
                     : pod.Status?.Conditions?.FirstOrDefault(condition => condition.Type == "Ready")?.LastTransitionTime

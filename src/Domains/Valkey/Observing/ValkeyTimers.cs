@@ -65,7 +65,11 @@ internal sealed class ValkeyTimers(TimeProvider time, TimeSpan settle, TimeSpan 
         var failure = HasFailed(live, member) ? $"{member.Pod?.Uid} {member.Server is null}" : null;
         var timeWithFailure = _timer.Measure($"failure {member.Index}", failure, time);
         var timeWithoutLink = _timer.Measure($"link {member.Index}", LacksLink(live, member) ? member.Server!.RunId : null, time);
-        return member with { IsOverdue = timeWithFailure >= grace || timeWithoutLink >= SynchronizationLimit };
+
+        // A server that is killed while it loads interrupts the failure with each attempt.
+        var timeUnready = _timer.Measure($"unready {member.Index}", member.Pod is { IsReady: false } pod ? pod.Uid : null, time);
+        var keepsCrashing = timeUnready >= grace && member.Pod is { IsRunning: false, IsTerminating: false };
+        return member with { IsOverdue = timeWithFailure >= grace || keepsCrashing || timeWithoutLink >= SynchronizationLimit };
     }
 
     private ServerState? MarkIfFull(ServerState? primary)

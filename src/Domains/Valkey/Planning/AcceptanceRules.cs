@@ -14,7 +14,7 @@ internal static class AcceptanceRules
     public static Decision<ValkeyStep>? Decide(PlanningContext context)
     {
         var (desired, record) = (context.Desired, context.Record);
-        if (context.Live.Primary.Server?.Version is { } version && version > record.HighestVersion)
+        if (context.Live.Primary.Server is { IsLoading: false, Version: var version } && version > record.HighestVersion)
         {
             return new Act(new WriteRecord(record with { HighestVersion = version }, $"the primary runs {version}"));
         }

@@ -88,7 +88,7 @@ internal static class FailoverRules
                 .ThenBy(member => IsFormerPrimary(live, member))
                 .ThenByDescending(member => member.Server!.Offset)
                 .ThenByDescending(member => member.Server!.Keys)
-                .ThenBy(member => member.Pod is { IsStranded: true } or { IsTerminating: true })
+                .ThenBy(member => member.Pod is { IsStranded: true } or { IsTerminating: true } or { HasUnreadySidecar: true })
                 .ThenBy(member => member.Server!.Version)
                 .ThenByDescending(member => member.Server!.Settings?.GetMaxMemory())
                 .DistinctBy(member => member.Server!.History),

@@ -25,11 +25,10 @@ internal sealed record PlanningContext(ValkeyDesired Desired, ValkeyLive Live, F
     /// <summary>True if the last step has failed, and accepting a larger volume may help.</summary>
     public bool MayLackSpace => Live.FailedStep is not (null or nameof(WriteRecord) or nameof(GrowClaim));
 
-    /// <summary>True if a member with the current template does not start or synchronize, although its node responds.</summary>
-    public bool HasTemplateFailed =>
-        ListTemplateFailures()
-            .Where(member => member.Pod is not { IsStranded: true })
-            .Any(member => member.Server is null || (Live.HasPrimary && member != Live.Primary && !Live.IsSynchronized(member)));
+    /// <summary>True to find out what an approval of the <see cref="TemplateGuard"/> would change.</summary>
+    public bool TrustsTemplate { get; init; }
+
+    public bool HasTemplateFailed => TemplateGuard.FindFailure(this) is not null;
 
     public string GetName(MemberLive member) => Live.Names.GetMember(member.Index);
 
@@ -37,15 +36,6 @@ internal sealed record PlanningContext(ValkeyDesired Desired, ValkeyLive Live, F
 
     public bool NeedsRestart(MemberLive member) =>
         member.Pod is { IsTerminating: false } pod && (IsOutdated(member) || pod.IsRestartDue || RunsWithManualEdit(member));
-
-    /// <summary>A template that fails on one member must not reach a second one, unless a healthy member proves that it works.</summary>
-    public IEnumerable<MemberLive> ListTemplateFailures()
-    {
-        var updated = Live
-            .Slots.Where(member => (member.Index < Record.Size || member == Live.Joining) && HasCurrentTemplate(member))
-            .ToList();
-        return updated.Exists(Live.IsHealthy) ? [] : updated.Where(member => !NeedsRestart(member));
-    }
 
     /// <summary>Returns null if the effect is approved. The newest revision counts too, so that no wave delays a failover.</summary>
     public Decision<ValkeyStep>? RequireApproval(DataEffect effect)
@@ -95,12 +85,6 @@ internal sealed record PlanningContext(ValkeyDesired Desired, ValkeyLive Live, F
             { Error: { } error } => new Progress($"{name}: {error}"),
             _ => new Progress($"{name} to start"),
         };
-    }
-
-    private bool HasCurrentTemplate(MemberLive member)
-    {
-        var id = ObjectId.ForMember(member.Index);
-        return (member.Pod is { IsTerminating: false } pod ? pod.Hash : Live.Objects.GetValueOrDefault(id)) == id.ComputeHash(Record);
     }
 
     private bool RunsWithManualEdit(MemberLive member) =>

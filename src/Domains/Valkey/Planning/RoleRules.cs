@@ -73,9 +73,7 @@ internal static class RoleRules
         }
 
         // Clients can reconnect to the previous primary before their node has seen the change of the Service.
-        return live.Replicas.FirstOrDefault(member => member.Server is { HasStrandedClients: true }) is { } replica
-            ? new Act(new DisconnectClients(replica.Index))
-            : null;
+        return live.Replicas.Any(member => member.Server is { HasStrandedClients: true }) ? new Act(new DisconnectClients()) : null;
     }
 
     /// <summary>The Service excludes a pod that is not ready, for example because of its sidecar or its kubelet.</summary>
@@ -96,6 +94,6 @@ internal static class RoleRules
         {
             { Size: < 3 } => false,
             { IsFenced: true } => context.Accepted.Size >= 3 || context.Live.Replicas.Any(context.Live.IsSynchronized),
-            _ => context.Accepted.Size >= 3 && context.Live.Members.All(context.Live.IsHealthy),
+            _ => context.Live.Members.All(context.Live.IsHealthy),
         };
 }

@@ -87,12 +87,16 @@ internal static class RolloutRules
             return null;
         }
 
-        if (ListStaying(context).FirstOrDefault(member => member.Claim is { IsTerminating: true }) is { } endangered)
+        if (
+            ListStaying(context).FirstOrDefault(member => member is { Claim.IsTerminating: true } or { Server.HasRewriteError: true }) is
+            { } endangered
+        )
         {
+            var cause = endangered.Claim is { IsTerminating: true } ? "its PVC is being deleted" : "it cannot rewrite its append-only file";
             return new Blocked(
                 ValkeyBlockers.MemberDown,
-                $"the PVC of {context.GetName(endangered)} is being deleted, so the other members must stay",
-                "Follow \"Repair a member\" in docs/valkey/failover.md"
+                $"{context.GetName(endangered)} needs the other members, because {cause}",
+                "Revert spec.size, and follow \"Repair a member\" in docs/valkey/failover.md"
             );
         }
 
@@ -147,12 +151,10 @@ internal static class RolloutRules
             return null;
         }
 
-        // An unhealthy replica goes first, unless the primary needs it for writes or the template has failed on another replica.
+        // An unhealthy replica goes first, unless the primary needs it for writes or the template has failed on another member.
         var others = ListStaying(context).Except([replica, live.Primary]);
         var isInUse = live.IsHealthy(replica) || live.IsLastLink(replica) || (live.IsSynchronized(replica) && !replica.HasLastingFailure);
-        var needed = isInUse
-            ? others.Append(live.Primary)
-            : context.ListTemplateFailures().Except([replica, live.Primary]).Where(member => !IsLeaving(context, member));
+        var needed = isInUse ? others.Append(live.Primary) : live.Slots.Where(member => member == TemplateGuard.FindFailure(context));
         return WaitUntilStable(context, needed) ?? PodStartChecks.Restart(context, replica);
     }
 

@@ -30,12 +30,12 @@ internal static class ValkeyPlanner
             ),
             new("await-repair", context => ObjectRules.Apply(context) ?? RolloutRules.ReplaceFailedPod(context)),
             new("bootstrap", context => BootstrapRules.Decide(context) as Decision<ValkeyStep>.Act),
-            new("await-primary", FailoverRules.Decide),
+            new("await-primary", context => TemplateGuard.OfferApproval(context, FailoverRules.Decide(context))),
             new("refuse", AcceptanceRules.Decide),
             new("roll-out", context => RolloutRules.Decide(context) as Decision<ValkeyStep>.Act),
             new("retry-volumes", ObjectRules.ExpandVolumes),
             new("await-bootstrap", BootstrapRules.Decide),
-            new("await-members", RolloutRules.Decide),
+            new("await-members", context => TemplateGuard.OfferApproval(context, RolloutRules.Decide(context))),
             new("finish", LifecycleRules.Finish)
         );
 

@@ -3,10 +3,12 @@ using GitOpsOperator.Reconcile.Steps;
 
 namespace GitOpsOperator.Domains.Valkey.Steps;
 
-internal sealed record DisconnectClients(int Index) : ValkeyStep
+/// <summary>Covers all replicas, because a client that keeps reconnecting to two of them would otherwise starve the later rules.</summary>
+internal sealed record DisconnectClients : ValkeyStep
 {
     public override StepDescription Describe(ValkeyLive before) =>
-        DescribeHarmless(before, Index, $"disconnect the applications from replica {before.Names.GetMember(Index)}", isMinor: true);
+        DescribeHarmless(before, null, "disconnect the applications from the replicas", isMinor: true);
 
-    public override ImmutableArray<Write> ListWrites(ValkeyLive live) => [new Write.Disconnect(Index)];
+    public override ImmutableArray<Write> ListWrites(ValkeyLive live) =>
+        [.. from member in live.Replicas where member.Server is { HasStrandedClients: true } select new Write.Disconnect(member.Index)];
 }

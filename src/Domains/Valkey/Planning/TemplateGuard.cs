@@ -1,0 +1,70 @@
+using GitOpsOperator.Domains.Valkey.Live;
+using GitOpsOperator.Domains.Valkey.Steps;
+using GitOpsOperator.Reconcile.Deciding;
+using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Domains.Valkey.Steps.ValkeyStep>;
+
+namespace GitOpsOperator.Domains.Valkey.Planning;
+
+/// <summary>
+/// Keeps a pod template that has worked on no member from reaching a second one. Only a user can tell a bad template from a member that
+/// is down for its own reason, so an approval lifts the guard.
+/// </summary>
+internal static class TemplateGuard
+{
+    /// <summary>Returns the member on which the template has not worked yet, or null if other members may get the template.</summary>
+    public static MemberLive? FindFailure(PlanningContext context)
+    {
+        var live = context.Live;
+        var updated = live
+            .Slots.Where(member => (member.Index < context.Record.Size || member == live.Joining) && HasCurrentTemplate(context, member))
+            .ToList();
+        return
+            !context.TrustsTemplate
+            && !updated.Exists(member => live.IsHealthy(member) || WaitsOnlyForOthers(live, member))
+            && updated.Find(member => !context.NeedsRestart(member)) is { } failure
+            && FindMissingApproval(context) is not null
+            ? failure
+            : null;
+    }
+
+    /// <summary>Adds the approval to a blocked decision if it would let a repair continue.</summary>
+    public static Decision<ValkeyStep>? OfferApproval(PlanningContext context, Decision<ValkeyStep>? decision)
+    {
+        if (decision?.Blocker is not { Approval: null } blocker || FindFailure(context) is not { } failure)
+        {
+            return decision;
+        }
+
+        var isStarting = !failure.HasLastingFailure && (context.Live.HasPrimary || failure.Server is not { IsLoading: false });
+        if (
+            isStarting
+            || ValkeyPlanner.Rules.Decide(context with { TrustsTemplate = true }).Decision is not (Act or { Blocker.Approval: not null })
+        )
+        {
+            return decision;
+        }
+
+        var reason =
+            $"{blocker.Reason}. The new pod settings have not worked on {context.GetName(failure)}, "
+            + "so other members that are out of service get them only with an approval";
+        return new Blocked(FindMissingApproval(context)! with { Reason = reason });
+    }
+
+    private static Blocker? FindMissingApproval(PlanningContext context)
+    {
+        var template = ObjectId.ForMember(0).ComputeHash(context.Record);
+        return context.RequireApproval(new("spread template", $"{template} {context.Record.AppliedCount}", Loss: ""))?.Blocker;
+    }
+
+    /// <summary>A replica cannot become ready without a primary, and a fenced primary cannot without a replica.</summary>
+    private static bool WaitsOnlyForOthers(ValkeyLive live, MemberLive member) =>
+        member is { Server.IsLoading: false, Pod: { IsTerminating: false, HasUnreadySidecar: false } }
+        && (!live.HasPrimary || (member == live.Primary && !member.HasLastingFailure));
+
+    private static bool HasCurrentTemplate(PlanningContext context, MemberLive member)
+    {
+        var id = ObjectId.ForMember(member.Index);
+        var hash = member.Pod is { IsTerminating: false } pod ? pod.Hash : context.Live.Objects.GetValueOrDefault(id);
+        return hash == id.ComputeHash(context.Record);
+    }
+}

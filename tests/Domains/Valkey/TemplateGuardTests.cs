@@ -1,0 +1,96 @@
+using GitOpsOperator.Domains.Valkey.Live;
+using GitOpsOperator.Domains.Valkey.Planning;
+using GitOpsOperator.Domains.Valkey.Steps;
+using GitOpsOperator.Reconcile.Deciding;
+using static GitOpsOperator.Domains.Valkey.Planning.ValkeyForecast;
+using static GitOpsOperator.Domains.Valkey.Tests.Scene;
+
+namespace GitOpsOperator.Domains.Valkey.Tests;
+
+public sealed class TemplateGuardTests
+{
+    private static readonly ValkeyDesired Changed = Desire("version: 9.1.1");
+    private static readonly ValkeyLive Healthy = Converge(Desire());
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    public void Template_that_failed_on_a_new_member_does_not_reach_a_crashed_member(int size)
+    {
+        var desired = Desire("version: 9.9.9");
+        var live = Crash(RunUntil<WriteRecord>(desired, RunUntil<AddReplica>(desired, Converge(Desire($"size: {size}")))), size);
+
+        Assert.Empty(Simulate(desired, Crash(live, size - 1)).Actions.OfType<RestartMember>());
+        Assert.Empty(Simulate(desired, Crash(live, 0)).Actions.OfType<RestartMember>());
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Template_that_failed_on_one_replica_does_not_reach_the_other_one_when_it_is_down(bool hasPod)
+    {
+        var broken = Desire("version: 9.9.9");
+        var live = RunUntil<RestartMember>(broken, Healthy);
+        live = Crash(Crash(ValkeyModel.Advance(new RestartMember(1).ListWrites(live).Aggregate(live, ValkeyModel.Apply)), 1), 2);
+
+        live = live.WithMember(2, member => member with { Pod = hasPod ? member.Pod : null });
+        var unlinked = live.Slots[1] with { Server = Healthy.Slots[1].Server! with { IsLinked = false, Version = broken.Spec.Version } };
+        var terminating = live.Slots[1] with { Pod = Healthy.Slots[1].Pod! with { IsTerminating = true } };
+
+        Assert.All(
+            [live.Slots[1], unlinked, terminating],
+            first => Assert.IsNotType<Decision<ValkeyStep>.Act>(broken.Decide(live.WithMember(1, _ => first)))
+        );
+    }
+
+    [Theory]
+    [InlineData(0, new[] { 0, 1, 2 })]
+    [InlineData(1, new[] { 1, 2 })]
+    public void Member_that_stays_down_withholds_a_fix_only_until_an_approval(int first, int[] down)
+    {
+        var starting = Restart(down.Aggregate(Healthy, Crash), first);
+        var live = Crash(ValkeyModel.Advance(starting), first);
+        var approval = Changed.Decide(live).Blocker?.Approval;
+
+        Assert.Null(Changed.Decide(starting).Blocker?.Approval);
+        Assert.NotNull(approval);
+        Assert.Contains(new RestartMember(2), Simulate(Changed.Approve(approval), live).Actions);
+    }
+
+    [Fact]
+    public void Stopped_rollout_offers_no_approval_while_the_other_members_serve() =>
+        Assert.Equal(ValkeyBlockers.MemberDown, Changed.Decide(Crash(ValkeyModel.Advance(Restart(Healthy, 1)), 1)).Blocker?.Kind);
+
+    [Fact]
+    public void Withheld_template_does_not_delay_a_shrink_that_allows_writes_again()
+    {
+        var live = Crash(ValkeyModel.Advance(Restart(Crash(Crash(Healthy, 1), 2), 1)), 1);
+
+        Assert.Null(Simulate(Desire("size: 1", "version: 9.1.1"), live).Stop);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Crashed_primary_gets_a_template_unless_it_breaks_a_sidecar(bool isBroken)
+    {
+        var live = Crash(Crash(ValkeyModel.Advance(Restart(Healthy, 1)), 0), 2)
+            .WithMember(1, member => member with { Pod = member.Pod! with { HasUnreadySidecar = isBroken } });
+        var decision = Changed.Decide(live);
+
+        Assert.Equal(isBroken, decision is Decision<ValkeyStep>.Blocked);
+        Assert.Equal(new Decision<ValkeyStep>.Act(new RestartMember(0)), Changed.Approve(decision.Blocker?.Approval ?? "").Decide(live));
+    }
+
+    [Fact]
+    public void Primary_that_only_lacks_a_replica_proves_the_template()
+    {
+        var live = ValkeyModel.Advance(Restart(Crash(Crash(Crash(Healthy, 0), 1), 2), 0));
+
+        Assert.False(live.IsHealthy(live.Primary));
+        Assert.Null(TemplateGuard.FindFailure(new(Changed, live)));
+    }
+
+    private static ValkeyLive Restart(ValkeyLive live, int index) =>
+        new RestartMember(index).ListWrites(live).Aggregate(RunUntil<RestartMember>(Changed, live), ValkeyModel.Apply);
+}
