@@ -54,7 +54,7 @@ public sealed class DegradedClusterTests
         var live = Healthy with
         {
             FailedStep = nameof(Promote),
-            Record = Healthy.Record! with { Operation = new Operation.Promotion("planned") },
+            Record = Healthy.Record! with { Operation = new Operation.Promotion("observed") },
         };
 
         Assert.Equal(

@@ -3,6 +3,7 @@ using GitOpsOperator.Domains.Valkey.Planning;
 using GitOpsOperator.Domains.Valkey.Steps;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Plans;
+using GitOpsOperator.Reconcile.Writing;
 using static GitOpsOperator.Domains.Valkey.Tests.Scene;
 
 namespace GitOpsOperator.Domains.Valkey.Tests;
@@ -105,6 +106,57 @@ public sealed class PlanTests
         Assert.Equal(1, Scene.Converge(approved, live).Primary.Index);
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Recorded_primary_does_not_return_unapproved_if_the_manual_one_fails(bool hasReturnedEmpty)
+    {
+        var live = Healthy
+            .WithServer(
+                1,
+                server => hasReturnedEmpty ? server with { Follows = 1, History = "new", IsLinked = false, Keys = 0, Offset = null } : null
+            )
+            .WithServer(2, server => server with { Follows = 1, History = "manual", IsLinked = false, Silence = TimeSpan.MaxValue }) with
+        {
+            Routed = 1,
+        };
+        var approval = Desired.Decide(live).Blocker?.Approval;
+
+        Assert.NotNull(approval);
+        Assert.Contains(new FailOver(2), ValkeyForecast.Simulate(Desired.Approve(approval), live).Actions);
+    }
+
+    [Fact]
+    public void Approved_restart_of_the_only_copy_is_planned_as_a_loss()
+    {
+        var upgrade = Scene.Desire("size: 1", "version: 9.1.1");
+        var single = Scene.Converge(Scene.Desire("size: 1"));
+        ValkeyLive[] states =
+        [
+            single.WithMember(0, member => member with { Claim = member.Claim! with { IsTerminating = true } }),
+            single.WithServer(0, server => server with { LacksCurrentFiles = true, HasRewriteError = true }),
+        ];
+
+        Assert.All(
+            states,
+            live =>
+            {
+                var forecast = ValkeyForecast.Simulate(upgrade.Approve(ValkeyForecast.Simulate(upgrade, live).Stop!.Approval!), live);
+                Assert.Equal(nameof(RestartMember), Assert.Single(forecast.Steps, step => !step.Reversible).Kind);
+            }
+        );
+    }
+
+    [Fact]
+    public void Plan_prints_no_digest_for_a_pod_that_does_not_exist_yet()
+    {
+        var live = new ValkeyLive(Desired.Cluster) { PodCheck = PodCheck.CreateUnchecked("a PVC is missing", PodDoubt.MayFail) };
+
+        var stop = ValkeyForecast.Simulate(Scene.Desire("size: 1", "restore: {claim: backups, file: a.rdb}"), live).Stop;
+
+        Assert.Equal(("needs-approval", null), (stop?.Rule, stop?.Approval));
+    }
+
     [Fact]
     public void Restart_of_a_single_ephemeral_member_needs_an_approval()
     {
@@ -192,6 +244,7 @@ public sealed class PlanTests
                 server =>
                     server with
                     {
+                        RunId = "observed",
                         Follows = ServerState.ImportedServer,
                         IsLinked = true,
                         Offset = 9,

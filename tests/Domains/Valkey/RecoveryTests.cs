@@ -188,7 +188,11 @@ public sealed class RecoveryTests
     public void Imported_keys_in_a_pod_are_discarded_only_with_an_approval()
     {
         string[] fields = ["storage: {ephemeral: true}", "importFrom: {endpoint: 'old:6379'}"];
-        var live = Simulate(Desire(fields), new(Desired.Cluster)).End.WithServer(0, server => server with { Keys = 9 });
+        var live = Simulate(Desire(fields), new(Desired.Cluster))
+            .End.WithMember(
+                0,
+                member => member with { Pod = member.Pod! with { Uid = "observed" }, Server = member.Server! with { Keys = 9 } }
+            );
 
         var larger = Desire([.. fields, "resources: {limits: {memory: 2Gi}}"]);
 

@@ -41,7 +41,16 @@ internal static class Scene
             {
                 IsSettled = true,
             },
-            (live, member) => live.WithServer(member.Index, server => server with { Offset = 100, Keys = 5, UsedMemory = 300 << 20 })
+            (live, member) =>
+                live.WithMember(
+                    member.Index,
+                    _ =>
+                        member with
+                        {
+                            Pod = member.Pod! with { Uid = "observed" },
+                            Server = member.Server! with { RunId = "observed", Offset = 100, Keys = 5, UsedMemory = 300 << 20 },
+                        }
+                )
         );
     }
 

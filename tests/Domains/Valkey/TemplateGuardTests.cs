@@ -91,6 +91,30 @@ public sealed class TemplateGuardTests
         Assert.Null(TemplateGuard.FindFailure(new(Changed, live)));
     }
 
+    [Fact]
+    public void Approval_of_a_failover_does_not_hide_the_withheld_fix()
+    {
+        var live = Crash(Crash(ValkeyModel.Advance(Restart(Healthy, 1)), 1), 0).WithServer(2, server => server with { IsLinked = false });
+        var blocker = Changed.Decide(live).Blocker!;
+        var alternative = blocker.Remediation.Split('"')[^2];
+
+        Assert.Contains(new FailOver(2), Simulate(Changed.Approve(blocker.Approval!), live).Actions);
+        Assert.Equal(new Decision<ValkeyStep>.Act(new RestartMember(0)), Changed.Approve(alternative).Decide(live));
+    }
+
+    [Fact]
+    public void Missed_query_of_the_primary_does_not_prove_the_template() =>
+        Assert.NotNull(TemplateGuard.FindFailure(new(Changed, ValkeyModel.Advance(Restart(Healthy, 1)).WithServer(0, _ => null))));
+
+    [Fact]
+    public void New_member_proves_the_template_while_a_replica_is_down()
+    {
+        var desired = Desire("size: 4", "version: 9.1.1");
+        var live = Crash(RunUntil<WriteRecord>(desired, RunUntil<AddReplica>(desired, Healthy)), 1);
+
+        Assert.Null(Simulate(desired, live).Stop);
+    }
+
     private static ValkeyLive Restart(ValkeyLive live, int index) =>
         new RestartMember(index).ListWrites(live).Aggregate(RunUntil<RestartMember>(Changed, live), ValkeyModel.Apply);
 }

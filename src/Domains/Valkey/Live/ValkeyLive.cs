@@ -1,6 +1,7 @@
 using GitOpsOperator.Domains.Valkey.Spec;
 using GitOpsOperator.Drift.Comparison;
 using GitOpsOperator.Reconcile.Deciding;
+using GitOpsOperator.Reconcile.Members;
 using GitOpsOperator.Reconcile.Writing;
 
 namespace GitOpsOperator.Domains.Valkey.Live;
@@ -69,6 +70,18 @@ internal sealed record ValkeyLive(ClusterKey Cluster)
         && (source is null || Primary is { Server: { Keys: 0, IsLoading: false } } or { Server: null, Pod: not { IsRunning: true } });
 
     public bool HasPrimary => Primary.Server is { IsPrimary: true, IsLoading: false };
+
+    public bool MayHaveOnlyCopy(MemberLive member) => !HasNothingToLose && (!HasPrimary || member.Index == Primary.Index);
+
+    public bool MayLoseDataInRestart(MemberLive member) =>
+        MayHaveOnlyCopy(member)
+        && (
+            Record?.Spec.Storage is MemberStorage.Ephemeral
+            || member
+                is { Claim.IsTerminating: true }
+                    or { Server: { LacksCurrentFiles: true } or { HasDiskError: true } }
+                    or { Server: null, Pod.IsReady: true }
+        );
 
     public bool IsSynchronized(MemberLive member) => member.Server is { HasContact: true } server && server.Follows == Primary.Index;
 

@@ -13,22 +13,21 @@ internal static class FailoverRules
     public static Decision<ValkeyStep>? Decide(PlanningContext context)
     {
         var live = context.Live;
-        if (FindManualPrimary(live) is { } manual)
+        var manual = FindManualPrimary(live);
+        var manualChange = manual is null ? null : $"the client Service was pointed at {context.GetName(manual)} outside Git";
+        if (manual is { Server: { IsPrimary: true, IsLoading: false } })
         {
-            return manual.Server is { IsLoading: false }
-                ? RequireApproval(context, manual, "the client Service was pointed at this member outside Git")
-                    ?? new Act(new FailOver(manual.Index))
-                : context.WaitFor(manual);
+            return RequireApproval(context, manual, manualChange!) ?? new Act(new FailOver(manual.Index));
         }
 
-        if (live.HasPrimary || context.IsNew)
+        if (manual is null && (live.HasPrimary || context.IsNew))
         {
             return null;
         }
 
-        if (!HasFailed(context))
+        if (!HasFailed(context, manual ?? live.Primary))
         {
-            return context.WaitFor(live.Primary);
+            return context.WaitFor(manual ?? live.Primary);
         }
 
         if (ListCandidates(live) is not [var best, ..] candidates)
@@ -36,7 +35,7 @@ internal static class FailoverRules
             return RestartEmpty(context);
         }
 
-        var doubt = FindDoubt(context, best);
+        var doubt = manualChange ?? FindDoubt(context, best);
         if (candidates.Find(member => doubt is null || RequireApproval(context, member, doubt) is null) is not { } candidate)
         {
             var alternatives =
@@ -51,15 +50,17 @@ internal static class FailoverRules
         return new Act(detachment.ListWrites(live).IsEmpty ? new FailOver(candidate.Index) : detachment);
     }
 
-    /// <summary>Finds a member that a user may have promoted while the operator was down. Attaching it would discard its writes.</summary>
+    /// <summary>
+    /// Finds a member that a user may have promoted while the operator was down. Even if it has failed since, the recorded primary may lack
+    /// writes that other members have.
+    /// </summary>
     public static MemberLive? FindManualPrimary(ValkeyLive live) =>
         live.Record?.Operation is null or Operation.Switchover
-            ? live.Replicas.FirstOrDefault(member => member.Index == live.Routed && member.Server is not { IsPrimary: false })
+            ? live.Replicas.FirstOrDefault(member => member.Index == live.Routed && member.Server?.Follows != live.Primary.Index)
             : null;
 
-    private static bool HasFailed(PlanningContext context)
+    private static bool HasFailed(PlanningContext context, MemberLive primary)
     {
-        var primary = context.Live.Primary;
         if (primary.Server is { } server)
         {
             return !server.IsLoading;
@@ -67,7 +68,7 @@ internal static class FailoverRules
 
         // A missing pod proves nothing while a replica is still linked, because the pod may have been deleted by force.
         var hasTerminated = primary.Pod is not { IsRunning: true };
-        var replicas = context.Live.Replicas.Select(member => member.Server).OfType<ServerState>().ToList();
+        var replicas = context.Live.Members.Select(member => member.Server).OfType<ServerState>().ToList();
         return replicas.Count > 0
             && replicas.TrueForAll(replica =>
                 replica.Follows != primary.Index
@@ -159,9 +160,12 @@ internal static class FailoverRules
         var (name, server) = (context.GetName(candidate), candidate.Server!);
         var position = server.IsPrimary || server.HasContact ? null : server.Offset;
         var processes = string.Join(',', context.Live.Replicas.Select(member => member.Server?.RunId));
-        var loss =
-            $"promoting {DescribeCandidate(context, candidate)} in place of {context.GetName(context.Live.Primary)} "
-            + $"discards every write that {name} lacks, and {doubt}";
+        var loss = $"promoting {DescribeCandidate(context, candidate)} discards every write that {name} lacks, and {doubt}";
+        if (context.Record.IsFenced && context.Live.Members.Count(member => member.Server is not null) == 1)
+        {
+            loss += ". Until another member returns, writes also need size: 1";
+        }
+
         return context.RequireApproval(new($"promote {candidate.Index}", $"{server.History} {position} {processes}", loss));
     }
 }

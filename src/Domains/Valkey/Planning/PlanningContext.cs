@@ -40,6 +40,15 @@ internal sealed record PlanningContext(ValkeyDesired Desired, ValkeyLive Live, F
     /// <summary>Returns null if the effect is approved. The newest revision counts too, so that no wave delays a failover.</summary>
     public Decision<ValkeyStep>? RequireApproval(DataEffect effect)
     {
+        if (effect.Before.Contains(ValkeyModel.PlannedId, StringComparison.Ordinal))
+        {
+            return new Blocked(
+                ReconcileBlockers.NeedsApproval,
+                effect.Loss,
+                "This approval depends on a pod that does not exist yet. The status shows it when the change reaches this step"
+            );
+        }
+
         var digest = ApprovalDigest.Compute(Desired.Cluster, [Live.Record?.Uid ?? ""], [effect], usedApprovals: 0);
         return Desired.Document.Approvals.Contains(digest) || Desired.Source.Approvals.Contains(digest)
             ? null

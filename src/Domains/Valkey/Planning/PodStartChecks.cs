@@ -1,7 +1,6 @@
 using GitOpsOperator.Domains.Valkey.Live;
 using GitOpsOperator.Domains.Valkey.Steps;
 using GitOpsOperator.Reconcile.Deciding;
-using GitOpsOperator.Reconcile.Members;
 using GitOpsOperator.Reconcile.Writing;
 using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Domains.Valkey.Steps.ValkeyStep>;
 
@@ -29,25 +28,16 @@ internal static class PodStartChecks
 
     private static Decision<ValkeyStep>? ProtectOnlyCopy(PlanningContext context, MemberLive member)
     {
-        if (context.Live.HasNothingToLose || (context.Live.HasPrimary && member != context.Live.Primary))
-        {
-            return null;
-        }
-
-        if (
-            context.Accepted.Storage is MemberStorage.Ephemeral
-            || member
-                is { Claim.IsTerminating: true }
-                    or { Server: { LacksCurrentFiles: true } or { HasDiskError: true } }
-                    or { Server: null, Pod.IsReady: true }
-        )
+        if (context.Live.MayLoseDataInRestart(member))
         {
             var loss = $"restarting {context.GetName(member)} may delete the only copy of its data";
             return context.RequireApproval(new("restart", member.Pod!.Uid, loss));
         }
 
         // The first rewrite after appendonly was enabled creates the only current file, and delays the shutdown.
-        return member.Server is { IsRewriting: true } ? DataChecks.WaitForRewrite(context, member) : null;
+        return context.Live.MayHaveOnlyCopy(member) && member.Server is { IsRewriting: true }
+            ? DataChecks.WaitForRewrite(context, member)
+            : null;
     }
 
     private static Progress? WaitForDryRun(PlanningContext context, MemberLive member) =>

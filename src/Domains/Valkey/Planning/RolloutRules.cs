@@ -117,6 +117,11 @@ internal static class RolloutRules
             return null;
         }
 
+        if (ObjectRules.IsStarted(context, member) && member is { Server: not null, Pod.IsTerminating: false })
+        {
+            return new Act(new WriteRecord(context.Record with { Size = member.Index + 1 }, $"{context.GetName(member)} has started"));
+        }
+
         if (context.WaitUntilHealthy(context.Live.Members) is { } waitForMember)
         {
             // A restart may be the fix for a member that stays unhealthy.
@@ -128,11 +133,6 @@ internal static class RolloutRules
             return ObjectRules.WaitForRemoval(context, [member])
                 ?? PodStartChecks.FindRejection(context)
                 ?? new Act(new AddReplica(member.Index));
-        }
-
-        if (member is { Server: not null, Pod.IsTerminating: false })
-        {
-            return new Act(new WriteRecord(context.Record with { Size = member.Index + 1 }, $"{context.GetName(member)} has started"));
         }
 
         const string Alternative = "If the other members must make room first, revert spec.size and raise it in a later commit";

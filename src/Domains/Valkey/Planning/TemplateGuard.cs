@@ -30,36 +30,35 @@ internal static class TemplateGuard
     /// <summary>Adds the approval to a blocked decision if it would let a repair continue.</summary>
     public static Decision<ValkeyStep>? OfferApproval(PlanningContext context, Decision<ValkeyStep>? decision)
     {
-        if (decision?.Blocker is not { Approval: null } blocker || FindFailure(context) is not { } failure)
+        if (decision?.Blocker is not { } blocker || FindFailure(context) is not { } failure)
         {
             return decision;
         }
 
         var isStarting = !failure.HasLastingFailure && (context.Live.HasPrimary || failure.Server is not { IsLoading: false });
-        if (
-            isStarting
-            || ValkeyPlanner.Rules.Decide(context with { TrustsTemplate = true }).Decision is not (Act or { Blocker.Approval: not null })
-        )
+        var ifApproved = ValkeyPlanner.Rules.Decide(context with { TrustsTemplate = true }).Decision;
+        if (isStarting || ifApproved.Blocker?.Reason == blocker.Reason)
         {
             return decision;
         }
 
-        var reason =
-            $"{blocker.Reason}. The new pod settings have not worked on {context.GetName(failure)}, "
-            + "so other members that are out of service get them only with an approval";
-        return new Blocked(FindMissingApproval(context)! with { Reason = reason });
+        var digest = FindMissingApproval(context);
+        var remediation =
+            $"{blocker.Remediation}. The new pod settings have not worked on {context.GetName(failure)}. "
+            + $"To give them to the other members that are out of service anyway, add the annotation {new BlockerFix.Approve(digest!)}";
+        return new Blocked(new(ReconcileBlockers.NeedsApproval, blocker.Reason, remediation) { Approval = blocker.Approval ?? digest });
     }
 
-    private static Blocker? FindMissingApproval(PlanningContext context)
+    private static string? FindMissingApproval(PlanningContext context)
     {
         var template = ObjectId.ForMember(0).ComputeHash(context.Record);
-        return context.RequireApproval(new("spread template", $"{template} {context.Record.AppliedCount}", Loss: ""))?.Blocker;
+        return context.RequireApproval(new("spread template", $"{template} {context.Record.AppliedCount}", Loss: ""))?.Blocker?.Approval;
     }
 
     /// <summary>A replica cannot become ready without a primary, and a fenced primary cannot without a replica.</summary>
     private static bool WaitsOnlyForOthers(ValkeyLive live, MemberLive member) =>
         member is { Server.IsLoading: false, Pod: { IsTerminating: false, HasUnreadySidecar: false } }
-        && (!live.HasPrimary || (member == live.Primary && !member.HasLastingFailure));
+        && (member == live.Primary ? !member.HasLastingFailure : live is { HasPrimary: false, Primary.Pod: not { IsReady: true } });
 
     private static bool HasCurrentTemplate(PlanningContext context, MemberLive member)
     {

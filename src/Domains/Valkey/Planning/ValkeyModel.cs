@@ -7,6 +7,9 @@ namespace GitOpsOperator.Domains.Valkey.Planning;
 /// <summary>Predicts the observation after a write or a wait, if nothing fails.</summary>
 internal static class ValkeyModel
 {
+    /// <summary>The ID of each pod, PVC and process that does not exist yet.</summary>
+    public const string PlannedId = "planned";
+
     public static ValkeyLive Apply(ValkeyLive live, Write write) =>
         write switch
         {
@@ -149,12 +152,12 @@ internal static class ValkeyModel
         var record = live.Record!;
         var hasRole = member.Claim is { IsTerminating: false } && record.Operation is not Operation.Bootstrap;
         int? storedRole = member.Index == record.Primary ? null : record.Primary;
-        var newClaim = record.Spec.Storage is MemberStorage.Persistent storage ? new ClaimLive("planned", storage.Size) : null;
+        var newClaim = record.Spec.Storage is MemberStorage.Persistent storage ? new ClaimLive(PlannedId, storage.Size) : null;
         return new(member.Index)
         {
-            Pod = new("planned", hash, IsRunning: true, IsReady: false) { MemoryLimit = record.Spec.FormatMemoryLimit() },
+            Pod = new(PlannedId, hash, IsRunning: true, IsReady: false) { MemoryLimit = record.Spec.FormatMemoryLimit() },
             Claim = hasRole ? member.Claim : newClaim,
-            Server = new("planned", hasRole ? storedRole : member.Index, record.Spec.Version)
+            Server = new(PlannedId, hasRole ? storedRole : member.Index, record.Spec.Version)
             {
                 Settings = record.Spec.Settings,
                 IsFenced = hasRole && record.IsFenced,

@@ -21,14 +21,15 @@ internal sealed record RestartMember(int Index) : ValkeyStep
 
         description = before.Record switch
         {
-            _ when before.Record.Size > 1 || before.HasNothingToLose => description,
-            { Spec.Storage: MemberStorage.Ephemeral } => description with
+            _ when before.MayLoseDataInRestart(before.Slots[Index]) => description with
             {
                 Risk = RiskClass.Data,
                 Undo = null,
-                ClientImpact = "all keys are lost",
+                ClientImpact = before.Record is { Size: 1, Spec.Storage: MemberStorage.Ephemeral }
+                    ? "all keys are lost"
+                    : "all keys may be lost",
             },
-            { Operation: Operation.Bootstrap } => description,
+            { Size: > 1 } or { Operation: Operation.Bootstrap } => description,
             _ => description with { Risk = RiskClass.Outage, ClientImpact = "no service until the member has loaded its data" },
         };
         return Index == before.Primary.Index
