@@ -100,7 +100,12 @@ public sealed class PlanTests
     [Fact]
     public void Manually_promoted_member_is_not_attached_to_the_recorded_primary()
     {
-        var live = Healthy.WithServer(1, server => server with { Follows = null }) with { Routed = 1 };
+        var live = Healthy
+            .WithServer(1, server => server with { Follows = null, History = "manual" })
+            .WithServer(2, server => server with { Follows = 1, History = "manual" }) with
+        {
+            Routed = 1,
+        };
         var approved = Desired.Approve(Desired.Decide(live).Blocker!.Approval!);
 
         Assert.Equal(1, Scene.Converge(approved, live).Primary.Index);
@@ -124,6 +129,21 @@ public sealed class PlanTests
 
         Assert.NotNull(approval);
         Assert.Contains(new FailOver(2), ValkeyForecast.Simulate(Desired.Approve(approval), live).Actions);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void One_approval_keeps_the_serving_primary_if_the_Service_selects_a_stale_member(bool isRunning)
+    {
+        var live = Healthy
+            .WithServer(1, server => isRunning ? server with { Follows = null, IsLinked = false, History = "stale" } : null)
+            .WithServer(2, server => server with { Offset = 114 }) with
+        {
+            Routed = 1,
+        };
+
+        Assert.Equal(0, ValkeyForecast.Simulate(Desired.Approve(Desired.Decide(live).Blocker!.Approval!), live).End.Routed);
     }
 
     [Fact]
@@ -254,9 +274,12 @@ public sealed class PlanTests
                     }
             );
 
-        var stop = ValkeyForecast
-            .Simulate(Desired, live with { Source = isSourceGone ? (null, "gone") : (live.Primary.Server! with { Follows = null }, null) })
-            .Stop;
+        // While the source is available, the approval precedes the request to stop its writers.
+        live = live with
+        {
+            Source = isSourceGone ? (null, "gone") : (live.Primary.Server! with { Follows = null }, null),
+        };
+        var stop = ValkeyForecast.Simulate(isSourceGone ? Desired : Scene.Desire("importFrom: {endpoint: 'old:6379'}"), live).Stop;
 
         Assert.NotNull(stop?.Approval);
         Assert.Contains(reason, stop.Reason, StringComparison.Ordinal);

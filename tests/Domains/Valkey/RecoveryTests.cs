@@ -107,7 +107,12 @@ public sealed class RecoveryTests
         var larger = Desire("storage: {size: 3Gi}");
         var live = Healthy.WithServer(1, server => server with { HasRewriteError = true });
         var expanded = RunUntil<RewriteFiles>(larger, live);
-        var history = new StepHistory(Spec: null).Add(expanded, new RewriteFiles(1), new("no fork"), TimeProvider.System);
+        var history = new StepHistory(Spec: null).Add(
+            expanded,
+            new RewriteFiles(1),
+            new("no fork", new Write.RewriteFiles(1)),
+            TimeProvider.System
+        );
 
         Assert.Equal(ValkeyBlockers.MemberDown, Desired.Decide(live).Blocker?.Kind);
         Assert.False(ValkeyReport.Create(Desired, live, Desired.Decide(live), note: null).Members[1].Healthy);
@@ -244,6 +249,38 @@ public sealed class RecoveryTests
         time.Elapsed = TimeSpan.FromMinutes(10);
         Assert.False(timers.Apply(loading).Slots[1].IsOverdue);
         Assert.True(timers.Apply(crashed).Slots[1].IsOverdue);
+    }
+
+    [Fact]
+    public void Ephemeral_members_that_never_started_are_corrected_without_an_approval()
+    {
+        const string Ephemeral = "storage: {ephemeral: true}";
+        var crashed = Enumerable.Range(0, 3).Aggregate(Converge(Desire(Ephemeral)), Crash);
+        var pending = crashed.Members.Aggregate(
+            crashed,
+            (live, member) => live.WithMember(member.Index, _ => member with { Pod = member.Pod! with { HasNeverStarted = true } })
+        );
+
+        Assert.NotNull(Simulate(Desire(Ephemeral, "version: 9.1.1"), crashed).Stop?.Approval);
+        Assert.Null(Simulate(Desire(Ephemeral, "version: 9.1.1"), pending).Stop);
+    }
+
+    [Fact]
+    public void Long_restore_is_not_a_failure()
+    {
+        var live = Crash(Healthy, 0)
+            .WithMember(0, member => member with { Pod = member.Pod! with { HasNeverStarted = true, IsRestoring = true } });
+
+        Assert.False(new ValkeyTimers(TimeProvider.System, TimeSpan.Zero, grace: TimeSpan.Zero).Apply(live).Primary.IsOverdue);
+    }
+
+    [Fact]
+    public void New_cluster_gets_corrected_settings_before_it_serves()
+    {
+        const string Restore = "restore: {claim: backups, file: a.rdb}";
+        var live = RunUntil<Promote>(Desire(Restore, "config: {maxmemory-policy: allkeys-lru}"), new(Desired.Cluster));
+
+        Assert.Equal(Desired.Spec.Settings, RunUntil<Promote>(Desire(Restore), live).Primary.Server!.Settings);
     }
 
     [Fact]

@@ -76,7 +76,10 @@ internal sealed record ValkeyLive(ClusterKey Cluster)
     public bool MayLoseDataInRestart(MemberLive member) =>
         MayHaveOnlyCopy(member)
         && (
-            Record?.Spec.Storage is MemberStorage.Ephemeral
+            (
+                Record?.Spec.Storage is MemberStorage.Ephemeral
+                && member is not ({ Pod.HasNeverStarted: true } or { Server: { Keys: 0, IsLoading: false, IsPrimary: false } })
+            )
             || member
                 is { Claim.IsTerminating: true }
                     or { Server: { LacksCurrentFiles: true } or { HasDiskError: true } }
@@ -173,6 +176,12 @@ internal sealed record PodLive(string Uid, string? Hash, bool IsRunning, bool Is
 
     /// <summary>True if the node does not respond, so Kubernetes cannot finish deleting the pod.</summary>
     public bool IsStranded { get; init; }
+
+    /// <summary>True if the server's container has not run in this pod.</summary>
+    public bool HasNeverStarted { get; init; }
+
+    /// <summary>True during the first attempt to copy and check a backup, which can take longer than the grace period.</summary>
+    public bool IsRestoring { get; init; }
 
     public bool HasUnreadySidecar { get; init; }
 

@@ -113,9 +113,14 @@ internal sealed class ValkeyObserver(DomainServices services, KubernetesView vie
 
         List<V1ContainerStatus> containers = [.. pod.Status?.ContainerStatuses ?? [], .. pod.Status?.InitContainerStatuses ?? []];
         var container = containers.Find(status => status.Name == ValkeyNames.Application);
+        var isRestoring = containers.Exists(status =>
+            status is { Name: ValkeyNames.RestoreContainer, State.Running: not null, RestartCount: 0 }
+        );
         return member with
         {
-            Error = PodMessages.FindNotReadyReason(pod, container) ?? "its container has not started",
+            Error = isRestoring
+                ? "the backup is being restored"
+                : PodMessages.FindNotReadyReason(pod, container) ?? "its container has not started",
             Pod = new(
                 pod.Uid(),
                 pod.GetAnnotation(ObjectLabels.DesiredHashAnnotation),
@@ -128,6 +133,9 @@ internal sealed class ValkeyObserver(DomainServices services, KubernetesView vie
                 PasswordSecret = FindVariable(pod, ValkeyNames.PasswordVariable)?.ValueFrom?.SecretKeyRef?.Name,
                 IsTerminating = pod.DeletionTimestamp() is not null,
                 IsStranded = PodMessages.IsNodeUnresponsive(pod),
+                HasNeverStarted =
+                    container is null or { State.Waiting: not null, RestartCount: 0 } && container?.LastState?.Terminated is null,
+                IsRestoring = isRestoring,
                 HasUnreadySidecar = containers.Exists(status =>
                     status != container && status is { Ready: false, State.Terminated: not { ExitCode: 0 } }
                 ),

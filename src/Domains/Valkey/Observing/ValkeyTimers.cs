@@ -53,7 +53,7 @@ internal sealed class ValkeyTimers(TimeProvider time, TimeSpan settle, TimeSpan 
 
     private static bool HasFailed(ValkeyLive live, MemberLive member) =>
         member.Server is null
-            ? live.Objects.ContainsKey(ObjectId.ForMember(member.Index))
+            ? live.Objects.ContainsKey(ObjectId.ForMember(member.Index)) && member.Pod is not { IsRestoring: true, IsStranded: false }
             : live.IsStalled(member) && !LacksLink(live, member);
 
     private static bool LacksLink(ValkeyLive live, MemberLive member) =>
@@ -68,7 +68,7 @@ internal sealed class ValkeyTimers(TimeProvider time, TimeSpan settle, TimeSpan 
 
         // A server that is killed while it loads interrupts the failure with each attempt.
         var timeUnready = _timer.Measure($"unready {member.Index}", member.Pod is { IsReady: false } pod ? pod.Uid : null, time);
-        var keepsCrashing = timeUnready >= grace && member.Pod is { IsRunning: false, IsTerminating: false };
+        var keepsCrashing = timeUnready >= grace && member.Pod is { IsRunning: false, IsTerminating: false, HasNeverStarted: false };
         return member with { IsOverdue = timeWithFailure >= grace || keepsCrashing || timeWithoutLink >= SynchronizationLimit };
     }
 

@@ -87,11 +87,12 @@ internal static class BootstrapRules
 
         if (context.Accepted.Import is not null)
         {
-            return new Blocked(
-                ValkeyBlockers.Importing,
-                $"the cluster replicates {source} and does not serve yet",
-                "Stop all writers, and then remove spec.importFrom"
-            );
+            return CheckData(context, copy)
+                ?? new Blocked(
+                    ValkeyBlockers.Importing,
+                    $"the cluster replicates {source} and does not serve yet",
+                    "Stop all writers, and then remove spec.importFrom"
+                );
         }
 
         return copy.History == original.History && copy.Offset >= original.Offset
@@ -99,8 +100,11 @@ internal static class BootstrapRules
             : new Progress($"the last writes from {source}");
     }
 
+    private static Decision<ValkeyStep> PromoteIfDataFits(PlanningContext context, ServerState server) =>
+        CheckData(context, server) ?? new Act(new Promote(0));
+
     /// <summary>A replica ignores maxmemory, so evictions would begin with the promotion.</summary>
-    private static Decision<ValkeyStep> PromoteIfDataFits(PlanningContext context, ServerState server)
+    private static Decision<ValkeyStep>? CheckData(PlanningContext context, ServerState server)
     {
         const string Difference = "the copy may differ from its source, because it could not run some commands. See the log of its pod";
         if (server.HasSkippedCommands && context.RequireApproval(new("skipped commands", server.RunId, Difference)) is { } approval)
@@ -108,14 +112,14 @@ internal static class BootstrapRules
             return approval;
         }
 
-        var limit = context.Accepted.Settings.GetMaxMemory();
-        if (server.Settings?.GetMaxMemory() != limit)
+        if (context.Accepted.Settings.ListChangesFrom(server.Settings!).Any())
         {
             return new Act(new ApplySettings(0));
         }
 
+        var limit = context.Accepted.Settings.GetMaxMemory();
         var loss = $"the data exceeds maxmemory ({ByteSize.Format(limit)}), so the primary will evict keys or reject writes";
         var exceedsLimit = server.Keys > 0 && server.UsedMemory > limit;
-        return (exceedsLimit ? context.RequireApproval(new($"maxmemory {limit}", "", loss)) : null) ?? new Act(new Promote(0));
+        return exceedsLimit ? context.RequireApproval(new($"maxmemory {limit}", "", loss)) : null;
     }
 }

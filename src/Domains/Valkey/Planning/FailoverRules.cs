@@ -14,12 +14,6 @@ internal static class FailoverRules
     {
         var live = context.Live;
         var manual = FindManualPrimary(live);
-        var manualChange = manual is null ? null : $"the client Service was pointed at {context.GetName(manual)} outside Git";
-        if (manual is { Server: { IsPrimary: true, IsLoading: false } })
-        {
-            return RequireApproval(context, manual, manualChange!) ?? new Act(new FailOver(manual.Index));
-        }
-
         if (manual is null && (live.HasPrimary || context.IsNew))
         {
             return null;
@@ -35,7 +29,7 @@ internal static class FailoverRules
             return RestartEmpty(context);
         }
 
-        var doubt = manualChange ?? FindDoubt(context, best);
+        var doubt = manual is null ? FindDoubt(context, best) : $"the client Service was pointed at {context.GetName(manual)} outside Git";
         if (candidates.Find(member => doubt is null || RequireApproval(context, member, doubt) is null) is not { } candidate)
         {
             var alternatives =
@@ -87,6 +81,7 @@ internal static class FailoverRules
                 .Members.Where(member => member.Server is { IsLoading: false } and ({ Offset: not null } or { Keys: > 0 }))
                 .OrderBy(member => member.IsUnfitForPromotion)
                 .ThenBy(member => IsFormerPrimary(live, member))
+                .ThenByDescending(member => member.Server!.IsPrimary)
                 .ThenByDescending(member => member.Server!.Offset)
                 .ThenByDescending(member => member.Server!.Keys)
                 .ThenBy(member => member.Pod is { IsStranded: true } or { IsTerminating: true } or { HasUnreadySidecar: true })

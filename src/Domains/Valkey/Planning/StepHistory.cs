@@ -30,7 +30,10 @@ internal sealed record StepHistory(ValkeySpec? Spec)
         var history = SelectCurrent(live) with { FailedStep = failure is null ? null : step.GetType().Name };
         return (step, failure) switch
         {
-            (RewriteFiles(var index), _) => history with { Rewrites = history.Rewrites.SetItem(GetRunId(index), failure is null) },
+            (RewriteFiles(var index), null or { Write: not null }) => history with
+            {
+                Rewrites = history.Rewrites.SetItem(GetRunId(index), failure is null),
+            },
             (_, { Write: Write.HandOver }) => history with
             {
                 FailedHandovers = (1 + (history.FailedHandovers?.Count ?? 0), failure.Reason, time.GetTimestamp()),

@@ -20,6 +20,9 @@ internal static class ValkeyPod
         {
             AutomountServiceAccountToken = false,
             EnableServiceLinks = false,
+
+            // A replica answers no command while it resolves its primary, and the name of a missing pod reaches the upstream resolver.
+            DnsConfig = new() { Options = [new() { Name = "timeout", Value = "1" }, new() { Name = "attempts", Value = "1" }] },
             SecurityContext = new()
             {
                 RunAsNonRoot = true,
@@ -46,7 +49,7 @@ internal static class ValkeyPod
 
         if (record.Operation is Operation.Bootstrap && spec.Restore is { } restore)
         {
-            var container = RenderContainer("restore", "restore.sh", spec, mountedVolume: "backup");
+            var container = RenderContainer(ValkeyNames.RestoreContainer, "restore.sh", spec, mountedVolume: "backup");
             container.Env =
             [
                 new() { Name = "RESTORE_CLAIM", Value = restore.Claim },

@@ -4,6 +4,7 @@ namespace GitOpsOperator.Domains.Valkey.Spec;
 internal readonly record struct ValkeyNames(ClusterKey Cluster)
 {
     public const string Application = "valkey";
+    public const string RestoreContainer = "restore";
     public const int Port = 6379;
     public const int MaxMembers = 5;
 
