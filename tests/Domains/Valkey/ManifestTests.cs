@@ -1,4 +1,5 @@
 using GitOpsOperator.Domains.Valkey.Live;
+using GitOpsOperator.Domains.Valkey.Rendering;
 using GitOpsOperator.Specs;
 using GitOpsOperator.Specs.Kubernetes;
 using GitOpsOperator.TestKit;
@@ -45,6 +46,16 @@ public sealed class ManifestTests
         Assert.Equal(ObjectId.ForMember(0).ComputeHash(record), ObjectId.ForMember(0).ComputeHash(stored));
         Assert.Null(ValkeyRecord.Parse((record with { Primary = 1 }).Serialize()));
         Assert.Null(ValkeyRecord.Parse((record with { Format = 2 }).Serialize()));
+    }
+
+    [Fact]
+    public void Own_resolver_options_keep_the_other_limits_of_lookups()
+    {
+        var desired = Scene.Desire("podTemplate: {spec: {dnsConfig: {options: [{name: timeout, value: '3'}]}}}");
+
+        var pod = ValkeyPod.Render(desired, desired.CreateRecord(), index: 0, selector: []);
+
+        Assert.Equal(["timeout:3", "attempts:1"], pod.DnsConfig.Options.Select(option => $"{option.Name}:{option.Value}"));
     }
 
     [Fact]

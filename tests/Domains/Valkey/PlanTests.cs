@@ -97,17 +97,20 @@ public sealed class PlanTests
         Assert.NotNull(approved.Decide(live.WithServer(2, server => server with { Offset = 900 })).Blocker?.Approval);
     }
 
-    [Fact]
-    public void Manually_promoted_member_is_not_attached_to_the_recorded_primary()
+    [Theory]
+    [InlineData(1, "manual")]
+    [InlineData(0, "")]
+    public void Manually_promoted_member_is_offered_first_and_keeps_its_replicas(int follows, string history)
     {
         var live = Healthy
             .WithServer(1, server => server with { Follows = null, History = "manual" })
-            .WithServer(2, server => server with { Follows = 1, History = "manual" }) with
+            .WithServer(2, server => server with { Follows = follows, History = history }) with
         {
             Routed = 1,
         };
         var approved = Desired.Approve(Desired.Decide(live).Blocker!.Approval!);
 
+        Assert.Equal(new FailOver(1), ValkeyForecast.Simulate(approved, live).Actions[0]);
         Assert.Equal(1, Scene.Converge(approved, live).Primary.Index);
     }
 
@@ -142,8 +145,10 @@ public sealed class PlanTests
         {
             Routed = 1,
         };
+        var blocker = Desired.Decide(live).Blocker!;
+        var approval = isRunning ? blocker.Reason.Split("use the approval ")[1][..blocker.Approval!.Length] : blocker.Approval!;
 
-        Assert.Equal(0, ValkeyForecast.Simulate(Desired.Approve(Desired.Decide(live).Blocker!.Approval!), live).End.Routed);
+        Assert.Equal(0, ValkeyForecast.Simulate(Desired.Approve(approval), live).End.Routed);
     }
 
     [Fact]
@@ -283,5 +288,19 @@ public sealed class PlanTests
 
         Assert.NotNull(stop?.Approval);
         Assert.Contains(reason, stop.Reason, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(9, null, null)]
+    [InlineData(0, null, "needs-approval")]
+    [InlineData(9, ServerState.UnknownServer, "needs-approval")]
+    public void Import_ends_unapproved_only_with_the_keys_of_a_primary(int keys, int? follows, string? rule)
+    {
+        var import = Scene.Desire("importFrom: {endpoint: 'old:6379'}");
+        var source = Healthy.Primary.Server! with { Keys = keys, Follows = follows };
+        var stopped = ValkeyForecast.Simulate(import, new(Desired.Cluster) { Source = (source, null) });
+
+        Assert.Equal(follows is null, stopped.Stop!.Remediation.StartsWith("Stop all writers", StringComparison.Ordinal));
+        Assert.Equal(rule, ValkeyForecast.Simulate(Desired, stopped.End).Stop?.Rule);
     }
 }

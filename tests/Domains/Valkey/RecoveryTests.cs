@@ -266,12 +266,50 @@ public sealed class RecoveryTests
     }
 
     [Fact]
-    public void Long_restore_is_not_a_failure()
+    public void Restore_may_take_longer_than_the_grace_period_but_not_forever()
     {
+        var time = new ManualClock();
+        var timers = new ValkeyTimers(time, TimeSpan.Zero, grace: TimeSpan.Zero);
         var live = Crash(Healthy, 0)
             .WithMember(0, member => member with { Pod = member.Pod! with { HasNeverStarted = true, IsRestoring = true } });
 
-        Assert.False(new ValkeyTimers(TimeProvider.System, TimeSpan.Zero, grace: TimeSpan.Zero).Apply(live).Primary.IsOverdue);
+        Assert.False(timers.Apply(live).Primary.IsOverdue);
+        time.Elapsed = TimeSpan.FromMinutes(30);
+        Assert.True(timers.Apply(live).Primary.IsOverdue);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Fix_for_replicas_without_a_link_waits_for_a_window_only_during_a_copy(bool isCopying)
+    {
+        var live = Healthy.Replicas.Aggregate(
+            Healthy,
+            (next, member) =>
+                next.WithMember(
+                    member.Index,
+                    _ =>
+                        member with
+                        {
+                            Pod = member.Pod! with { IsReady = false },
+                            Server = member.Server! with { IsLinked = false, IsCopying = isCopying && member.Index == 2 },
+                        }
+                )
+        );
+        live = new ValkeyTimers(TimeProvider.System, TimeSpan.Zero, grace: TimeSpan.Zero).Apply(live);
+
+        Assert.Equal(isCopying, new RestartMember(1).Describe(live).IsDisruptive);
+    }
+
+    [Theory]
+    [InlineData("4Gi")]
+    [InlineData("600Mi")]
+    public void Failover_prefers_the_memory_limits_of_the_failed_primary(string limit)
+    {
+        var live = LosePrimary(Healthy.WithMember(1, _ => Converge(Desire($"resources: {{limits: {{memory: {limit}}}}}")).Slots[1]))
+            .WithServer(2, server => server with { Offset = 100 });
+
+        Assert.Contains(new FailOver(2), Simulate(Desired, live).Actions);
     }
 
     [Fact]

@@ -83,4 +83,6 @@ internal sealed record ServerState(string RunId, int? Follows, Version Version)
 
     /// <summary>True for a Redis newer than 7.2, a shard in cluster mode, or a server that uses more than 16 databases.</summary>
     public bool IsIncompatible { get; init; }
+
+    public bool CanBeImported => IsPrimary && !IsIncompatible;
 }

@@ -155,6 +155,11 @@ internal sealed record MemberLive(int Index)
     /// <summary>True if the member has not served for the grace period, so a step on it is a repair.</summary>
     public bool IsOutOfService => IsOverdue && Pod is not { IsReady: true, IsTerminating: false };
 
+    public bool HasEndangeredFiles => Claim is { IsTerminating: true } || Server is { HasRewriteError: true };
+
+    /// <inheritdoc cref="ValkeySpec.FormatMemoryLimits"/>
+    public string FormatMemoryLimits() => $"{Pod?.MemoryLimit} {Server!.Settings?.FindValue(ServerSettings.MaxMemory)}";
+
     /// <summary>A pod with another memory limit keeps its maxmemory until it is replaced, because the new value may not fit.</summary>
     public ServerSettings GetTargetSettings(ValkeySpec spec) =>
         Pod?.MemoryLimit == spec.FormatMemoryLimit()

@@ -19,6 +19,9 @@ internal sealed class ValkeyObserver(DomainServices services, KubernetesView vie
     /// <summary>A kubelet expands a mounted file system within about two minutes, if the driver supports that.</summary>
     private static readonly TimeSpan ResizeLimit = TimeSpan.FromMinutes(5);
 
+    /// <summary>A pod that was unready before its node failed shows that failure only by outlasting its deletion.</summary>
+    private static readonly TimeSpan DeletionLimit = TimeSpan.FromMinutes(2);
+
     private readonly ConcurrentDictionary<ClusterKey, ValkeyTimers> _timers = new();
 
     public async Task<ValkeyLive> ObserveAsync(ValkeyDesired desired, CancellationToken cancellationToken)
@@ -132,7 +135,8 @@ internal sealed class ValkeyObserver(DomainServices services, KubernetesView vie
                 MemoryLimit = FindVariable(pod, ValkeyNames.MemoryLimitVariable)?.Value,
                 PasswordSecret = FindVariable(pod, ValkeyNames.PasswordVariable)?.ValueFrom?.SecretKeyRef?.Name,
                 IsTerminating = pod.DeletionTimestamp() is not null,
-                IsStranded = PodMessages.IsNodeUnresponsive(pod),
+                IsStranded =
+                    PodMessages.IsNodeUnresponsive(pod) || pod.DeletionTimestamp() < services.Time.GetUtcNow().UtcDateTime - DeletionLimit,
                 HasNeverStarted =
                     container is null or { State.Waiting: not null, RestartCount: 0 } && container?.LastState?.Terminated is null,
                 IsRestoring = isRestoring,

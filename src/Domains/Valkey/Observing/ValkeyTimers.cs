@@ -6,7 +6,7 @@ namespace GitOpsOperator.Domains.Valkey.Observing;
 /// <summary>Adds the facts about one cluster that need more than one observation.</summary>
 internal sealed class ValkeyTimers(TimeProvider time, TimeSpan settle, TimeSpan grace)
 {
-    /// <summary>A copy can wait for another one, or fail and start again. This limit covers all attempts.</summary>
+    /// <summary>A copy can wait for another one, or fail and start again. This limit covers all attempts, or a restore.</summary>
     private static readonly TimeSpan SynchronizationLimit = TimeSpan.FromMinutes(30);
 
     /// <summary>Expiring keys let some writes succeed, so a primary counts as full until it has rejected none for this period.</summary>
@@ -53,8 +53,12 @@ internal sealed class ValkeyTimers(TimeProvider time, TimeSpan settle, TimeSpan 
 
     private static bool HasFailed(ValkeyLive live, MemberLive member) =>
         member.Server is null
-            ? live.Objects.ContainsKey(ObjectId.ForMember(member.Index)) && member.Pod is not { IsRestoring: true, IsStranded: false }
-            : live.IsStalled(member) && !LacksLink(live, member);
+            ? live.Objects.ContainsKey(ObjectId.ForMember(member.Index)) && member.Pod is not { IsRestoring: true }
+            : live.IsStalled(member) && (!LacksLink(live, member) || IsPrimaryCutOff(live));
+
+    /// <summary>Returns true if writes fail and no copy is in progress that the other replicas could be waiting for.</summary>
+    private static bool IsPrimaryCutOff(ValkeyLive live) =>
+        live.IsPrimaryAlone && !live.Replicas.Any(member => member.Server is { IsCopying: true } or { IsLoading: true });
 
     private static bool LacksLink(ValkeyLive live, MemberLive member) =>
         member.Server is { IsPrimary: false, HasContact: false } server
@@ -64,12 +68,13 @@ internal sealed class ValkeyTimers(TimeProvider time, TimeSpan settle, TimeSpan 
     {
         var failure = HasFailed(live, member) ? $"{member.Pod?.Uid} {member.Server is null}" : null;
         var timeWithFailure = _timer.Measure($"failure {member.Index}", failure, time);
-        var timeWithoutLink = _timer.Measure($"link {member.Index}", LacksLink(live, member) ? member.Server!.RunId : null, time);
+        var awaitsData = LacksLink(live, member) || member.Pod is { IsRestoring: true };
+        var timeWithoutData = _timer.Measure($"data {member.Index}", awaitsData ? member.Server?.RunId ?? member.Pod!.Uid : null, time);
 
         // A server that is killed while it loads interrupts the failure with each attempt.
         var timeUnready = _timer.Measure($"unready {member.Index}", member.Pod is { IsReady: false } pod ? pod.Uid : null, time);
         var keepsCrashing = timeUnready >= grace && member.Pod is { IsRunning: false, IsTerminating: false, HasNeverStarted: false };
-        return member with { IsOverdue = timeWithFailure >= grace || keepsCrashing || timeWithoutLink >= SynchronizationLimit };
+        return member with { IsOverdue = timeWithFailure >= grace || keepsCrashing || timeWithoutData >= SynchronizationLimit };
     }
 
     private ServerState? MarkIfFull(ServerState? primary)

@@ -21,7 +21,7 @@ internal static class AcceptanceRules
 
         if (
             context.Live is { HasPrimary: true, Primary: var primary }
-            && FormatLimits(primary) is var limits
+            && primary.FormatMemoryLimits() is var limits
             && limits != record.PrimaryLimits
         )
         {
@@ -53,9 +53,6 @@ internal static class AcceptanceRules
             ?? HoldIfWorseThanReviewed(context)
             ?? new Act(new WriteRecord(accepted, "the manifest is accepted"));
     }
-
-    private static string FormatLimits(MemberLive member) =>
-        $"{member.Pod?.MemoryLimit} {member.Server!.Settings?.FindValue(ServerSettings.MaxMemory)}";
 
     private static string UpdateEarlierMaxMemory(ValkeyRecord record, ValkeySpec next)
     {

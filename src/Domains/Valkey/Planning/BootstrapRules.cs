@@ -1,6 +1,7 @@
 using GitOpsOperator.Domains.Valkey.Live;
 using GitOpsOperator.Domains.Valkey.Spec;
 using GitOpsOperator.Domains.Valkey.Steps;
+using GitOpsOperator.Reconcile.Approvals;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Reporting;
 using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Domains.Valkey.Steps.ValkeyStep>;
@@ -36,10 +37,7 @@ internal static class BootstrapRules
     {
         if (
             context.Accepted.Import is null
-            && (
-                context.Live.Primary.IsOverdue
-                || context.Live.Source is { Error: not null } or { State.IsIncompatible: true } or { State.IsPrimary: false }
-            )
+            && (context.Live.Primary.IsOverdue || context.Live.Source is { Error: not null } or { State.CanBeImported: false })
         )
         {
             var loss =
@@ -62,12 +60,13 @@ internal static class BootstrapRules
             return new Progress($"the import from {source}, which a plan does not check");
         }
 
-        if (original.IsIncompatible)
+        if (!original.CanBeImported)
         {
             return new Refused(
                 ValkeyBlockers.Importing,
-                $"cannot import {source}, because it is newer than Redis 7.2, is in cluster mode, or uses more than 16 databases",
-                "Create an empty cluster, and copy the keys with a client"
+                $"cannot import {source}, because it is a replica, is newer than Redis 7.2, is in cluster mode, "
+                    + "or uses more than 16 databases",
+                "Name the primary in spec.importFrom, or create an empty cluster and copy the keys with a client"
             );
         }
 
@@ -95,9 +94,13 @@ internal static class BootstrapRules
                 );
         }
 
-        return copy.History == original.History && copy.Offset >= original.Offset
-            ? PromoteIfDataFits(context, copy)
-            : new Progress($"the last writes from {source}");
+        if (copy.History != original.History || !(copy.Offset >= original.Offset))
+        {
+            return new Progress($"the last writes from {source}");
+        }
+
+        var emptyStart = new DataEffect("import nothing", "", $"{source} has no keys, so it may have lost its data in a restart");
+        return (copy.Keys == 0 ? context.RequireApproval(emptyStart) : null) ?? PromoteIfDataFits(context, copy);
     }
 
     private static Decision<ValkeyStep> PromoteIfDataFits(PlanningContext context, ServerState server) =>

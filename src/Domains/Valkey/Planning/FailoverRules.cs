@@ -39,9 +39,11 @@ internal static class FailoverRules
             return RequireApproval(context, best, doubt + string.Concat(alternatives));
         }
 
-        // The next pass chooses again, from offsets that can no longer change.
+        // The next pass chooses again, from offsets that can no longer change. A member that already serves needs its replicas.
         var detachment = new DetachReplicas(candidate.Index);
-        return new Act(detachment.ListWrites(live).IsEmpty ? new FailOver(candidate.Index) : detachment);
+        return new Act(
+            IsManualPrimary(live, candidate) || detachment.ListWrites(live).IsEmpty ? new FailOver(candidate.Index) : detachment
+        );
     }
 
     /// <summary>
@@ -73,22 +75,29 @@ internal static class FailoverRules
 
     /// <summary>
     /// Returns the best member of each replication history, because only a user can choose between histories. Among equals, prefers a
-    /// pod that can become ready, then the oldest version, which may be unable to replicate a newer one, and then the highest maxmemory.
+    /// pod that can become ready, then the oldest version, which may be unable to replicate a newer one, and then the failed primary's
+    /// memory limits, which fit both the data and the other pods.
     /// </summary>
     private static List<MemberLive> ListCandidates(ValkeyLive live) =>
         [
             .. live
                 .Members.Where(member => member.Server is { IsLoading: false } and ({ Offset: not null } or { Keys: > 0 }))
-                .OrderBy(member => member.IsUnfitForPromotion)
+                .OrderByDescending(member => IsManualPrimary(live, member))
+                .ThenBy(member => member.IsUnfitForPromotion)
                 .ThenBy(member => IsFormerPrimary(live, member))
                 .ThenByDescending(member => member.Server!.IsPrimary)
                 .ThenByDescending(member => member.Server!.Offset)
                 .ThenByDescending(member => member.Server!.Keys)
                 .ThenBy(member => member.Pod is { IsStranded: true } or { IsTerminating: true } or { HasUnreadySidecar: true })
                 .ThenBy(member => member.Server!.Version)
+                .ThenBy(member => member.FormatMemoryLimits() != live.Record!.PrimaryLimits)
                 .ThenByDescending(member => member.Server!.Settings?.GetMaxMemory())
+                .ThenBy(member => member.HasEndangeredFiles)
                 .DistinctBy(member => member.Server!.History),
         ];
+
+    private static bool IsManualPrimary(ValkeyLive live, MemberLive member) =>
+        member.Server!.IsPrimary && member == FindManualPrimary(live);
 
     private static string DescribeCandidate(PlanningContext context, MemberLive member) =>
         $"{context.GetName(member)} ({Plural.Format(member.Server!.Keys, "key")})";

@@ -87,10 +87,7 @@ internal static class RolloutRules
             return null;
         }
 
-        if (
-            ListStaying(context).FirstOrDefault(member => member is { Claim.IsTerminating: true } or { Server.HasRewriteError: true }) is
-            { } endangered
-        )
+        if (ListStaying(context).FirstOrDefault(member => member.HasEndangeredFiles) is { } endangered)
         {
             var cause = endangered.Claim is { IsTerminating: true } ? "its PVC is being deleted" : "it cannot rewrite its append-only file";
             return new Blocked(

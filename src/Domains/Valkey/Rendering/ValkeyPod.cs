@@ -20,9 +20,6 @@ internal static class ValkeyPod
         {
             AutomountServiceAccountToken = false,
             EnableServiceLinks = false,
-
-            // A replica answers no command while it resolves its primary, and the name of a missing pod reaches the upstream resolver.
-            DnsConfig = new() { Options = [new() { Name = "timeout", Value = "1" }, new() { Name = "attempts", Value = "1" }] },
             SecurityContext = new()
             {
                 RunAsNonRoot = true,
@@ -67,7 +64,15 @@ internal static class ValkeyPod
 
         pod = spec.Pods.ApplyTo(pod);
         PodPlacement.SpreadAcrossZones(selector, pod);
+        LimitLookups(pod.DnsConfig ??= new());
         return pod;
+    }
+
+    /// <summary>A replica answers no command while it resolves its primary, and a missing name reaches the upstream resolver.</summary>
+    private static void LimitLookups(V1PodDNSConfig config)
+    {
+        V1PodDNSConfigOption[] limits = [new() { Name = "timeout", Value = "1" }, new() { Name = "attempts", Value = "1" }];
+        config.Options = [.. (config.Options ?? []).UnionBy(limits, option => option.Name)];
     }
 
     /// <summary>
