@@ -160,6 +160,11 @@ internal sealed class ValkeyDomain : ClusterDomain<ValkeyDesired, ValkeyLive, Va
         CancellationToken cancellationToken
     )
     {
+        if (step is WriteRecord write && write.EndsRollout(live))
+        {
+            Services.Admission.ReleaseSlot(live.Cluster);
+        }
+
         var execution = new StepExecution(Services, View, desired, live);
         try
         {

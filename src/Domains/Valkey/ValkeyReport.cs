@@ -77,7 +77,7 @@ internal static class ValkeyReport
                 "PrimaryUnreachable",
                 "The operator cannot query the primary"
             ),
-            _ when FailoverRules.FindManualPrimary(live) is { Pod.IsReady: true } => new(
+            _ when FailoverRules.FindManualPrimary(live) is { Pod.IsReady: true, Server: not { HasDiskError: true } } => new(
                 "Ready",
                 null,
                 "ManualPrimary",

@@ -266,6 +266,27 @@ public sealed class DegradedClusterTests
             live => Assert.Equal(3, Simulate(Desire("size: 1"), live).End.Record!.Size)
         );
 
+    [Theory]
+    [InlineData("version: 9.2.0", true)]
+    [InlineData("size: 2", true)]
+    [InlineData("config: {timeout: 60}", false)]
+    public void Commit_during_a_rollout_needs_its_own_window_if_it_changes_pods(string change, bool endsRollout)
+    {
+        var live = RunUntil<RestartMember>(Desire("version: 9.1.1"), Healthy);
+
+        var acceptance = Assert.IsType<WriteRecord>(Simulate(Desire(change, "version: 9.1.1"), live).Actions[0]);
+
+        Assert.Equal(endsRollout, acceptance.EndsRollout(live));
+    }
+
+    [Fact]
+    public void Deletion_is_permanent_if_the_PVC_is_being_deleted()
+    {
+        var live = Healthy.WithMember(0, member => member with { Claim = member.Claim! with { IsTerminating = true } });
+
+        Assert.Null(new DeleteObject(ObjectId.ForMember(0), EndsService: true).Describe(live).Undo);
+    }
+
     [Fact]
     public void Fence_returns_while_a_shrink_waits()
     {
@@ -275,19 +296,6 @@ public sealed class DegradedClusterTests
             new SetFence(true),
             Simulate(Desire("size: 2"), live with { Record = live.Record! with { IsFenced = false } }).Actions[0]
         );
-    }
-
-    [Theory]
-    [InlineData(100, 2)]
-    [InlineData(101, 1)]
-    public void Failover_avoids_a_pod_that_cannot_become_ready_unless_it_has_more_writes(long offset, int candidate)
-    {
-        var live = LosePrimary(Healthy)
-            .WithServer(2, server => server with { Offset = 100 })
-            .WithServer(1, server => server with { Offset = offset })
-            .WithMember(1, member => member with { Pod = member.Pod! with { HasUnreadySidecar = true } });
-
-        Assert.Contains(new FailOver(candidate), Simulate(Desired, live).Actions);
     }
 
     [Fact]

@@ -301,17 +301,6 @@ public sealed class RecoveryTests
         Assert.Equal(isCopying, new RestartMember(1).Describe(live).IsDisruptive);
     }
 
-    [Theory]
-    [InlineData("4Gi")]
-    [InlineData("600Mi")]
-    public void Failover_prefers_the_memory_limits_of_the_failed_primary(string limit)
-    {
-        var live = LosePrimary(Healthy.WithMember(1, _ => Converge(Desire($"resources: {{limits: {{memory: {limit}}}}}")).Slots[1]))
-            .WithServer(2, server => server with { Offset = 100 });
-
-        Assert.Contains(new FailOver(2), Simulate(Desired, live).Actions);
-    }
-
     [Fact]
     public void New_cluster_gets_corrected_settings_before_it_serves()
     {
@@ -329,29 +318,6 @@ public sealed class RecoveryTests
         live = ValkeyModel.Advance(new RestartMember(0).ListWrites(live).Aggregate(live, ValkeyModel.Apply));
 
         Assert.Null(Simulate(Desire(fields), Crash(live, 0)).Stop);
-    }
-
-    [Theory]
-    [InlineData(100, null)]
-    [InlineData(101, "needs-approval")]
-    public void Candidate_gives_way_only_while_it_cannot_store_its_role(long offset, string? rule)
-    {
-        var live = LosePrimary(Healthy).WithServer(2, server => server with { RunId = "read-only", Offset = offset, Keys = 6 });
-        live = RunUntil<FailOver>(Desired, live);
-        var time = new ManualClock();
-        var failure = new StepFailure("cannot store", new Write.SetFence(2, IsFenced: true));
-        var unreachable = new StepHistory(Spec: null).Add(live, new FailOver(2), failure, time);
-        var rejected = unreachable.Add(live, new FailOver(2), failure with { IsRejected = true }, time);
-        var blocker = Desired.Decide(rejected.ApplyTo(live, time)).Blocker;
-
-        Assert.Equal(rule, blocker?.Rule);
-        Assert.Equal(
-            new Decision<ValkeyStep>.Act(new FailOver(1)),
-            Desired.Approve(blocker?.Approval ?? "").Decide(rejected.ApplyTo(live, time))
-        );
-        Assert.Equal(Desired.Decide(live), Desired.Decide(unreachable.ApplyTo(live, time)));
-        time.Elapsed = TimeSpan.FromMinutes(1);
-        Assert.Equal(Desired.Decide(live), Desired.Decide(rejected.ApplyTo(live, time)));
     }
 
     [Fact]
@@ -398,27 +364,6 @@ public sealed class RecoveryTests
         var smaller = Desire([.. fields, "resources: {limits: {memory: 600Mi}}"]);
 
         Assert.NotNull(Simulate(smaller, Crash(RunUntil<RestartMember>(smaller, Converge(Desire(fields))), 0)).Stop?.Approval);
-    }
-
-    [Fact]
-    public void Unready_primary_hands_over_only_to_a_replica_with_enough_memory()
-    {
-        var live = Healthy
-            .WithMember(0, member => member with { IsOverdue = true, Pod = member.Pod! with { IsReady = false } })
-            .WithServer(1, server => server with { Settings = Desire("config: {maxmemory: 200Mi}").Spec.Settings });
-
-        Assert.Equal(new Decision<ValkeyStep>.Act(new SwitchOver(2)), Desired.Decide(live));
-    }
-
-    [Fact]
-    public void Failover_offers_the_best_member_of_each_history()
-    {
-        var live = LosePrimary(Healthy).WithServer(1, server => server with { History = "newer" });
-        var blocker = Desired.Decide(live).Blocker!;
-        var alternative = blocker.Reason.Split("use the approval ")[1][..blocker.Approval!.Length];
-
-        Assert.Contains(new FailOver(2), Simulate(Desired.Approve(blocker.Approval), live).Actions);
-        Assert.Contains(new FailOver(1), Simulate(Desired.Approve(alternative), live).Actions);
     }
 
     [Fact]

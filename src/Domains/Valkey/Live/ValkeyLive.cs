@@ -158,7 +158,7 @@ internal sealed record MemberLive(int Index)
     public bool HasEndangeredFiles => Claim is { IsTerminating: true } || Server is { HasRewriteError: true };
 
     /// <inheritdoc cref="ValkeySpec.FormatMemoryLimits"/>
-    public string FormatMemoryLimits() => $"{Pod?.MemoryLimit} {Server!.Settings?.FindValue(ServerSettings.MaxMemory)}";
+    public string FormatMemoryLimits() => $"{Pod?.MemoryLimit} {Server?.Settings?.FindValue(ServerSettings.MaxMemory)}";
 
     /// <summary>A pod with another memory limit keeps its maxmemory until it is replaced, because the new value may not fit.</summary>
     public ServerSettings GetTargetSettings(ValkeySpec spec) =>

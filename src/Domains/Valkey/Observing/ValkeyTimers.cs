@@ -56,9 +56,10 @@ internal sealed class ValkeyTimers(TimeProvider time, TimeSpan settle, TimeSpan 
             ? live.Objects.ContainsKey(ObjectId.ForMember(member.Index)) && member.Pod is not { IsRestoring: true }
             : live.IsStalled(member) && (!LacksLink(live, member) || IsPrimaryCutOff(live));
 
-    /// <summary>Returns true if writes fail and no copy is in progress that the other replicas could be waiting for.</summary>
+    /// <summary>Returns true if writes fail and the replicas cannot be waiting for a copy or a rewrite.</summary>
     private static bool IsPrimaryCutOff(ValkeyLive live) =>
-        live.IsPrimaryAlone && !live.Replicas.Any(member => member.Server is { IsCopying: true } or { IsLoading: true });
+        live is { IsPrimaryAlone: true, Primary.Server.IsRewriting: false }
+        && !live.Replicas.Any(member => member.Server is { IsCopying: true } or { IsLoading: true });
 
     private static bool LacksLink(ValkeyLive live, MemberLive member) =>
         member.Server is { IsPrimary: false, HasContact: false } server

@@ -43,7 +43,7 @@ internal static class BootstrapRules
             var loss =
                 $"the copy has {Plural.Format(copy.Keys, "key")} and may lack writes, "
                 + $"because it cannot be compared with a primary at {source}";
-            return context.RequireApproval(new("end import", copy.RunId, loss)) ?? PromoteIfDataFits(context, copy);
+            return context.RequireApproval(new("end import", $"{copy.RunId} {copy.History}", loss)) ?? PromoteIfDataFits(context, copy);
         }
 
         if (context.Live.Source.Error is { } error)

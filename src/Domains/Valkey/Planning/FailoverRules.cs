@@ -73,26 +73,17 @@ internal static class FailoverRules
             );
     }
 
-    /// <summary>
-    /// Returns the best member of each replication history, because only a user can choose between histories. Among equals, prefers a
-    /// pod that can become ready, then the oldest version, which may be unable to replicate a newer one, and then the failed primary's
-    /// memory limits, which fit both the data and the other pods.
-    /// </summary>
+    /// <summary>Returns the best member of each replication history, because only a user can choose between histories.</summary>
     private static List<MemberLive> ListCandidates(ValkeyLive live) =>
         [
-            .. live
-                .Members.Where(member => member.Server is { IsLoading: false } and ({ Offset: not null } or { Keys: > 0 }))
-                .OrderByDescending(member => IsManualPrimary(live, member))
-                .ThenBy(member => member.IsUnfitForPromotion)
+            .. Successors
+                .Rank(live, live.Members.Where(member => member.Server is { IsLoading: false } and ({ Offset: not null } or { Keys: > 0 })))
+                .OrderBy(member => member.IsUnfitForPromotion)
+                .ThenByDescending(member => IsManualPrimary(live, member))
                 .ThenBy(member => IsFormerPrimary(live, member))
                 .ThenByDescending(member => member.Server!.IsPrimary)
                 .ThenByDescending(member => member.Server!.Offset)
-                .ThenByDescending(member => member.Server!.Keys)
-                .ThenBy(member => member.Pod is { IsStranded: true } or { IsTerminating: true } or { HasUnreadySidecar: true })
-                .ThenBy(member => member.Server!.Version)
-                .ThenBy(member => member.FormatMemoryLimits() != live.Record!.PrimaryLimits)
-                .ThenByDescending(member => member.Server!.Settings?.GetMaxMemory())
-                .ThenBy(member => member.HasEndangeredFiles)
+                .ThenByDescending(member => member.Server!.Offset is null ? member.Server.Keys : 0)
                 .DistinctBy(member => member.Server!.History),
         ];
 
@@ -125,6 +116,11 @@ internal static class FailoverRules
         if (contenders.Find(member => member.Server!.Offset > best.Server!.Offset) is { } ahead)
         {
             return $"{context.GetName(ahead)} has more writes, but cannot store the primary role on its volume";
+        }
+
+        if (best.Server!.HasSkippedCommands && contenders.Exists(member => !member.Server!.HasSkippedCommands))
+        {
+            return $"{context.GetName(best)} could not run some replicated commands";
         }
 
         if (!context.Record.IsFenced)

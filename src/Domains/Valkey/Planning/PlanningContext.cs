@@ -71,8 +71,8 @@ internal sealed record PlanningContext(ValkeyDesired Desired, ValkeyLive Live, F
         {
             { Pod.IsStranded: true } => new Blocked(
                 ValkeyBlockers.MemberDown,
-                $"the node of {name} does not respond",
-                "Repair the node, or shut it down and delete its Node object"
+                $"the node of {name} does not respond, or its pod cannot finish terminating",
+                "Check the pod's finalizers and its node. Repair a failed node, or shut it down and delete its Node object"
             ),
             { Server.HasDiskError: true } => new Blocked(ValkeyBlockers.MemberDown, $"{name} cannot write to its volume", RepairVolume),
             { Server: not null, IsOverdue: false } => new Progress($"{name} to synchronize and become ready"),

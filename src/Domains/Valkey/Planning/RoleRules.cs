@@ -81,9 +81,9 @@ internal static class RoleRules
         context.Live is { HasPrimary: true, IsSettled: true } live
         && live.Primary is { IsOutOfService: true, Server.HasDiskError: false }
         && live.Routed == live.Primary.Index
-        && live
-            .Replicas.Where(member => live.IsHealthy(member) && !live.WouldLackMemory(member.Server!.Settings!))
-            .MinBy(member => (member.CannotStoreRole, member.Server!.Version))
+        && Successors
+            .Rank(live, live.Replicas)
+            .FirstOrDefault(member => live.IsHealthy(member) && !live.WouldLackMemory(member.Server!.Settings!))
             is { } target
             ? new Act(new SwitchOver(target.Index))
             : null;

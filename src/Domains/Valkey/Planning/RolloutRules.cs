@@ -164,7 +164,7 @@ internal static class RolloutRules
         }
 
         // The primary need not be ready, because the change may be the fix for a failing sidecar.
-        var target = ListStaying(context).Except([primary]).MinBy(member => member.CannotStoreRole);
+        var target = Successors.Rank(context.Live, ListStaying(context).Except([primary])).FirstOrDefault();
         if (primary.Server is { HasDiskError: true })
         {
             return context.WaitFor(primary);

@@ -12,7 +12,7 @@ internal sealed record DeleteObject(ObjectId Id, bool EndsService) : ValkeyStep
         {
             Symbol = StepSymbol.Remove,
         };
-        var losesData = before.Record?.Spec.Storage is MemberStorage.Ephemeral;
+        var losesData = before.Record?.Spec.Storage is MemberStorage.Ephemeral || before.MayLoseDataInRestart(before.Primary);
         return EndsService
             ? description with
             {

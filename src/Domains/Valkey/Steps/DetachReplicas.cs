@@ -6,7 +6,7 @@ namespace GitOpsOperator.Domains.Valkey.Steps;
 internal sealed record DetachReplicas(int Candidate) : ValkeyStep
 {
     public override StepDescription Describe(ValkeyLive before) =>
-        DescribeHarmless(before, null, "detach the replicas, so that the failed primary cannot accept writes");
+        DescribeHarmless(before, null, "detach the replicas, so that they receive no more writes from the failed primary");
 
     public override ImmutableArray<Write> ListWrites(ValkeyLive live) =>
         [

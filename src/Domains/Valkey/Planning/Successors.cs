@@ -1,0 +1,20 @@
+using GitOpsOperator.Domains.Valkey.Live;
+
+namespace GitOpsOperator.Domains.Valkey.Planning;
+
+internal static class Successors
+{
+    /// <summary>
+    /// Orders members that have the same writes by their fitness to become the primary. An older version comes first, because it may be
+    /// unable to replicate a newer one. The current primary's memory limits fit both the data and the other pods.
+    /// </summary>
+    public static IEnumerable<MemberLive> Rank(ValkeyLive live, IEnumerable<MemberLive> members) =>
+        members
+            .OrderBy(member => member.IsUnfitForPromotion)
+            .ThenBy(member => member.Server?.HasSkippedCommands)
+            .ThenBy(member => member.Pod is { IsStranded: true } or { IsTerminating: true } or { HasUnreadySidecar: true })
+            .ThenBy(member => member.Server?.Version)
+            .ThenBy(member => member.FormatMemoryLimits() != live.Record!.PrimaryLimits)
+            .ThenByDescending(member => member.Server?.Settings?.GetMaxMemory())
+            .ThenBy(member => member.HasEndangeredFiles);
+}

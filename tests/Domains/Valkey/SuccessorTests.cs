@@ -1,0 +1,110 @@
+using GitOpsOperator.Domains.Valkey.Live;
+using GitOpsOperator.Domains.Valkey.Planning;
+using GitOpsOperator.Domains.Valkey.Steps;
+using GitOpsOperator.Reconcile.Deciding;
+using static GitOpsOperator.Domains.Valkey.Planning.ValkeyForecast;
+using static GitOpsOperator.Domains.Valkey.Tests.Scene;
+
+namespace GitOpsOperator.Domains.Valkey.Tests;
+
+/// <summary>Covers the choice of the next primary.</summary>
+public sealed class SuccessorTests
+{
+    private static readonly ValkeyDesired Desired = Desire();
+    private static readonly ValkeyLive Healthy = Converge(Desired);
+
+    [Theory]
+    [InlineData(100, null)]
+    [InlineData(101, "needs-approval")]
+    public void Candidate_gives_way_only_while_it_cannot_store_its_role(long offset, string? rule)
+    {
+        var live = LosePrimary(Healthy).WithServer(2, server => server with { RunId = "read-only", Offset = offset, Keys = 6 });
+        live = RunUntil<FailOver>(Desired, live);
+        var time = new ManualClock();
+        var failure = new StepFailure("cannot store", new Write.SetFence(2, IsFenced: true));
+        var unreachable = new StepHistory(Spec: null).Add(live, new FailOver(2), failure, time);
+        var rejected = unreachable.Add(live, new FailOver(2), failure with { IsRejected = true }, time);
+        var blocker = Desired.Decide(rejected.ApplyTo(live, time)).Blocker;
+
+        Assert.Equal(rule, blocker?.Rule);
+        Assert.Equal(
+            new Decision<ValkeyStep>.Act(new FailOver(1)),
+            Desired.Approve(blocker?.Approval ?? "").Decide(rejected.ApplyTo(live, time))
+        );
+        Assert.Equal(Desired.Decide(live), Desired.Decide(unreachable.ApplyTo(live, time)));
+        time.Elapsed = TimeSpan.FromMinutes(1);
+        Assert.Equal(Desired.Decide(live), Desired.Decide(rejected.ApplyTo(live, time)));
+    }
+
+    [Fact]
+    public void Unready_primary_hands_over_only_to_a_replica_with_enough_memory()
+    {
+        var live = Healthy
+            .WithMember(0, member => member with { IsOverdue = true, Pod = member.Pod! with { IsReady = false } })
+            .WithServer(1, server => server with { Settings = Desire("config: {maxmemory: 200Mi}").Spec.Settings });
+
+        Assert.Equal(new Decision<ValkeyStep>.Act(new SwitchOver(2)), Desired.Decide(live));
+    }
+
+    [Fact]
+    public void Failover_offers_the_best_member_of_each_history()
+    {
+        var live = LosePrimary(Healthy).WithServer(1, server => server with { History = "newer" });
+        var blocker = Desired.Decide(live).Blocker!;
+        var alternative = blocker.Reason.Split("use the approval ")[1][..blocker.Approval!.Length];
+
+        Assert.Contains(new FailOver(2), Simulate(Desired.Approve(blocker.Approval), live).Actions);
+        Assert.Contains(new FailOver(1), Simulate(Desired.Approve(alternative), live).Actions);
+    }
+
+    [Theory]
+    [InlineData(100, 2)]
+    [InlineData(101, 1)]
+    public void Failover_avoids_a_pod_that_cannot_become_ready_unless_it_has_more_writes(long offset, int candidate)
+    {
+        var live = LosePrimary(Healthy)
+            .WithServer(2, server => server with { Offset = 100 })
+            .WithServer(1, server => server with { Offset = offset })
+            .WithMember(1, member => member with { Pod = member.Pod! with { HasUnreadySidecar = true } });
+
+        Assert.Contains(new FailOver(candidate), Simulate(Desired, live).Actions);
+    }
+
+    [Fact]
+    public void Failovers_and_handovers_avoid_the_same_members()
+    {
+        var replica = Healthy.Slots[1];
+        MemberLive[] worse =
+        [
+            Converge(Desire("resources: {limits: {memory: 4Gi}}")).Slots[1],
+            Converge(Desire("resources: {limits: {memory: 600Mi}}")).Slots[1],
+            replica with
+            {
+                Claim = replica.Claim! with { IsTerminating = true },
+            },
+            replica with
+            {
+                Server = replica.Server! with { HasSkippedCommands = true, Keys = 6 },
+            },
+        ];
+
+        Assert.All(
+            worse.Select(member => Healthy.WithMember(1, _ => member)),
+            live =>
+            {
+                var unready = live.WithMember(0, member => member with { IsOverdue = true, Pod = member.Pod! with { IsReady = false } });
+                Assert.Equal(new Decision<ValkeyStep>.Act(new SwitchOver(2)), Desired.Decide(unready));
+                Assert.Contains(
+                    new FailOver(2),
+                    Simulate(Desired, LosePrimary(live).WithServer(2, server => server with { Offset = 100 })).Actions
+                );
+            }
+        );
+    }
+
+    [Fact]
+    public void Highest_offset_proves_nothing_if_the_replica_skipped_commands() =>
+        Assert.NotNull(
+            Desired.Decide(LosePrimary(Healthy).WithServer(2, server => server with { HasSkippedCommands = true })).Blocker?.Approval
+        );
+}
