@@ -142,6 +142,10 @@ internal sealed class ValkeyDomain : ClusterDomain<ValkeyDesired, ValkeyLive, Va
         Func<ValkeyStep, bool> mayRun
     ) => ValkeyPlanner.Repair(new(desired, live)) is Decision<ValkeyStep>.Act repair && mayRun(repair.Step) ? (repair, "repair") : null;
 
+    /// <summary>A deletion must not continue the rollout that it interrupts after its window has closed.</summary>
+    protected override (bool Urgent, bool? HasStarted) ClassifyForAdmission(ValkeyLive live, ValkeyStep step) =>
+        (false, step is DeleteObject ? false : null);
+
     protected override PolicyViolations ValidateStoredManifest(DocumentPolicy policy, ValkeyDesired accepted, ValkeyLive live) =>
         new(policy, "Valkey", accepted.Document with { Spec = live.Record?.Spec ?? accepted.Spec });
 

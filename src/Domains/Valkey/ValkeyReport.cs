@@ -84,7 +84,7 @@ internal static class ValkeyReport
                 "The client Service selects a member that was promoted outside Git"
             ),
             { HasPrimary: false } => new("Ready", false, "NoPrimary", "The recorded primary is not serving"),
-            { IsPrimaryAlone: true, Primary.Server.HasDiskError: false } => new(
+            { Primary.Server: { HasDiskError: false } primary } when primary.LacksReplica ?? live.IsPrimaryAlone => new(
                 "Ready",
                 false,
                 "NoReplica",

@@ -288,6 +288,27 @@ public sealed class DegradedClusterTests
     }
 
     [Fact]
+    public void Primary_decides_whether_its_fence_rejects_writes()
+    {
+        var loading = Healthy
+            .WithServer(1, server => server with { IsLinked = false })
+            .WithServer(2, server => server with { IsLinked = false });
+
+        Assert.Null(FindOutage(loading, lacksReplica: false));
+        Assert.Equal("NoReplica", FindOutage(Healthy, lacksReplica: true));
+
+        static string? FindOutage(ValkeyLive live, bool lacksReplica) =>
+            ValkeyReport
+                .Create(
+                    Desired,
+                    live.WithServer(0, server => server with { LacksReplica = lacksReplica }),
+                    Desired.Decide(live),
+                    note: null
+                )
+                .Outage?.Reason;
+    }
+
+    [Fact]
     public void Fence_returns_while_a_shrink_waits()
     {
         var live = Accept(Desire("size: 2"));

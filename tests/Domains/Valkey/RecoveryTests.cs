@@ -391,11 +391,12 @@ public sealed class RecoveryTests
     }
 
     [Fact]
-    public void Cluster_that_does_not_serve_waits_for_no_window()
+    public void Cluster_that_does_not_serve_waits_for_a_window_only_to_delete_data()
     {
         var restoring = RunUntil<Promote>(Desire("restore: {claim: backups, file: a.rdb}"), new(Desired.Cluster));
 
         Assert.False(new RestartMember(0).Describe(restoring).IsDisruptive);
+        Assert.True(new DeleteClaim(0, LosesData: true).Describe(Healthy).IsDisruptive);
         Assert.Equal(
             [0],
             Enumerable.Range(0, 3).Where(index => new DeleteObject(ObjectId.ForMember(index), true).Describe(Healthy).IsDisruptive)

@@ -78,6 +78,7 @@ public sealed class SuccessorTests
         [
             Converge(Desire("resources: {limits: {memory: 4Gi}}")).Slots[1],
             Converge(Desire("resources: {limits: {memory: 600Mi}}")).Slots[1],
+            Converge(Desire("auth: {secretName: other}")).Slots[1],
             replica with
             {
                 Claim = replica.Claim! with { IsTerminating = true },
@@ -103,8 +104,33 @@ public sealed class SuccessorTests
     }
 
     [Fact]
-    public void Highest_offset_proves_nothing_if_the_replica_skipped_commands() =>
-        Assert.NotNull(
-            Desired.Decide(LosePrimary(Healthy).WithServer(2, server => server with { HasSkippedCommands = true })).Blocker?.Approval
-        );
+    public void Replica_that_skipped_commands_does_not_take_over()
+    {
+        var failed = LosePrimary(Healthy).WithServer(2, server => server with { HasSkippedCommands = true });
+        var unready = Converge(Desire("size: 2"))
+            .WithMember(0, member => member with { IsOverdue = true, Pod = member.Pod! with { IsReady = false } })
+            .WithServer(1, server => server with { HasSkippedCommands = true });
+
+        Assert.Contains(new FailOver(1), Simulate(Desired.Approve(Desired.Decide(failed).Blocker!.Approval!), failed).Actions);
+        Assert.Empty(Simulate(Desire("size: 2"), unready).Actions);
+    }
+
+    [Fact]
+    public void Failed_handover_is_repeated_with_another_replica()
+    {
+        var upgrade = Desire("version: 9.1.1");
+        var live = RunUntil<SwitchOver>(upgrade, Healthy);
+        var history = new StepHistory(Spec: null).Add(live, new SwitchOver(1), new("slow", new Write.HandOver(0, 1)), TimeProvider.System);
+
+        Assert.Equal(new Decision<ValkeyStep>.Act(new SwitchOver(2)), upgrade.Decide(history.ApplyTo(live, TimeProvider.System)));
+    }
+
+    [Fact]
+    public void Only_replica_replaces_a_primary_that_returned_empty()
+    {
+        var pair = Desire("size: 2", "storage: {ephemeral: true}");
+        var live = Converge(pair).WithServer(0, server => server with { Follows = 0, Keys = 0, Offset = null });
+
+        Assert.Contains(new FailOver(1), Simulate(pair, live).Actions);
+    }
 }

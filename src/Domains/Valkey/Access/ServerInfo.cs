@@ -46,13 +46,17 @@ internal sealed class ServerInfo(string text)
             IsLoading = isLoading,
             IsCopying = isCopying,
             IsHandingOver = IsHandingOver,
+            LacksReplica = this["min_slaves_good_slaves"] is { } count ? count == "0" : null,
             HasDiskError = this["aof_last_write_status"] == "err",
             IsRewriting = this["aof_rewrite_in_progress"] == "1" || (isRewriteScheduled && !hasRewriteError),
             HasRewriteError = hasRewriteError,
             LacksCurrentFiles = this["aof_enabled"] == "0" || (isRewriteScheduled && hasRewriteError),
             HasSkippedCommands = ParseNumber(this["unexpected_error_replies"]) > 0,
             MemoryErrors = ParseNumber(this["errorstat_OOM"]?.Split('=')[^1]) ?? 0,
-            IsFull = this["maxmemory_policy"] == "noeviction" && ParseNumber(this["current_eviction_exceeded_time"]) >= 1000,
+            IsFull =
+                this["maxmemory_policy"] == "noeviction"
+                && this["maxmemory"] != "0"
+                && ParseNumber(this["current_eviction_exceeded_time"]) >= 1000,
             UsedMemory = ParseNumber(this["used_memory"]) ?? long.MaxValue,
             MemoryToLoad = ParseNumber(this["used_memory_peak"]) ?? long.MaxValue,
             IsIncompatible =

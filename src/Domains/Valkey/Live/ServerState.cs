@@ -49,6 +49,9 @@ internal sealed record ServerState(string RunId, int? Follows, Version Version)
 
     public bool IsFenced { get; init; }
 
+    /// <summary>The fence's own verdict, which counts a replica that still loads its copy. Null if the server reports none.</summary>
+    public bool? LacksReplica { get; init; }
+
     /// <summary>True if the fence was raised manually, so that the loss of one replica can stop writes.</summary>
     public bool RequiresSeveralReplicas { get; init; }
 

@@ -145,6 +145,9 @@ internal sealed record MemberLive(int Index)
     /// <summary>True if the process has just failed to store its role, for example because its volume is read-only.</summary>
     public bool CannotStoreRole { get; init; }
 
+    /// <summary>True if this member was the target of the last handover, which has failed.</summary>
+    public bool HasFailedHandover { get; init; }
+
     public bool IsUnfitForPromotion => CannotStoreRole || Server is { HasDiskError: true };
 
     /// <summary>Set only within a plan, for a member that was already stalled. The plan does not expect it to recover.</summary>

@@ -82,6 +82,7 @@ internal static class FailoverRules
                 .ThenByDescending(member => IsManualPrimary(live, member))
                 .ThenBy(member => IsFormerPrimary(live, member))
                 .ThenByDescending(member => member.Server!.IsPrimary)
+                .ThenBy(member => member.Server is { Offset: null } or { HasSkippedCommands: true })
                 .ThenByDescending(member => member.Server!.Offset)
                 .ThenByDescending(member => member.Server!.Offset is null ? member.Server.Keys : 0)
                 .DistinctBy(member => member.Server!.History),
@@ -115,15 +116,10 @@ internal static class FailoverRules
 
         if (contenders.Find(member => member.Server!.Offset > best.Server!.Offset) is { } ahead)
         {
-            return $"{context.GetName(ahead)} has more writes, but cannot store the primary role on its volume";
+            return $"{context.GetName(ahead)} has a higher offset, but has skipped commands or cannot store the primary role on its volume";
         }
 
-        if (best.Server!.HasSkippedCommands && contenders.Exists(member => !member.Server!.HasSkippedCommands))
-        {
-            return $"{context.GetName(best)} could not run some replicated commands";
-        }
-
-        if (!context.Record.IsFenced)
+        if (!context.Record.IsFenced && live.Primary.Server is null)
         {
             return "the failed primary may still accept writes, because the cluster did not have three healthy members";
         }

@@ -16,7 +16,7 @@ internal sealed record StepHistory(ValkeySpec? Spec)
 
     private string? FailedStep { get; init; }
 
-    private (int Count, string Reason, long At)? FailedHandovers { get; init; }
+    private (int Count, string Reason, long At, int Target)? FailedHandovers { get; init; }
 
     /// <summary>The time at which each process last failed to store its role.</summary>
     private ImmutableDictionary<string, long> Rejections { get; init; } = [];
@@ -34,9 +34,9 @@ internal sealed record StepHistory(ValkeySpec? Spec)
             {
                 Rewrites = history.Rewrites.SetItem(GetRunId(index), failure is null),
             },
-            (_, { Write: Write.HandOver }) => history with
+            (_, { Write: Write.HandOver { Target: var target } }) => history with
             {
-                FailedHandovers = (1 + (history.FailedHandovers?.Count ?? 0), failure.Reason, time.GetTimestamp()),
+                FailedHandovers = (1 + (history.FailedHandovers?.Count ?? 0), failure.Reason, time.GetTimestamp(), target),
             },
             (_, { IsRejected: true, Write: Write.ToServer(var index) }) => history with
             {
@@ -56,8 +56,10 @@ internal sealed record StepHistory(ValkeySpec? Spec)
         {
             FailedStep = FailedStep,
             HandoverError =
-                history.FailedHandovers is (>= MaxAttempts, var reason, var at) && time.GetElapsedTime(at) < HandoverPause ? reason : null,
-            Slots = [.. live.Slots.Select(history.MarkIfRewritten).Select(member => history.MarkIfRejecting(member, time))],
+                history.FailedHandovers is (>= MaxAttempts, var reason, var at, _) && time.GetElapsedTime(at) < HandoverPause
+                    ? reason
+                    : null,
+            Slots = [.. live.Slots.Select(history.MarkIfRewritten).Select(member => history.MarkIfFailing(member, time))],
         };
     }
 
@@ -72,10 +74,11 @@ internal sealed record StepHistory(ValkeySpec? Spec)
         return member with { HasAttemptedRewrite = true, Server = hasSucceeded ? server with { MemoryToLoad = 0 } : server };
     }
 
-    private MemberLive MarkIfRejecting(MemberLive member, TimeProvider time) =>
+    private MemberLive MarkIfFailing(MemberLive member, TimeProvider time) =>
         member with
         {
             CannotStoreRole = Rejections.TryGetValue(member.Server?.RunId ?? "", out var at) && time.GetElapsedTime(at) < RejectionLifetime,
+            HasFailedHandover = member.Index == FailedHandovers?.Target,
         };
 
     /// <summary>A new spec may be the fix for a failure, or may need another rewrite.</summary>

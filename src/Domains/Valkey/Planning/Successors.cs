@@ -6,14 +6,16 @@ internal static class Successors
 {
     /// <summary>
     /// Orders members that have the same writes by their fitness to become the primary. An older version comes first, because it may be
-    /// unable to replicate a newer one. The current primary's memory limits fit both the data and the other pods.
+    /// unable to replicate a newer one. The current primary's template and memory limits suit the clients and the data.
     /// </summary>
     public static IEnumerable<MemberLive> Rank(ValkeyLive live, IEnumerable<MemberLive> members) =>
         members
             .OrderBy(member => member.IsUnfitForPromotion)
             .ThenBy(member => member.Server?.HasSkippedCommands)
             .ThenBy(member => member.Pod is { IsStranded: true } or { IsTerminating: true } or { HasUnreadySidecar: true })
+            .ThenBy(member => member.HasFailedHandover)
             .ThenBy(member => member.Server?.Version)
+            .ThenBy(member => member.Pod?.Hash != live.Objects.GetValueOrDefault(ObjectId.ForMember(live.Primary.Index)))
             .ThenBy(member => member.FormatMemoryLimits() != live.Record!.PrimaryLimits)
             .ThenByDescending(member => member.Server?.Settings?.GetMaxMemory())
             .ThenBy(member => member.HasEndangeredFiles);
