@@ -104,33 +104,39 @@ public sealed class SuccessorTests
     }
 
     [Fact]
-    public void Replica_that_skipped_commands_does_not_take_over()
+    public void Replica_that_skipped_commands_is_reported_and_promoted_only_with_an_approval()
     {
-        var failed = LosePrimary(Healthy).WithServer(2, server => server with { HasSkippedCommands = true });
-        var unready = Converge(Desire("size: 2"))
-            .WithMember(0, member => member with { IsOverdue = true, Pod = member.Pod! with { IsReady = false } })
-            .WithServer(1, server => server with { HasSkippedCommands = true });
+        var damaged = Healthy.WithServer(2, server => server with { HasSkippedCommands = true });
+        var failed = LosePrimary(damaged);
+        var blocker = Desired.Decide(failed).Blocker!;
+        var alternative = blocker.Reason.Split("use the approval ")[1][..blocker.Approval!.Length];
 
-        Assert.Contains(new FailOver(1), Simulate(Desired.Approve(Desired.Decide(failed).Blocker!.Approval!), failed).Actions);
-        Assert.Empty(Simulate(Desire("size: 2"), unready).Actions);
+        Assert.StartsWith("Delete pod", Desired.Decide(damaged).Blocker?.Remediation, StringComparison.Ordinal);
+        Assert.Contains(new FailOver(2), Simulate(Desired.Approve(blocker.Approval), failed).Actions);
+        Assert.Contains(new FailOver(1), Simulate(Desired.Approve(alternative), failed).Actions);
     }
 
     [Fact]
-    public void Failed_handover_is_repeated_with_another_replica()
+    public void Approval_stays_valid_if_the_ranking_changes()
     {
-        var upgrade = Desire("version: 9.1.1");
-        var live = RunUntil<SwitchOver>(upgrade, Healthy);
-        var history = new StepHistory(Spec: null).Add(live, new SwitchOver(1), new("slow", new Write.HandOver(0, 1)), TimeProvider.System);
+        var manual = Desire("failover: {mode: Manual}");
+        var live = LosePrimary(Converge(manual)).WithServer(2, server => server with { Offset = 100 });
+        var approved = manual.Approve(manual.Decide(live).Blocker!.Approval!);
 
-        Assert.Equal(new Decision<ValkeyStep>.Act(new SwitchOver(2)), upgrade.Decide(history.ApplyTo(live, TimeProvider.System)));
+        Assert.Contains(new FailOver(1), Simulate(approved, live.WithServer(1, server => server with { HasRewriteError = true })).Actions);
     }
 
     [Fact]
-    public void Only_replica_replaces_a_primary_that_returned_empty()
+    public void Failed_handovers_try_every_replica()
     {
-        var pair = Desire("size: 2", "storage: {ephemeral: true}");
-        var live = Converge(pair).WithServer(0, server => server with { Follows = 0, Keys = 0, Offset = null });
+        var (time, upgrade) = (TimeProvider.System, Desire("size: 4", "version: 9.1.1"));
+        var live = RunUntil<SwitchOver>(upgrade, Converge(Desire("size: 4")));
+        var history = new StepHistory(Spec: null);
 
-        Assert.Contains(new FailOver(1), Simulate(pair, live).Actions);
+        foreach (var target in Enumerable.Range(1, 3))
+        {
+            Assert.Equal(new Decision<ValkeyStep>.Act(new SwitchOver(target)), upgrade.Decide(history.ApplyTo(live, time)));
+            history = history.Add(live, new SwitchOver(target), new("slow", new Write.HandOver(0, target)), time);
+        }
     }
 }

@@ -99,7 +99,7 @@ internal sealed record ValkeyLive(ClusterKey Cluster)
 
     public bool IsHealthy(MemberLive member) =>
         member is { Pod: { IsReady: true, IsTerminating: false }, Server.HasDiskError: false }
-        && (member.Index == Primary.Index ? HasPrimary : IsSynchronized(member));
+        && (member.Index == Primary.Index ? HasPrimary : IsSynchronized(member) && !member.Server.HasSkippedCommands);
 
     /// <summary>Returns true if a member has its role and no data to load, but is still unhealthy.</summary>
     public bool IsStalled(MemberLive member) =>
@@ -145,8 +145,8 @@ internal sealed record MemberLive(int Index)
     /// <summary>True if the process has just failed to store its role, for example because its volume is read-only.</summary>
     public bool CannotStoreRole { get; init; }
 
-    /// <summary>True if this member was the target of the last handover, which has failed.</summary>
-    public bool HasFailedHandover { get; init; }
+    /// <summary>The number of handovers to this member that have failed since the primary last moved.</summary>
+    public int FailedHandovers { get; init; }
 
     public bool IsUnfitForPromotion => CannotStoreRole || Server is { HasDiskError: true };
 

@@ -32,8 +32,9 @@ internal static class FailoverRules
         var doubt = manual is null ? FindDoubt(context, best) : $"the client Service was pointed at {context.GetName(manual)} outside Git";
         if (candidates.Find(member => doubt is null || RequireApproval(context, member, doubt) is null) is not { } candidate)
         {
+            // Only a user can choose between members whose offsets are not comparable.
             var alternatives =
-                from other in candidates.Skip(1)
+                from other in candidates.DistinctBy(member => (member.Server!.History, member.Server.HasSkippedCommands)).Skip(1)
                 let digest = RequireApproval(context, other, doubt!)!.Blocker!.Approval
                 select $". To promote {DescribeCandidate(context, other)} instead, use the approval {digest}";
             return RequireApproval(context, best, doubt + string.Concat(alternatives));
@@ -73,7 +74,7 @@ internal static class FailoverRules
             );
     }
 
-    /// <summary>Returns the best member of each replication history, because only a user can choose between histories.</summary>
+    /// <summary>Returns the members with data, best first. An approval for any of them stays valid if their order changes.</summary>
     private static List<MemberLive> ListCandidates(ValkeyLive live) =>
         [
             .. Successors
@@ -82,10 +83,8 @@ internal static class FailoverRules
                 .ThenByDescending(member => IsManualPrimary(live, member))
                 .ThenBy(member => IsFormerPrimary(live, member))
                 .ThenByDescending(member => member.Server!.IsPrimary)
-                .ThenBy(member => member.Server is { Offset: null } or { HasSkippedCommands: true })
                 .ThenByDescending(member => member.Server!.Offset)
-                .ThenByDescending(member => member.Server!.Offset is null ? member.Server.Keys : 0)
-                .DistinctBy(member => member.Server!.History),
+                .ThenByDescending(member => member.Server!.Offset is null ? member.Server.Keys : 0),
         ];
 
     private static bool IsManualPrimary(ValkeyLive live, MemberLive member) =>
@@ -116,12 +115,17 @@ internal static class FailoverRules
 
         if (contenders.Find(member => member.Server!.Offset > best.Server!.Offset) is { } ahead)
         {
-            return $"{context.GetName(ahead)} has a higher offset, but has skipped commands or cannot store the primary role on its volume";
+            return $"{context.GetName(ahead)} has more writes, but cannot store the primary role on its volume";
         }
 
-        if (!context.Record.IsFenced && live.Primary.Server is null)
+        if (best.Server!.HasSkippedCommands)
         {
-            return "the failed primary may still accept writes, because the cluster did not have three healthy members";
+            return $"{context.GetName(best)} could not run some replicated commands";
+        }
+
+        if (!context.Record.IsFenced)
+        {
+            return "the cluster did not have three healthy members, so the primary could accept writes without a replica";
         }
 
         return context.Accepted.HasManualFailover || context.Desired.Spec.HasManualFailover ? "failover.mode is Manual" : null;

@@ -75,6 +75,11 @@ internal sealed record PlanningContext(ValkeyDesired Desired, ValkeyLive Live, F
                 "Check the pod's finalizers and its node. Repair a failed node, or shut it down and delete its Node object"
             ),
             { Server.HasDiskError: true } => new Blocked(ValkeyBlockers.MemberDown, $"{name} cannot write to its volume", RepairVolume),
+            { Server: { IsPrimary: false, HasSkippedCommands: true, HasContact: true } } => new Blocked(
+                ValkeyBlockers.MemberDown,
+                $"{name} could not run some replicated commands, so its data may differ",
+                $"Delete pod {Live.Names.GetPod(member.Index)}, so that it copies the data again"
+            ),
             { Server: not null, IsOverdue: false } => new Progress($"{name} to synchronize and become ready"),
             { Server: { IsPrimary: false, HasContact: false } } => new Blocked(
                 ValkeyBlockers.MemberDown,

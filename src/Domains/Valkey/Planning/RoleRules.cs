@@ -83,9 +83,7 @@ internal static class RoleRules
         && live.Routed == live.Primary.Index
         && Successors
             .Rank(live, live.Replicas)
-            .FirstOrDefault(member =>
-                live.IsHealthy(member) && !member.Server!.HasSkippedCommands && !live.WouldLackMemory(member.Server.Settings!)
-            )
+            .FirstOrDefault(member => live.IsHealthy(member) && !live.WouldLackMemory(member.Server!.Settings!))
             is { } target
             ? new Act(new SwitchOver(target.Index))
             : null;

@@ -16,7 +16,7 @@ internal sealed record StepHistory(ValkeySpec? Spec)
 
     private string? FailedStep { get; init; }
 
-    private (int Count, string Reason, long At, int Target)? FailedHandovers { get; init; }
+    private ImmutableList<(int Target, string Reason, long At)> FailedHandovers { get; init; } = [];
 
     /// <summary>The time at which each process last failed to store its role.</summary>
     private ImmutableDictionary<string, long> Rejections { get; init; } = [];
@@ -36,13 +36,13 @@ internal sealed record StepHistory(ValkeySpec? Spec)
             },
             (_, { Write: Write.HandOver { Target: var target } }) => history with
             {
-                FailedHandovers = (1 + (history.FailedHandovers?.Count ?? 0), failure.Reason, time.GetTimestamp(), target),
+                FailedHandovers = history.FailedHandovers.Add((target, failure.Reason, time.GetTimestamp())),
             },
             (_, { IsRejected: true, Write: Write.ToServer(var index) }) => history with
             {
                 Rejections = history.Rejections.SetItem(GetRunId(index), time.GetTimestamp()),
             },
-            (SwitchOver or FailOver, null) => history with { FailedHandovers = null },
+            (SwitchOver or FailOver, null) => history with { FailedHandovers = [] },
             _ => history,
         };
 
@@ -56,7 +56,8 @@ internal sealed record StepHistory(ValkeySpec? Spec)
         {
             FailedStep = FailedStep,
             HandoverError =
-                history.FailedHandovers is (>= MaxAttempts, var reason, var at, _) && time.GetElapsedTime(at) < HandoverPause
+                history.FailedHandovers is { Count: >= MaxAttempts } and [.., var (_, reason, at)]
+                && time.GetElapsedTime(at) < HandoverPause
                     ? reason
                     : null,
             Slots = [.. live.Slots.Select(history.MarkIfRewritten).Select(member => history.MarkIfFailing(member, time))],
@@ -78,7 +79,7 @@ internal sealed record StepHistory(ValkeySpec? Spec)
         member with
         {
             CannotStoreRole = Rejections.TryGetValue(member.Server?.RunId ?? "", out var at) && time.GetElapsedTime(at) < RejectionLifetime,
-            HasFailedHandover = member.Index == FailedHandovers?.Target,
+            FailedHandovers = FailedHandovers.Count(failure => failure.Target == member.Index),
         };
 
     /// <summary>A new spec may be the fix for a failure, or may need another rewrite.</summary>

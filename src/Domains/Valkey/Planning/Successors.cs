@@ -13,10 +13,10 @@ internal static class Successors
             .OrderBy(member => member.IsUnfitForPromotion)
             .ThenBy(member => member.Server?.HasSkippedCommands)
             .ThenBy(member => member.Pod is { IsStranded: true } or { IsTerminating: true } or { HasUnreadySidecar: true })
-            .ThenBy(member => member.HasFailedHandover)
+            .ThenBy(member => member.FailedHandovers)
             .ThenBy(member => member.Server?.Version)
-            .ThenBy(member => member.Pod?.Hash != live.Objects.GetValueOrDefault(ObjectId.ForMember(live.Primary.Index)))
             .ThenBy(member => member.FormatMemoryLimits() != live.Record!.PrimaryLimits)
             .ThenByDescending(member => member.Server?.Settings?.GetMaxMemory())
+            .ThenBy(member => member.Pod?.Hash != live.Objects.GetValueOrDefault(ObjectId.ForMember(live.Primary.Index)))
             .ThenBy(member => member.HasEndangeredFiles);
 }

@@ -64,7 +64,7 @@ internal static class ValkeyModel
             Record = record,
             HandoverError = null,
             PasswordError = record.Spec.PasswordSecret == live.Record?.Spec.PasswordSecret ? live.PasswordError : null,
-            Slots = [.. live.Slots.Select(member => member with { HasAttemptedRewrite = false, HasFailedHandover = false })],
+            Slots = [.. live.Slots.Select(member => member with { HasAttemptedRewrite = false, FailedHandovers = 0 })],
         };
 
     private static ServerState Apply(ServerState server, Write.ToServer write, ValkeyRecord record) =>

@@ -12,6 +12,10 @@ rm -rf restoring
 mkdir restoring
 echo "$RESTORE_CLAIM:$RESTORE_FILE" >restoring/source
 cat "$RESTORE_FILE" >restoring/appendonly.aof.1.base.rdb
+# valkey-check-rdb accepts these formats, but the server does not load them.
+case $(head -c 9 restoring/appendonly.aof.1.base.rdb) in
+  REDIS001[2-9] | REDIS00[2-7]?) echo "error: cannot restore a file of Redis 7.4 or later. Copy the keys with a client" >&2; exit 1 ;;
+esac
 valkey-check-rdb restoring/appendonly.aof.1.base.rdb
 echo "file appendonly.aof.1.base.rdb seq 1 type b" >restoring/appendonly.aof.manifest
 sync restoring/*

@@ -117,7 +117,7 @@ internal sealed class ValkeyKind : DocumentKind
         {
             section.Warn(
                 "size",
-                "with 2 members, replacing an unreachable primary needs an approval. Set size to 3, or failover.mode to Manual",
+                "with 2 members, every failover needs an approval. Set size to 3, or failover.mode to Manual",
                 ValkeyFields.Size
             );
         }

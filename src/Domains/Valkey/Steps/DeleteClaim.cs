@@ -8,7 +8,7 @@ internal sealed record DeleteClaim(int Index, bool LosesData) : ValkeyStep
     public override StepDescription Describe(ValkeyLive before)
     {
         var description = DescribeHarmless(before, Index, $"delete PVC {before.Names.GetClaim(Index)}") with { Symbol = StepSymbol.Remove };
-        return LosesData ? description with { Risk = RiskClass.Data, Undo = null, IsDisruptive = true } : description;
+        return LosesData ? description with { Risk = RiskClass.Data, Undo = null, IsDisruptive = !before.HasNothingToLose } : description;
     }
 
     public override ImmutableArray<Write> ListWrites(ValkeyLive live) => [new Write.DeleteClaim(Index)];

@@ -21,7 +21,7 @@ internal sealed record DeleteObject(ObjectId Id, bool EndsService) : ValkeyStep
                 ClientImpact = "the cluster stops serving",
 
                 // The primary stops first. A later wait for a window would let a replica take over.
-                IsDisruptive = Id.Index == before.Primary.Index,
+                IsDisruptive = Id.Index == before.Primary.Index && !before.HasNothingToLose,
             }
             : description;
     }
