@@ -119,6 +119,7 @@ internal static class ValkeyReport
             null => member.Error ?? "not running",
             { HasDiskError: true } => "cannot write to its volume",
             { HasRewriteError: true } => "cannot rewrite its append-only file",
+            { IsPrimary: false, HasSkippedCommands: true } => "could not run some replicated commands",
             { IsLoading: true } => "loading its data",
             { Follows: ServerState.ImportedServer } => "copying the imported server",
             { Follows: var follows } when follows == member.Index => "detached",

@@ -309,6 +309,16 @@ public sealed class DegradedClusterTests
     }
 
     [Fact]
+    public void Unready_replica_restarts_before_an_unhealthy_one_that_the_budget_protects()
+    {
+        var live = Healthy
+            .WithMember(1, member => member with { IsOverdue = true, Server = member.Server! with { HasSkippedCommands = true } })
+            .WithMember(2, member => member with { IsOverdue = true, Pod = member.Pod! with { IsReady = false } });
+
+        Assert.Equal(new RestartMember(2), Simulate(Desire("version: 9.1.1"), live).Actions.OfType<RestartMember>().First());
+    }
+
+    [Fact]
     public void Fence_returns_while_a_shrink_waits()
     {
         var live = Accept(Desire("size: 2"));

@@ -352,6 +352,10 @@ public sealed class RecoveryTests
         var rejection = new Blocker(ReconcileBlockers.WriteRefused, "denied", "Correct the manifest");
 
         Assert.Equal(rejection, upgrade.Decide(live with { PodCheck = new(rejection, null) }).Blocker);
+        Assert.Contains(
+            Simulate(Desire("version: 9.1.1", "storage: {size: 3Gi}"), live with { PodCheck = new(rejection, null) }).Actions,
+            step => step is GrowClaim
+        );
         Assert.Equal(ValkeyBlockers.Password, upgrade.Decide(live with { PasswordError = "missing" }).Blocker?.Kind);
         Assert.Equal(ValkeyBlockers.Password, Desired.Decide(Healthy with { PasswordError = "missing" }).Blocker?.Kind);
         Assert.Null(Simulate(Desire("auth: {secretName: other}"), Healthy with { PasswordError = "missing" }).Stop);

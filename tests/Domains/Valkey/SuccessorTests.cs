@@ -111,9 +111,18 @@ public sealed class SuccessorTests
         var blocker = Desired.Decide(failed).Blocker!;
         var alternative = blocker.Reason.Split("use the approval ")[1][..blocker.Approval!.Length];
 
-        Assert.StartsWith("Delete pod", Desired.Decide(damaged).Blocker?.Remediation, StringComparison.Ordinal);
+        Assert.Contains("delete pod", Desired.Decide(damaged).Blocker?.Remediation, StringComparison.Ordinal);
         Assert.Contains(new FailOver(2), Simulate(Desired.Approve(blocker.Approval), failed).Actions);
         Assert.Contains(new FailOver(1), Simulate(Desired.Approve(alternative), failed).Actions);
+    }
+
+    [Fact]
+    public void History_with_the_latest_contact_is_offered_first_whatever_its_offset()
+    {
+        var live = LosePrimary(Healthy)
+            .WithServer(2, server => server with { History = "older", Offset = 2_000_000, Silence = TimeSpan.FromMinutes(1) });
+
+        Assert.Contains(new FailOver(1), Simulate(Desired.Approve(Desired.Decide(live).Blocker!.Approval!), live).Actions);
     }
 
     [Fact]

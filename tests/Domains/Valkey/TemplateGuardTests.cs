@@ -62,11 +62,26 @@ public sealed class TemplateGuardTests
         Assert.Equal(ValkeyBlockers.MemberDown, Changed.Decide(Crash(ValkeyModel.Advance(Restart(Healthy, 1)), 1)).Blocker?.Kind);
 
     [Fact]
-    public void Withheld_template_does_not_delay_a_shrink_that_allows_writes_again()
+    public void Lower_size_allows_writes_but_keeps_a_failed_template_from_the_primary()
     {
-        var live = Crash(ValkeyModel.Advance(Restart(Crash(Crash(Healthy, 1), 2), 1)), 1);
+        var single = Desire("size: 1", "version: 9.1.1");
+        ValkeyLive[] states =
+        [
+            Crash(ValkeyModel.Advance(Restart(Crash(Crash(Healthy, 1), 2), 1)), 1),
+            Crash(RunUntil<WriteRecord>(Changed, RunUntil<AddReplica>(Changed, Converge(Desire("size: 1")))), 1),
+        ];
 
-        Assert.Null(Simulate(Desire("size: 1", "version: 9.1.1"), live).Stop);
+        Assert.All(
+            states,
+            live =>
+            {
+                var forecast = Simulate(single, live);
+                Assert.False(forecast.End.Primary.Server!.IsFenced);
+                Assert.Empty(forecast.Actions.OfType<RestartMember>());
+                Assert.Null(Simulate(single.Approve(forecast.Stop!.Approval!), live).Stop);
+                Assert.Null(Simulate(Desire("size: 1"), live).Stop);
+            }
+        );
     }
 
     [Theory]

@@ -82,7 +82,10 @@ internal static class AcceptanceRules
             );
         }
 
-        return context.Live.PodCheck?.Rejection is { } rejection ? new Blocked(rejection) : null;
+        // A rejection that concerns only a pending restart must not block repairs, such as a larger volume.
+        var (template, next) = (ObjectId.ForMember(0), context.Record with { Spec = context.Desired.Spec });
+        var changesPods = next.Spec.Size > context.Accepted.Size || template.ComputeHash(next) != template.ComputeHash(context.Record);
+        return changesPods && context.Live.PodCheck?.Rejection is { } rejection ? new Blocked(rejection) : null;
     }
 
     /// <summary>Compares with the PVCs, so that a user can withdraw an expansion that Kubernetes or the driver has rejected.</summary>

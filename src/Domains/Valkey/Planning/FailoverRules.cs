@@ -83,6 +83,7 @@ internal static class FailoverRules
                 .ThenByDescending(member => IsManualPrimary(live, member))
                 .ThenBy(member => IsFormerPrimary(live, member))
                 .ThenByDescending(member => member.Server!.IsPrimary)
+                .ThenBy(member => ListSameHistory(live, member).Min(server => server.Silence))
                 .ThenByDescending(member => member.Server!.Offset)
                 .ThenByDescending(member => member.Server!.Offset is null ? member.Server.Keys : 0),
         ];
@@ -95,7 +96,11 @@ internal static class FailoverRules
 
     /// <summary>The offset of such a member counts writes that the cluster has discarded.</summary>
     private static bool IsFormerPrimary(ValkeyLive live, MemberLive member) =>
-        member.Server!.IsPrimary && live.Members.Count(other => other.Server?.History == member.Server.History) == 1;
+        member.Server!.IsPrimary && ListSameHistory(live, member).Count() == 1;
+
+    /// <summary>A restarted primary begins a new history at offset 0, so only the last contact shows which history is newer.</summary>
+    private static IEnumerable<ServerState> ListSameHistory(ValkeyLive live, MemberLive member) =>
+        live.Members.Select(other => other.Server).OfType<ServerState>().Where(server => server.History == member.Server!.History);
 
     /// <summary>Returns the reason why the failover needs an approval, or null if the candidate is provably the best.</summary>
     private static string? FindDoubt(PlanningContext context, MemberLive best)

@@ -78,7 +78,7 @@ internal sealed record PlanningContext(ValkeyDesired Desired, ValkeyLive Live, F
             { Server: { IsPrimary: false, HasSkippedCommands: true, HasContact: true } } => new Blocked(
                 ValkeyBlockers.MemberDown,
                 $"{name} could not run some replicated commands, so its data may differ",
-                $"Delete pod {Live.Names.GetPod(member.Index)}, so that it copies the data again"
+                $"When all other members are healthy, delete pod {Live.Names.GetPod(member.Index)}, so that it copies the data again"
             ),
             { Server: not null, IsOverdue: false } => new Progress($"{name} to synchronize and become ready"),
             { Server: { IsPrimary: false, HasContact: false } } => new Blocked(

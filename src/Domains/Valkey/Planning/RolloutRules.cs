@@ -25,6 +25,7 @@ internal static class RolloutRules
         context.IsNew
             ? null
             : ApplySettings(context)
+                ?? KeepFailedMember(context)
                 ?? ObjectRules.DeleteRemoved(context)
                 ?? CheckVersions(context)
                 ?? Shrink(context)
@@ -77,6 +78,14 @@ internal static class RolloutRules
                 $"{context.GetName(wrong)} runs {wrong.Server!.Version} instead of {context.Accepted.Version}",
                 "Correct spec.image, including its digest, or spec.version"
             )
+            : null;
+
+    /// <summary>Removing the member would erase the only evidence against the template that the others are about to get.</summary>
+    private static Decision<ValkeyStep>? KeepFailedMember(PlanningContext context) =>
+        TemplateGuard.FindFailure(context) is ({ Server: null } or { HasLastingFailure: true }) and { } failure
+        && IsLeaving(context, failure)
+        && ListStaying(context).Any(context.IsOutdated)
+            ? context.WaitFor(failure)
             : null;
 
     private static Decision<ValkeyStep>? Shrink(PlanningContext context)
@@ -142,7 +151,7 @@ internal static class RolloutRules
         var live = context.Live;
         var replica = live
             .Replicas.Where(member => !IsLeaving(context, member) && context.NeedsRestart(member))
-            .MinBy(member => (live.IsHealthy(member), !member.HasLastingFailure));
+            .MinBy(member => (live.IsHealthy(member), member.Pod!.IsReady, !member.HasLastingFailure));
         if (replica is null)
         {
             return null;

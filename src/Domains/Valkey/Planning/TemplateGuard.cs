@@ -15,9 +15,7 @@ internal static class TemplateGuard
     public static MemberLive? FindFailure(PlanningContext context)
     {
         var live = context.Live;
-        var updated = live
-            .Slots.Where(member => (member.Index < context.Record.Size || member == live.Joining) && HasCurrentTemplate(context, member))
-            .ToList();
+        var updated = live.Slots.Where(member => HasCurrentTemplate(context, member)).ToList();
         return
             !context.TrustsTemplate
             && !updated.Exists(member => live.IsHealthy(member) || WaitsOnlyForOthers(live, member))
@@ -27,7 +25,7 @@ internal static class TemplateGuard
             : null;
     }
 
-    /// <summary>Adds the approval to a blocked decision if it would let a repair continue.</summary>
+    /// <summary>Adds the approval to a blocked decision if it would let the change continue.</summary>
     public static Decision<ValkeyStep>? OfferApproval(PlanningContext context, Decision<ValkeyStep>? decision)
     {
         if (decision?.Blocker is not { } blocker || FindFailure(context) is not { } failure)
@@ -45,7 +43,7 @@ internal static class TemplateGuard
         var digest = FindMissingApproval(context);
         var remediation =
             $"{blocker.Remediation}. The new pod settings have not worked on {context.GetName(failure)}. "
-            + $"To give them to the other members that are out of service anyway, add the annotation {new BlockerFix.Approve(digest!)}";
+            + $"To give them to other members anyway, add the annotation {new BlockerFix.Approve(digest!)}";
         return new Blocked(new(ReconcileBlockers.NeedsApproval, blocker.Reason, remediation) { Approval = blocker.Approval ?? digest });
     }
 
