@@ -302,6 +302,16 @@ public sealed class RecoveryTests
     }
 
     [Fact]
+    public void Unfinished_restore_is_cancelled_only_with_an_approval()
+    {
+        var live = Crash(RunUntil<Promote>(Desire("restore: {claim: backups, file: a.rdb}"), new(Desired.Cluster)), 0);
+        var approval = Simulate(Desired, live).Stop?.Approval;
+
+        Assert.NotNull(approval);
+        Assert.Null(Simulate(Desired.Approve(approval), live).Stop);
+    }
+
+    [Fact]
     public void New_cluster_gets_corrected_settings_before_it_serves()
     {
         const string Restore = "restore: {claim: backups, file: a.rdb}";

@@ -130,6 +130,35 @@ public sealed class TemplateGuardTests
         Assert.Null(Simulate(desired, live).Stop);
     }
 
+    [Fact]
+    public void Shrink_waits_for_a_broken_sidecar_even_after_the_timers_were_reset()
+    {
+        var live = ValkeyModel
+            .Advance(ValkeyModel.Advance(Restart(Healthy, 1)))
+            .WithMember(1, member => member with { Pod = member.Pod! with { IsReady = false, HasUnreadySidecar = true } });
+        var single = Desire("size: 1", "version: 9.1.1");
+
+        Assert.IsType<Decision<ValkeyStep>.Progress>(single.Decide(live with { Record = live.Record! with { Spec = single.Spec } }));
+    }
+
+    [Fact]
+    public void Leaving_member_gets_no_template_that_it_could_fail()
+    {
+        var forecast = Simulate(Desire("size: 2", "version: 9.1.1"), Crash(Healthy, 2));
+
+        Assert.Null(forecast.Stop);
+        Assert.DoesNotContain(new RestartMember(2), forecast.Actions);
+    }
+
+    [Fact]
+    public void Unready_single_member_does_not_get_the_template_of_a_failed_new_member()
+    {
+        var live = Crash(RunUntil<WriteRecord>(Changed, RunUntil<AddReplica>(Changed, Converge(Desire("size: 1")))), 1)
+            .WithMember(0, member => member with { IsOverdue = true, Pod = member.Pod! with { IsReady = false } });
+
+        Assert.NotNull(Changed.Decide(live with { IsSettled = true }).Blocker?.Approval);
+    }
+
     private static ValkeyLive Restart(ValkeyLive live, int index) =>
         new RestartMember(index).ListWrites(live).Aggregate(RunUntil<RestartMember>(Changed, live), ValkeyModel.Apply);
 }

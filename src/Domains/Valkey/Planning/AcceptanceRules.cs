@@ -49,6 +49,7 @@ internal static class AcceptanceRules
             Operation = context.IsNew && desired.Spec.Import is { } source ? new Operation.Bootstrap(source) : record.Operation,
         };
         return Refuse(context)
+            ?? ProtectRestore(context)
             ?? DataChecks.Check(context, desired.Spec)
             ?? HoldIfWorseThanReviewed(context)
             ?? new Act(new WriteRecord(accepted, "the manifest is accepted"));
@@ -87,6 +88,11 @@ internal static class AcceptanceRules
         var changesPods = next.Spec.Size > context.Accepted.Size || template.ComputeHash(next) != template.ComputeHash(context.Record);
         return changesPods && context.Live.PodCheck?.Rejection is { } rejection ? new Blocked(rejection) : null;
     }
+
+    private static Decision<ValkeyStep>? ProtectRestore(PlanningContext context) =>
+        context is { IsNew: true, Accepted.Restore: not null, Desired.Spec.Restore: null }
+            ? context.RequireApproval(new("cancel restore", "", "the restore has not finished, so the cluster may start empty"))
+            : null;
 
     /// <summary>Compares with the PVCs, so that a user can withdraw an expansion that Kubernetes or the driver has rejected.</summary>
     private static bool CanChangeStorage(PlanningContext context) =>

@@ -17,8 +17,7 @@ internal static class ObjectRules
             var hash = context.Live.Objects.GetValueOrDefault(id);
             var member = context.Live.Slots[id.Index];
             var awaitsRestart =
-                id.Type == ObjectType.StatefulSet
-                && (context.IsOutdated(member) || (member.Pod is null && (!member.IsOverdue || context.HasTemplateFailed)));
+                id.Type == ObjectType.StatefulSet && (context.IsOutdated(member) || (member.Pod is null && !MayRepair(member)));
             if (
                 hash is null
                 || (hash != id.ComputeHash(context.Record) && !awaitsRestart && !IsProtected(context, id.GetTarget(context.Live.Names)))
@@ -30,6 +29,9 @@ internal static class ObjectRules
         }
 
         return null;
+
+        bool MayRepair(MemberLive member) =>
+            member.IsOverdue && !context.HasTemplateFailed && !(context.Live.HasPrimary && context.IsLeaving(member));
     }
 
     public static Decision<ValkeyStep>? Revert(PlanningContext context) =>

@@ -32,6 +32,8 @@ internal sealed record PlanningContext(ValkeyDesired Desired, ValkeyLive Live, F
 
     public string GetName(MemberLive member) => Live.Names.GetMember(member.Index);
 
+    public bool IsLeaving(MemberLive member) => member.Index >= Accepted.Size;
+
     public bool IsOutdated(MemberLive member) => member.Pod is { } pod && pod.Hash != ObjectId.ForMember(member.Index).ComputeHash(Record);
 
     public bool NeedsRestart(MemberLive member) =>

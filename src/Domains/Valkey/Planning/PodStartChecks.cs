@@ -10,7 +10,8 @@ namespace GitOpsOperator.Domains.Valkey.Planning;
 internal static class PodStartChecks
 {
     public static Decision<ValkeyStep> Restart(PlanningContext context, MemberLive member) =>
-        ProtectOnlyCopy(context, member)
+        (TemplateGuard.FindFailure(context) is { } failure ? context.WaitFor(failure) : null)
+        ?? ProtectOnlyCopy(context, member)
         ?? FindRejection(context)
         ?? WaitForDryRun(context, member)
         ?? (member == context.Live.Primary ? DataChecks.Check(context, context.Accepted) ?? ProtectService(context) : null)

@@ -51,6 +51,7 @@ internal static class RolloutRules
                 _ when context.HasTemplateFailed => false,
                 _ when context.Record.Size == 1 => member.Server is null || member.IsOutOfService,
                 _ when member == context.Live.Primary => member.Pod is { IsRunning: false },
+                _ when context.Live.HasPrimary && context.IsLeaving(member) => false,
                 _ => member is { Server: null, IsOutOfService: true } && (context.Live.HasPrimary || member.Pod is { IsRunning: false }),
             };
     }
@@ -82,8 +83,9 @@ internal static class RolloutRules
 
     /// <summary>Removing the member would erase the only evidence against the template that the others are about to get.</summary>
     private static Decision<ValkeyStep>? KeepFailedMember(PlanningContext context) =>
-        TemplateGuard.FindFailure(context) is ({ Server: null } or { HasLastingFailure: true }) and { } failure
-        && IsLeaving(context, failure)
+        TemplateGuard.FindFailure(context) is { } failure
+        && (failure.Index < context.Record.Size || failure.Server is null)
+        && context.IsLeaving(failure)
         && ListStaying(context).Any(context.IsOutdated)
             ? context.WaitFor(failure)
             : null;
@@ -91,7 +93,7 @@ internal static class RolloutRules
     private static Decision<ValkeyStep>? Shrink(PlanningContext context)
     {
         var last = context.Live.Members.Last();
-        if (!IsLeaving(context, last) || !ListStaying(context).All(context.Live.IsHealthy))
+        if (!context.IsLeaving(last) || !ListStaying(context).All(context.Live.IsHealthy))
         {
             return null;
         }
@@ -150,24 +152,23 @@ internal static class RolloutRules
     {
         var live = context.Live;
         var replica = live
-            .Replicas.Where(member => !IsLeaving(context, member) && context.NeedsRestart(member))
+            .Replicas.Where(member => !context.IsLeaving(member) && context.NeedsRestart(member))
             .MinBy(member => (live.IsHealthy(member), member.Pod!.IsReady, !member.HasLastingFailure));
         if (replica is null)
         {
             return null;
         }
 
-        // An unhealthy replica goes first, unless the primary needs it for writes or the template has failed on another member.
+        // An unhealthy replica goes first, unless the primary needs it for writes.
         var others = ListStaying(context).Except([replica, live.Primary]);
         var isInUse = live.IsHealthy(replica) || live.IsLastLink(replica) || (live.IsSynchronized(replica) && !replica.HasLastingFailure);
-        var needed = isInUse ? others.Append(live.Primary) : live.Slots.Where(member => member == TemplateGuard.FindFailure(context));
-        return WaitUntilStable(context, needed) ?? PodStartChecks.Restart(context, replica);
+        return WaitUntilStable(context, isInUse ? others.Append(live.Primary) : []) ?? PodStartChecks.Restart(context, replica);
     }
 
     private static Decision<ValkeyStep>? MovePrimary(PlanningContext context)
     {
         var primary = context.Live.Primary;
-        if (!IsLeaving(context, primary) && !context.NeedsRestart(primary))
+        if (!context.IsLeaving(primary) && !context.NeedsRestart(primary))
         {
             return null;
         }
@@ -200,8 +201,6 @@ internal static class RolloutRules
 
     private static Decision<ValkeyStep>? WaitUntilStable(PlanningContext context, IEnumerable<MemberLive> members) =>
         context.WaitUntilHealthy(members) ?? (context.Live.IsSettled ? null : new Progress("the cluster to stabilize"));
-
-    private static bool IsLeaving(PlanningContext context, MemberLive member) => member.Index >= context.Accepted.Size;
 
     private static IEnumerable<MemberLive> ListStaying(PlanningContext context) => context.Live.Members.Take(context.Accepted.Size);
 }

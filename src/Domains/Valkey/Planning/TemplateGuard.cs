@@ -62,6 +62,6 @@ internal static class TemplateGuard
     {
         var id = ObjectId.ForMember(member.Index);
         var hash = member.Pod is { IsTerminating: false } pod ? pod.Hash : context.Live.Objects.GetValueOrDefault(id);
-        return hash == id.ComputeHash(context.Record);
+        return hash == id.ComputeHash(context.Record) && !context.Live.Terminating.Contains(id);
     }
 }
