@@ -86,9 +86,14 @@ internal static class DriftRules
     public static bool NeedsRollout(EtcdPlanningContext context)
     {
         bool ChangesSpec() => context.Accepted.Spec with { Mode = null } != context.Desired.Spec with { Mode = null };
-        bool HasWorkLeft() => context.Record.IsPartlyApplied || IsRolloutIncomplete(context) || ChangesSpec();
+        bool HasWorkLeft() => context.Record.IsPartlyApplied || IsRolloutIncomplete(context) || HasUnlabeledVoter(context) || ChangesSpec();
         return context.Desired.Mode == DriftMode.Report && HasWorkLeft();
     }
+
+    /// <summary>A new voter gets its label after its promotion. If the mode was already <c>report</c>, a missing label is drift.</summary>
+    private static bool HasUnlabeledVoter(EtcdPlanningContext context) =>
+        (context.Accepted.Spec.Mode ?? context.Desired.RepositoryMode) != DriftMode.Report
+        && context.Voters.Any(member => member is { StatefulSet.VoterRole: false } or { Pod.VoterRole: false });
 
     /// <summary>
     /// Returns whether members still have to be restarted, added or removed. The replacement of a lost member does not count.

@@ -104,6 +104,18 @@ public sealed class ReportModeTests
     }
 
     [Fact]
+    public void Switch_to_report_mode_still_routes_clients_to_a_new_voter()
+    {
+        var promoted = EtcdModel.WithVoterLabel(Scene.Running(3), 2, voter: false);
+        var reporting = With(Scene.Desired(3), spec => spec);
+
+        var end = Scene.Until(reporting, promoted, _ => false);
+
+        Assert.All(end.Members, member => Assert.True(member.Pod!.VoterRole));
+        Assert.False(end.Record!.IsPartlyApplied);
+    }
+
+    [Fact]
     public void Snapshot_cleanup_and_scheduled_maintenance_run_despite_drift()
     {
         var maintained = With(Scene.Desired(3), spec => spec with { Maintenance = new("0 4 * * *") });
