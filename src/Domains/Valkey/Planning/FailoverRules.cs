@@ -74,7 +74,7 @@ internal static class FailoverRules
             );
     }
 
-    /// <summary>Returns the members with data, best first. An approval for any of them stays valid if their order changes.</summary>
+    /// <summary>Returns the members with data, best first. An approval for any of them remains valid if their order changes.</summary>
     private static List<MemberLive> ListCandidates(ValkeyLive live) =>
         [
             .. Successors

@@ -5,7 +5,7 @@ namespace GitOpsOperator.Domains.Valkey.Planning;
 internal static class Successors
 {
     /// <summary>
-    /// Orders members that have the same writes by their fitness to become the primary. An older version comes first, because it may be
+    /// Orders members that have the same writes by their fitness to become the primary. The oldest version is preferred, because it may be
     /// unable to replicate a newer one. The current primary's template and memory limits suit the clients and the data.
     /// </summary>
     public static IEnumerable<MemberLive> Rank(ValkeyLive live, IEnumerable<MemberLive> members) =>

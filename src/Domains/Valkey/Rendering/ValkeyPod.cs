@@ -68,7 +68,7 @@ internal static class ValkeyPod
         return pod;
     }
 
-    /// <summary>A replica answers no command while it resolves its primary, and a missing name reaches the upstream resolver.</summary>
+    /// <summary>A replica runs no command while it resolves its primary, and a missing name reaches the upstream resolver.</summary>
     private static void LimitLookups(V1PodDNSConfig config)
     {
         V1PodDNSConfigOption[] limits = [new() { Name = "timeout", Value = "1" }, new() { Name = "attempts", Value = "1" }];
