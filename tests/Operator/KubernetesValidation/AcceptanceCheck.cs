@@ -3,6 +3,7 @@ using System.Text.Json.Nodes;
 using GitOpsOperator.Domains.Alertmanager.Spec;
 using GitOpsOperator.Domains.Etcd.Spec;
 using GitOpsOperator.Domains.Prometheus.Spec;
+using GitOpsOperator.Domains.Valkey.Spec;
 using GitOpsOperator.Specs;
 using k8s;
 using k8s.Models;
@@ -62,7 +63,8 @@ internal sealed class AcceptanceCheck(RealKubernetes kubernetes)
             EtcdClusterDocument etcd => [.. EtcdWrites.Of(etcd)],
             PrometheusDocument prometheus => await PrometheusWrites.OfAsync(prometheus, cancellationToken),
             AlertmanagerDocument alertmanager => await AlertmanagerWrites.OfAsync(alertmanager, text, cancellationToken),
-            _ => throw new InvalidOperationException($"What does a document of kind {document.GetType().Name} lead to?"),
+            ValkeyDocument valkey => [.. ValkeyWrites.Of(valkey)],
+            _ => throw new InvalidOperationException($"Add the objects of {document.GetType().Name} to this check"),
         };
 
     private async Task<IReadOnlyList<string>> RefusalsAsync(
