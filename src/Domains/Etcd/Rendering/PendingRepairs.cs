@@ -22,6 +22,8 @@ internal enum RepairSettings
 /// <summary>Selects the settings of a postponed rollout that may cure a current outage. The etcd version is never such a setting.</summary>
 internal static class PendingRepairs
 {
+    private const int CrashLoopRestarts = 2;
+
     /// <summary>Every distinct combination that successive repairs of one member can produce.</summary>
     public static readonly ImmutableArray<RepairSettings> Combinations =
     [
@@ -45,8 +47,9 @@ internal static class PendingRepairs
             return RepairSettings.Pod;
         }
 
-        // A container also shows an exit after a node outage, so it must keep failing for a full grace period.
-        return MemberHealth.IsUnresponsiveBeyondGrace(member) ? RepairSettings.Pod | RepairSettings.Options : RepairSettings.None;
+        // A container also shows an exit after a node outage, and a slow kubelet may not have started it since.
+        var keepsCrashing = MemberHealth.IsUnresponsiveBeyondGrace(member) && member.Pod.Restarts >= CrashLoopRestarts;
+        return keepsCrashing ? RepairSettings.Pod | RepairSettings.Options : RepairSettings.None;
     }
 
     /// <summary>

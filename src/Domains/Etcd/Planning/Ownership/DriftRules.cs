@@ -93,7 +93,7 @@ internal static class DriftRules
     /// <summary>A new voter gets its label after its promotion. If the mode was already <c>report</c>, a missing label is drift.</summary>
     private static bool HasUnlabeledVoter(EtcdPlanningContext context) =>
         (context.Accepted.Spec.Mode ?? context.Desired.RepositoryMode) != DriftMode.Report
-        && context.Voters.Any(member => member is { StatefulSet.VoterRole: false } or { Pod.VoterRole: false });
+        && context.Voters.Any(ObjectRules.LacksVoterLabel);
 
     /// <summary>
     /// Returns whether members still have to be restarted, added or removed. The replacement of a lost member does not count.

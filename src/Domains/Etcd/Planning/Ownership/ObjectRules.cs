@@ -144,7 +144,7 @@ internal static class ObjectRules
         var runningVoters = context.Voters.Where(member =>
             MemberHealth.IsHealthyVoter(member) && member is { Boot.Sealed: true, StatefulSet.Terminating: false, Pod.Terminating: false }
         );
-        var voterToAdd = runningVoters.FirstOrDefault(member => member is { StatefulSet.VoterRole: false } or { Pod.VoterRole: false });
+        var voterToAdd = runningVoters.FirstOrDefault(LacksVoterLabel);
         var learnerToRemove = context.Learners.FirstOrDefault(member =>
             member.StatefulSet is { VoterRole: true } || member.Pod is { VoterRole: true }
         );
@@ -155,4 +155,6 @@ internal static class ObjectRules
 
         return learnerToRemove is not null ? new(new EtcdStep.RemoveFromClientService(learnerToRemove.Index)) : null;
     }
+
+    public static bool LacksVoterLabel(MemberLive member) => member is { StatefulSet.VoterRole: false } or { Pod.VoterRole: false };
 }
