@@ -35,6 +35,13 @@ public sealed class ManifestTests
         Assert.Equal((field, 5), (error.Field, error.Location.Line));
     }
 
+    [Theory]
+    [InlineData("size: 2", true)]
+    [InlineData("failover: {mode: Manual}", true)]
+    [InlineData("size: 3", false)]
+    public void Ephemeral_cluster_that_cannot_survive_a_drain_gets_a_warning(string line, bool warns) =>
+        Assert.Equal(warns, Scene.Read(line, "storage: {ephemeral: true}").Findings.Any(finding => finding.Field == "spec.storage"));
+
     [Fact]
     public void Stored_record_keeps_its_spec_and_its_pod_hash()
     {

@@ -113,7 +113,12 @@ internal sealed class ValkeyKind : DocumentKind
             );
         }
 
-        if (spec is { Size: 2, HasManualFailover: false })
+        if (spec is { Storage: MemberStorage.Ephemeral } and ({ Size: 2 } or { Size: > 2, HasManualFailover: true }))
+        {
+            const string Risk = "an ephemeral primary returns empty, so draining its node stops the service until you approve a failover";
+            section.Warn("storage", $"{Risk}. Use a volume, or at least 3 members with automatic failover", ValkeyFields.Size);
+        }
+        else if (spec is { Size: 2, HasManualFailover: false })
         {
             section.Warn(
                 "size",
