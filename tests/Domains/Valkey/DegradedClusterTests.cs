@@ -280,6 +280,24 @@ public sealed class DegradedClusterTests
     }
 
     [Fact]
+    public void Revert_of_a_rollout_needs_no_new_window()
+    {
+        var live = RunUntil<SwitchOver>(Desire("version: 9.2.0"), Healthy);
+
+        Assert.False(Assert.IsType<WriteRecord>(Simulate(Desire(), live).Actions[0]).EndsRollout(live));
+    }
+
+    [Fact]
+    public void Failed_member_leaves_before_a_replica_that_skipped_commands_restarts()
+    {
+        var live = Crash(Converge(Desire("size: 4")), 3).WithServer(1, server => server with { HasSkippedCommands = true });
+
+        var steps = Simulate(Desire("version: 9.1.1"), live).Actions;
+
+        Assert.Equal(new RemoveReplica(3), steps.First(step => step is RemoveReplica or RestartMember));
+    }
+
+    [Fact]
     public void Deletion_is_permanent_if_the_PVC_is_being_deleted()
     {
         var live = Healthy.WithMember(0, member => member with { Claim = member.Claim! with { IsTerminating = true } });

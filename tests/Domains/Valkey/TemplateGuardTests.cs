@@ -159,6 +159,14 @@ public sealed class TemplateGuardTests
         Assert.NotNull(Changed.Decide(live with { IsSettled = true }).Blocker?.Approval);
     }
 
+    [Fact]
+    public void New_member_without_room_can_be_withdrawn_if_a_replica_stays()
+    {
+        var larger = Desire("size: 4", "version: 9.1.1");
+
+        Assert.Null(Simulate(Changed, Crash(RunUntil<WriteRecord>(larger, RunUntil<AddReplica>(larger, Healthy)), 3)).Stop);
+    }
+
     private static ValkeyLive Restart(ValkeyLive live, int index) =>
         new RestartMember(index).ListWrites(live).Aggregate(RunUntil<RestartMember>(Changed, live), ValkeyModel.Apply);
 }

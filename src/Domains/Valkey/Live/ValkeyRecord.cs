@@ -97,6 +97,11 @@ internal sealed record ValkeyRecord
             ? record
             : null;
 
+    /// <summary>Returns the hash of the pod template, which is the same for all members.</summary>
+    public string ComputeTemplateHash() => ObjectId.ForMember(0).ComputeHash(this);
+
+    public bool ChangesPods(ValkeySpec next) => (this with { Spec = next }).ComputeTemplateHash() != ComputeTemplateHash();
+
     public string[] ListEarlierMaxMemory() => EarlierMaxMemory.Split('\n', StringSplitOptions.RemoveEmptyEntries);
 
     public string Serialize() => JsonSerializer.Serialize(this, Options);

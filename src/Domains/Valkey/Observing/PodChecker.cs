@@ -73,12 +73,9 @@ internal sealed class PodChecker(DomainServices services, KubernetesView view, P
         return await dryRun.CheckAsync(set, current, cancellationToken);
     }
 
-    private static bool StartsPods(PlanningContext context)
-    {
-        var (template, next) = (ObjectId.ForMember(0), context.Desired.Spec);
-        return context.Record.IsDeleted
-            || context.Live.Members.Any(context.NeedsRestart)
-            || next.Size > context.Record.Size
-            || template.ComputeHash(context.Record with { Spec = next }) != template.ComputeHash(context.Record);
-    }
+    private static bool StartsPods(PlanningContext context) =>
+        context.Record.IsDeleted
+        || context.Live.Members.Any(context.NeedsRestart)
+        || context.Desired.Spec.Size > context.Record.Size
+        || context.Record.ChangesPods(context.Desired.Spec);
 }

@@ -52,9 +52,12 @@ internal sealed class ValkeyTimers(TimeProvider time, TimeSpan settle, TimeSpan 
         };
 
     private static bool HasFailed(ValkeyLive live, MemberLive member) =>
-        member.Server is null
-            ? live.Objects.ContainsKey(ObjectId.ForMember(member.Index)) && member.Pod is not { IsRestoring: true }
-            : live.IsStalled(member) && (!LacksLink(live, member) || IsPrimaryCutOff(live));
+        member.Server switch
+        {
+            null => live.Objects.ContainsKey(ObjectId.ForMember(member.Index)) && member.Pod is not { IsRestoring: true },
+            { Follows: ServerState.ImportedServer, IsLinked: false, IsCopying: false, IsLoading: false } => true,
+            _ => live.IsStalled(member) && (!LacksLink(live, member) || IsPrimaryCutOff(live)),
+        };
 
     /// <summary>Returns true if writes fail and the replicas cannot be waiting for a copy or a rewrite.</summary>
     private static bool IsPrimaryCutOff(ValkeyLive live) =>

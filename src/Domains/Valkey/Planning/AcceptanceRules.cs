@@ -14,7 +14,10 @@ internal static class AcceptanceRules
     public static Decision<ValkeyStep>? Decide(PlanningContext context)
     {
         var (desired, record) = (context.Desired, context.Record);
-        if (context.Live.Primary.Server is { IsLoading: false, Version: var version } && version > record.HighestVersion)
+        if (
+            context.Live is { HasNothingToLose: false, Primary.Server: { IsLoading: false, Version: var version } }
+            && version > record.HighestVersion
+        )
         {
             return new Act(new WriteRecord(record with { HighestVersion = version }, $"the primary runs {version}"));
         }
@@ -84,8 +87,7 @@ internal static class AcceptanceRules
         }
 
         // A rejection that concerns only a pending restart must not block repairs, such as a larger volume.
-        var (template, next) = (ObjectId.ForMember(0), context.Record with { Spec = context.Desired.Spec });
-        var changesPods = next.Spec.Size > context.Accepted.Size || template.ComputeHash(next) != template.ComputeHash(context.Record);
+        var changesPods = context.Desired.Spec.Size > context.Accepted.Size || context.Record.ChangesPods(context.Desired.Spec);
         return changesPods && context.Live.PodCheck?.Rejection is { } rejection ? new Blocked(rejection) : null;
     }
 

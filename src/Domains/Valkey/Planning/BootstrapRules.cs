@@ -30,7 +30,8 @@ internal static class BootstrapRules
             return new Progress("the manifest to be accepted");
         }
 
-        return source is null ? PromoteIfDataFits(context, server) : Import(context, source, server);
+        return RolloutRules.CheckVersions(context)
+            ?? (source is null ? PromoteIfDataFits(context, server) : Import(context, source, server));
     }
 
     private static Decision<ValkeyStep> Import(PlanningContext context, ImportSource source, ServerState copy)
@@ -72,16 +73,19 @@ internal static class BootstrapRules
 
         if (copy.Follows != ServerState.ImportedServer)
         {
-            return context.Accepted.Resources.Limits.TryGetValue("memory", out var limit) && original.UsedMemory >= limit.Units
-                ? new Blocked(ValkeyBlockers.Importing, $"the data of {source} exceeds the memory limit of {limit}", "Raise the limit")
-                : new Act(new StartImport(source));
+            return StartImport(context, source, original);
         }
 
         if (!copy.IsLinked)
         {
+            var log = $"the log of pod {context.Live.Names.GetPod(0)}";
             return context.Live.Primary.IsOverdue
-                ? context.WaitFor(context.Live.Primary)
-                : new Progress($"the first copy of {source}. The log of pod {context.Live.Names.GetPod(0)} shows the progress");
+                ? new Blocked(
+                    ValkeyBlockers.Importing,
+                    $"cannot replicate {source}",
+                    $"Check {log}. The member must reach that server, and its default user must be allowed to replicate"
+                )
+                : new Progress($"the first copy of {source}. See {log} for the progress");
         }
 
         if (context.Accepted.Import is not null)
@@ -101,6 +105,18 @@ internal static class BootstrapRules
 
         var emptyStart = new DataEffect("import nothing", "", $"{source} has no keys, so it may have lost its data in a restart");
         return (copy.Keys == 0 ? context.RequireApproval(emptyStart) : null) ?? PromoteIfDataFits(context, copy);
+    }
+
+    private static Decision<ValkeyStep> StartImport(PlanningContext context, ImportSource source, ServerState original)
+    {
+        if (new Version(original.Version.Major, original.Version.Minor) > context.Accepted.Version)
+        {
+            return new Blocked(ValkeyBlockers.Importing, $"{source} runs the newer release {original.Version}", "Raise spec.version");
+        }
+
+        return context.Accepted.Resources.Limits.TryGetValue("memory", out var limit) && original.UsedMemory >= limit.Units
+            ? new Blocked(ValkeyBlockers.Importing, $"the data of {source} exceeds the memory limit of {limit}", "Raise the limit")
+            : new Act(new StartImport(source));
     }
 
     private static Decision<ValkeyStep> PromoteIfDataFits(PlanningContext context, ServerState server) =>

@@ -138,25 +138,23 @@ internal static class FailoverRules
 
     private static Decision<ValkeyStep> RestartEmpty(PlanningContext context)
     {
-        var live = context.Live;
-        if (live.Members.FirstOrDefault(member => member.Server is not { IsLoading: false }) is { } unknown)
+        var (live, isEphemeral) = (context.Live, context.Accepted.Storage is MemberStorage.Ephemeral);
+        var members = live.Replicas.Prepend(live.Primary).ToList();
+        var empty = members.FindAll(member => member.Server is { IsLoading: false });
+        var unknown = members.Except(empty).Where(member => !(isEphemeral && member.Pod is { HasNeverStarted: true })).ToList();
+        if (empty.Count == 0 || unknown.Exists(member => !member.IsOverdue))
         {
-            return unknown.IsOverdue
-                ? new Blocked(
-                    ValkeyBlockers.NoCandidate,
-                    $"no responding member has data, and {context.GetName(unknown)} is down: {unknown.Error}",
-                    "Repair that member. If its data is lost, delete its PVC and its pod"
-                )
-                : context.WaitFor(unknown);
+            return context.WaitFor(unknown.Find(member => !member.IsOverdue) ?? live.Primary);
         }
 
-        var effect = new DataEffect(
-            "start empty",
-            live.Primary.Server!.RunId,
-            "all members have lost their data, so the cluster would start empty"
-        );
-        return (context.Accepted.Storage is MemberStorage.Ephemeral ? null : context.RequireApproval(effect))
-            ?? new Act(new Promote(live.Primary.Index, IsFailover: true));
+        var loss =
+            unknown.Count == 0
+                ? "all members have lost their data, so the cluster would start empty"
+                : $"starting empty discards any data on {string.Join(" and ", unknown.Select(context.GetName))}, which may be the only "
+                    + "copy. To keep that data, repair the pods that do not respond instead";
+        var effect = new DataEffect("start empty", string.Join(',', members.Select(member => member.Server?.RunId)), loss);
+        return (isEphemeral && unknown.Count == 0 ? null : context.RequireApproval(effect))
+            ?? new Act(new Promote(Successors.Rank(live, empty).First().Index, IsFailover: true));
     }
 
     /// <summary>The approval covers one state of all members, so a forgotten annotation cannot approve a later failover.</summary>

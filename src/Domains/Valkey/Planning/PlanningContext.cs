@@ -34,7 +34,7 @@ internal sealed record PlanningContext(ValkeyDesired Desired, ValkeyLive Live, F
 
     public bool IsLeaving(MemberLive member) => member.Index >= Accepted.Size;
 
-    public bool IsOutdated(MemberLive member) => member.Pod is { } pod && pod.Hash != ObjectId.ForMember(member.Index).ComputeHash(Record);
+    public bool IsOutdated(MemberLive member) => member.Pod is { } pod && pod.Hash != Record.ComputeTemplateHash();
 
     public bool NeedsRestart(MemberLive member) =>
         member.Pod is { IsTerminating: false } pod && (IsOutdated(member) || pod.IsRestartDue || RunsWithManualEdit(member));

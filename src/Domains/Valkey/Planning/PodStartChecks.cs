@@ -54,7 +54,7 @@ internal static class PodStartChecks
             return null;
         }
 
-        var template = ObjectId.ForMember(context.Record.Primary).ComputeHash(context.Record);
+        var template = context.Record.ComputeTemplateHash();
         return context.Live.PodCheck switch
         {
             _ when context.Accepted != context.Desired.Spec => AcceptanceRules.Decide(context),

@@ -67,7 +67,7 @@ internal static class RolloutRules
     }
 
     /// <summary>Kubernetes ignores the tag of an image that has a digest.</summary>
-    private static Decision<ValkeyStep>? CheckVersions(PlanningContext context) =>
+    public static Decision<ValkeyStep>? CheckVersions(PlanningContext context) =>
         context.Live.Members.FirstOrDefault(member =>
             member is { Server: { } server, Pod.IsTerminating: false }
             && server.Version != context.Accepted.Version
@@ -81,9 +81,10 @@ internal static class RolloutRules
             )
             : null;
 
-    /// <summary>Removing the member would erase the only evidence against the template that the others are about to get.</summary>
+    /// <summary>Removing the member would erase the evidence against a template that no other replica could test.</summary>
     private static Decision<ValkeyStep>? KeepFailedMember(PlanningContext context) =>
-        TemplateGuard.FindFailure(context) is { } failure
+        context.Accepted.Size == 1
+        && TemplateGuard.FindFailure(context) is { } failure
         && (failure.Index < context.Record.Size || failure.Server is null)
         && context.IsLeaving(failure)
         && ListStaying(context).Any(context.IsOutdated)
@@ -93,7 +94,10 @@ internal static class RolloutRules
     private static Decision<ValkeyStep>? Shrink(PlanningContext context)
     {
         var last = context.Live.Members.Last();
-        if (!context.IsLeaving(last) || !ListStaying(context).All(context.Live.IsHealthy))
+
+        // The disruption budget allows no restart until a failed member has left, so its removal must not wait for one.
+        bool IsServing(MemberLive member) => last.IsOutOfService && member.Pod is { IsReady: true } && context.Live.IsSynchronized(member);
+        if (!context.IsLeaving(last) || !ListStaying(context).All(member => context.Live.IsHealthy(member) || IsServing(member)))
         {
             return null;
         }
@@ -113,7 +117,6 @@ internal static class RolloutRules
             return new Act(new RemoveReplica(last.Index));
         }
 
-        // The disruption budget allows no restart until a failed member has left.
         return context.Live.Members.All(context.Live.IsHealthy) ? null : MovePrimary(context);
     }
 

@@ -34,8 +34,7 @@ internal static class TemplateGuard
         }
 
         var isStarting = !failure.HasLastingFailure && (context.Live.HasPrimary || failure.Server is not { IsLoading: false });
-        var ifApproved = ValkeyPlanner.Rules.Decide(context with { TrustsTemplate = true }).Decision;
-        if (isStarting || ifApproved.Blocker?.Reason == blocker.Reason)
+        if (isStarting || ValkeyPlanner.Rules.Decide(context with { TrustsTemplate = true }).Decision.Blocker?.Reason == blocker.Reason)
         {
             return decision;
         }
@@ -49,7 +48,7 @@ internal static class TemplateGuard
 
     private static string? FindMissingApproval(PlanningContext context)
     {
-        var template = ObjectId.ForMember(0).ComputeHash(context.Record);
+        var template = context.Record.ComputeTemplateHash();
         return context.RequireApproval(new("spread template", $"{template} {context.Record.AppliedCount}", Loss: ""))?.Blocker?.Approval;
     }
 
@@ -61,7 +60,8 @@ internal static class TemplateGuard
     private static bool HasCurrentTemplate(PlanningContext context, MemberLive member)
     {
         var id = ObjectId.ForMember(member.Index);
-        var hash = member.Pod is { IsTerminating: false } pod ? pod.Hash : context.Live.Objects.GetValueOrDefault(id);
-        return hash == id.ComputeHash(context.Record) && !context.Live.Terminating.Contains(id);
+        return context.Live.Objects.TryGetValue(id, out var template)
+            && !context.Live.Terminating.Contains(id)
+            && (member.Pod is { IsTerminating: false } pod ? pod.Hash : template) == context.Record.ComputeTemplateHash();
     }
 }

@@ -29,10 +29,6 @@ public static class ValkeyBlockers
     /// <remarks>Follow the message. To finish the import, stop all writers and remove <c>spec.importFrom</c>.</remarks>
     public static readonly BlockerRule Importing = new("valkey-importing");
 
-    /// <summary>The primary has failed, and no responding member has data.</summary>
-    /// <remarks>Repair the unreachable members. If their data is lost, delete their PVCs and pods.</remarks>
-    public static readonly BlockerRule NoCandidate = new("valkey-no-candidate");
-
     /// <summary>A member is down, cannot synchronize or cannot write to its volume. Planned changes wait.</summary>
     /// <remarks>Fix the cause in the message. To replace a replica, delete its PVC and its pod.</remarks>
     public static readonly BlockerRule MemberDown = new("valkey-member-down");

@@ -58,7 +58,7 @@ internal static class ValkeyForecast
         )
         {
             Noun = "member",
-            Warnings = [.. PodCheck.ListWarnings(start.PodCheck), .. ListWarnings(desired, start, summary)],
+            Warnings = [.. PodCheck.ListWarnings(start.PodCheck), .. ListWarnings(desired, start, steps)],
         };
     }
 
@@ -83,14 +83,14 @@ internal static class ValkeyForecast
     /// <summary>After a handover, the other replicas stay synchronized through the previous primary until they are attached.</summary>
     private static int CountLinked(ValkeyLive live) => live.Replicas.Count(member => member.Server is { HasContact: true });
 
-    private static IEnumerable<string> ListWarnings(ValkeyDesired desired, ValkeyLive live, PlanSummary summary)
+    private static IEnumerable<string> ListWarnings(ValkeyDesired desired, ValkeyLive live, ImmutableArray<ValkeyStep> steps)
     {
         if (live.Record is not { } record)
         {
             yield break;
         }
 
-        if (record.IsFenced && summary.Add + summary.Restart > 0)
+        if (record.IsFenced && steps.Any(step => step is AddReplica or RestartMember))
         {
             yield return "if the primary fails while a replica starts, the failover needs an approval";
         }
@@ -103,7 +103,9 @@ internal static class ValkeyForecast
             yield return "Kubernetes cannot cancel a requested expansion, so the volumes may still grow";
         }
 
-        var isRotated = summary.Restart > 0 && live.Drifts.Any(fact => fact is { Path: ValkeyNames.PasswordPath, IsDrift: true });
+        var isRotated =
+            steps.Any(step => step is RestartMember or SwitchOver)
+            && live.Drifts.Any(fact => fact is { Path: ValkeyNames.PasswordPath, IsDrift: true });
         if (isRotated || record.Spec.PasswordSecret != desired.Spec.PasswordSecret)
         {
             yield return "clients need the new password as soon as the primary has moved or restarted";

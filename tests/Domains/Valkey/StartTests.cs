@@ -1,0 +1,74 @@
+using GitOpsOperator.Domains.Valkey.Live;
+using GitOpsOperator.Domains.Valkey.Observing;
+using GitOpsOperator.Domains.Valkey.Planning;
+using GitOpsOperator.Domains.Valkey.Steps;
+using GitOpsOperator.Reconcile.Deciding;
+using static GitOpsOperator.Domains.Valkey.Planning.ValkeyForecast;
+using static GitOpsOperator.Domains.Valkey.Tests.Scene;
+
+namespace GitOpsOperator.Domains.Valkey.Tests;
+
+/// <summary>Covers the choice of a primary when no responding member has data.</summary>
+public sealed class StartTests
+{
+    private static readonly ValkeyDesired Importing = Desire("importFrom: {endpoint: 'old:6379'}");
+
+    [Theory]
+    [InlineData("{ephemeral: true}", true, false)]
+    [InlineData("{ephemeral: true}", false, true)]
+    [InlineData("{size: 2Gi}", true, true)]
+    public void Member_that_is_down_delays_an_empty_start_only_if_it_may_have_data(string storage, bool isNewPod, bool needsApproval)
+    {
+        var desired = Desire($"storage: {storage}");
+        var live = Crash(Wipe(Wipe(Converge(desired), 1), 2), 0)
+            .WithMember(0, member => member with { Pod = member.Pod! with { HasNeverStarted = isNewPod } });
+        var approval = desired.Decide(live).Blocker?.Approval;
+        var approved = desired.Approve(approval ?? "");
+
+        Assert.Equal(needsApproval, approval is not null);
+        Assert.Equal(new Decision<ValkeyStep>.Act(new Promote(1, IsFailover: true)), approved.Decide(live));
+        Assert.Equal(
+            needsApproval,
+            approved.Decide(live.WithMember(0, member => member with { IsOverdue = false })) is Decision<ValkeyStep>.Progress
+        );
+    }
+
+    [Fact]
+    public void New_cluster_does_not_serve_with_a_wrong_image_and_accepts_its_correction()
+    {
+        var desired = Desire();
+        var started = RunUntil<Promote>(desired, new(desired.Cluster));
+        var wrong = Simulate(desired, started.WithServer(0, server => server with { Version = new(9, 2, 0) }));
+
+        Assert.Equal(ValkeyBlockers.WrongVersion, wrong.Stop?.Kind);
+        Assert.Null(Simulate(Desire("version: 9.1.1"), wrong.End).Stop);
+    }
+
+    [Theory]
+    [InlineData("9.1.7", true)]
+    [InlineData("9.2.0", false)]
+    public void Import_starts_only_from_a_release_that_is_not_newer(string version, bool starts) =>
+        Assert.Equal(starts, Importing.Decide(PrepareImport(Version.Parse(version))) is Decision<ValkeyStep>.Act(StartImport));
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Import_without_a_link_is_blocked_after_the_grace_period_unless_it_copies(bool isCopying)
+    {
+        var live = PrepareImport(new(9, 1, 0))
+            .WithServer(0, server => server with { Follows = ServerState.ImportedServer, IsCopying = isCopying });
+
+        var decision = Importing.Decide(new ValkeyTimers(TimeProvider.System, TimeSpan.Zero, grace: TimeSpan.Zero).Apply(live));
+
+        Assert.Equal(isCopying ? null : "cannot replicate old:6379", decision.Blocker?.Reason);
+    }
+
+    private static ValkeyLive PrepareImport(Version version) =>
+        Simulate(Importing, new(Importing.Cluster)).End with
+        {
+            Source = (new("source", Follows: null, version), null),
+        };
+
+    private static ValkeyLive Wipe(ValkeyLive live, int index) =>
+        live.WithServer(index, server => server with { Follows = index, IsLinked = false, Keys = 0, Offset = null });
+}
