@@ -2,6 +2,7 @@ using GitOpsOperator.Domains.Valkey.Live;
 using GitOpsOperator.Domains.Valkey.Observing;
 using GitOpsOperator.Domains.Valkey.Planning;
 using GitOpsOperator.Domains.Valkey.Steps;
+using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Plans;
 using static GitOpsOperator.Domains.Valkey.Planning.ValkeyForecast;
 using static GitOpsOperator.Domains.Valkey.Tests.Scene;
@@ -295,6 +296,40 @@ public sealed class DegradedClusterTests
         var steps = Simulate(Desire("version: 9.1.1"), live).Actions;
 
         Assert.Equal(new RemoveReplica(3), steps.First(step => step is RemoveReplica or RestartMember));
+    }
+
+    [Fact]
+    public void Last_replica_does_not_restart_while_the_other_one_terminates()
+    {
+        var live = Healthy.Replicas.Aggregate(
+            Healthy,
+            (next, member) =>
+                next.WithMember(
+                    member.Index,
+                    _ =>
+                        member with
+                        {
+                            IsOverdue = true,
+                            Pod = member.Pod! with { IsReady = false, IsRestartDue = true, IsTerminating = member.Index == 1 },
+                        }
+                )
+        );
+
+        Assert.IsNotType<Decision<ValkeyStep>.Act>(Desire().Decide(live));
+    }
+
+    [Fact]
+    public void Replicas_that_skipped_commands_copy_the_data_again()
+    {
+        var live = Healthy.Replicas.Aggregate(
+            Healthy,
+            (next, member) => next.WithServer(member.Index, server => server with { HasSkippedCommands = true })
+        );
+
+        var forecast = Simulate(Desire(), live);
+
+        Assert.Null(forecast.Stop);
+        Assert.Equal([new(1), new(2)], forecast.Actions.OfType<RestartMember>());
     }
 
     [Fact]

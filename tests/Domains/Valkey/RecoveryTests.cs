@@ -302,13 +302,26 @@ public sealed class RecoveryTests
     }
 
     [Fact]
-    public void Unfinished_restore_is_cancelled_only_with_an_approval()
+    public void Removing_the_field_does_not_cancel_a_restore()
     {
-        var live = Crash(RunUntil<Promote>(Desire("restore: {claim: backups, file: a.rdb}"), new(Desired.Cluster)), 0);
-        var approval = Simulate(Desired, live).Stop?.Approval;
+        var restored = RunUntil<Promote>(Desire("restore: {claim: backups, file: a.rdb}"), new(Desired.Cluster));
 
-        Assert.NotNull(approval);
-        Assert.Null(Simulate(Desired.Approve(approval), live).Stop);
+        Assert.IsType<Promote>(Simulate(Desired, restored).Actions[0]);
+        Assert.Null(Simulate(Desired, restored).Stop);
+        Assert.Equal(ValkeyBlockers.HasData, Simulate(Desired, Crash(restored, 0)).Stop?.Kind);
+    }
+
+    [Fact]
+    public void Failed_expansion_is_repeated_while_a_later_manifest_is_refused()
+    {
+        var (time, refused) = (new ManualClock(), Desire("storage: {ephemeral: true}"));
+        var live = RunUntil<GrowClaim>(Desire("storage: {size: 3Gi}"), Healthy);
+        var step = Simulate(refused, live).Actions[0];
+        var history = new StepHistory(Spec: null).Add(live, step, new("timeout"), time);
+
+        Assert.Empty(Simulate(refused, history.ApplyTo(live, time)).Actions);
+        time.Elapsed = TimeSpan.FromMinutes(1);
+        Assert.IsType<GrowClaim>(Simulate(refused, history.ApplyTo(live, time)).Actions[0]);
     }
 
     [Fact]

@@ -63,6 +63,19 @@ public sealed class StartTests
         Assert.Equal(isCopying ? null : "cannot replicate old:6379", decision.Blocker?.Reason);
     }
 
+    [Fact]
+    public void Import_does_not_end_while_Git_may_have_withdrawn_its_end()
+    {
+        var ended = Desire();
+        var copying = PrepareImport(new(9, 1, 0));
+        copying = copying with { Source = (copying.Source.State! with { Offset = 9, Keys = 5 }, null) };
+        var live = RunUntil<Promote>(ended, Simulate(Importing, copying).End);
+        var refused = Desire("importFrom: {endpoint: 'old:6379'}", "storage: {ephemeral: true}");
+
+        Assert.Empty(Simulate(refused, live).Actions);
+        Assert.Empty(Simulate(ended with { IsFromRecord = true }, live).Actions);
+    }
+
     private static ValkeyLive PrepareImport(Version version) =>
         Simulate(Importing, new(Importing.Cluster)).End with
         {

@@ -111,7 +111,7 @@ public sealed class SuccessorTests
         var blocker = Desired.Decide(failed).Blocker!;
         var alternative = blocker.Reason.Split("use the approval ")[1][..blocker.Approval!.Length];
 
-        Assert.Contains("delete pod", Desired.Decide(damaged).Blocker?.Remediation, StringComparison.Ordinal);
+        Assert.False(damaged.IsHealthy(damaged.Slots[2]));
         Assert.Contains(new FailOver(2), Simulate(Desired.Approve(blocker.Approval), failed).Actions);
         Assert.Contains(new FailOver(1), Simulate(Desired.Approve(alternative), failed).Actions);
     }

@@ -43,7 +43,7 @@ internal sealed record ValkeyLive(ClusterKey Cluster)
 
     public ImmutableArray<DriftFact> Drifts { get; init; } = [];
 
-    /// <summary>The name of the last step if it did not complete. The planner then lets independent steps go first.</summary>
+    /// <summary>The name of the last step if it has just failed. The planner then lets independent steps go first.</summary>
     public string? FailedStep { get; init; }
 
     /// <summary>The cause of the last failed handover, while the operator pauses its attempts.</summary>
@@ -86,7 +86,8 @@ internal sealed record ValkeyLive(ClusterKey Cluster)
                     or { Server: null, Pod.IsReady: true }
         );
 
-    public bool IsSynchronized(MemberLive member) => member.Server is { HasContact: true } server && server.Follows == Primary.Index;
+    public bool IsSynchronized(MemberLive member) =>
+        member is { Server: { HasContact: true } server, Pod: not { IsTerminating: true } } && server.Follows == Primary.Index;
 
     /// <summary>True if the primary rejects writes for lack of a replica. After a restart, its pod is then not ready either.</summary>
     public bool IsPrimaryAlone =>

@@ -16,6 +16,7 @@ internal static class AcceptanceRules
         var (desired, record) = (context.Desired, context.Record);
         if (
             context.Live is { HasNothingToLose: false, Primary.Server: { IsLoading: false, Version: var version } }
+            && (context.Live.HasPrimary || context.Live.Primary.Server.Keys > 0)
             && version > record.HighestVersion
         )
         {
@@ -91,10 +92,18 @@ internal static class AcceptanceRules
         return changesPods && context.Live.PodCheck?.Rejection is { } rejection ? new Blocked(rejection) : null;
     }
 
+    /// <summary>Only the restore can replace a file that the server cannot load, so a restore cannot be cancelled.</summary>
     private static Decision<ValkeyStep>? ProtectRestore(PlanningContext context) =>
-        context is { IsNew: true, Accepted.Restore: not null, Desired.Spec.Restore: null }
-            ? context.RequireApproval(new("cancel restore", "", "the restore has not finished, so the cluster may start empty"))
-            : null;
+        context switch
+        {
+            not { IsNew: true, Accepted.Restore: not null, Desired.Spec.Restore: null } => null,
+            { Live.Primary: { IsOverdue: false, Server: null or { IsLoading: true } } } => new Progress("the restore to finish"),
+            _ => new Refused(
+                ValkeyBlockers.HasData,
+                "cannot remove spec.restore before the cluster serves",
+                "Add the field again, or name another file. To start empty, delete the cluster with a tombstone and deleteVolumes: true"
+            ),
+        };
 
     /// <summary>Compares with the PVCs, so that a user can withdraw an expansion that Kubernetes or the driver has rejected.</summary>
     private static bool CanChangeStorage(PlanningContext context) =>
@@ -105,7 +114,7 @@ internal static class AcceptanceRules
             var (before, after) => before == after,
         };
 
-    /// <summary>A source can always be removed. It can be corrected until its data is in use.</summary>
+    /// <summary>A source can be corrected until its data is in use.</summary>
     private static bool CanChangeSource(PlanningContext context)
     {
         var (before, after) = (context.Accepted, context.Desired.Spec);

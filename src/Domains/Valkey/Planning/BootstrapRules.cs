@@ -24,8 +24,10 @@ internal static class BootstrapRules
             return context.WaitFor(member);
         }
 
-        // The user may have corrected the source while the first one was being restored.
-        if (context.Desired.Spec.Restore is { } restore && restore != context.Accepted.Restore)
+        // A manifest that is not accepted yet may name another file, or may withdraw the end of an import.
+        var (accepted, desired) = (context.Accepted, context.Desired);
+        var mayResumeImport = source is not null && accepted.Import is null && (desired.IsFromRecord || desired.Spec.Import is not null);
+        if (mayResumeImport || (desired.Spec.Restore is { } restore && restore != accepted.Restore))
         {
             return new Progress("the manifest to be accepted");
         }
@@ -52,7 +54,7 @@ internal static class BootstrapRules
             return new Blocked(
                 ValkeyBlockers.Importing,
                 $"cannot query {source}: {error}",
-                "Check spec.importFrom, and allow the operator and the members to connect to that server"
+                "Use a full name such as redis.NAMESPACE.svc in spec.importFrom, and allow the operator and the members to connect to it"
             );
         }
 

@@ -125,7 +125,7 @@ internal static class FailoverRules
 
         if (best.Server!.HasSkippedCommands)
         {
-            return $"{context.GetName(best)} could not run some replicated commands";
+            return $"{context.GetName(best)} could not run some replicated commands. Restart the cluster afterwards to align the replicas";
         }
 
         if (!context.Record.IsFenced)

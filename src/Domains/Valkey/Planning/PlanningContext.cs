@@ -37,7 +37,8 @@ internal sealed record PlanningContext(ValkeyDesired Desired, ValkeyLive Live, F
     public bool IsOutdated(MemberLive member) => member.Pod is { } pod && pod.Hash != Record.ComputeTemplateHash();
 
     public bool NeedsRestart(MemberLive member) =>
-        member.Pod is { IsTerminating: false } pod && (IsOutdated(member) || pod.IsRestartDue || RunsWithManualEdit(member));
+        member.Pod is { IsTerminating: false } pod
+        && (IsOutdated(member) || pod.IsRestartDue || RunsWithManualEdit(member) || NeedsFullCopy(member));
 
     /// <summary>Returns null if the effect is approved. The newest revision counts too, so that no wave delays a failover.</summary>
     public Decision<ValkeyStep>? RequireApproval(DataEffect effect)
@@ -77,11 +78,7 @@ internal sealed record PlanningContext(ValkeyDesired Desired, ValkeyLive Live, F
                 "Check the pod's finalizers and its node. Repair a failed node, or shut it down and delete its Node object"
             ),
             { Server.HasDiskError: true } => new Blocked(ValkeyBlockers.MemberDown, $"{name} cannot write to its volume", RepairVolume),
-            { Server: { IsPrimary: false, HasSkippedCommands: true, HasContact: true } } => new Blocked(
-                ValkeyBlockers.MemberDown,
-                $"{name} could not run some replicated commands, so its data may differ",
-                $"When all other members are healthy, delete pod {Live.Names.GetPod(member.Index)}, so that it copies the data again"
-            ),
+            _ when NeedsFullCopy(member) => new Progress($"the restart of {name}, which could not run some replicated commands"),
             { Server: not null, IsOverdue: false } => new Progress($"{name} to synchronize and become ready"),
             { Server: { IsPrimary: false, HasContact: false } } => new Blocked(
                 ValkeyBlockers.MemberDown,
@@ -102,6 +99,10 @@ internal sealed record PlanningContext(ValkeyDesired Desired, ValkeyLive Live, F
             _ => new Progress($"{name} to start"),
         };
     }
+
+    /// <summary>A restarted replica always copies all data again.</summary>
+    private bool NeedsFullCopy(MemberLive member) =>
+        member.Server is { HasSkippedCommands: true } && Live.HasPrimary && Live.IsSynchronized(member);
 
     private bool RunsWithManualEdit(MemberLive member) =>
         Desired.Mode == DriftMode.Correct

@@ -12,9 +12,9 @@ internal sealed record StepHistory(ValkeySpec? Spec)
 
     private const int MaxAttempts = 3;
 
-    private static readonly TimeSpan RejectionLifetime = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan FailureLifetime = TimeSpan.FromMinutes(1);
 
-    private string? FailedStep { get; init; }
+    private (string Name, long At)? FailedStep { get; init; }
 
     private ImmutableList<(int Target, string Reason, long At)> FailedHandovers { get; init; } = [];
 
@@ -27,7 +27,7 @@ internal sealed record StepHistory(ValkeySpec? Spec)
     /// <param name="failure">Null if the step has completed.</param>
     public StepHistory Add(ValkeyLive live, ValkeyStep step, StepFailure? failure, TimeProvider time)
     {
-        var history = SelectCurrent(live) with { FailedStep = failure is null ? null : step.GetType().Name };
+        var history = SelectCurrent(live) with { FailedStep = failure is null ? null : (step.GetType().Name, time.GetTimestamp()) };
         return (step, failure) switch
         {
             (RewriteFiles(var index), null or { Write: not null }) => history with
@@ -54,7 +54,7 @@ internal sealed record StepHistory(ValkeySpec? Spec)
         var history = SelectCurrent(live);
         return live with
         {
-            FailedStep = FailedStep,
+            FailedStep = FailedStep is var (name, failedAt) && time.GetElapsedTime(failedAt) < FailureLifetime ? name : null,
             HandoverError =
                 history.FailedHandovers is { Count: >= MaxAttempts } and [.., var (_, reason, at)]
                 && time.GetElapsedTime(at) < HandoverPause
@@ -78,7 +78,7 @@ internal sealed record StepHistory(ValkeySpec? Spec)
     private MemberLive MarkIfFailing(MemberLive member, TimeProvider time) =>
         member with
         {
-            CannotStoreRole = Rejections.TryGetValue(member.Server?.RunId ?? "", out var at) && time.GetElapsedTime(at) < RejectionLifetime,
+            CannotStoreRole = Rejections.TryGetValue(member.Server?.RunId ?? "", out var at) && time.GetElapsedTime(at) < FailureLifetime,
             FailedHandovers = FailedHandovers.Count(failure => failure.Target == member.Index),
         };
 

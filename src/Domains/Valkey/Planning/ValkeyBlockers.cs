@@ -21,8 +21,8 @@ public static class ValkeyBlockers
     /// <remarks>Revert <c>spec.version</c>, or restore a backup into a new cluster.</remarks>
     public static readonly BlockerRule Downgrade = new("valkey-downgrade");
 
-    /// <summary>The manifest requests a restore or an import for a cluster that already has other data.</summary>
-    /// <remarks>Create a cluster with another name.</remarks>
+    /// <summary>The manifest requests a restore or an import for a cluster that has other data, or cancels a restore.</summary>
+    /// <remarks>Revert the field, or create a cluster with another name.</remarks>
     public static readonly BlockerRule HasData = new("valkey-has-data");
 
     /// <summary>The cluster copies another server and does not serve yet, or cannot copy that server.</summary>

@@ -26,7 +26,10 @@ internal static class ValkeyPlanner
             new("repair-pod", context => RolloutRules.ReplaceFailedPod(context) as Decision<ValkeyStep>.Act),
             new(
                 "volumes",
-                context => context.Live is { FailedStep: nameof(GrowClaim), HasPrimary: true } ? null : ObjectRules.ExpandVolumes(context)
+                context =>
+                    context.Live.FailedStep == nameof(GrowClaim) && (context.Live.HasPrimary || context.IsNew)
+                        ? null
+                        : ObjectRules.ExpandVolumes(context)
             ),
             new("await-repair", context => ObjectRules.Apply(context) ?? RolloutRules.ReplaceFailedPod(context)),
             new("bootstrap", context => BootstrapRules.Decide(context) as Decision<ValkeyStep>.Act),
