@@ -199,6 +199,7 @@ public sealed class KubectlPodTests(SandboxFixture sandbox)
     {
         var etcd = Pod("etcd", "");
         const string Url = "http://127.0.0.1:2379";
+        etcd.Spec.Containers[0].Image = $"registry.example/etcd:v{TestKit.Binaries.FindLatest("etcd")}";
         etcd.Spec.Containers[0].Command =
         [
             "etcd",
