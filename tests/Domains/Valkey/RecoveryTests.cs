@@ -2,6 +2,7 @@ using GitOpsOperator.Domains.Valkey.Live;
 using GitOpsOperator.Domains.Valkey.Observing;
 using GitOpsOperator.Domains.Valkey.Planning;
 using GitOpsOperator.Domains.Valkey.Steps;
+using GitOpsOperator.Drift.Comparison;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Writing;
 using static GitOpsOperator.Domains.Valkey.Planning.ValkeyForecast;
@@ -44,6 +45,27 @@ public sealed class RecoveryTests
         Assert.Null(history.ApplyTo(Healthy, time).HandoverError);
         time.Elapsed = StepHistory.HandoverPause;
         Assert.Null(Simulate(upgrade, history.ApplyTo(live, time)).Stop);
+    }
+
+    [Fact]
+    public void Operator_that_has_moved_admits_itself_to_the_members()
+    {
+        var policy = new ObjectId(ObjectType.NetworkPolicy);
+        var moved = new DriftFact(
+            policy.GetTarget(Healthy.Names),
+            "spec.ingress",
+            DriftClass.Intent,
+            "new",
+            "old",
+            null,
+            Reverts: false,
+            ""
+        )
+        {
+            IsOlderRendering = true,
+        };
+
+        Assert.Equal([new ApplyObject(policy)], Simulate(Desired, Healthy.WithServer(0, _ => null) with { Drifts = [moved] }).Actions);
     }
 
     [Fact]

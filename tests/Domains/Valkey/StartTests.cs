@@ -76,6 +76,28 @@ public sealed class StartTests
         Assert.Empty(Simulate(ended with { IsFromRecord = true }, live).Actions);
     }
 
+    [Fact]
+    public void Empty_source_does_not_erase_a_detached_copy()
+    {
+        var live = PrepareImport(new(9, 1, 0)).WithServer(0, server => server with { RunId = "observed", Keys = 5 });
+        var approval = Simulate(Desire(), live).Stop?.Approval;
+
+        Assert.Contains("erase", Simulate(Importing, live).Stop?.Reason, StringComparison.Ordinal);
+        Assert.NotNull(approval);
+        Assert.Equal(5, Simulate(Desire().Approve(approval), live).End.Primary.Server!.Keys);
+    }
+
+    [Fact]
+    public void Backup_without_keys_is_restored_only_with_an_approval()
+    {
+        var desired = Desire("restore: {claim: backups, file: a.rdb}");
+        var live = RunUntil<Promote>(desired, new(desired.Cluster)).WithServer(0, server => server with { RunId = "observed" });
+        var approval = desired.Decide(live).Blocker?.Approval;
+
+        Assert.NotNull(approval);
+        Assert.Null(Simulate(desired.Approve(approval), live).Stop);
+    }
+
     private static ValkeyLive PrepareImport(Version version) =>
         Simulate(Importing, new(Importing.Cluster)).End with
         {

@@ -167,6 +167,44 @@ public sealed class TemplateGuardTests
         Assert.Null(Simulate(Changed, Crash(RunUntil<WriteRecord>(larger, RunUntil<AddReplica>(larger, Healthy)), 3)).Stop);
     }
 
+    [Theory]
+    [InlineData(2)]
+    [InlineData(3)]
+    public void Fix_for_a_sidecar_does_not_wait_for_a_member_on_a_failed_node(int size)
+    {
+        var desired = Desire($"size: {size}", "version: 9.1.1");
+        var live = Converge(Desire($"size: {size}"));
+        live = live
+            .Members.Aggregate(
+                live,
+                (next, member) =>
+                    next.WithMember(
+                        member.Index,
+                        _ =>
+                            member with
+                            {
+                                IsOverdue = true,
+                                Pod = member.Pod! with { IsReady = false, IsStranded = member.Index == size - 1 },
+                            }
+                    )
+            )
+            .WithServer(size - 1, _ => null);
+        var approval = Simulate(desired, live).Stop?.Approval;
+
+        Assert.NotNull(approval);
+        Assert.True(Simulate(desired.Approve(approval), live).End.Primary.Pod!.IsReady);
+    }
+
+    [Fact]
+    public void Template_that_skips_commands_stops_the_rollout()
+    {
+        var live = ValkeyModel
+            .Advance(ValkeyModel.Advance(Restart(Healthy, 1)))
+            .WithServer(1, server => server with { HasSkippedCommands = true });
+
+        Assert.Empty(Simulate(Changed, live).Actions);
+    }
+
     private static ValkeyLive Restart(ValkeyLive live, int index) =>
         new RestartMember(index).ListWrites(live).Aggregate(RunUntil<RestartMember>(Changed, live), ValkeyModel.Apply);
 }

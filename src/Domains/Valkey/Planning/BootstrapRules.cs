@@ -29,24 +29,43 @@ internal static class BootstrapRules
         var mayResumeImport = source is not null && accepted.Import is null && (desired.IsFromRecord || desired.Spec.Import is not null);
         if (mayResumeImport || (desired.Spec.Restore is { } restore && restore != accepted.Restore))
         {
-            return new Progress("the manifest to be accepted");
+            return desired.IsFromRecord ? RolloutRules.WaitForManifest() : new Progress("the manifest to be accepted");
         }
 
         return RolloutRules.CheckVersions(context)
-            ?? (source is null ? PromoteIfDataFits(context, server) : Import(context, source, server));
+            ?? (source is null ? CheckRestore(context, server) ?? PromoteIfDataFits(context, server) : Import(context, source, server));
+    }
+
+    /// <summary>A plan does not read the file.</summary>
+    private static Decision<ValkeyStep>? CheckRestore(PlanningContext context, ServerState server) =>
+        context.Accepted.Restore is { File: var file } && server is { Keys: 0, RunId: not ValkeyModel.PlannedId }
+            ? context.RequireApproval(new("restore nothing", file, $"{file} has no keys, so the cluster would start empty"))
+            : null;
+
+    private static Decision<ValkeyStep> EndImportUnchecked(PlanningContext context, ImportSource source, ServerState copy)
+    {
+        var loss =
+            $"the copy has {Plural.Format(copy.Keys, "key")} and may lack writes, because it cannot be compared with the data at {source}. "
+            + "If that server has stopped, do not start it without its data, because that can erase the copy";
+        return context.RequireApproval(new("end import", $"{copy.RunId} {copy.History}", loss)) ?? PromoteIfDataFits(context, copy);
     }
 
     private static Decision<ValkeyStep> Import(PlanningContext context, ImportSource source, ServerState copy)
     {
-        if (
-            context.Accepted.Import is null
-            && (context.Live.Primary.IsOverdue || context.Live.Source is { Error: not null } or { State.CanBeImported: false })
-        )
+        var wouldEraseCopy = context.Live.Source.State is { Keys: 0 } && copy is { Keys: > 0, IsLinked: false };
+        var cannotCompare = context.Live.Primary.IsOverdue || context.Live.Source is { Error: not null } or { State.CanBeImported: false };
+        if (context.Accepted.Import is null && (cannotCompare || wouldEraseCopy))
         {
-            var loss =
-                $"the copy has {Plural.Format(copy.Keys, "key")} and may lack writes, "
-                + $"because it cannot be compared with a primary at {source}";
-            return context.RequireApproval(new("end import", $"{copy.RunId} {copy.History}", loss)) ?? PromoteIfDataFits(context, copy);
+            return EndImportUnchecked(context, source, copy);
+        }
+
+        if (wouldEraseCopy)
+        {
+            return new Blocked(
+                ValkeyBlockers.Importing,
+                $"{source} has no keys, so copying it again would erase the copy",
+                "Restore the source's data, or remove spec.importFrom to keep the copy"
+            );
         }
 
         if (context.Live.Source.Error is { } error)
@@ -116,8 +135,10 @@ internal static class BootstrapRules
             return new Blocked(ValkeyBlockers.Importing, $"{source} runs the newer release {original.Version}", "Raise spec.version");
         }
 
-        return context.Accepted.Resources.Limits.TryGetValue("memory", out var limit) && original.UsedMemory >= limit.Units
-            ? new Blocked(ValkeyBlockers.Importing, $"the data of {source} exceeds the memory limit of {limit}", "Raise the limit")
+        return
+            context.Accepted.Resources.Limits.TryGetValue("memory", out var limit)
+            && original.UsedMemory * DataChecks.Headroom >= (double)limit.Units
+            ? new Blocked(ValkeyBlockers.Importing, $"the data of {source} would not fit the memory limit of {limit}", "Raise the limit")
             : new Act(new StartImport(source));
     }
 

@@ -10,6 +10,9 @@ namespace GitOpsOperator.Domains.Valkey.Planning;
 /// <summary>Stops a spec with which the members could not read or keep the current data.</summary>
 internal static class DataChecks
 {
+    /// <summary>A new limit must leave room for the allocator and the process, which the memory in use omits.</summary>
+    public const double Headroom = 1.1;
+
     public static Decision<ValkeyStep>? Check(PlanningContext context, ValkeySpec spec)
     {
         if (context.Record.HighestVersion is { } highest && spec.Version < new Version(highest.Major, highest.Minor))
@@ -110,9 +113,9 @@ internal static class DataChecks
     private static bool LowersMemory(PlanningContext context, ValkeySpec spec) =>
         ParseLimits(FindPrimaryLimits(context)).Zip(ParseLimits(spec.FormatMemoryLimits())).Any(limits => limits.Second < limits.First);
 
-    /// <summary>A lower limit must leave room for the allocator and the process, which the memory in use omits.</summary>
+    /// <summary>A member already holds its data with its current limit.</summary>
     private static double GetHeadroom(MemberLive member, Quantity limit) =>
-        ServerSettings.ParseMaxMemory(member.Pod?.MemoryLimit) > limit.Units ? 1.1 : 1;
+        ServerSettings.ParseMaxMemory(member.Pod?.MemoryLimit) > limit.Units ? Headroom : 1;
 
     private static IEnumerable<long> ParseLimits(string line) => line.Split(' ').Select(ServerSettings.ParseMaxMemory);
 }

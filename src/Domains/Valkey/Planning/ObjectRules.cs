@@ -20,6 +20,7 @@ internal static class ObjectRules
                 id.Type == ObjectType.StatefulSet && (context.IsOutdated(member) || (member.Pod is null && !MayRepair(member)));
             if (
                 hash is null
+                || AdmitsPreviousOperator(context.Live, id)
                 || (hash != id.ComputeHash(context.Record) && !awaitsRestart && !IsProtected(context, id.GetTarget(context.Live.Names)))
             )
             {
@@ -102,6 +103,12 @@ internal static class ObjectRules
             { } member => new Progress($"the volume of {context.GetName(member)} to expand"),
             _ => null,
         };
+
+    /// <summary>The NetworkPolicy names the operator's namespace, which can change without a commit. A command may not know it.</summary>
+    private static bool AdmitsPreviousOperator(ValkeyLive live, ObjectId id) =>
+        id.Type == ObjectType.NetworkPolicy
+        && !live.IsEstimate
+        && live.Drifts.Any(fact => fact.IsOlderRendering && fact.Target == id.GetTarget(live.Names));
 
     /// <summary>Only the role rules move clients away from a member.</summary>
     private static bool IsProtected(PlanningContext context, string target) =>

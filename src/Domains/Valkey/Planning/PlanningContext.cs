@@ -78,6 +78,11 @@ internal sealed record PlanningContext(ValkeyDesired Desired, ValkeyLive Live, F
                 "Check the pod's finalizers and its node. Repair a failed node, or shut it down and delete its Node object"
             ),
             { Server.HasDiskError: true } => new Blocked(ValkeyBlockers.MemberDown, $"{name} cannot write to its volume", RepairVolume),
+            { Server: { IsPrimary: false, HasSkippedCommands: true, HasContact: true } } when !NeedsFullCopy(member) => new Blocked(
+                ValkeyBlockers.MemberDown,
+                $"{name} could not run some replicated commands, so its data may differ",
+                $"Check its log. Revert any change that caused this, or delete pod {Live.Names.GetPod(member.Index)} to copy the data again"
+            ),
             _ when NeedsFullCopy(member) => new Progress($"the restart of {name}, which could not run some replicated commands"),
             { Server: not null, IsOverdue: false } => new Progress($"{name} to synchronize and become ready"),
             { Server: { IsPrimary: false, HasContact: false } } => new Blocked(
@@ -100,9 +105,12 @@ internal sealed record PlanningContext(ValkeyDesired Desired, ValkeyLive Live, F
         };
     }
 
-    /// <summary>A restarted replica always copies all data again.</summary>
+    /// <summary>A restarted replica copies all data again. Another template than the primary's may itself be the cause.</summary>
     private bool NeedsFullCopy(MemberLive member) =>
-        member.Server is { HasSkippedCommands: true } && Live.HasPrimary && Live.IsSynchronized(member);
+        member.Server is { HasSkippedCommands: true }
+        && Live.HasPrimary
+        && Live.IsSynchronized(member)
+        && member.Pod?.Hash == Live.Primary.Pod?.Hash;
 
     private bool RunsWithManualEdit(MemberLive member) =>
         Desired.Mode == DriftMode.Correct

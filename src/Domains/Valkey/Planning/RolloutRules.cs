@@ -13,13 +13,16 @@ internal static class RolloutRules
         {
             Act(var step)
                 when context is { Desired.IsFromRecord: true, Record.IsApplied: false } && step.Describe(context.Live).IsDisruptive =>
-                new Blocked(
-                    ReconcileBlockers.DocumentUnread,
-                    "the change in progress is paused, because a manifest that the operator cannot use may have withdrawn it",
-                    "The change continues when the operator can use the manifest in Git"
-                ),
+                WaitForManifest(),
             var decision => decision,
         };
+
+    public static Decision<ValkeyStep> WaitForManifest() =>
+        new Blocked(
+            ReconcileBlockers.DocumentUnread,
+            "the change in progress is paused, because a manifest that the operator cannot use may have withdrawn it",
+            "The change continues when the operator can use the manifest in Git"
+        );
 
     private static Decision<ValkeyStep>? ChooseNext(PlanningContext context) =>
         context.IsNew
@@ -163,9 +166,9 @@ internal static class RolloutRules
         }
 
         // An unhealthy replica goes first, unless the primary needs it for writes.
-        var others = ListStaying(context).Except([replica, live.Primary]);
+        var others = ListNeeded(context).Except([replica]);
         var isInUse = live.IsHealthy(replica) || live.IsLastLink(replica) || (live.IsSynchronized(replica) && !replica.HasLastingFailure);
-        return WaitUntilStable(context, isInUse ? others.Append(live.Primary) : []) ?? PodStartChecks.Restart(context, replica);
+        return WaitUntilStable(context, isInUse ? others : []) ?? PodStartChecks.Restart(context, replica);
     }
 
     private static Decision<ValkeyStep>? MovePrimary(PlanningContext context)
@@ -177,18 +180,19 @@ internal static class RolloutRules
         }
 
         // The primary need not be ready, because the change may be the fix for a failing sidecar.
-        var target = Successors.Rank(context.Live, ListStaying(context).Except([primary])).FirstOrDefault();
+        var replicas = ListNeeded(context).Where(member => member != primary).ToList();
+        var target = Successors.Rank(context.Live, replicas).FirstOrDefault();
         if (primary.Server is { HasDiskError: true })
         {
             return context.WaitFor(primary);
         }
 
-        if (target is null && context.Accepted.Size > 1 && !primary.IsOutOfService)
+        if (target is null && (context.IsLeaving(primary) || (context.Accepted.Size > 1 && !primary.IsOutOfService)))
         {
             return null;
         }
 
-        return WaitUntilStable(context, ListStaying(context).Except([primary]))
+        return WaitUntilStable(context, replicas)
             ?? (target is null ? PodStartChecks.Restart(context, primary) : HandOver(context, target));
     }
 
@@ -204,6 +208,13 @@ internal static class RolloutRules
 
     private static Decision<ValkeyStep>? WaitUntilStable(PlanningContext context, IEnumerable<MemberLive> members) =>
         context.WaitUntilHealthy(members) ?? (context.Live.IsSettled ? null : new Progress("the cluster to stabilize"));
+
+    /// <summary>Lists the members that a restart waits for. If clients have no service, the fix does not wait for failed members.</summary>
+    private static IEnumerable<MemberLive> ListNeeded(PlanningContext context) =>
+        ListStaying(context)
+            .Except([context.Live.Primary])
+            .Append(context.Live.Primary)
+            .Where(member => !(member.IsOutOfService && context.Live.Primary.IsOutOfService));
 
     private static IEnumerable<MemberLive> ListStaying(PlanningContext context) => context.Live.Members.Take(context.Accepted.Size);
 }
