@@ -24,6 +24,7 @@ public static class ApplyPreparation
             .. BuildPortSteps("/spec/ports", git?["ports"], liveSpec?["ports"]),
             .. ContainerLists.SelectMany(list => BuildContainerPortSteps(list, git, liveSpec)),
             .. rendered is V1Service ? BuildSelectorSteps(git?["selector"], liveSpec?["selector"]) : [],
+            .. (rendered, live) is (V1Service service, V1Service liveService) ? BuildLoadBalancerSteps(service, liveService) : [],
         ];
         return steps.Length == 0 ? null : new JsonArray(steps);
     }
@@ -62,6 +63,26 @@ public static class ApplyPreparation
         (live as JsonObject ?? [])
             .Where(label => git?[label.Key] is null)
             .Select(label => CreateStep("remove", $"/spec/selector/{Escape(label.Key)}", null));
+
+    /// <summary>
+    /// Kubernetes rejects another type while a Service has source ranges. One patch changes both, so that no load balancer is left open.
+    /// </summary>
+    private static JsonNode[] BuildLoadBalancerSteps(V1Service git, V1Service live)
+    {
+        const string Annotation = "service.beta.kubernetes.io/load-balancer-source-ranges";
+        string[] ranges =
+        [
+            .. live.Spec?.LoadBalancerSourceRanges is null ? [] : (string[])["/spec/loadBalancerSourceRanges"],
+            .. live.GetAnnotation(Annotation) is null ? [] : (string[])[$"/metadata/annotations/{Escape(Annotation)}"],
+        ];
+        return ranges.Length == 0 || git.Spec.Type == "LoadBalancer"
+            ? []
+            :
+            [
+                CreateStep("replace", "/spec/type", git.Spec.Type ?? "ClusterIP"),
+                .. ranges.Select(path => CreateStep("remove", path, null)),
+            ];
+    }
 
     private static JsonObject CreateStep(string operation, string pointer, JsonNode? value)
     {
