@@ -62,6 +62,8 @@ public sealed class RealClusterTests
         await StepAsync("Create a Valkey", valkey.CreateAsync);
         await StepAsync("Check the installation", OperatorChart.CheckAsync);
         await StepAsync("Upgrade Valkey", valkey.UpgradeAsync);
+        await StepAsync("Expose the Service manually", valkey.ExposeServiceAsync);
+        await StepAsync("Pause a replica", valkey.PauseReplicaAsync);
         await StepAsync("Drain the primary's node", valkey.DrainPrimaryNodeAsync);
         await StepAsync("Stop the primary's node", valkey.StopPrimaryNodeAsync);
         await StepAsync("Restart all members without the operator", valkey.RestartWithoutOperatorAsync);

@@ -48,6 +48,23 @@ internal sealed class ValkeyScenarios(ClusterRun run)
         Assert.Equal(Enumerable.Repeat($"docker.io/valkey/valkey:{_tag}", 3), await ListMembersAsync(".spec.containers[0].image"));
     }
 
+    public async Task ExposeServiceAsync()
+    {
+        const string Patch = """{"spec": {"type": "LoadBalancer", "loadBalancerSourceRanges": ["192.0.2.0/24"]}}""";
+        await KubectlAsync("-n", Namespace, "patch", "service", "valkey-carts", "-p", Patch);
+        await KubectlAsync("-n", Namespace, "wait", "--for=jsonpath={.spec.type}=ClusterIP", "service/valkey-carts", WaitLimit);
+    }
+
+    /// <summary>The pod must become unready during the pause, although the container runtime waits for every process of a probe.</summary>
+    public Task PauseReplicaAsync() =>
+        AssertSurvivesAsync(async () =>
+        {
+            const string Pause = "REDISCLI_AUTH=$MEMBER_INTERNAL_PASSWORD valkey-cli --user operator CLIENT PAUSE 30000 ALL";
+            var replica = (await ListMembersAsync(".metadata.name")).Except([await FindPrimaryAsync()]).First();
+            await KubectlAsync("-n", Namespace, "exec", replica, "--", "sh", "-c", Pause);
+            await KubectlAsync("-n", Namespace, "wait", "--for=condition=Ready=false", $"pod/{replica}", "--timeout=28s");
+        });
+
     /// <summary>The volumes are local, so the evicted primary cannot return before its node does.</summary>
     public async Task DrainPrimaryNodeAsync()
     {

@@ -1,7 +1,14 @@
 #!/bin/sh
 # A replica is ready only while it hears from its primary. A failed primary therefore causes pod events, which wake the operator.
 # A primary that starts without its replicas may have been replaced, so it must not count toward the disruption budget.
-info=$(REDISCLI_AUTH=$MEMBER_INTERNAL_PASSWORD valkey-cli -t 2 --user operator info persistence replication)
+info=$(
+  REDISCLI_AUTH=$MEMBER_INTERNAL_PASSWORD valkey-cli --user operator info persistence replication &
+  # containerd waits for a client that outlives the probe's timeout, and the timeout command of BusyBox leaves a zombie behind.
+  checks=0
+  while [ $((checks += 1)) -le 20 ] && sleep 0.1 && kill -0 $! 2>/dev/null; do :; done
+  [ "$checks" -le 20 ] || kill $!
+  wait
+)
 case $info in
   *[!_]loading:1*) exit 1 ;;
   *role:master*min_slaves_good_slaves:0*) [ ! -e /data/never-ready ] ;;
