@@ -4,6 +4,7 @@ using GitOpsOperator.Domains.Valkey.Planning;
 using GitOpsOperator.Domains.Valkey.Steps;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Plans;
+using GitOpsOperator.Reconcile.Steps;
 using static GitOpsOperator.Domains.Valkey.Planning.ValkeyForecast;
 using static GitOpsOperator.Domains.Valkey.Tests.Scene;
 
@@ -330,6 +331,19 @@ public sealed class DegradedClusterTests
 
         Assert.Null(forecast.Stop);
         Assert.Equal([new(1), new(2)], forecast.Actions.OfType<RestartMember>());
+    }
+
+    [Fact]
+    public void Restart_of_the_last_replica_is_described_as_an_outage() =>
+        Assert.Equal(RiskClass.Outage, new RestartMember(1).Describe(Crash(Healthy, 2)).Risk);
+
+    [Fact]
+    public void Missed_queries_of_ready_replicas_do_not_remove_the_fence()
+    {
+        var shrink = Desire("size: 2");
+        var live = RunUntil<RemoveReplica>(shrink, Healthy).WithServer(1, _ => null).WithServer(2, _ => null);
+
+        Assert.IsNotType<Decision<ValkeyStep>.Act>(shrink.Decide(live));
     }
 
     [Fact]

@@ -42,6 +42,12 @@ public sealed class ManifestTests
     public void Ephemeral_cluster_that_cannot_survive_a_drain_gets_a_warning(string line, bool warns) =>
         Assert.Equal(warns, Scene.Read(line, "storage: {ephemeral: true}").Findings.Any(finding => finding.Field == "spec.storage"));
 
+    [Theory]
+    [InlineData("1Gi", true)]
+    [InlineData("2Gi", false)]
+    public void Volume_that_is_too_small_for_a_rewrite_gets_a_warning(string size, bool warns) =>
+        Assert.Equal(warns, Scene.Read($"storage: {{size: {size}}}").Findings.Any(finding => finding.Field == "spec.storage"));
+
     [Fact]
     public void Stored_record_keeps_its_spec_and_its_pod_hash()
     {

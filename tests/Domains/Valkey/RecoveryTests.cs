@@ -225,6 +225,7 @@ public sealed class RecoveryTests
 
         Assert.NotNull(Simulate(larger, live).Stop?.Approval);
         Assert.NotNull(Simulate(larger, live.WithServer(0, _ => null)).Stop?.Approval);
+        Assert.NotNull(Simulate(larger, Crash(live, 0)).Stop?.Approval);
     }
 
     [Fact]

@@ -67,7 +67,12 @@ internal sealed record ValkeyLive(ClusterKey Cluster)
     /// <summary>True until the cluster has served or has imported keys. A restore can be repeated from its file.</summary>
     public bool HasNothingToLose =>
         Record?.Operation is Operation.Bootstrap { Import: var source }
-        && (source is null || Primary is { Server: { Keys: 0, IsLoading: false } } or { Server: null, Pod: not { IsRunning: true } });
+        && (
+            source is null
+            || Primary
+                is { Server: { Keys: 0, IsLoading: false } }
+                    or { Claim: null or { IsUnbound: true }, Pod: null or { HasNeverStarted: true } }
+        );
 
     public bool HasPrimary => Primary.Server is { IsPrimary: true, IsLoading: false };
 
@@ -106,7 +111,11 @@ internal sealed record ValkeyLive(ClusterKey Cluster)
     public bool IsStalled(MemberLive member) =>
         HasPrimary
         && member.Server is { IsLoading: false, IsCopying: false } server
-        && (member.Index == Primary.Index ? server.HasDiskError || !IsPrimaryAlone : server.Follows == Primary.Index)
+        && (
+            member.Index == Primary.Index
+                ? server.HasDiskError || member.Pod is { HasUnreadySidecar: true } || !IsPrimaryAlone
+                : server.Follows == Primary.Index
+        )
         && !IsHealthy(member);
 
     /// <summary>Returns true if the settings lower maxmemory below the data, or change which keys a full primary evicts.</summary>

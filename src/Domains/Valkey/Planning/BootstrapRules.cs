@@ -52,8 +52,9 @@ internal static class BootstrapRules
 
     private static Decision<ValkeyStep> Import(PlanningContext context, ImportSource source, ServerState copy)
     {
-        var wouldEraseCopy = context.Live.Source.State is { Keys: 0 } && copy is { Keys: > 0, IsLinked: false };
-        var cannotCompare = context.Live.Primary.IsOverdue || context.Live.Source is { Error: not null } or { State.CanBeImported: false };
+        var wouldEraseCopy = context.Live.Source.State is { Keys: 0 } && copy is { Keys: > 0, Follows: not ServerState.ImportedServer };
+        var isStuck = context.Live.Primary.IsOverdue && !copy.IsCopying;
+        var cannotCompare = isStuck || context.Live.Source is { Error: not null } or { State.CanBeImported: false };
         if (context.Accepted.Import is null && (cannotCompare || wouldEraseCopy))
         {
             return EndImportUnchecked(context, source, copy);
@@ -100,7 +101,7 @@ internal static class BootstrapRules
         if (!copy.IsLinked)
         {
             var log = $"the log of pod {context.Live.Names.GetPod(0)}";
-            return context.Live.Primary.IsOverdue
+            return isStuck
                 ? new Blocked(
                     ValkeyBlockers.Importing,
                     $"cannot replicate {source}",

@@ -93,7 +93,7 @@ internal static class RoleRules
         context.Record switch
         {
             { Size: < 3 } => false,
-            { IsFenced: true } => context.Accepted.Size >= 3 || context.Live.Replicas.Any(context.Live.IsSynchronized),
+            { IsFenced: true } => context.Accepted.Size >= 3 || !context.Live.IsPrimaryAlone,
             _ => context.Live.Members.All(context.Live.IsHealthy),
         };
 }

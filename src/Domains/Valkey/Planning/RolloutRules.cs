@@ -209,7 +209,7 @@ internal static class RolloutRules
     private static Decision<ValkeyStep>? WaitUntilStable(PlanningContext context, IEnumerable<MemberLive> members) =>
         context.WaitUntilHealthy(members) ?? (context.Live.IsSettled ? null : new Progress("the cluster to stabilize"));
 
-    /// <summary>Lists the members that a restart waits for. If clients have no service, the fix does not wait for failed members.</summary>
+    /// <summary>Lists the members that a restart waits for. If clients cannot connect, the fix does not wait for failed members.</summary>
     private static IEnumerable<MemberLive> ListNeeded(PlanningContext context) =>
         ListStaying(context)
             .Except([context.Live.Primary])

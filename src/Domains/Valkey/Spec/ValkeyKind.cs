@@ -127,6 +127,16 @@ internal sealed class ValkeyKind : DocumentKind
             );
         }
 
+        if (
+            spec.Storage is MemberStorage.Persistent { Size: var volume }
+            && spec.Settings.GetMaxMemory() is var data and < long.MaxValue
+            && data > volume.Units / 2
+        )
+        {
+            const string Risk = "the volume cannot hold two copies of maxmemory, which a rewrite of the append-only file may need";
+            section.Warn("storage", $"{Risk}. Raise storage.size", ValkeyFields.Config);
+        }
+
         if (!spec.Resources.Limits.TryGetValue("memory", out var limit))
         {
             section.Warn("resources", "missing memory limit, so a member can exhaust its node. Set limits.memory", ValkeyFields.Config);

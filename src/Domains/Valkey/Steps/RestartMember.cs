@@ -29,6 +29,11 @@ internal sealed record RestartMember(int Index) : ValkeyStep
                     ? "all keys are lost"
                     : "all keys may be lost",
             },
+            _ when before.IsLastLink(before.Slots[Index]) => description with
+            {
+                Risk = RiskClass.Outage,
+                ClientImpact = "writes fail until a replica has synchronized",
+            },
             { Size: > 1 } or { Operation: Operation.Bootstrap } => description,
             _ => description with { Risk = RiskClass.Outage, ClientImpact = "no service until the member has loaded its data" },
         };
