@@ -26,7 +26,7 @@ internal static class ValkeyStep
         await carts.StartWritingAsync();
 
         await context.Clone.BranchAsync(Branch, cancellationToken);
-        await File.WriteAllTextAsync(file, carts.WriteManifest(size: 3, memory: "512Mi"), cancellationToken);
+        await File.WriteAllTextAsync(file, carts.WriteManifest(size: 3, memory: "384Mi"), cancellationToken);
         context.Terminal.Diff(await context.Clone.DiffAsync(cancellationToken));
         var proposed = await context.Clone.PushAsync("Give carts two replicas and more memory", cancellationToken);
         await context.ShowPlanAsync(

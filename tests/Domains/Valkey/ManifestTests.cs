@@ -43,8 +43,8 @@ public sealed class ManifestTests
         Assert.Equal(warns, Scene.Read(line, "storage: {ephemeral: true}").Findings.Any(finding => finding.Field == "spec.storage"));
 
     [Theory]
-    [InlineData("1Gi", true)]
-    [InlineData("2Gi", false)]
+    [InlineData("2Gi", true)]
+    [InlineData("3Gi", false)]
     public void Volume_that_is_too_small_for_a_rewrite_gets_a_warning(string size, bool warns) =>
         Assert.Equal(warns, Scene.Read($"storage: {{size: {size}}}").Findings.Any(finding => finding.Field == "spec.storage"));
 

@@ -51,16 +51,18 @@ public sealed class StartTests
         Assert.Equal(starts, Importing.Decide(PrepareImport(Version.Parse(version))) is Decision<ValkeyStep>.Act(StartImport));
 
     [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public void Import_without_a_link_is_blocked_after_the_grace_period_unless_it_copies(bool isCopying)
+    [InlineData(true, false)]
+    [InlineData(false, true)]
+    [InlineData(false, false)]
+    public void Import_without_a_link_is_blocked_after_the_grace_period_unless_a_copy_may_be_coming(bool isCopying, bool isSourceBusy)
     {
         var live = PrepareImport(new(9, 1, 0))
             .WithServer(0, server => server with { Follows = ServerState.ImportedServer, IsCopying = isCopying });
+        live = live with { Source = (live.Source.State! with { HasForked = isSourceBusy }, null) };
 
         var decision = Importing.Decide(new ValkeyTimers(TimeProvider.System, TimeSpan.Zero, grace: TimeSpan.Zero).Apply(live));
 
-        Assert.Equal(isCopying ? null : "cannot replicate old:6379", decision.Blocker?.Reason);
+        Assert.Equal(isCopying || isSourceBusy ? null : "cannot replicate old:6379", decision.Blocker?.Reason);
     }
 
     [Fact]

@@ -63,6 +63,9 @@ internal sealed record ServerState(string RunId, int? Follows, Version Version)
 
     public bool IsRewriting { get; init; }
 
+    /// <summary>True while a snapshot or a rewrite runs. A replica's full copy must wait for its end.</summary>
+    public bool HasForked { get; init; }
+
     /// <summary>True if the last rewrite of the append-only file failed, so the file keeps growing.</summary>
     public bool HasRewriteError { get; init; }
 

@@ -165,8 +165,11 @@ internal sealed record MemberLive(int Index)
 
     public bool HasLastingFailure => IsOverdue || StaysUnhealthy;
 
-    /// <summary>True if the member has not served for the grace period, so a step on it is a repair.</summary>
+    /// <summary>True if new clients could not connect for the grace period, so a step on the member needs no window.</summary>
     public bool IsOutOfService => IsOverdue && Pod is not { IsReady: true, IsTerminating: false };
+
+    /// <summary>True if established connections do not work either.</summary>
+    public bool IsDown => IsOutOfService && Server is null;
 
     public bool HasEndangeredFiles => Claim is { IsTerminating: true } || Server is { HasRewriteError: true };
 

@@ -55,13 +55,14 @@ internal sealed class ValkeyTimers(TimeProvider time, TimeSpan settle, TimeSpan 
         member.Server switch
         {
             null => live.Objects.ContainsKey(ObjectId.ForMember(member.Index)) && member.Pod is not { IsRestoring: true },
-            { Follows: ServerState.ImportedServer, IsLinked: false, IsCopying: false, IsLoading: false } => true,
+            { Follows: ServerState.ImportedServer, IsLinked: false, IsCopying: false, IsLoading: false } => live.Source.State
+                is not { HasForked: true },
             _ => live.IsStalled(member) && (!LacksLink(live, member) || IsPrimaryCutOff(live)),
         };
 
     /// <summary>Returns true if writes fail and the replicas cannot be waiting for a copy or a rewrite.</summary>
     private static bool IsPrimaryCutOff(ValkeyLive live) =>
-        live is { IsPrimaryAlone: true, Primary.Server.IsRewriting: false }
+        live is { IsPrimaryAlone: true, Primary.Server.HasForked: false }
         && !live.Replicas.Any(member => member.Server is { IsCopying: true } or { IsLoading: true });
 
     private static bool LacksLink(ValkeyLive live, MemberLive member) =>

@@ -42,14 +42,14 @@ internal static class PodStartChecks
     }
 
     private static Progress? WaitForDryRun(PlanningContext context, MemberLive member) =>
-        !member.IsOutOfService && context.Live.PodCheck is { Warning: { } doubt, Doubt: PodDoubt.NoResponse }
+        !member.IsDown && context.Live.PodCheck is { Warning: { } doubt, Doubt: PodDoubt.NoResponse }
             ? new($"a result, because {doubt}")
             : null;
 
     /// <summary>If a serving primary restarts and its new pod is not created, no other member takes over.</summary>
     private static Decision<ValkeyStep>? ProtectService(PlanningContext context)
     {
-        if (context.IsNew || context.Live.Primary is not { IsOutOfService: false, Pod: { } pod })
+        if (context.IsNew || context.Live.Primary is not { IsDown: false, Pod: { } pod })
         {
             return null;
         }

@@ -12,8 +12,8 @@ internal static class RolloutRules
         ChooseNext(context) switch
         {
             Act(var step)
-                when context is { Desired.IsFromRecord: true, Record.IsApplied: false } && step.Describe(context.Live).IsDisruptive =>
-                WaitForManifest(),
+                when context is { Desired.IsFromRecord: true, Record.IsApplied: false }
+                    && (step is RestartMember or SwitchOver || step.Describe(context.Live).IsDisruptive) => WaitForManifest(),
             var decision => decision,
         };
 
@@ -52,10 +52,10 @@ internal static class RolloutRules
             member switch
             {
                 _ when context.HasTemplateFailed => false,
-                _ when context.Record.Size == 1 => member.Server is null || member.IsOutOfService,
+                _ when context.Record.Size == 1 => member.Server is null,
                 _ when member == context.Live.Primary => member.Pod is { IsRunning: false },
                 _ when context.Live.HasPrimary && context.IsLeaving(member) => false,
-                _ => member is { Server: null, IsOutOfService: true } && (context.Live.HasPrimary || member.Pod is { IsRunning: false }),
+                _ => member.IsDown && (context.Live.HasPrimary || member.Pod is { IsRunning: false }),
             };
     }
 
@@ -99,7 +99,8 @@ internal static class RolloutRules
         var last = context.Live.Members.Last();
 
         // The disruption budget allows no restart until a failed member has left, so its removal must not wait for one.
-        bool IsServing(MemberLive member) => last.IsOutOfService && member.Pod is { IsReady: true } && context.Live.IsSynchronized(member);
+        var losesFailedMember = context.Live.Members.Any(member => context.IsLeaving(member) && member.IsOutOfService);
+        bool IsServing(MemberLive member) => losesFailedMember && member.Pod is { IsReady: true } && context.Live.IsSynchronized(member);
         if (!context.IsLeaving(last) || !ListStaying(context).All(member => context.Live.IsHealthy(member) || IsServing(member)))
         {
             return null;
@@ -168,7 +169,9 @@ internal static class RolloutRules
         // An unhealthy replica goes first, unless the primary needs it for writes.
         var others = ListNeeded(context).Except([replica]);
         var isInUse = live.IsHealthy(replica) || live.IsLastLink(replica) || (live.IsSynchronized(replica) && !replica.HasLastingFailure);
-        return WaitUntilStable(context, isInUse ? others : []) ?? PodStartChecks.Restart(context, replica);
+        bool PreventsEviction(MemberLive other) => replica.Pod!.IsReady && other.Pod is not { IsReady: true, IsTerminating: false };
+        return WaitUntilStable(context, others.Where(other => isInUse || PreventsEviction(other)))
+            ?? PodStartChecks.Restart(context, replica);
     }
 
     private static Decision<ValkeyStep>? MovePrimary(PlanningContext context)

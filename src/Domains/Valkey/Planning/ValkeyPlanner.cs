@@ -24,21 +24,15 @@ internal static class ValkeyPlanner
             new("objects", context => ObjectRules.Apply(context) as Decision<ValkeyStep>.Act),
             new("revert", ObjectRules.Revert),
             new("repair-pod", context => RolloutRules.ReplaceFailedPod(context) as Decision<ValkeyStep>.Act),
-            new(
-                "volumes",
-                context =>
-                    context.Live.FailedStep == nameof(GrowClaim) && (context.Live.HasPrimary || context.IsNew)
-                        ? null
-                        : ObjectRules.ExpandVolumes(context)
-            ),
-            new("await-repair", context => ObjectRules.Apply(context) ?? RolloutRules.ReplaceFailedPod(context)),
+            new("volumes", context => context.Live.FailedStep == nameof(GrowClaim) ? null : ObjectRules.ExpandVolumes(context)),
+            new("await-repair", context => Wait(context, ObjectRules.Apply(context) ?? RolloutRules.ReplaceFailedPod(context))),
             new("bootstrap", context => BootstrapRules.Decide(context) as Decision<ValkeyStep>.Act),
-            new("await-primary", context => TemplateGuard.OfferApproval(context, FailoverRules.Decide(context))),
+            new("await-primary", context => Wait(context, TemplateGuard.OfferApproval(context, FailoverRules.Decide(context)))),
             new("refuse", AcceptanceRules.Decide),
             new("roll-out", context => RolloutRules.Decide(context) as Decision<ValkeyStep>.Act),
+            new("await-bootstrap", context => Wait(context, BootstrapRules.Decide(context))),
+            new("await-members", context => Wait(context, TemplateGuard.OfferApproval(context, RolloutRules.Decide(context)))),
             new("retry-volumes", ObjectRules.ExpandVolumes),
-            new("await-bootstrap", BootstrapRules.Decide),
-            new("await-members", context => TemplateGuard.OfferApproval(context, RolloutRules.Decide(context))),
             new("finish", LifecycleRules.Finish)
         );
 
@@ -51,6 +45,10 @@ internal static class ValkeyPlanner
                 ?? RoleRules.RepairRoles(context)
                 ?? RoleRules.RelievePrimary(context)
                 ?? ObjectRules.ExpandVolumes(context);
+
+    /// <summary>A failed expansion may be the reason for a wait, so it is repeated and reported unless it would hide an approval.</summary>
+    private static Decision<ValkeyStep>? Wait(PlanningContext context, Decision<ValkeyStep>? decision) =>
+        decision is null or { Blocker.Approval: not null } ? decision : ObjectRules.ExpandVolumes(context) ?? decision;
 
     /// <summary>A full volume cannot store a role, so a failing step takes turns with a pending expansion.</summary>
     private static Decision<ValkeyStep>? FreeSpace(PlanningContext context) =>

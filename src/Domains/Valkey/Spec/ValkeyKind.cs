@@ -130,10 +130,10 @@ internal sealed class ValkeyKind : DocumentKind
         if (
             spec.Storage is MemberStorage.Persistent { Size: var volume }
             && spec.Settings.GetMaxMemory() is var data and < long.MaxValue
-            && data > volume.Units / 2
+            && data > volume.Units / 4
         )
         {
-            const string Risk = "the volume cannot hold two copies of maxmemory, which a rewrite of the append-only file may need";
+            const string Risk = "a rewrite of the append-only file can need up to four times maxmemory, which exceeds the volume";
             section.Warn("storage", $"{Risk}. Raise storage.size", ValkeyFields.Config);
         }
 

@@ -8,6 +8,21 @@ internal sealed record ApplyObject(ObjectId Id) : ValkeyStep
     public override StepDescription Describe(ValkeyLive before)
     {
         var description = DescribeHarmless(before, null, $"apply {Id.GetTarget(before.Names)}", isMinor: true);
+        var version = before.Record!.Spec.Version;
+        if (
+            Id == ObjectId.ForMember(before.Primary.Index)
+            && before.Primary.Pod is not { IsTerminating: false }
+            && before.Record.IsPermanentUpgrade(version)
+        )
+        {
+            return description with
+            {
+                Sentence = $"{description.Sentence}, which upgrades the primary to {version}",
+                IsMinor = false,
+                Undo = null,
+            };
+        }
+
         var restrictsClients = Id.Type == ObjectType.NetworkPolicy && before is { Routed: not null, Record.Spec.Clients: not null };
         return restrictsClients
             ? description with

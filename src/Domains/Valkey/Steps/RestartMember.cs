@@ -34,7 +34,7 @@ internal sealed record RestartMember(int Index) : ValkeyStep
                 Risk = RiskClass.Outage,
                 ClientImpact = "writes fail until a replica has synchronized",
             },
-            { Size: > 1 } or { Operation: Operation.Bootstrap } => description,
+            var record when Index != record.Primary || record.Operation is Operation.Bootstrap => description,
             _ => description with { Risk = RiskClass.Outage, ClientImpact = "no service until the member has loaded its data" },
         };
         return Index == before.Primary.Index
