@@ -49,6 +49,7 @@ internal static class ValkeyReport
                     shouldServe: (!isDeleted || live.Objects.ContainsKey(ObjectId.ForMember(live.Primary.Index)))
                         && live.Record?.Operation is not Operation.Bootstrap
                 ),
+                .. ReportSharedNode(live),
                 .. from member in live.Members.Where(member => !isDeleted && member.Claim is { IsTerminating: true }).Take(1)
                 select new Condition(
                     Condition.DataAtRisk,
@@ -59,6 +60,21 @@ internal static class ValkeyReport
             ],
         };
     }
+
+    /// <summary>Kubernetes does not move a pod back after a drain.</summary>
+    private static IEnumerable<Condition> ReportSharedNode(ValkeyLive live) =>
+        live
+            .Members.GroupBy(member => member.Pod?.Node)
+            .Where(node => live.Record!.Size >= 3 && node.Key is not null && node.Count() > 1)
+            .Where(node => node.Contains(live.Primary) || live.Replicas.All(node.Contains))
+            .Take(1)
+            .Select(node => new Condition(
+                "Spread",
+                false,
+                "SharedNode",
+                $"If node {node.Key} fails, writes stop until you intervene, because it holds {node.Count()} members. "
+                    + "When another node has room, delete the pod of a replica on that node"
+            ));
 
     private static Condition CheckReadiness(ValkeyLive live) =>
         live switch
@@ -88,7 +104,8 @@ internal static class ValkeyReport
                 "Ready",
                 false,
                 "NoReplica",
-                "The primary rejects writes, and after a restart also reads, until a replica is connected. If none can return, set size: 1"
+                "The primary rejects writes, and after a restart also reads, until a replica is connected. "
+                    + "If none can return, set size: 1, which deletes the PVCs of the removed members"
             ),
             _ when live.Routed != live.Primary.Index || live.Primary.Pod is not { IsReady: true, IsTerminating: false } => new(
                 "Ready",

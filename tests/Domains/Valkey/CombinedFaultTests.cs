@@ -1,4 +1,6 @@
 using GitOpsOperator.Domains.Valkey.Live;
+using GitOpsOperator.Domains.Valkey.Observing;
+using GitOpsOperator.Domains.Valkey.Planning;
 using GitOpsOperator.Domains.Valkey.Steps;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Steps;
@@ -57,11 +59,70 @@ public sealed class CombinedFaultTests
     }
 
     [Fact]
-    public void Eviction_that_the_budget_would_refuse_waits_until_the_failed_member_has_left()
+    public void Rejected_expansion_causes_no_approval_for_a_failed_template()
     {
-        var live = Crash(Converge(Desire("size: 5")), 3).WithServer(1, server => server with { HasSkippedCommands = true });
+        var larger = Desire("storage: {size: 3Gi}", "version: 9.1.1");
+        var live = RunUntil<RestartMember>(larger, RunUntil<GrowClaim>(larger, Healthy) with { FailedStep = nameof(GrowClaim) });
 
-        Assert.Empty(Simulate(Desire("size: 5"), live).Actions);
-        Assert.Null(Simulate(Desire(), live).Stop);
+        live = Crash(ValkeyModel.Advance(new RestartMember(1).ListWrites(live).Aggregate(live, ValkeyModel.Apply)), 1);
+
+        Assert.Null(larger.Decide(live).Blocker?.Approval);
+    }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(4)]
+    public void Shrink_passes_a_failed_member_and_a_replica_that_skipped_commands(int primary)
+    {
+        var live = Converge(Desire("size: 5"));
+        live =
+            primary == 0 ? live : Converge(Desire("size: 5"), new SwitchOver(primary).ListWrites(live).Aggregate(live, ValkeyModel.Apply));
+
+        Assert.Null(Simulate(Desire(), Crash(live, 3).WithServer(1, server => server with { HasSkippedCommands = true })).Stop);
+    }
+
+    [Fact]
+    public void Missed_query_restarts_neither_the_stabilization_nor_the_limit_for_a_copy()
+    {
+        var time = new ManualClock();
+        var timers = new ValkeyTimers(time, settle: TimeSpan.FromMinutes(20), grace: TimeSpan.FromHours(1));
+        var unlinked = Healthy.WithServer(1, server => server with { IsLinked = false });
+        timers.Apply(unlinked);
+        time.Elapsed = TimeSpan.FromMinutes(29);
+        timers.Apply(unlinked.WithServer(1, _ => null));
+        time.Elapsed = TimeSpan.FromMinutes(30);
+
+        var live = timers.Apply(unlinked);
+
+        Assert.Equal((true, true), (live.IsSettled, live.Slots[1].IsOverdue));
+    }
+
+    [Fact]
+    public void Deleted_StatefulSet_of_the_primary_gets_a_lower_limit_only_with_an_approval()
+    {
+        var smaller = Desire("size: 1", "resources: {limits: {memory: 600Mi}}");
+        var live = RunUntil<RestartMember>(smaller, Converge(Desire("size: 1"))).WithMember(0, member => new(0) { Claim = member.Claim });
+
+        Assert.NotNull(smaller.Decide(live with { Objects = live.Objects.Remove(ObjectId.ForMember(0)) }).Blocker?.Approval);
+    }
+
+    [Theory]
+    [InlineData("abc", false)]
+    [InlineData("aab", true)]
+    [InlineData("abb", true)]
+    [InlineData("abbc", false)]
+    public void Node_whose_failure_would_stop_writes_is_reported(string nodes, bool isReported)
+    {
+        var desired = Desire($"size: {nodes.Length}");
+        var live = nodes
+            .Index()
+            .Aggregate(
+                Converge(desired),
+                (next, node) => next.WithMember(node.Index, member => member with { Pod = member.Pod! with { Node = $"{node.Item}" } })
+            );
+
+        var report = ValkeyReport.Create(desired, live, desired.Decide(live), note: null);
+
+        Assert.Equal(isReported, report.Conditions.Any(condition => condition is { Type: "Spread", Status: false }));
     }
 }

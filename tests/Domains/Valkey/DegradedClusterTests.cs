@@ -290,16 +290,6 @@ public sealed class DegradedClusterTests
     }
 
     [Fact]
-    public void Failed_member_leaves_before_a_replica_that_skipped_commands_restarts()
-    {
-        var live = Crash(Converge(Desire("size: 4")), 3).WithServer(1, server => server with { HasSkippedCommands = true });
-
-        var steps = Simulate(Desire("version: 9.1.1"), live).Actions;
-
-        Assert.Equal(new RemoveReplica(3), steps.First(step => step is RemoveReplica or RestartMember));
-    }
-
-    [Fact]
     public void Last_replica_does_not_restart_while_the_other_one_terminates()
     {
         var live = Healthy.Replicas.Aggregate(

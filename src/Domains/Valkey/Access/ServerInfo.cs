@@ -58,7 +58,7 @@ internal sealed class ServerInfo(string text)
                 this["maxmemory_policy"] == "noeviction"
                 && this["maxmemory"] != "0"
                 && ParseNumber(this["current_eviction_exceeded_time"]) >= 1000,
-            UsedMemory = ParseNumber(this["used_memory"]) ?? long.MaxValue,
+            UsedMemory = ParseNumber(this["used_memory"]) - (ParseNumber(this["mem_not_counted_for_evict"]) ?? 0) ?? long.MaxValue,
             MemoryToLoad = ParseNumber(this["used_memory_peak"]) ?? long.MaxValue,
             IsIncompatible =
                 ParseVersion(this["redis_version"]) >= FirstIncompatibleRedis

@@ -83,7 +83,7 @@ internal sealed class StepExecution(DomainServices services, KubernetesView view
             Write.Route => ApplyAsync(Render(new(ObjectType.ClientService), _record!.Primary), cancellationToken),
             Write.Revert(var target) => _objects.RevertAsync(RenderTarget(target), live.Drifts, desired.Owner, cancellationToken),
             Write.Delete(var id) => DeleteAsync(id, cancellationToken),
-            Write.DeletePod(var index) => DeletePodAsync(GetKey(live.Names.GetPod(index)), live.Slots[index].Pod!, cancellationToken),
+            Write.DeletePod(var index) => DeletePodAsync(GetKey(live.Names.GetPod(index)), live.Slots[index], cancellationToken),
             Write.DeleteClaim(var index) => _objects.DeleteAsync(
                 Kinds.Claims,
                 GetKey(live.Names.GetClaim(index)),
@@ -121,11 +121,14 @@ internal sealed class StepExecution(DomainServices services, KubernetesView view
     private Task ApplyAsync(IKubernetesObject<V1ObjectMeta> item, CancellationToken cancellationToken) =>
         _objects.RevertAsync(item, [], desired.Owner, cancellationToken);
 
-    /// <summary>An eviction respects the disruption budget, so it cannot coincide with a node drain.</summary>
-    private Task DeletePodAsync(ObjectKey key, PodLive pod, CancellationToken cancellationToken) =>
-        pod.IsReady
-            ? _objects.EvictAsync(key, desired.Owner, pod.Uid, cancellationToken)
-            : _objects.DeleteAsync(Kinds.Pods, key, desired.Owner, pod.Uid, cancellationToken);
+    /// <summary>
+    /// An eviction respects the disruption budget, so it cannot coincide with a node drain. A replica that skipped commands is ready, but
+    /// the budget must not prevent its repair.
+    /// </summary>
+    private Task DeletePodAsync(ObjectKey key, MemberLive member, CancellationToken cancellationToken) =>
+        member is { Pod.IsReady: true, Server: not { IsPrimary: false, HasSkippedCommands: true } }
+            ? _objects.EvictAsync(key, desired.Owner, member.Pod.Uid, cancellationToken)
+            : _objects.DeleteAsync(Kinds.Pods, key, desired.Owner, member.Pod!.Uid, cancellationToken);
 
     private Task DeleteAsync(ObjectId id, CancellationToken cancellationToken)
     {

@@ -78,6 +78,7 @@ internal sealed record ServerState(string RunId, int? Follows, Version Version)
     /// <summary>True if the data stays above maxmemory, or if <see cref="MemoryErrors"/> has grown recently.</summary>
     public bool IsFull { get; init; }
 
+    /// <summary>The memory that counts toward maxmemory, which excludes the buffers for replicas.</summary>
     public long UsedMemory { get; init; }
 
     /// <summary>

@@ -193,6 +193,8 @@ internal sealed record PodLive(string Uid, string? Hash, bool IsRunning, bool Is
 
     public string? Address { get; init; }
 
+    public string? Node { get; init; }
+
     public bool IsTerminating { get; init; }
 
     /// <summary>True if the node does not respond, so Kubernetes cannot finish deleting the pod.</summary>

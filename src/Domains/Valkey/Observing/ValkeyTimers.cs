@@ -14,6 +14,7 @@ internal sealed class ValkeyTimers(TimeProvider time, TimeSpan settle, TimeSpan 
 
     private readonly Lock _lock = new();
     private readonly ConditionTimer<string> _timer = new();
+    private readonly Dictionary<int, ServerState> _lastResponses = [];
     private ServerState? _lastPrimary;
     private long? _lastMemoryErrorAt;
 
@@ -73,13 +74,32 @@ internal sealed class ValkeyTimers(TimeProvider time, TimeSpan settle, TimeSpan 
     {
         var failure = HasFailed(live, member) ? $"{member.Pod?.Uid} {member.Server is null}" : null;
         var timeWithFailure = _timer.Measure($"failure {member.Index}", failure, time);
-        var awaitsData = LacksLink(live, member) || member.Pod is { IsRestoring: true };
-        var timeWithoutData = _timer.Measure($"data {member.Index}", awaitsData ? member.Server?.RunId ?? member.Pod!.Uid : null, time);
+        var awaitsData =
+            member.Pod is { IsRestoring: true } || (member.Pod is { IsRunning: true } && LacksLink(live, RecallServer(member)));
+        var timeWithoutData = _timer.Measure($"data {member.Index}", awaitsData ? member.Pod!.Uid : null, time);
 
         // A server that is killed while it loads interrupts the failure with each attempt.
         var timeUnready = _timer.Measure($"unready {member.Index}", member.Pod is { IsReady: false } pod ? pod.Uid : null, time);
         var keepsCrashing = timeUnready >= grace && member.Pod is { IsRunning: false, IsTerminating: false, HasNeverStarted: false };
         return member with { IsOverdue = timeWithFailure >= grace || keepsCrashing || timeWithoutData >= SynchronizationLimit };
+    }
+
+    /// <summary>Fills in the last response, so that a slow server's missed queries do not restart the timers forever.</summary>
+    private MemberLive RecallServer(MemberLive member)
+    {
+        if (member.Server is { } server)
+        {
+            _lastResponses[member.Index] = server;
+        }
+        else if (member.Pod is not { IsRunning: true })
+        {
+            _lastResponses.Remove(member.Index);
+        }
+
+        return member with
+        {
+            Server = _lastResponses.GetValueOrDefault(member.Index),
+        };
     }
 
     private ServerState? MarkIfFull(ServerState? primary)
@@ -103,9 +123,10 @@ internal sealed class ValkeyTimers(TimeProvider time, TimeSpan settle, TimeSpan 
     }
 
     /// <summary>Includes the operation, so that a failed switchover is not repeated immediately.</summary>
-    private static string ComputeFingerprint(ValkeyLive live) =>
+    private string ComputeFingerprint(ValkeyLive live) =>
         live.Record?.Operation
         + string.Concat(
-            live.Members.Select(member => (member.Pod?.Uid, member.Server?.RunId, member.Server?.Follows, member.Server?.HasContact))
+            live.Members.Select(RecallServer)
+                .Select(member => (member.Pod?.Uid, member.Server?.RunId, member.Server?.Follows, member.Server?.HasContact))
         );
 }

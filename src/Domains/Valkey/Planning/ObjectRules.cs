@@ -20,11 +20,11 @@ internal static class ObjectRules
                 id.Type == ObjectType.StatefulSet && (context.IsOutdated(member) || (member.Pod is null && !MayRepair(member)));
             if (
                 hash is null
-                || AdmitsPreviousOperator(context.Live, id)
+                || HasOlderRendering(context.Live, id)
                 || (hash != id.ComputeHash(context.Record) && !awaitsRestart && !IsProtected(context, id.GetTarget(context.Live.Names)))
             )
             {
-                var changesPrimary = hash is not null && id == ObjectId.ForMember(context.Record.Primary);
+                var changesPrimary = id == ObjectId.ForMember(context.Record.Primary);
                 return (changesPrimary ? DataChecks.Check(context, context.Accepted) : null) ?? new Act(new ApplyObject(id));
             }
         }
@@ -104,11 +104,19 @@ internal static class ObjectRules
             _ => null,
         };
 
-    /// <summary>The NetworkPolicy names the operator's namespace, which can change without a commit. A command may not know it.</summary>
-    private static bool AdmitsPreviousOperator(ValkeyLive live, ObjectId id) =>
-        id.Type == ObjectType.NetworkPolicy
-        && !live.IsEstimate
-        && live.Drifts.Any(fact => fact.IsOlderRendering && fact.Target == id.GetTarget(live.Names));
+    /// <summary>
+    /// The operator's release, configuration and namespace can change an object without a commit. A command may not know them. A member
+    /// gets such changes with its next pod.
+    /// </summary>
+    private static bool HasOlderRendering(ValkeyLive live, ObjectId id) =>
+        !live.IsEstimate
+        && live.Drifts.Any(fact => fact.IsOlderRendering && fact.Target == id.GetTarget(live.Names))
+        && id.Type switch
+        {
+            ObjectType.StatefulSet => live.Slots[id.Index].Pod is null,
+            ObjectType.ClientService => live.Routed == live.Primary.Index,
+            _ => true,
+        };
 
     /// <summary>Only the role rules move clients away from a member.</summary>
     private static bool IsProtected(PlanningContext context, string target) =>

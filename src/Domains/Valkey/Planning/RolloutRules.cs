@@ -97,11 +97,7 @@ internal static class RolloutRules
     private static Decision<ValkeyStep>? Shrink(PlanningContext context)
     {
         var last = context.Live.Members.Last();
-
-        // The disruption budget allows no restart until a failed member has left, so its removal must not wait for one.
-        var losesFailedMember = context.Live.Members.Any(member => context.IsLeaving(member) && member.IsOutOfService);
-        bool IsServing(MemberLive member) => losesFailedMember && member.Pod is { IsReady: true } && context.Live.IsSynchronized(member);
-        if (!context.IsLeaving(last) || !ListStaying(context).All(member => context.Live.IsHealthy(member) || IsServing(member)))
+        if (!context.IsLeaving(last) || !ListStaying(context).All(context.Live.IsHealthy))
         {
             return null;
         }
@@ -121,6 +117,7 @@ internal static class RolloutRules
             return new Act(new RemoveReplica(last.Index));
         }
 
+        // The disruption budget allows no restart until a failed member has left.
         return context.Live.Members.All(context.Live.IsHealthy) ? null : MovePrimary(context);
     }
 
@@ -169,9 +166,7 @@ internal static class RolloutRules
         // An unhealthy replica goes first, unless the primary needs it for writes.
         var others = ListNeeded(context).Except([replica]);
         var isInUse = live.IsHealthy(replica) || live.IsLastLink(replica) || (live.IsSynchronized(replica) && !replica.HasLastingFailure);
-        bool PreventsEviction(MemberLive other) => replica.Pod!.IsReady && other.Pod is not { IsReady: true, IsTerminating: false };
-        return WaitUntilStable(context, others.Where(other => isInUse || PreventsEviction(other)))
-            ?? PodStartChecks.Restart(context, replica);
+        return WaitUntilStable(context, isInUse ? others : []) ?? PodStartChecks.Restart(context, replica);
     }
 
     private static Decision<ValkeyStep>? MovePrimary(PlanningContext context)

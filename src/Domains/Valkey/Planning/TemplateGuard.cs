@@ -34,7 +34,7 @@ internal static class TemplateGuard
         }
 
         var isStarting = !failure.HasLastingFailure && (context.Live.HasPrimary || failure.Server is not { IsLoading: false });
-        if (isStarting || ValkeyPlanner.Rules.Decide(context with { TrustsTemplate = true }).Decision.Blocker?.Reason == blocker.Reason)
+        if (isStarting || !WouldApprovalHelp(context, blocker))
         {
             return decision;
         }
@@ -45,6 +45,11 @@ internal static class TemplateGuard
             + $"To give them to other members anyway, add the annotation {new BlockerFix.Approve(digest!)}";
         return new Blocked(new(ReconcileBlockers.NeedsApproval, blocker.Reason, remediation) { Approval = blocker.Approval ?? digest });
     }
+
+    /// <summary>The planner repeats a failed expansion only if it can do nothing else.</summary>
+    private static bool WouldApprovalHelp(PlanningContext context, Blocker blocker) =>
+        ValkeyPlanner.Rules.Decide(context with { TrustsTemplate = true }).Decision is var next and not Act(GrowClaim)
+        && next.Blocker?.Reason != blocker.Reason;
 
     private static string? FindMissingApproval(PlanningContext context)
     {

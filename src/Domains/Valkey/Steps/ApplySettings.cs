@@ -9,6 +9,12 @@ internal sealed record ApplySettings(int Index, bool IsOnlyFixed = false) : Valk
     public override StepDescription Describe(ValkeyLive before)
     {
         var description = DescribeHarmless(before, Index, $"apply the settings to {before.Names.GetMember(Index)}");
+        var timeout = GetTarget(before).FindValue("timeout");
+        if (Index == before.Primary.Index && timeout != "0" && timeout != before.Primary.Server!.Settings!.FindValue("timeout"))
+        {
+            description = description with { ClientImpact = $"connections are closed after {timeout} idle seconds" };
+        }
+
         return Index == before.Primary.Index
             ? AddPrimaryRisks(description, before, before.Primary.Server!.Version, GetTarget(before))
             : description;
