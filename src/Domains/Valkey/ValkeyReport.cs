@@ -73,7 +73,7 @@ internal static class ValkeyReport
                 false,
                 "SharedNode",
                 $"If node {node.Key} fails, writes stop until you intervene, because it holds {node.Count()} members. "
-                    + "When another node has room, delete the pod of a replica on that node"
+                    + "When another node has room, delete the pod of a replica on that node, and its PVC if the volume is local"
             ));
 
     private static Condition CheckReadiness(ValkeyLive live) =>
@@ -87,7 +87,7 @@ internal static class ValkeyReport
             ),
             { Record: null } => new("Ready", null, "NoRecord", "The primary is unknown"),
             { Primary: { Server: null, Pod.IsReady: true } }
-                when live.Record.Size == 1 || live.Replicas.Any(member => member.Pod is { IsReady: true }) => new(
+                when !live.Record.IsFenced || live.Replicas.Any(member => member.Pod is { IsReady: true }) => new(
                 "Ready",
                 null,
                 "PrimaryUnreachable",

@@ -82,15 +82,48 @@ public sealed class CombinedFaultTests
     }
 
     [Fact]
-    public void Missed_query_restarts_neither_the_stabilization_nor_the_limit_for_a_copy()
+    public void Silent_replica_is_not_assumed_to_fit_a_lower_memory_limit()
+    {
+        var smaller = Desire("resources: {limits: {memory: 600Mi}}");
+
+        Assert.Empty(Simulate(smaller, RunUntil<RestartMember>(smaller, Healthy).WithServer(1, _ => null)).Actions);
+    }
+
+    [Fact]
+    public void Replica_that_skipped_commands_waits_for_the_copy_of_another_one()
+    {
+        var desired = Desire("size: 4");
+        var live = Converge(desired)
+            .WithServer(1, server => server with { IsLinked = false, IsCopying = true })
+            .WithMember(2, member => member with { IsOverdue = true, Server = member.Server! with { HasSkippedCommands = true } });
+
+        Assert.IsType<Decision<ValkeyStep>.Progress>(desired.Decide(live));
+    }
+
+    [Fact]
+    public void Running_copy_shows_that_a_silent_primary_may_be_alive()
+    {
+        var pair = Desire("size: 2");
+        var live = Converge(pair)
+            .WithServer(0, _ => null)
+            .WithServer(1, server => server with { IsLinked = false, IsCopying = true, Silence = TimeSpan.MaxValue });
+
+        Assert.IsType<Decision<ValkeyStep>.Progress>(pair.Decide(live));
+    }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(1)]
+    public void Missed_query_postpones_restarts_without_resetting_the_timers(int silent)
     {
         var time = new ManualClock();
         var timers = new ValkeyTimers(time, settle: TimeSpan.FromMinutes(20), grace: TimeSpan.FromHours(1));
         var unlinked = Healthy.WithServer(1, server => server with { IsLinked = false });
         timers.Apply(unlinked);
         time.Elapsed = TimeSpan.FromMinutes(29);
-        timers.Apply(unlinked.WithServer(1, _ => null));
+        Assert.False(timers.Apply(unlinked.WithServer(silent, _ => null)).IsSettled);
         time.Elapsed = TimeSpan.FromMinutes(30);
+        Assert.False(timers.Apply(unlinked.WithServer(silent, _ => null)).Slots[silent].IsOverdue);
 
         var live = timers.Apply(unlinked);
 

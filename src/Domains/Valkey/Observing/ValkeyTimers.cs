@@ -14,7 +14,7 @@ internal sealed class ValkeyTimers(TimeProvider time, TimeSpan settle, TimeSpan 
 
     private readonly Lock _lock = new();
     private readonly ConditionTimer<string> _timer = new();
-    private readonly Dictionary<int, ServerState> _lastResponses = [];
+    private readonly Dictionary<int, MemberLive> _lastResponses = [];
     private ServerState? _lastPrimary;
     private long? _lastMemoryErrorAt;
 
@@ -23,10 +23,18 @@ internal sealed class ValkeyTimers(TimeProvider time, TimeSpan settle, TimeSpan 
         lock (_lock)
         {
             var primary = MarkIfFull(live.Primary.Server);
+            var recalled = live with { Slots = [.. live.Slots.Select(RecallResponse)] };
             var timed = live with
             {
-                IsSettled = _timer.Measure("settled", ComputeFingerprint(live), time) >= settle,
-                Slots = [.. live.Slots.Select(member => MarkIfOverdue(live, member))],
+                IsSettled =
+                    _timer.Measure("settled", ComputeFingerprint(recalled), time) >= settle && recalled.Members.SequenceEqual(live.Members),
+                Slots =
+                [
+                    .. live.Slots.Zip(
+                        recalled.Slots,
+                        (member, known) => member with { IsOverdue = MeasureFailures(recalled, known) && known == member }
+                    ),
+                ],
             };
             return timed.WithMember(live.Primary.Index, member => member with { Server = primary });
         }
@@ -70,36 +78,37 @@ internal sealed class ValkeyTimers(TimeProvider time, TimeSpan settle, TimeSpan 
         member.Server is { IsPrimary: false, HasContact: false } server
         && (live.HasPrimary || server.Follows == ServerState.ImportedServer);
 
-    private MemberLive MarkIfOverdue(ValkeyLive live, MemberLive member)
+    /// <returns>True if the member is overdue.</returns>
+    private bool MeasureFailures(ValkeyLive live, MemberLive member)
     {
         var failure = HasFailed(live, member) ? $"{member.Pod?.Uid} {member.Server is null}" : null;
         var timeWithFailure = _timer.Measure($"failure {member.Index}", failure, time);
-        var awaitsData =
-            member.Pod is { IsRestoring: true } || (member.Pod is { IsRunning: true } && LacksLink(live, RecallServer(member)));
-        var timeWithoutData = _timer.Measure($"data {member.Index}", awaitsData ? member.Pod!.Uid : null, time);
+        var awaitsData = LacksLink(live, member) || member.Pod is { IsRestoring: true };
+        var timeWithoutData = _timer.Measure($"data {member.Index}", awaitsData ? member.Pod?.Uid : null, time);
 
         // A server that is killed while it loads interrupts the failure with each attempt.
         var timeUnready = _timer.Measure($"unready {member.Index}", member.Pod is { IsReady: false } pod ? pod.Uid : null, time);
         var keepsCrashing = timeUnready >= grace && member.Pod is { IsRunning: false, IsTerminating: false, HasNeverStarted: false };
-        return member with { IsOverdue = timeWithFailure >= grace || keepsCrashing || timeWithoutData >= SynchronizationLimit };
+        return timeWithFailure >= grace || keepsCrashing || timeWithoutData >= SynchronizationLimit;
     }
 
-    /// <summary>Fills in the last response, so that a slow server's missed queries do not restart the timers forever.</summary>
-    private MemberLive RecallServer(MemberLive member)
+    /// <summary>
+    /// Fills in the last response during a short silence, so that a slow server does not restart the timers forever. Until it responds
+    /// again, the cluster is not settled and the member is not overdue.
+    /// </summary>
+    private MemberLive RecallResponse(MemberLive member)
     {
-        if (member.Server is { } server)
+        var silence = _timer.Measure(
+            $"silence {member.Index}",
+            member is { Server: null, Pod.IsRunning: true } ? member.Pod.Uid : null,
+            time
+        );
+        if (silence < settle && _lastResponses.TryGetValue(member.Index, out var last) && last.Pod?.Uid == member.Pod!.Uid)
         {
-            _lastResponses[member.Index] = server;
-        }
-        else if (member.Pod is not { IsRunning: true })
-        {
-            _lastResponses.Remove(member.Index);
+            return member with { Server = last.Server };
         }
 
-        return member with
-        {
-            Server = _lastResponses.GetValueOrDefault(member.Index),
-        };
+        return _lastResponses[member.Index] = member;
     }
 
     private ServerState? MarkIfFull(ServerState? primary)
@@ -123,10 +132,9 @@ internal sealed class ValkeyTimers(TimeProvider time, TimeSpan settle, TimeSpan 
     }
 
     /// <summary>Includes the operation, so that a failed switchover is not repeated immediately.</summary>
-    private string ComputeFingerprint(ValkeyLive live) =>
+    private static string ComputeFingerprint(ValkeyLive live) =>
         live.Record?.Operation
         + string.Concat(
-            live.Members.Select(RecallServer)
-                .Select(member => (member.Pod?.Uid, member.Server?.RunId, member.Server?.Follows, member.Server?.HasContact))
+            live.Members.Select(member => (member.Pod?.Uid, member.Server?.RunId, member.Server?.Follows, member.Server?.HasContact))
         );
 }

@@ -37,20 +37,27 @@ internal static class DataChecks
         return context.IsNew || staysUnchanged ? null : RequireApprovalForEviction(context, spec);
     }
 
-    /// <summary>Returns null if the member can load its files. <see cref="Check"/> covers an unreachable primary.</summary>
+    /// <summary>Returns null if the member can load its files or is down. <see cref="Check"/> covers a primary that is down.</summary>
     public static Decision<ValkeyStep>? FitFilesIntoMemory(PlanningContext context, MemberLive member)
     {
         if (
             member.Pod?.MemoryLimit == context.Accepted.FormatMemoryLimit()
             || !context.Accepted.Resources.Limits.TryGetValue("memory", out var limit)
-            || member is not { Claim: not null, Server: { IsLoading: false } server }
-            || server.MemoryToLoad * GetHeadroom(member, limit) < (double)limit.Units
+            || member.Claim is null
         )
         {
             return null;
         }
 
-        return RewriteFiles(context, member);
+        var headroom = GetHeadroom(member, limit);
+        return member switch
+        {
+            { Server: { IsLoading: false } server } => server.MemoryToLoad * headroom < (double)limit.Units
+                ? null
+                : RewriteFiles(context, member),
+            { Pod.IsRunning: true, IsOverdue: false } when headroom > 1 && !context.IsNew => context.WaitFor(member),
+            _ => null,
+        };
     }
 
     /// <summary>

@@ -69,7 +69,7 @@ internal static class FailoverRules
         return replicas.Count > 0
             && replicas.TrueForAll(replica =>
                 replica.Follows != primary.Index
-                || replica.Silence >= context.Accepted.FailoverDelay
+                || (replica.Silence >= context.Accepted.FailoverDelay && !replica.IsCopying)
                 || (hasTerminated && !replica.IsLinked)
             );
     }

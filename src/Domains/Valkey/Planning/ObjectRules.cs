@@ -20,7 +20,7 @@ internal static class ObjectRules
                 id.Type == ObjectType.StatefulSet && (context.IsOutdated(member) || (member.Pod is null && !MayRepair(member)));
             if (
                 hash is null
-                || HasOlderRendering(context.Live, id)
+                || NeedsNewRendering(context, id)
                 || (hash != id.ComputeHash(context.Record) && !awaitsRestart && !IsProtected(context, id.GetTarget(context.Live.Names)))
             )
             {
@@ -105,14 +105,16 @@ internal static class ObjectRules
         };
 
     /// <summary>
-    /// The operator's release, configuration and namespace can change an object without a commit. A command may not know them. A member
-    /// gets such changes with its next pod.
+    /// The operator's release, configuration and namespace can change an object without a commit. A command may not know them. The
+    /// NetworkPolicy must admit the operator in every mode, and a member that has a pod waits for its next restart.
     /// </summary>
-    private static bool HasOlderRendering(ValkeyLive live, ObjectId id) =>
-        !live.IsEstimate
+    private static bool NeedsNewRendering(PlanningContext context, ObjectId id) =>
+        context.Live is { IsEstimate: false } live
         && live.Drifts.Any(fact => fact.IsOlderRendering && fact.Target == id.GetTarget(live.Names))
         && id.Type switch
         {
+            ObjectType.NetworkPolicy => true,
+            _ when context.Desired.Mode == DriftMode.Report => false,
             ObjectType.StatefulSet => live.Slots[id.Index].Pod is null,
             ObjectType.ClientService => live.Routed == live.Primary.Index,
             _ => true,

@@ -166,7 +166,10 @@ internal static class RolloutRules
         // An unhealthy replica goes first, unless the primary needs it for writes.
         var others = ListNeeded(context).Except([replica]);
         var isInUse = live.IsHealthy(replica) || live.IsLastLink(replica) || (live.IsSynchronized(replica) && !replica.HasLastingFailure);
-        return WaitUntilStable(context, isInUse ? others : []) ?? PodStartChecks.Restart(context, replica);
+        bool IsRestarting(MemberLive other) =>
+            other == live.Primary ? other.Pod is { IsTerminating: true } : !live.IsSynchronized(other) && !other.HasLastingFailure;
+        var awaited = others.Where(other => isInUse || (replica.Pod!.IsReady && IsRestarting(other)));
+        return WaitUntilStable(context, awaited) ?? PodStartChecks.Restart(context, replica);
     }
 
     private static Decision<ValkeyStep>? MovePrimary(PlanningContext context)
