@@ -101,14 +101,52 @@ public sealed class CombinedFaultTests
     }
 
     [Fact]
-    public void Running_copy_shows_that_a_silent_primary_may_be_alive()
+    public void Replicas_that_wait_for_a_copy_do_not_prove_that_the_primary_has_failed()
     {
-        var pair = Desire("size: 2");
-        var live = Converge(pair)
-            .WithServer(0, _ => null)
-            .WithServer(1, server => server with { IsLinked = false, IsCopying = true, Silence = TimeSpan.MaxValue });
+        var time = new ManualClock();
+        var timers = new ValkeyTimers(time, TimeSpan.Zero, grace: TimeSpan.FromMinutes(1));
+        var live = LosePrimary(Healthy).WithServer(1, Unlink).WithServer(2, Unlink);
 
-        Assert.IsType<Decision<ValkeyStep>.Progress>(pair.Decide(live));
+        Assert.IsType<Decision<ValkeyStep>.Progress>(Desire().Decide(timers.Apply(live)));
+        time.Elapsed = Healthy.Record!.Spec.FailoverDelay;
+        Assert.True(Desire().Decide(timers.Apply(live)) is Decision<ValkeyStep>.Act(DetachReplicas));
+
+        static ServerState Unlink(ServerState server) => server with { IsLinked = false };
+    }
+
+    [Fact]
+    public void Rewrite_is_repeated_if_the_restart_is_delayed()
+    {
+        var (time, smaller) = (new ManualClock(), Desire("size: 1", "resources: {limits: {memory: 600Mi}}"));
+        var live = RunUntil<RewriteFiles>(
+            smaller,
+            Converge(Desire("size: 1")).WithServer(0, server => server with { MemoryToLoad = 590 << 20 })
+        );
+        var history = new StepHistory(Spec: null).Add(live, new RewriteFiles(0), failure: null, time);
+
+        time.Elapsed = TimeSpan.FromMinutes(5);
+
+        Assert.True(smaller.Decide(history.ApplyTo(live, time)) is Decision<ValkeyStep>.Act(RewriteFiles));
+    }
+
+    [Fact]
+    public void Eviction_does_not_hide_the_outage_of_a_restart()
+    {
+        var live = Converge(Desire("size: 1"));
+        live = live with { Record = live.Record! with { Spec = Desire("size: 1", "config: {maxmemory: 100Mi}").Spec } };
+
+        Assert.Matches("evicted.*In addition, no service", new RestartMember(0).Describe(live).ClientImpact.Text);
+    }
+
+    [Fact]
+    public void Foreign_PVC_of_a_removed_member_is_reported_after_the_rollout()
+    {
+        var live = Healthy.WithMember(2, member => member with { Claim = member.Claim! with { IsForeign = true } });
+
+        var forecast = Simulate(Desire("size: 2", "version: 9.1.1"), live);
+
+        Assert.Equal(ReconcileBlockers.ForeignObjects, forecast.Stop?.Kind);
+        Assert.Equal(2, forecast.Actions.Count(step => step is RestartMember));
     }
 
     [Theory]

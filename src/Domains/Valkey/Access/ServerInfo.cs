@@ -49,6 +49,7 @@ internal sealed class ServerInfo(string text)
             LacksReplica = this["min_slaves_good_slaves"] is { } count ? count == "0" : null,
             HasDiskError = this["aof_last_write_status"] == "err",
             IsRewriting = this["aof_rewrite_in_progress"] == "1" || (isRewriteScheduled && !hasRewriteError),
+            RewriteDuration = TimeSpan.FromSeconds(Math.Clamp(ParseNumber(this["aof_last_rewrite_time_sec"]) ?? 0, 0, int.MaxValue)),
             HasForked = this["rdb_bgsave_in_progress"] == "1" || this["aof_rewrite_in_progress"] == "1",
             HasRewriteError = hasRewriteError,
             LacksCurrentFiles = this["aof_enabled"] == "0" || (isRewriteScheduled && hasRewriteError),

@@ -63,6 +63,9 @@ internal sealed record ServerState(string RunId, int? Follows, Version Version)
 
     public bool IsRewriting { get; init; }
 
+    /// <summary>The time that the last rewrite took.</summary>
+    public TimeSpan RewriteDuration { get; init; }
+
     /// <summary>True while a snapshot or a rewrite runs. A replica's full copy must wait for its end.</summary>
     public bool HasForked { get; init; }
 

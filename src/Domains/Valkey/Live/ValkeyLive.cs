@@ -149,6 +149,9 @@ internal sealed record MemberLive(int Index)
     /// <summary>True if the server has been unreachable, crashing or stalled for the grace period, or its copies keep failing.</summary>
     public bool IsOverdue { get; init; }
 
+    /// <summary>True if the running server has not responded to the operator for less than <c>failover.after</c>.</summary>
+    public bool HasJustFallenSilent { get; init; }
+
     /// <summary>True if the operator has asked this process to rewrite its append-only file since it accepted the spec.</summary>
     public bool HasAttemptedRewrite { get; init; }
 
@@ -218,6 +221,9 @@ internal sealed record ClaimLive(string Uid, Quantity? Size)
     public bool IsTerminating { get; init; }
 
     public bool IsUnbound { get; init; }
+
+    /// <summary>True if the PVC lacks the operator's labels, so the operator must not delete it.</summary>
+    public bool IsForeign { get; init; }
 
     /// <summary>The size that the volume provides, if that is less than the requested <see cref="Size"/>.</summary>
     public Quantity? SizeBeforeExpansion { get; init; }

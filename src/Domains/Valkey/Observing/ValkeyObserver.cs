@@ -162,6 +162,7 @@ internal sealed class ValkeyObserver(DomainServices services, KubernetesView vie
             : new(claim.Uid(), ClaimRequest.GetSize(claim))
             {
                 IsTerminating = claim.DeletionTimestamp() is not null,
+                IsForeign = !Ownership.IsOwned(claim.Metadata, services.Owner),
                 IsUnbound = claim.Status?.Phase != "Bound",
                 SizeBeforeExpansion =
                     ClaimRequest.GetCapacity(claim) is { } capacity && capacity < ClaimRequest.GetSize(claim) ? capacity : null,

@@ -22,21 +22,22 @@ internal sealed class ValkeyTimers(TimeProvider time, TimeSpan settle, TimeSpan 
     {
         lock (_lock)
         {
-            var primary = MarkIfFull(live.Primary.Server);
             var recalled = live with { Slots = [.. live.Slots.Select(RecallResponse)] };
+            var primary = MarkIfFull(recalled.Primary.Server);
             var timed = live with
             {
                 IsSettled =
                     _timer.Measure("settled", ComputeFingerprint(recalled), time) >= settle && recalled.Members.SequenceEqual(live.Members),
-                Slots =
-                [
-                    .. live.Slots.Zip(
-                        recalled.Slots,
-                        (member, known) => member with { IsOverdue = MeasureFailures(recalled, known) && known == member }
-                    ),
-                ],
+                Slots = [.. live.Slots.Zip(recalled.Slots, AddTimedFacts)],
             };
-            return timed.WithMember(live.Primary.Index, member => member with { Server = primary });
+            return timed.WithMember(live.Primary.Index, member => member with { Server = member.Server is null ? null : primary });
+
+            MemberLive AddTimedFacts(MemberLive member, MemberLive known) =>
+                member with
+                {
+                    IsOverdue = MeasureFailures(recalled, known) && known == member,
+                    HasJustFallenSilent = MeasureSilence(member) < live.Record?.Spec.FailoverDelay,
+                };
         }
     }
 
@@ -54,6 +55,7 @@ internal sealed class ValkeyTimers(TimeProvider time, TimeSpan settle, TimeSpan 
                 .. from member in live.Slots
                 select member with
                 {
+                    HasJustFallenSilent = false,
                     IsOverdue =
                         member.IsOverdue || (HasFailed(live, member) && (member.Pod is null || member.Pod.UnreadySince <= graceStart)),
                 },
@@ -98,18 +100,16 @@ internal sealed class ValkeyTimers(TimeProvider time, TimeSpan settle, TimeSpan 
     /// </summary>
     private MemberLive RecallResponse(MemberLive member)
     {
-        var silence = _timer.Measure(
-            $"silence {member.Index}",
-            member is { Server: null, Pod.IsRunning: true } ? member.Pod.Uid : null,
-            time
-        );
-        if (silence < settle && _lastResponses.TryGetValue(member.Index, out var last) && last.Pod?.Uid == member.Pod!.Uid)
+        if (MeasureSilence(member) < settle && _lastResponses.TryGetValue(member.Index, out var last) && last.Pod?.Uid == member.Pod!.Uid)
         {
             return member with { Server = last.Server };
         }
 
         return _lastResponses[member.Index] = member;
     }
+
+    private TimeSpan? MeasureSilence(MemberLive member) =>
+        _timer.Measure($"silence {member.Index}", member is { Server: null, Pod.IsRunning: true } ? member.Pod.Uid : null, time);
 
     private ServerState? MarkIfFull(ServerState? primary)
     {

@@ -64,12 +64,13 @@ internal static class FailoverRules
         }
 
         // A missing pod proves nothing while a replica is still linked, because the pod may have been deleted by force.
+        // The silence of a replica without a link proves nothing either, because it may be waiting for its copy.
         var hasTerminated = primary.Pod is not { IsRunning: true };
         var replicas = context.Live.Members.Select(member => member.Server).OfType<ServerState>().ToList();
         return replicas.Count > 0
             && replicas.TrueForAll(replica =>
                 replica.Follows != primary.Index
-                || (replica.Silence >= context.Accepted.FailoverDelay && !replica.IsCopying)
+                || (replica.Silence >= context.Accepted.FailoverDelay && (replica.IsLinked || !primary.HasJustFallenSilent))
                 || (hasTerminated && !replica.IsLinked)
             );
     }

@@ -115,7 +115,11 @@ internal static class LifecycleRules
         return
             context.Desired.Document.DeleteVolumes
             && live.Slots.FirstOrDefault(member => member.Claim is { IsTerminating: false }) is { } member
-            ? new Act(new DeleteClaim(member.Index, LosesData: true))
+            ? (
+                member.Claim!.IsForeign
+                    ? ObjectRules.WaitForRemoval(context, [member])
+                    : new Act(new DeleteClaim(member.Index, LosesData: true))
+            )
             : WaitForClaims(context) ?? new Converged();
     }
 

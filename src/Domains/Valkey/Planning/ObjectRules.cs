@@ -53,7 +53,7 @@ internal static class ObjectRules
                 return new Act(new DeleteObject(id, EndsService: false));
             }
 
-            if (!live.Objects.ContainsKey(id) && member is { Pod: null, Claim.IsTerminating: false })
+            if (!live.Objects.ContainsKey(id) && member is { Pod: null, Claim: { IsTerminating: false, IsForeign: false } })
             {
                 return new Act(new DeleteClaim(member.Index, LosesData: false));
             }
@@ -77,6 +77,11 @@ internal static class ObjectRules
         ) switch
         {
             { Pod.IsStranded: true } slot => context.WaitFor(slot),
+            { Pod: null, Claim: { IsTerminating: false, IsForeign: true } } slot => new Blocked(
+                ReconcileBlockers.ForeignObjects,
+                $"cannot delete PVC {context.Live.Names.GetClaim(slot.Index)}, because the operator did not create it",
+                "Delete the PVC"
+            ),
             { } slot => new Progress($"the deletion of {context.GetName(slot)}"),
             _ => null,
         };

@@ -114,7 +114,9 @@ internal static class RolloutRules
 
         if (last != context.Live.Primary)
         {
-            return new Act(new RemoveReplica(last.Index));
+            // A missed query must not skip the detachment.
+            var wait = last is { Server: null, Pod.IsRunning: true } ? WaitUntilStable(context, []) : null;
+            return wait ?? new Act(new RemoveReplica(last.Index));
         }
 
         // The disruption budget allows no restart until a failed member has left.

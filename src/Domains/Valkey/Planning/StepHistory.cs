@@ -14,6 +14,9 @@ internal sealed record StepHistory(ValkeySpec? Spec)
 
     private static readonly TimeSpan FailureLifetime = TimeSpan.FromMinutes(1);
 
+    /// <summary>Later writes can enlarge the rewritten file again.</summary>
+    private static readonly TimeSpan RewriteLifetime = TimeSpan.FromMinutes(5);
+
     private (string Name, long At)? FailedStep { get; init; }
 
     private ImmutableList<(int Target, string Reason, long At)> FailedHandovers { get; init; } = [];
@@ -21,8 +24,8 @@ internal sealed record StepHistory(ValkeySpec? Spec)
     /// <summary>The time at which each process last failed to store its role.</summary>
     private ImmutableDictionary<string, long> Rejections { get; init; } = [];
 
-    /// <summary>The processes that were asked to rewrite their files, and whether the rewrite has started.</summary>
-    private ImmutableDictionary<string, bool> Rewrites { get; init; } = [];
+    /// <summary>The processes that were asked to rewrite their files, each with the start of its rewrite, if it has started.</summary>
+    private ImmutableDictionary<string, long?> Rewrites { get; init; } = [];
 
     /// <param name="failure">Null if the step has completed.</param>
     public StepHistory Add(ValkeyLive live, ValkeyStep step, StepFailure? failure, TimeProvider time)
@@ -32,7 +35,7 @@ internal sealed record StepHistory(ValkeySpec? Spec)
         {
             (RewriteFiles(var index), null or { Write: not null }) => history with
             {
-                Rewrites = history.Rewrites.SetItem(GetRunId(index), failure is null),
+                Rewrites = history.Rewrites.SetItem(GetRunId(index), failure is null ? time.GetTimestamp() : null),
             },
             (_, { Write: Write.HandOver { Target: var target } }) => history with
             {
@@ -60,18 +63,19 @@ internal sealed record StepHistory(ValkeySpec? Spec)
                 && time.GetElapsedTime(at) < HandoverPause
                     ? reason
                     : null,
-            Slots = [.. live.Slots.Select(history.MarkIfRewritten).Select(member => history.MarkIfFailing(member, time))],
+            Slots = [.. live.Slots.Select(member => history.MarkIfFailing(history.MarkIfRewritten(member, time), time))],
         };
     }
 
-    private MemberLive MarkIfRewritten(MemberLive member)
+    private MemberLive MarkIfRewritten(MemberLive member, TimeProvider time)
     {
-        if (member.Server is not { } server || !Rewrites.TryGetValue(server.RunId, out var hasStarted))
+        if (member.Server is not { } server || !Rewrites.TryGetValue(server.RunId, out var startedAt))
         {
             return member;
         }
 
-        var hasSucceeded = hasStarted && server is { IsRewriting: false, HasRewriteError: false };
+        var isRecent = startedAt is { } start && time.GetElapsedTime(start) < server.RewriteDuration + RewriteLifetime;
+        var hasSucceeded = isRecent && server is { IsRewriting: false, HasRewriteError: false };
         return member with { HasAttemptedRewrite = true, Server = hasSucceeded ? server with { MemoryToLoad = 0 } : server };
     }
 

@@ -7,8 +7,8 @@ namespace GitOpsOperator.Domains.Valkey.Planning;
 /// <summary>Predicts the observation after a write or a wait, if nothing fails.</summary>
 internal static class ValkeyModel
 {
-    /// <summary>The ID of each pod, PVC and process that does not exist yet.</summary>
-    public const string PlannedId = "planned";
+    /// <summary>The ID of each pod, PVC and process that does not exist yet. No valid name contains it.</summary>
+    public const string PlannedId = "<planned>";
 
     public static ValkeyLive Apply(ValkeyLive live, Write write) =>
         write switch

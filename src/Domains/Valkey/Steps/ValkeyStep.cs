@@ -21,7 +21,10 @@ internal abstract record ValkeyStep : IStep<ValkeyLive>
     {
         if (before.WouldLackMemory(settings))
         {
-            return description with { Risk = RiskClass.Data, Undo = null, ClientImpact = "keys are evicted or writes are rejected" };
+            const string Eviction = "keys are evicted or writes are rejected";
+            var impact =
+                description.ClientImpact == ClientImpact.None ? Eviction : $"{Eviction}. In addition, {description.ClientImpact.Text}";
+            return description with { Risk = RiskClass.Data, Undo = null, ClientImpact = impact };
         }
 
         return before.Record!.IsPermanentUpgrade(version) ? description with { Undo = null } : description;
