@@ -114,6 +114,27 @@ public sealed class CombinedFaultTests
         static ServerState Unlink(ServerState server) => server with { IsLinked = false };
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Crashed_primary_that_had_no_replica_is_replaced_only_with_an_approval(bool lackedReplica)
+    {
+        var timers = new ValkeyTimers(new ManualClock(), TimeSpan.Zero, grace: TimeSpan.FromMinutes(1));
+        timers.Apply(Healthy.WithServer(0, server => server with { LacksReplica = lackedReplica }));
+
+        var decision = Desire().Decide(timers.Apply(LosePrimary(Crash(Healthy, 0))));
+
+        Assert.Equal(lackedReplica, decision.Blocker?.Approval is not null);
+    }
+
+    [Fact]
+    public void Primary_gets_a_lower_maxmemory_before_any_replica_gets_the_lower_limit()
+    {
+        var smaller = Desire("resources: {limits: {memory: 600Mi}}");
+
+        Assert.Equal(smaller.Spec.Settings, RunUntil<RestartMember>(smaller, Healthy).Primary.Server!.Settings);
+    }
+
     [Fact]
     public void Rewrite_is_repeated_if_the_restart_is_delayed()
     {
@@ -139,14 +160,14 @@ public sealed class CombinedFaultTests
     }
 
     [Fact]
-    public void Foreign_PVC_of_a_removed_member_is_reported_after_the_rollout()
+    public void Foreign_PVC_of_a_removed_member_is_kept_and_blocks_only_its_reuse()
     {
         var live = Healthy.WithMember(2, member => member with { Claim = member.Claim! with { IsForeign = true } });
 
         var forecast = Simulate(Desire("size: 2", "version: 9.1.1"), live);
 
-        Assert.Equal(ReconcileBlockers.ForeignObjects, forecast.Stop?.Kind);
-        Assert.Equal(2, forecast.Actions.Count(step => step is RestartMember));
+        Assert.Null(forecast.Stop);
+        Assert.Equal(ReconcileBlockers.ForeignObjects, Simulate(Desire("version: 9.1.1"), forecast.End).Stop?.Kind);
     }
 
     [Theory]

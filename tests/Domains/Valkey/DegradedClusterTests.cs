@@ -74,7 +74,7 @@ public sealed class DegradedClusterTests
 
         Assert.NotNull(digest);
         Assert.Null(Simulate(smaller.Approve(digest), live).Stop);
-        Assert.Equal(nameof(SwitchOver), Assert.Single(Simulate(smaller.Approve(digest), live).Steps, step => !step.Reversible).Kind);
+        Assert.Equal(nameof(ApplySettings), Assert.Single(Simulate(smaller.Approve(digest), live).Steps, step => !step.Reversible).Kind);
     }
 
     [Theory]

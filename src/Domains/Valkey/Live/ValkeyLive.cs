@@ -38,6 +38,9 @@ internal sealed record ValkeyLive(ClusterKey Cluster)
     /// <summary>True if processes, roles and links have not changed for the stabilization period.</summary>
     public bool IsSettled { get; init; }
 
+    /// <summary>True if the primary had no replica when it last responded, so it may have many writes that no other member has.</summary>
+    public bool WasPrimaryAlone { get; init; }
+
     /// <summary>True if a command has made this observation, so it lacks the operator's timers and permissions.</summary>
     public bool IsEstimate { get; init; }
 
@@ -179,9 +182,9 @@ internal sealed record MemberLive(int Index)
     /// <inheritdoc cref="ValkeySpec.FormatMemoryLimits"/>
     public string FormatMemoryLimits() => $"{Pod?.MemoryLimit} {Server?.Settings?.FindValue(ServerSettings.MaxMemory)}";
 
-    /// <summary>A pod with another memory limit keeps its maxmemory until it is replaced, because the new value may not fit.</summary>
+    /// <summary>A higher maxmemory waits for the pod's new limit. A lower one must not, or the data could outgrow the new pods.</summary>
     public ServerSettings GetTargetSettings(ValkeySpec spec) =>
-        Pod?.MemoryLimit == spec.FormatMemoryLimit()
+        Pod?.MemoryLimit == spec.FormatMemoryLimit() || spec.Settings.GetMaxMemory() < Server!.Settings!.GetMaxMemory()
             ? spec.Settings
             : ServerSettings.Create(name => (name == ServerSettings.MaxMemory ? Server!.Settings! : spec.Settings).FindValue(name));
 }

@@ -15,6 +15,7 @@ internal sealed class ValkeyTimers(TimeProvider time, TimeSpan settle, TimeSpan 
     private readonly Lock _lock = new();
     private readonly ConditionTimer<string> _timer = new();
     private readonly Dictionary<int, MemberLive> _lastResponses = [];
+    private int? _primaryWithoutReplica;
     private ServerState? _lastPrimary;
     private long? _lastMemoryErrorAt;
 
@@ -24,8 +25,14 @@ internal sealed class ValkeyTimers(TimeProvider time, TimeSpan settle, TimeSpan 
         {
             var recalled = live with { Slots = [.. live.Slots.Select(RecallResponse)] };
             var primary = MarkIfFull(recalled.Primary.Server);
+            if (live.HasPrimary)
+            {
+                _primaryWithoutReplica = live.Primary.Server!.LacksReplica == true ? live.Primary.Index : null;
+            }
+
             var timed = live with
             {
+                WasPrimaryAlone = _primaryWithoutReplica == live.Primary.Index,
                 IsSettled =
                     _timer.Measure("settled", ComputeFingerprint(recalled), time) >= settle && recalled.Members.SequenceEqual(live.Members),
                 Slots = [.. live.Slots.Zip(recalled.Slots, AddTimedFacts)],
@@ -55,7 +62,7 @@ internal sealed class ValkeyTimers(TimeProvider time, TimeSpan settle, TimeSpan 
                 .. from member in live.Slots
                 select member with
                 {
-                    HasJustFallenSilent = false,
+                    HasJustFallenSilent = member is { Server: null, Pod.IsReady: true },
                     IsOverdue =
                         member.IsOverdue || (HasFailed(live, member) && (member.Pod is null || member.Pod.UnreadySince <= graceStart)),
                 },

@@ -129,6 +129,11 @@ internal static class FailoverRules
             return $"{context.GetName(best)} could not run some replicated commands. Restart the cluster afterwards to align the replicas";
         }
 
+        if (live is { WasPrimaryAlone: true, Primary.Server: null })
+        {
+            return "no replica was synchronized when the primary last responded";
+        }
+
         if (!context.Record.IsFenced)
         {
             return "the cluster did not have three healthy members, so the primary could accept writes without a replica";

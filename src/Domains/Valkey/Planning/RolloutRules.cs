@@ -36,7 +36,10 @@ internal static class RolloutRules
                 ?? RestartReplica(context)
                 ?? MovePrimary(context)
                 ?? context.WaitUntilHealthy(context.Live.Members)
-                ?? ObjectRules.WaitForRemoval(context, context.Live.Slots.Skip(context.Record.Size))
+                ?? ObjectRules.WaitForRemoval(
+                    context,
+                    context.Live.Slots.Skip(context.Record.Size).Where(slot => slot is not { Pod: null, Claim.IsForeign: true })
+                )
                 ?? ObjectRules.WaitForVolumes(context);
 
     /// <summary>A change may be the fix for a pod that cannot start, so this rule does not wait for a healthy cluster.</summary>
