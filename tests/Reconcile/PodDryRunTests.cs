@@ -36,6 +36,15 @@ public sealed class PodDryRunTests
         Assert.Matches("ConfigMap exporter.*not checked", check?.Warning);
     }
 
+    [Fact]
+    public async Task Missing_ConfigMap_does_not_hide_a_dry_run_without_a_response()
+    {
+        var set = CreateSet();
+        set.Spec.Template.Spec = KubernetesYaml.Deserialize<V1PodSpec>("volumes: [{configMap: {name: exporter}}]");
+
+        Assert.Equal(PodDoubt.NoResponse, (await CheckAsync(HttpStatusCode.InternalServerError, "failed calling webhook", set))?.Doubt);
+    }
+
     private static async Task<PodCheck?> CheckAsync(HttpStatusCode status, string message, V1StatefulSet next)
     {
         var token = TestContext.Current.CancellationToken;

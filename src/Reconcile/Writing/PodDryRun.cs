@@ -28,7 +28,10 @@ public sealed class PodDryRun(IKubernetes client, KubernetesView view, TimeProvi
     public async Task<PodCheck?> CheckAsync(V1StatefulSet next, V1StatefulSet? current, CancellationToken cancellationToken) =>
         (await ValidateInTimeAsync(next, current, cancellationToken), FindMissingObjects(next)) switch
         {
-            ({ Warning: { } doubt }, { } missing) => missing with { Warning = $"{missing.Warning}. In addition, {doubt}" },
+            ({ Warning: { } doubt } check, { } missing) => (check.Doubt == PodDoubt.NoResponse ? check : missing) with
+            {
+                Warning = $"{missing.Warning}. In addition, {doubt}",
+            },
             var (check, missing) => check ?? missing,
         };
 
