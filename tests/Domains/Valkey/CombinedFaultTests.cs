@@ -115,16 +115,32 @@ public sealed class CombinedFaultTests
     }
 
     [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public void Crashed_primary_that_had_no_replica_is_replaced_only_with_an_approval(bool lackedReplica)
+    [InlineData(true, "", true)]
+    [InlineData(true, "restarted", false)]
+    [InlineData(false, "", false)]
+    public void Crashed_primary_that_was_alone_with_its_writes_needs_an_approval(bool lacksReplica, string history, bool needsApproval)
     {
-        var timers = new ValkeyTimers(new ManualClock(), TimeSpan.Zero, grace: TimeSpan.FromMinutes(1));
-        timers.Apply(Healthy.WithServer(0, server => server with { LacksReplica = lackedReplica }));
+        var ahead = Healthy.WithServer(0, server => server with { LacksReplica = lacksReplica, History = history, Offset = 5000 });
+        var recorded = Simulate(Desire(), ahead).End.Record!;
 
-        var decision = Desire().Decide(timers.Apply(LosePrimary(Crash(Healthy, 0))));
+        var decision = Desire().Decide(LosePrimary(Crash(Healthy, 0)) with { Record = ValkeyRecord.Parse(recorded.Serialize()) });
 
-        Assert.Equal(lackedReplica, decision.Blocker?.Approval is not null);
+        Assert.Equal(needsApproval, decision.Blocker?.Approval is not null);
+        Assert.False(Simulate(Desire(), Healthy with { Record = recorded }).End.Record!.IsPrimaryAhead);
+    }
+
+    [Fact]
+    public void Maxmemory_rises_only_if_it_fits_every_pod()
+    {
+        const string Limit = "resources: {limits: {memory: 600Mi}}";
+        var (smaller, relieved) = (Desire(Limit), Desire(Limit, "config: {maxmemory: 440Mi}"));
+
+        var waiting = RunUntil<RestartMember>(relieved, RunUntil<RestartMember>(smaller, Healthy));
+        var reverted = RunUntil<RestartMember>(Desire(), RunUntil<SwitchOver>(smaller, Healthy));
+
+        Assert.Equal(relieved.Spec.Settings, waiting.Primary.Server!.Settings);
+        Assert.Equal(smaller.Spec.Settings, reverted.Primary.Server!.Settings);
+        Assert.Equal(Desire().Spec.Settings, Converge(Desire(), reverted).Primary.Server!.Settings);
     }
 
     [Fact]

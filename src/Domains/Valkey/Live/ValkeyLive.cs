@@ -38,9 +38,6 @@ internal sealed record ValkeyLive(ClusterKey Cluster)
     /// <summary>True if processes, roles and links have not changed for the stabilization period.</summary>
     public bool IsSettled { get; init; }
 
-    /// <summary>True if the primary had no replica when it last responded, so it may have many writes that no other member has.</summary>
-    public bool WasPrimaryAlone { get; init; }
-
     /// <summary>True if a command has made this observation, so it lacks the operator's timers and permissions.</summary>
     public bool IsEstimate { get; init; }
 
@@ -130,6 +127,16 @@ internal sealed record ValkeyLive(ClusterKey Cluster)
             || (settings.RankPolicy() != current.RankPolicy() && used > NearlyFull * settings.GetMaxMemory())
         );
 
+    /// <summary>Replicas must hold whatever the primary accepts, so maxmemory rises only once every pod has the spec's memory.</summary>
+    public ServerSettings GetTargetSettings(MemberLive member, ValkeySpec spec)
+    {
+        var (current, limit) = (member.Server!.Settings!, ServerSettings.ParseMaxMemory(spec.FormatMemoryLimit()));
+        var fitsAllPods = Members.All(other => ServerSettings.ParseMaxMemory(other.Pod?.MemoryLimit) >= limit);
+        return fitsAllPods || spec.Settings.GetMaxMemory() < current.GetMaxMemory()
+            ? spec.Settings
+            : ServerSettings.Create(name => (name == ServerSettings.MaxMemory ? current : spec.Settings).FindValue(name));
+    }
+
     public ValkeyLive WithMember(int index, Func<MemberLive, MemberLive> change) =>
         this with
         {
@@ -181,12 +188,6 @@ internal sealed record MemberLive(int Index)
 
     /// <inheritdoc cref="ValkeySpec.FormatMemoryLimits"/>
     public string FormatMemoryLimits() => $"{Pod?.MemoryLimit} {Server?.Settings?.FindValue(ServerSettings.MaxMemory)}";
-
-    /// <summary>A higher maxmemory waits for the pod's new limit. A lower one must not, or the data could outgrow the new pods.</summary>
-    public ServerSettings GetTargetSettings(ValkeySpec spec) =>
-        Pod?.MemoryLimit == spec.FormatMemoryLimit() || spec.Settings.GetMaxMemory() < Server!.Settings!.GetMaxMemory()
-            ? spec.Settings
-            : ServerSettings.Create(name => (name == ServerSettings.MaxMemory ? Server!.Settings! : spec.Settings).FindValue(name));
 }
 
 /// <param name="Hash">The hash of the settings that the pod was created from.</param>

@@ -80,6 +80,11 @@ internal sealed record ValkeyRecord
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? PrimaryLimits { get; init; }
 
+    /// <summary>True from the time that the primary lost all replicas with unreplicated writes, until it has a replica again.</summary>
+    [JsonPropertyName("IsPrimaryAhead")]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsPrimaryAhead { get; init; }
+
     /// <summary>Returns true if a primary with this version prevents a return to the current one.</summary>
     public bool IsPermanentUpgrade(Version version) =>
         HighestVersion is not null && HighestVersion < new Version(version.Major, version.Minor);

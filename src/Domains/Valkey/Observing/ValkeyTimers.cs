@@ -15,7 +15,6 @@ internal sealed class ValkeyTimers(TimeProvider time, TimeSpan settle, TimeSpan 
     private readonly Lock _lock = new();
     private readonly ConditionTimer<string> _timer = new();
     private readonly Dictionary<int, MemberLive> _lastResponses = [];
-    private int? _primaryWithoutReplica;
     private ServerState? _lastPrimary;
     private long? _lastMemoryErrorAt;
 
@@ -25,14 +24,8 @@ internal sealed class ValkeyTimers(TimeProvider time, TimeSpan settle, TimeSpan 
         {
             var recalled = live with { Slots = [.. live.Slots.Select(RecallResponse)] };
             var primary = MarkIfFull(recalled.Primary.Server);
-            if (live.HasPrimary)
-            {
-                _primaryWithoutReplica = live.Primary.Server!.LacksReplica == true ? live.Primary.Index : null;
-            }
-
             var timed = live with
             {
-                WasPrimaryAlone = _primaryWithoutReplica == live.Primary.Index,
                 IsSettled =
                     _timer.Measure("settled", ComputeFingerprint(recalled), time) >= settle && recalled.Members.SequenceEqual(live.Members),
                 Slots = [.. live.Slots.Zip(recalled.Slots, AddTimedFacts)],

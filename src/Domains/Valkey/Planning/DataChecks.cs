@@ -95,7 +95,8 @@ internal static class DataChecks
     {
         var limit = spec.Settings.GetMaxMemory();
         var mayEvict = context.Live.HasPrimary
-            ? context.Live.WouldLackMemory(spec.Settings) || context.Live.WouldLackMemory(context.Live.Primary.GetTargetSettings(spec))
+            ? context.Live.WouldLackMemory(spec.Settings)
+                || context.Live.WouldLackMemory(context.Live.GetTargetSettings(context.Live.Primary, spec))
             : LowersMemory(context, spec) || spec.Settings.RankPolicy() != context.Accepted.Settings.RankPolicy();
         if (!mayEvict)
         {

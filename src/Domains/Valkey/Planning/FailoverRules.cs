@@ -129,9 +129,9 @@ internal static class FailoverRules
             return $"{context.GetName(best)} could not run some replicated commands. Restart the cluster afterwards to align the replicas";
         }
 
-        if (live is { WasPrimaryAlone: true, Primary.Server: null })
+        if (live is { Record.IsPrimaryAhead: true, Primary.Server: null })
         {
-            return "no replica was synchronized when the primary last responded";
+            return "the primary had lost all replicas, and has writes that they lack";
         }
 
         if (!context.Record.IsFenced)

@@ -72,6 +72,12 @@ internal static class RoleRules
             return new Act(new ApplySettings(edited.Index, IsOnlyFixed: true));
         }
 
+        if (IsPrimaryAhead(live) is var isAhead && isAhead != context.Record.IsPrimaryAhead)
+        {
+            var reason = isAhead ? "the primary has writes that no replica has" : "the primary has a replica again";
+            return new Act(new WriteRecord(context.Record with { IsPrimaryAhead = isAhead }, reason));
+        }
+
         // Clients can reconnect to the previous primary before their node has seen the change of the Service.
         return live.Replicas.Any(member => member.Server is { HasStrandedClients: true }) ? new Act(new DisconnectClients()) : null;
     }
@@ -87,6 +93,14 @@ internal static class RoleRules
             is { } target
             ? new Act(new SwitchOver(target.Index))
             : null;
+
+    /// <summary>A restarted primary has its own history and accepts no write without a replica, so the recorded value stays.</summary>
+    private static bool IsPrimaryAhead(ValkeyLive live)
+    {
+        var primary = live.Primary.Server!;
+        var bestOffset = live.Replicas.Where(member => member.Server?.History == primary.History).Max(member => member.Server!.Offset);
+        return primary.LacksReplica == true && (live.Record!.IsPrimaryAhead || bestOffset < primary.Offset);
+    }
 
     /// <summary>A shrinking cluster keeps its fence until a member has left, unless the fence is already rejecting writes.</summary>
     private static bool NeedsFence(PlanningContext context) =>

@@ -67,7 +67,7 @@ internal static class RolloutRules
         var member = context.Live.Members.FirstOrDefault(member =>
             member.Server is { IsLoading: false, Settings: { } settings }
             && settings != context.Accepted.Settings
-            && member.GetTargetSettings(context.Accepted).ListChangesFrom(settings).Any()
+            && context.Live.GetTargetSettings(member, context.Accepted).ListChangesFrom(settings).Any()
         );
         return member is null || context.KeepsDrift ? null : new Act(new ApplySettings(member.Index));
     }
