@@ -115,19 +115,41 @@ public sealed class CombinedFaultTests
     }
 
     [Theory]
-    [InlineData(true, "", true)]
-    [InlineData(true, "restarted", false)]
-    [InlineData(false, "", false)]
-    public void Crashed_primary_that_was_alone_with_its_writes_needs_an_approval(bool lacksReplica, string history, bool needsApproval)
+    [InlineData(true, false, true, true)]
+    [InlineData(false, true, true, true)]
+    [InlineData(true, false, false, false)]
+    [InlineData(false, false, true, false)]
+    public void Crashed_primary_that_served_without_a_replica_needs_an_approval(
+        bool lacksReplica,
+        bool isLoading,
+        bool isReady,
+        bool needsApproval
+    )
     {
-        var ahead = Healthy.WithServer(0, server => server with { LacksReplica = lacksReplica, History = history, Offset = 5000 });
-        var recorded = Simulate(Desire(), ahead).End.Record!;
+        var alone = Healthy
+            .WithServer(0, server => server with { LacksReplica = lacksReplica })
+            .WithMember(0, member => member with { Pod = member.Pod! with { IsReady = isReady } })
+            .WithServer(1, server => server with { IsLinked = false, Offset = null, IsLoading = isLoading })
+            .WithServer(2, server => server with { IsLinked = false, Offset = null });
+        var record = Desire().Decide(alone) is Decision<ValkeyStep>.Act(WriteRecord write) ? write.Record : alone.Record!;
 
-        var decision = Desire().Decide(LosePrimary(Crash(Healthy, 0)) with { Record = ValkeyRecord.Parse(recorded.Serialize()) });
+        var decision = Desire().Decide(LosePrimary(Crash(Healthy, 0)) with { Record = ValkeyRecord.Parse(record.Serialize()) });
 
         Assert.Equal(needsApproval, decision.Blocker?.Approval is not null);
-        Assert.False(Simulate(Desire(), Healthy with { Record = recorded }).End.Record!.IsPrimaryAhead);
+        Assert.False(Simulate(Desire(), Healthy with { Record = record }).End.Record!.IsPrimaryAhead);
     }
+
+    [Fact]
+    public void Dry_run_without_a_response_does_not_accept_a_manifest()
+    {
+        var live = Healthy with { PodCheck = PodCheck.CreateUnchecked("timeout", PodDoubt.NoResponse) };
+
+        Assert.Empty(Simulate(Desire("version: 9.1.1", "storage: {size: 3Gi}"), live).Actions);
+    }
+
+    [Fact]
+    public void Maxmemory_just_above_the_data_needs_an_approval() =>
+        Assert.NotNull(Simulate(Desire("config: {maxmemory: 310Mi}"), Healthy).Stop?.Approval);
 
     [Fact]
     public void Maxmemory_rises_only_if_it_fits_every_pod()

@@ -118,14 +118,12 @@ internal sealed record ValkeyLive(ClusterKey Cluster)
         )
         && !IsHealthy(member);
 
-    /// <summary>Returns true if the settings lower maxmemory below the data, or change which keys a full primary evicts.</summary>
+    /// <summary>Returns true if the settings lower maxmemory or change which keys are evicted, and leave the primary nearly full.</summary>
     public bool WouldLackMemory(ServerSettings settings) =>
         HasPrimary
         && Primary.Server is { Settings: { } current, UsedMemory: var used }
-        && (
-            settings.GetMaxMemory() < Math.Min(used, current.GetMaxMemory())
-            || (settings.RankPolicy() != current.RankPolicy() && used > NearlyFull * settings.GetMaxMemory())
-        );
+        && (settings.GetMaxMemory() < current.GetMaxMemory() || settings.RankPolicy() != current.RankPolicy())
+        && used > NearlyFull * settings.GetMaxMemory();
 
     /// <summary>Replicas must hold whatever the primary accepts, so maxmemory rises only once every pod has the spec's memory.</summary>
     public ServerSettings GetTargetSettings(MemberLive member, ValkeySpec spec)

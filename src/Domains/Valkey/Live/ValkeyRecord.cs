@@ -80,7 +80,7 @@ internal sealed record ValkeyRecord
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? PrimaryLimits { get; init; }
 
-    /// <summary>True from the time that the primary lost all replicas with unreplicated writes, until it has a replica again.</summary>
+    /// <summary>True from the time that a serving primary loses all replicas, until one is synchronized again.</summary>
     [JsonPropertyName("IsPrimaryAhead")]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsPrimaryAhead { get; init; }

@@ -89,7 +89,12 @@ internal static class AcceptanceRules
 
         // A rejection that concerns only a pending restart must not block repairs, such as a larger volume.
         var changesPods = context.Desired.Spec.Size > context.Accepted.Size || context.Record.ChangesPods(context.Desired.Spec);
-        return changesPods && context.Live.PodCheck?.Rejection is { } rejection ? new Blocked(rejection) : null;
+        return context.Live.PodCheck switch
+        {
+            _ when !changesPods => null,
+            { Rejection: { } rejection } => new Blocked(rejection),
+            _ => context.Live.Members.Any(member => member.IsDown) ? null : PodStartChecks.WaitForDryRun(context),
+        };
     }
 
     /// <summary>Only the restore can replace a file that the server cannot load, so a restore cannot be cancelled.</summary>

@@ -131,7 +131,7 @@ internal static class FailoverRules
 
         if (live is { Record.IsPrimaryAhead: true, Primary.Server: null })
         {
-            return "the primary had lost all replicas, and has writes that they lack";
+            return "the primary had lost all replicas, and may have writes that they lack";
         }
 
         if (!context.Record.IsFenced)

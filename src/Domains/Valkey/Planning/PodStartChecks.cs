@@ -13,7 +13,7 @@ internal static class PodStartChecks
         (TemplateGuard.FindFailure(context) is { } failure ? context.WaitFor(failure) : null)
         ?? ProtectOnlyCopy(context, member)
         ?? FindRejection(context)
-        ?? WaitForDryRun(context, member)
+        ?? (member.IsDown ? null : WaitForDryRun(context))
         ?? (member == context.Live.Primary ? DataChecks.Check(context, context.Accepted) ?? ProtectService(context) : null)
         ?? DataChecks.FitFilesIntoMemory(context, member)
         ?? new Act(new RestartMember(member.Index));
@@ -26,6 +26,9 @@ internal static class PodStartChecks
             { PodCheck.Rejection: { } rejection } when context.Accepted == context.Desired.Spec => new Blocked(rejection),
             _ => null,
         };
+
+    public static Progress? WaitForDryRun(PlanningContext context) =>
+        context.Live.PodCheck is { Warning: { } doubt, Doubt: PodDoubt.NoResponse } ? new($"a result, because {doubt}") : null;
 
     private static Decision<ValkeyStep>? ProtectOnlyCopy(PlanningContext context, MemberLive member)
     {
@@ -40,11 +43,6 @@ internal static class PodStartChecks
             ? DataChecks.WaitForRewrite(context, member)
             : null;
     }
-
-    private static Progress? WaitForDryRun(PlanningContext context, MemberLive member) =>
-        !member.IsDown && context.Live.PodCheck is { Warning: { } doubt, Doubt: PodDoubt.NoResponse }
-            ? new($"a result, because {doubt}")
-            : null;
 
     /// <summary>If a serving primary restarts and its new pod is not created, no other member takes over.</summary>
     private static Decision<ValkeyStep>? ProtectService(PlanningContext context)

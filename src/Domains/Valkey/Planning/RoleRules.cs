@@ -74,7 +74,7 @@ internal static class RoleRules
 
         if (IsPrimaryAhead(live) is var isAhead && isAhead != context.Record.IsPrimaryAhead)
         {
-            var reason = isAhead ? "the primary has writes that no replica has" : "the primary has a replica again";
+            var reason = isAhead ? "the primary may have writes that no replica has" : "the primary has a replica again";
             return new Act(new WriteRecord(context.Record with { IsPrimaryAhead = isAhead }, reason));
         }
 
@@ -94,12 +94,17 @@ internal static class RoleRules
             ? new Act(new SwitchOver(target.Index))
             : null;
 
-    /// <summary>A restarted primary has its own history and accepts no write without a replica, so the recorded value stays.</summary>
+    /// <summary>
+    /// A restarted primary accepts no write until it is ready. Its fence counts a replica that still loads its copy. The replicas' links
+    /// alone prove nothing, because the primary may have exited just after its response.
+    /// </summary>
     private static bool IsPrimaryAhead(ValkeyLive live)
     {
-        var primary = live.Primary.Server!;
-        var bestOffset = live.Replicas.Where(member => member.Server?.History == primary.History).Max(member => member.Server!.Offset);
-        return primary.LacksReplica == true && (live.Record!.IsPrimaryAhead || bestOffset < primary.Offset);
+        var hasNoUsableReplica =
+            live.Primary.Server!.LacksReplica == true || live.Replicas.Any(member => member.Server is { IsLoading: true });
+        return live.Record!.IsPrimaryAhead
+            ? live.Record.IsFenced && !live.Replicas.Any(live.IsSynchronized)
+            : live is { IsPrimaryAlone: true, Record.IsFenced: true, Primary.Pod.IsReady: true } && hasNoUsableReplica;
     }
 
     /// <summary>A shrinking cluster keeps its fence until a member has left, unless the fence is already rejecting writes.</summary>

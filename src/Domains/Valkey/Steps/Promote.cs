@@ -32,7 +32,12 @@ internal sealed record Promote(int Index, bool IsFailover = false) : ValkeyStep
     public override ImmutableArray<Write> ListWrites(ValkeyLive live)
     {
         var promotion = new Operation.Promotion(live.Slots[Index].Server!.RunId) { IsFailover = IsFailover };
-        var record = live.Record! with { Primary = Index, Operation = promotion, IsPrimaryAhead = false };
+        var record = live.Record! with
+        {
+            Primary = Index,
+            Operation = promotion,
+            IsPrimaryAhead = live.Record.IsPrimaryAhead && Index == live.Record.Primary,
+        };
 
         return
         [
