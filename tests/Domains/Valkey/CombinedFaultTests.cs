@@ -140,6 +140,16 @@ public sealed class CombinedFaultTests
     }
 
     [Fact]
+    public void Unready_sidecar_does_not_hide_that_the_primary_is_alone()
+    {
+        var live = Crash(Crash(Healthy, 1), 2)
+            .WithServer(0, server => server with { LacksReplica = true })
+            .WithMember(0, member => member with { Pod = member.Pod! with { IsReady = false, HasUnreadySidecar = true } });
+
+        Assert.True(Simulate(Desire(), live).End.Record!.IsPrimaryAhead);
+    }
+
+    [Fact]
     public void Dry_run_without_a_response_does_not_accept_a_manifest()
     {
         var live = Healthy with { PodCheck = PodCheck.CreateUnchecked("timeout", PodDoubt.NoResponse) };

@@ -104,7 +104,8 @@ internal static class RoleRules
             live.Primary.Server!.LacksReplica == true || live.Replicas.Any(member => member.Server is { IsLoading: true });
         return live.Record!.IsPrimaryAhead
             ? live.Record.IsFenced && !live.Replicas.Any(live.IsSynchronized)
-            : live is { IsPrimaryAlone: true, Record.IsFenced: true, Primary.Pod.IsReady: true } && hasNoUsableReplica;
+            : live is { IsPrimaryAlone: true, Record.IsFenced: true, Primary.Pod: { IsReady: true } or { HasUnreadySidecar: true } }
+                && hasNoUsableReplica;
     }
 
     /// <summary>A shrinking cluster keeps its fence until a member has left, unless the fence is already rejecting writes.</summary>
