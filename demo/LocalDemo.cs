@@ -81,7 +81,7 @@ public static partial class LocalDemo
             terminal.Print($"Web UI (available once the operator starts in step 1): {page}");
             terminal.Print(
                 options.All
-                    ? "The demo has fifteen steps and takes about seven minutes."
+                    ? "The demo has fifteen steps and takes 7 to 15 minutes."
                     : "The demo has four steps and takes about two minutes. Use `make demo ALL=1` to run all fifteen steps, "
                         + "or `make demo KEEP=1` to keep the demo running afterward."
             );
