@@ -158,7 +158,7 @@ internal sealed record MemberLive(int Index)
     public bool IsOverdue { get; init; }
 
     /// <summary>True if the running server has not responded to the operator for less than <c>failover.after</c>.</summary>
-    public bool HasJustFallenSilent { get; init; }
+    public bool IsBrieflyUnresponsive { get; init; }
 
     /// <summary>True if the operator has asked this process to rewrite its append-only file since it accepted the spec.</summary>
     public bool HasAttemptedRewrite { get; init; }

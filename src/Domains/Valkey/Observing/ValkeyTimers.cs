@@ -22,21 +22,21 @@ internal sealed class ValkeyTimers(TimeProvider time, TimeSpan settle, TimeSpan 
     {
         lock (_lock)
         {
-            var recalled = live with { Slots = [.. live.Slots.Select(RecallResponse)] };
-            var primary = MarkIfFull(recalled.Primary.Server);
+            var cached = live with { Slots = [.. live.Slots.Select(UseCachedResponse)] };
+            var primary = MarkIfFull(cached.Primary.Server);
             var timed = live with
             {
                 IsSettled =
-                    _timer.Measure("settled", ComputeFingerprint(recalled), time) >= settle && recalled.Members.SequenceEqual(live.Members),
-                Slots = [.. live.Slots.Zip(recalled.Slots, AddTimedFacts)],
+                    _timer.Measure("settled", ComputeFingerprint(cached), time) >= settle && cached.Members.SequenceEqual(live.Members),
+                Slots = [.. live.Slots.Zip(cached.Slots, AddTimedFacts)],
             };
             return timed.WithMember(live.Primary.Index, member => member with { Server = member.Server is null ? null : primary });
 
             MemberLive AddTimedFacts(MemberLive member, MemberLive known) =>
                 member with
                 {
-                    IsOverdue = MeasureFailures(recalled, known) && known == member,
-                    HasJustFallenSilent = MeasureSilence(member) < live.Record?.Spec.FailoverDelay,
+                    IsOverdue = MeasureFailures(cached, known) && known == member,
+                    IsBrieflyUnresponsive = MeasureSilence(member) < live.Record?.Spec.FailoverDelay,
                 };
         }
     }
@@ -55,7 +55,7 @@ internal sealed class ValkeyTimers(TimeProvider time, TimeSpan settle, TimeSpan 
                 .. from member in live.Slots
                 select member with
                 {
-                    HasJustFallenSilent = member is { Server: null, Pod.IsReady: true },
+                    IsBrieflyUnresponsive = member is { Server: null, Pod.IsReady: true },
                     IsOverdue =
                         member.IsOverdue || (HasFailed(live, member) && (member.Pod is null || member.Pod.UnreadySince <= graceStart)),
                 },
@@ -98,7 +98,7 @@ internal sealed class ValkeyTimers(TimeProvider time, TimeSpan settle, TimeSpan 
     /// Fills in the last response during a short silence, so that a slow server does not restart the timers forever. Until it responds
     /// again, the cluster is not settled and the member is not overdue.
     /// </summary>
-    private MemberLive RecallResponse(MemberLive member)
+    private MemberLive UseCachedResponse(MemberLive member)
     {
         if (MeasureSilence(member) < settle && _lastResponses.TryGetValue(member.Index, out var last) && last.Pod?.Uid == member.Pod!.Uid)
         {

@@ -70,7 +70,7 @@ internal static class FailoverRules
         return replicas.Count > 0
             && replicas.TrueForAll(replica =>
                 replica.Follows != primary.Index
-                || (replica.Silence >= context.Accepted.FailoverDelay && (replica.IsLinked || !primary.HasJustFallenSilent))
+                || (replica.Silence >= context.Accepted.FailoverDelay && (replica.IsLinked || !primary.IsBrieflyUnresponsive))
                 || (hasTerminated && !replica.IsLinked)
             );
     }
