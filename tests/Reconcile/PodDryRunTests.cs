@@ -4,6 +4,7 @@ using GitOpsOperator.Reconcile.Writing;
 using GitOpsOperator.TestKit.Drift;
 using k8s;
 using k8s.Models;
+using Microsoft.Extensions.Time.Testing;
 
 namespace GitOpsOperator.Reconcile.Tests;
 
@@ -45,6 +46,29 @@ public sealed class PodDryRunTests
         Assert.Equal(PodDoubt.NoResponse, (await CheckAsync(HttpStatusCode.InternalServerError, "failed calling webhook", set))?.Doubt);
     }
 
+    [Fact]
+    public async Task Slow_webhook_delays_one_call_and_its_verdict_holds_until_it_becomes_slower()
+    {
+        var (token, time, delay) = (TestContext.Current.CancellationToken, new FakeTimeProvider(), TimeSpan.FromSeconds(30));
+        await using var edits = await HandEdits.StartAsync(new("default"), token);
+        using var webhook = new SlowResponse();
+        using var client = new Kubernetes(new() { Host = "http://127.0.0.1" }, webhook);
+        var dryRun = new PodDryRun(client, edits.View, time);
+        Task<PodCheck?> RunAsync(TimeSpan? maxWait = null) => dryRun.CheckAsync(CreateSet(), current: null, token, maxWait);
+
+        var first = RunAsync();
+        time.Advance(delay / 2);
+        Assert.Equal(PodDoubt.NoResponse, (await first)?.Doubt);
+        Assert.Equal(PodDoubt.NoResponse, (await RunAsync())?.Doubt);
+        webhook.Responses.Release();
+        Assert.Null(await RunAsync(delay));
+
+        time.Advance(delay);
+        Assert.Null(await RunAsync(TimeSpan.Zero));
+        time.Advance(delay);
+        Assert.Equal(PodDoubt.NoResponse, (await RunAsync())?.Doubt);
+    }
+
     private static async Task<PodCheck?> CheckAsync(HttpStatusCode status, string message, V1StatefulSet next)
     {
         var token = TestContext.Current.CancellationToken;
@@ -55,6 +79,17 @@ public sealed class PodDryRunTests
 
     private static V1StatefulSet CreateSet() =>
         KubernetesYaml.Deserialize<V1StatefulSet>("{metadata: {name: carts, namespace: shop}, spec: {template: {metadata: {}, spec: {}}}}");
+
+    private sealed class SlowResponse : DelegatingHandler
+    {
+        public SemaphoreSlim Responses { get; } = new(0);
+
+        protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
+        {
+            await Responses.WaitAsync(cancellationToken);
+            return new(HttpStatusCode.Created) { Content = JsonContent.Create(new { }), RequestMessage = request };
+        }
+    }
 
     private sealed class FixedResponse(HttpStatusCode status, string message) : DelegatingHandler
     {

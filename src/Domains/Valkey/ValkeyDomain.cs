@@ -6,6 +6,7 @@ using GitOpsOperator.Domains.Valkey.Observing;
 using GitOpsOperator.Domains.Valkey.Planning;
 using GitOpsOperator.Domains.Valkey.Spec;
 using GitOpsOperator.Domains.Valkey.Steps;
+using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Drift.Comparison;
 using GitOpsOperator.Drift.Ledger;
 using GitOpsOperator.Reconcile.Deciding;
@@ -21,6 +22,9 @@ internal sealed class ValkeyDomain : ClusterDomain<ValkeyDesired, ValkeyLive, Va
 {
     /// <summary>The loop ignores pod events while it backs off after an error, so a longer delay would postpone a failover.</summary>
     private static readonly Backoff FailureBackoff = new(TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(4));
+
+    /// <summary>A slow admission webhook must not postpone a failover either.</summary>
+    private static readonly TimeSpan DryRunWait = TimeSpan.FromSeconds(1);
 
     private readonly ValkeyObserver _observer;
     private readonly ValkeyOptions _options;
@@ -41,8 +45,6 @@ internal sealed class ValkeyDomain : ClusterDomain<ValkeyDesired, ValkeyLive, Va
         ) => (_observer, _options) = (new(Services, View), options);
 
     public override string Domain => ValkeyNames.Application;
-
-    private PodChecker PodChecker => new(Services, View, DryRun);
 
     public override bool IsChange(ClusterDocument document) =>
         _observer.ReadObjects(document.Key).Record is { } record && record.Spec != ((ValkeyDocument)document).Spec;
@@ -70,7 +72,10 @@ internal sealed class ValkeyDomain : ClusterDomain<ValkeyDesired, ValkeyLive, Va
         return BuildDesired(document, source with { Commit = record.Commit }, before: null) with { IsFromRecord = true };
     }
 
-    protected override async Task<ValkeyLive> ObserveAsync(ValkeyDesired desired, CancellationToken cancellationToken)
+    protected override Task<ValkeyLive> ObserveAsync(ValkeyDesired desired, CancellationToken cancellationToken) =>
+        ObserveAsync(desired, new(Services, View, DryRun, DryRunWait), cancellationToken);
+
+    private async Task<ValkeyLive> ObserveAsync(ValkeyDesired desired, PodChecker podChecker, CancellationToken cancellationToken)
     {
         var live = FindHistory(desired.Cluster).ApplyTo(await _observer.ObserveAsync(desired, cancellationToken), Services.Time);
         if (live.Obstacle is not null || desired.Deletes(live.Record))
@@ -85,7 +90,7 @@ internal sealed class ValkeyDomain : ClusterDomain<ValkeyDesired, ValkeyLive, Va
         {
             return live with
             {
-                PodCheck = await PodChecker.CheckAsync(desired, live, cancellationToken),
+                PodCheck = await podChecker.CheckAsync(desired, live, cancellationToken),
                 Drifts = [DriftFact.CreateNotChecked(DriftFact.AllTargets, "", "the cluster has no record")],
             };
         }
@@ -102,7 +107,7 @@ internal sealed class ValkeyDomain : ClusterDomain<ValkeyDesired, ValkeyLive, Va
                 .. PasswordDrift.Detect(live, record, password),
             ],
         };
-        return live with { PodCheck = await PodChecker.CheckAsync(desired, live, cancellationToken) };
+        return live with { PodCheck = await podChecker.CheckAsync(desired, live, cancellationToken) };
     }
 
     protected override async Task<ValkeyLive> ObserveForPlanAsync(
@@ -111,7 +116,7 @@ internal sealed class ValkeyDomain : ClusterDomain<ValkeyDesired, ValkeyLive, Va
         CancellationToken cancellationToken
     )
     {
-        var live = await ObserveAsync(desired, cancellationToken);
+        var live = await ObserveAsync(desired, new(Services, View, DryRun, BoundedCalls.Limit), cancellationToken);
         return lastObserved is null ? AssumeStable(live) : live;
     }
 

@@ -1,7 +1,7 @@
-using System.Collections.Concurrent;
 using System.Net;
 using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Drift.Owners;
+using GitOpsOperator.Reconcile.Caching;
 using GitOpsOperator.Reconcile.Deciding;
 using k8s;
 using k8s.Autorest;
@@ -15,18 +15,34 @@ namespace GitOpsOperator.Reconcile.Writing;
 /// </summary>
 public sealed class PodDryRun(IKubernetes client, KubernetesView view, TimeProvider time)
 {
-    /// <summary>A change can wait for days, and each dry run calls the admission webhooks.</summary>
-    private static readonly TimeSpan ResultLifetime = TimeSpan.FromSeconds(10);
-
     /// <summary>A hanging webhook must not stop repairs and certificate renewals.</summary>
-    private static readonly TimeSpan Deadline = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan DefaultWait = TimeSpan.FromSeconds(5);
 
-    private readonly ConcurrentDictionary<string, (KubernetesCallException? Error, long At)> _results = new(StringComparer.Ordinal);
+    /// <summary>A change can wait for days, and each dry run calls the admission webhooks.</summary>
+    private readonly BackgroundResults<PodCheck?> _results = new(time, lifetime: TimeSpan.FromSeconds(10));
+
+    private static PodCheck NoResponse =>
+        PodCheck.CreateUnchecked("the API server or an admission webhook did not respond", PodDoubt.NoResponse);
 
     /// <summary>Returns null if the API server accepts the pod of <paramref name="next"/>.</summary>
     /// <param name="current">The StatefulSet before the change, or null for a new cluster.</param>
-    public async Task<PodCheck?> CheckAsync(V1StatefulSet next, V1StatefulSet? current, CancellationToken cancellationToken) =>
-        (await ValidateInTimeAsync(next, current, cancellationToken), FindMissingObjects(next)) switch
+    /// <param name="maxWait">A slower dry run continues in the background, and a later call returns its result.</param>
+    public async Task<PodCheck?> CheckAsync(
+        V1StatefulSet next,
+        V1StatefulSet? current,
+        CancellationToken cancellationToken,
+        TimeSpan? maxWait = null
+    )
+    {
+        var (pod, currentPod) = (CreatePod(next), current?.Spec is null ? null : CreatePod(current));
+        var result = await _results.GetAsync(
+            KubernetesJson.Serialize(new[] { pod, currentPod }),
+            () => TryValidateAsync(pod, currentPod),
+            maxWait ?? DefaultWait,
+            pending: NoResponse,
+            cancellationToken
+        );
+        return (result, FindMissingObjects(next)) switch
         {
             ({ Warning: { } doubt } check, { } missing) => (check.Doubt == PodDoubt.NoResponse ? check : missing) with
             {
@@ -34,25 +50,24 @@ public sealed class PodDryRun(IKubernetes client, KubernetesView view, TimeProvi
             },
             var (check, missing) => check ?? missing,
         };
+    }
 
-    private async Task<PodCheck?> ValidateInTimeAsync(V1StatefulSet next, V1StatefulSet? current, CancellationToken cancellationToken)
+    /// <summary><see cref="BoundedCalls"/> limits the duration of each request.</summary>
+    private async Task<PodCheck?> TryValidateAsync(V1Pod next, V1Pod? current)
     {
-        using var timeout = new CancellationTokenSource(Deadline, time);
-        using var linkedSource = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
         try
         {
-            return await ValidateAsync(next, current, linkedSource.Token);
+            return await ValidateAsync(next, current);
         }
-        catch (Exception error)
-            when (error is HttpRequestException or OperationCanceledException && !cancellationToken.IsCancellationRequested)
+        catch (Exception error) when (error is HttpRequestException or OperationCanceledException)
         {
-            return PodCheck.CreateUnchecked("the API server or an admission webhook did not respond", PodDoubt.NoResponse);
+            return NoResponse;
         }
     }
 
-    private async Task<PodCheck?> ValidateAsync(V1StatefulSet next, V1StatefulSet? current, CancellationToken cancellationToken)
+    private async Task<PodCheck?> ValidateAsync(V1Pod next, V1Pod? current)
     {
-        if (await FindRejectionAsync(next, cancellationToken) is not { } error)
+        if (await FindRejectionAsync(next) is not { } error)
         {
             return null;
         }
@@ -66,8 +81,8 @@ public sealed class PodDryRun(IKubernetes client, KubernetesView view, TimeProvi
         // A policy may reject every pod that this account creates, and still admit the pods of a controller.
         async Task<bool> IsOnlyNewPodRefusedAsync() =>
             RefusedWrite.FindBlocker(error, next.Namespace()) is not null
-            && current?.Spec is not null
-            && (await FindRejectionAsync(current, cancellationToken) is not { } currentError || ExceedsQuota(currentError));
+            && current is not null
+            && (await FindRejectionAsync(current) is not { } currentError || ExceedsQuota(currentError));
         var isCausedByChange = IsIndependentOfAccount(error) || await IsOnlyNewPodRefusedAsync();
         const string Fix =
             "Correct the manifest, or provide the object or exemption that the message names. The operator retries automatically";
@@ -135,35 +150,11 @@ public sealed class PodDryRun(IKubernetes client, KubernetesView view, TimeProvi
         (error.StatusCode == HttpStatusCode.UnprocessableEntity && !RefusedWrite.IsDeniedByAdmission(error))
         || error.Message.Contains("violates PodSecurity", StringComparison.Ordinal);
 
-    private async Task<KubernetesCallException?> FindRejectionAsync(V1StatefulSet set, CancellationToken cancellationToken)
-    {
-        foreach (var expired in _results.Where(result => time.GetElapsedTime(result.Value.At) > ResultLifetime))
-        {
-            _results.TryRemove(expired);
-        }
-
-        var pod = CreatePod(set);
-        var key = KubernetesJson.Serialize(pod);
-        if (!_results.TryGetValue(key, out var cached))
-        {
-            cached = (await SendDryRunAsync(pod, cancellationToken), time.GetTimestamp());
-            _results[key] = cached;
-        }
-
-        return cached.Error;
-    }
-
-    private async Task<KubernetesCallException?> SendDryRunAsync(V1Pod pod, CancellationToken cancellationToken)
+    private async Task<KubernetesCallException?> FindRejectionAsync(V1Pod pod)
     {
         try
         {
-            await client.CoreV1.CreateNamespacedPodAsync(
-                pod,
-                pod.Namespace(),
-                dryRun: "All",
-                fieldManager: ObjectLabels.FieldManager,
-                cancellationToken: cancellationToken
-            );
+            await client.CoreV1.CreateNamespacedPodAsync(pod, pod.Namespace(), dryRun: "All", fieldManager: ObjectLabels.FieldManager);
             return null;
         }
         catch (HttpOperationException response)

@@ -155,6 +155,7 @@ public sealed class CombinedFaultTests
         var live = Healthy with { PodCheck = PodCheck.CreateUnchecked("timeout", PodDoubt.NoResponse) };
 
         Assert.Empty(Simulate(Desire("version: 9.1.1", "storage: {size: 3Gi}"), live).Actions);
+        Assert.Empty(Simulate(Desire(), new(live.Cluster) { PodCheck = live.PodCheck }).Actions);
     }
 
     [Fact]

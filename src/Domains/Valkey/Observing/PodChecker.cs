@@ -2,7 +2,6 @@ using GitOpsOperator.Domains.Valkey.Access;
 using GitOpsOperator.Domains.Valkey.Live;
 using GitOpsOperator.Domains.Valkey.Planning;
 using GitOpsOperator.Domains.Valkey.Rendering;
-using GitOpsOperator.Domains.Valkey.Steps;
 using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Members;
@@ -13,20 +12,16 @@ using k8s.Models;
 namespace GitOpsOperator.Domains.Valkey.Observing;
 
 /// <summary>Asks Kubernetes whether a pod of the desired spec could be created and could read its password.</summary>
-internal sealed class PodChecker(DomainServices services, KubernetesView view, PodDryRun dryRun)
+/// <param name="maxWait">The longest wait for the dry run.</param>
+internal sealed class PodChecker(DomainServices services, KubernetesView view, PodDryRun dryRun, TimeSpan maxWait)
 {
     /// <summary>Returns null if the pod passes, or if no pod is about to start.</summary>
     public async Task<PodCheck?> CheckAsync(ValkeyDesired desired, ValkeyLive live, CancellationToken cancellationToken)
     {
-        var (record, context) = (live.Record, new PlanningContext(desired, live));
-        if (record is not null && !StartsPods(context))
+        var record = live.Record;
+        if (record is not null && !StartsPods(new(desired, live)))
         {
             return null;
-        }
-
-        if (record is not null && !context.MayLackSpace && FailoverRules.Decide(context) is Decision<ValkeyStep>.Act)
-        {
-            return PodCheck.CreateUnchecked("a slow admission webhook would delay the failover", PodDoubt.NoResponse);
         }
 
         var isNew = record is null || (record.IsDeleted && live.Slots.All(member => member.Claim is null));
@@ -70,7 +65,7 @@ internal sealed class PodChecker(DomainServices services, KubernetesView view, P
                 : new(ValkeyBlockers.CreatePasswordBlocker(error), null);
         }
 
-        return await dryRun.CheckAsync(set, current, cancellationToken);
+        return await dryRun.CheckAsync(set, current, cancellationToken, maxWait);
     }
 
     private static bool StartsPods(PlanningContext context) =>

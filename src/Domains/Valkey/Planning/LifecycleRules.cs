@@ -142,7 +142,9 @@ internal static class LifecycleRules
             desired.Source.RecordedStatus is { } status && desired.Spec is { Import: null, Storage: MemberStorage.Persistent }
                 ? context.RequireApproval(new($"recreate {desired.Spec.Restore?.File}", status.Uid, loss))
                 : null;
-        return approval ?? new Act(new WriteRecord(desired.CreateRecord(), "the cluster is being created"));
+        return approval
+            ?? PodStartChecks.WaitForDryRun(context)
+            ?? new Act(new WriteRecord(desired.CreateRecord(), "the cluster is being created"));
     }
 
     public static Decision<ValkeyStep>? Finish(PlanningContext context)

@@ -27,8 +27,8 @@ internal static class PodStartChecks
             _ => null,
         };
 
-    public static Progress? WaitForDryRun(PlanningContext context) =>
-        context.Live.PodCheck is { Warning: { } doubt, Doubt: PodDoubt.NoResponse } ? new($"a result, because {doubt}") : null;
+    public static Decision<ValkeyStep>? WaitForDryRun(PlanningContext context) =>
+        context.Live.PodCheck is { Warning: { } doubt, Doubt: PodDoubt.NoResponse } ? new Progress($"a result, because {doubt}") : null;
 
     private static Decision<ValkeyStep>? ProtectOnlyCopy(PlanningContext context, MemberLive member)
     {
