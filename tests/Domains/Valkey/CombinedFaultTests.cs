@@ -177,6 +177,27 @@ public sealed class CombinedFaultTests
     }
 
     [Fact]
+    public void New_primary_accepts_no_more_data_than_the_pod_that_restarts_last_can_hold()
+    {
+        var larger = Desire("resources: {limits: {memory: 4Gi}}");
+
+        var live = RunUntil<RestartMember>(larger, RunUntil<SwitchOver>(larger, Healthy));
+
+        Assert.All(live.Members, member => Assert.Equal(Desire().Spec.Settings, member.Server!.Settings));
+        Assert.All(Converge(larger, live).Members, member => Assert.Equal(larger.Spec.Settings, member.Server!.Settings));
+    }
+
+    [Fact]
+    public void Missing_pod_is_not_assumed_to_fit_a_higher_maxmemory()
+    {
+        var smaller = Desire("resources: {limits: {memory: 600Mi}}");
+        var live = RunUntil<RestartMember>(smaller, Healthy);
+        live = new RestartMember(1).ListWrites(live).Aggregate(live, ValkeyModel.Apply);
+
+        Assert.Equal(smaller.Spec.Settings, Assert.IsType<WriteRecord>(Simulate(Desire(), live).Actions[0]).Record.Settings);
+    }
+
+    [Fact]
     public void Primary_gets_a_lower_maxmemory_before_any_replica_gets_the_lower_limit()
     {
         var smaller = Desire("resources: {limits: {memory: 600Mi}}");

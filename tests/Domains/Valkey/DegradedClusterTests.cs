@@ -152,7 +152,7 @@ public sealed class DegradedClusterTests
         var desired = Desire("resources: {limits: {memory: 8Gi}}", "config: {timeout: 60}");
 
         Assert.Contains(new ApplySettings(0), Simulate(desired, Healthy).Actions.TakeWhile(step => step is not RestartMember));
-        Assert.Equal(Desire("config: {timeout: 60}").Spec.Settings, Healthy.GetTargetSettings(Healthy.Primary, desired.Spec));
+        Assert.Equal(Desire("config: {timeout: 60}").Spec.Settings, RunUntil<RestartMember>(desired, Healthy).Primary.Server!.Settings);
     }
 
     [Fact]

@@ -76,7 +76,10 @@ public sealed class SuccessorTests
         var replica = Healthy.Slots[1];
         MemberLive[] worse =
         [
-            Converge(Desire("resources: {limits: {memory: 4Gi}}")).Slots[1],
+            replica with
+            {
+                Pod = Converge(Desire("resources: {limits: {memory: 4Gi}}")).Slots[1].Pod,
+            },
             Converge(Desire("resources: {limits: {memory: 600Mi}}")).Slots[1],
             Converge(Desire("auth: {secretName: other}")).Slots[1],
             replica with

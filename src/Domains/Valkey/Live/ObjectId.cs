@@ -76,12 +76,12 @@ internal readonly record struct ObjectId(ObjectType Type, int Index = 0)
         var restore = type == ObjectType.StatefulSet && record.Operation is Operation.Bootstrap ? spec.Restore : null;
         return ResultCache
             .For(spec)
-            .GetOrCompute((type, record.Size, restore, record.EarlierMaxMemory), inputs: null, () => ContentDigest.Compute(ListSettings()));
+            .GetOrCompute((type, record.Size, restore, record.HeldMaxMemory), inputs: null, () => ContentDigest.Compute(ListSettings()));
 
         string[] ListSettings() =>
             type switch
             {
-                ObjectType.Settings => [spec.Settings.Text, record.EarlierMaxMemory],
+                ObjectType.Settings => [record.Settings.Text],
                 ObjectType.NetworkPolicy => [spec.Clients ?? ""],
                 ObjectType.DisruptionBudget => [$"{record.Size}"],
                 ObjectType.StatefulSet =>

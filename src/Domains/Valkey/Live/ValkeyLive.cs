@@ -125,16 +125,6 @@ internal sealed record ValkeyLive(ClusterKey Cluster)
         && (settings.GetMaxMemory() < current.GetMaxMemory() || settings.RankPolicy() != current.RankPolicy())
         && used > NearlyFull * settings.GetMaxMemory();
 
-    /// <summary>Replicas must hold whatever the primary accepts, so maxmemory rises only once every pod has the spec's memory.</summary>
-    public ServerSettings GetTargetSettings(MemberLive member, ValkeySpec spec)
-    {
-        var (current, limit) = (member.Server!.Settings!, ServerSettings.ParseMaxMemory(spec.FormatMemoryLimit()));
-        var fitsAllPods = Members.All(other => ServerSettings.ParseMaxMemory(other.Pod?.MemoryLimit) >= limit);
-        return fitsAllPods || spec.Settings.GetMaxMemory() < current.GetMaxMemory()
-            ? spec.Settings
-            : ServerSettings.Create(name => (name == ServerSettings.MaxMemory ? current : spec.Settings).FindValue(name));
-    }
-
     public ValkeyLive WithMember(int index, Func<MemberLive, MemberLive> change) =>
         this with
         {

@@ -42,9 +42,10 @@ internal sealed record ValkeyRecord
     [JsonPropertyName("AppliedCount")]
     public int AppliedCount { get; init; }
 
-    /// <summary>One line "LIMIT MAXMEMORY" for each earlier memory limit with which a member may still start.</summary>
-    [JsonPropertyName("EarlierMaxMemory")]
-    public string EarlierMaxMemory { get; init; } = "";
+    /// <summary>The maxmemory that stays in force until every member has the memory for the higher value in <see cref="Spec"/>.</summary>
+    [JsonPropertyName("HeldMaxMemory")]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? HeldMaxMemory { get; init; }
 
     /// <summary>The number of members. Their indexes start at 0 and have no gaps.</summary>
     [JsonPropertyName("Size")]
@@ -85,6 +86,13 @@ internal sealed record ValkeyRecord
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsPrimaryAhead { get; init; }
 
+    /// <summary>The settings that all members run and start with.</summary>
+    [JsonIgnore]
+    public ServerSettings Settings =>
+        HeldMaxMemory is null
+            ? Spec.Settings
+            : ServerSettings.Create(name => name == ServerSettings.MaxMemory ? HeldMaxMemory : Spec.Settings.FindValue(name));
+
     /// <summary>Returns true if a primary with this version prevents a return to the current one.</summary>
     public bool IsPermanentUpgrade(Version version) =>
         HighestVersion is not null && HighestVersion < new Version(version.Major, version.Minor);
@@ -106,8 +114,6 @@ internal sealed record ValkeyRecord
     public string ComputeTemplateHash() => ObjectId.ForMember(0).ComputeHash(this);
 
     public bool ChangesPods(ValkeySpec next) => (this with { Spec = next }).ComputeTemplateHash() != ComputeTemplateHash();
-
-    public string[] ListEarlierMaxMemory() => EarlierMaxMemory.Split('\n', StringSplitOptions.RemoveEmptyEntries);
 
     public string Serialize() => JsonSerializer.Serialize(this, Options);
 }

@@ -1,5 +1,4 @@
 using GitOpsOperator.Domains.Valkey.Live;
-using GitOpsOperator.Domains.Valkey.Spec;
 using GitOpsOperator.Domains.Valkey.Steps;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Members;
@@ -32,6 +31,11 @@ internal static class AcceptanceRules
             return new Act(new WriteRecord(record with { PrimaryLimits = limits }, "the primary runs with other memory limits"));
         }
 
+        if (record.HeldMaxMemory is not null && DataChecks.FitsAllMembers(context, record.Spec))
+        {
+            return new Act(new WriteRecord(record with { HeldMaxMemory = null }, "all members have room for the higher maxmemory"));
+        }
+
         var path = desired.Source.IsDraft ? record.Path : desired.Document.Entry.Path;
         if (record.Spec == desired.Spec)
         {
@@ -47,7 +51,7 @@ internal static class AcceptanceRules
             Commit = desired.Commit,
             Path = path,
             IsApplied = false,
-            EarlierMaxMemory = UpdateEarlierMaxMemory(record, desired.Spec),
+            HeldMaxMemory = DataChecks.FindHeldMaxMemory(context, desired.Spec),
             PrimaryLimits = DataChecks.FindPrimaryLimits(context),
             Held = null,
             Operation = context.IsNew && desired.Spec.Import is { } source ? new Operation.Bootstrap(source) : record.Operation,
@@ -57,12 +61,6 @@ internal static class AcceptanceRules
             ?? DataChecks.Check(context, desired.Spec)
             ?? HoldIfWorseThanReviewed(context)
             ?? new Act(new WriteRecord(accepted, "the manifest is accepted"));
-    }
-
-    private static string UpdateEarlierMaxMemory(ValkeyRecord record, ValkeySpec next)
-    {
-        var lines = (record.IsApplied ? [] : record.ListEarlierMaxMemory()).Append(record.Spec.FormatMemoryLimits());
-        return string.Concat(lines.Where(line => line.Split(' ')[0] != next.FormatMemoryLimit()).Select(line => $"{line}\n"));
     }
 
     private static Decision<ValkeyStep>? Refuse(PlanningContext context)

@@ -82,7 +82,8 @@ internal static class DataChecks
     /// <summary>Returns the limits that the data is known to fit. A primary gets a lower limit only after the checks have passed.</summary>
     public static string FindPrimaryLimits(PlanningContext context)
     {
-        var (template, accepted) = (ObjectId.ForMember(context.Record.Primary), context.Accepted.FormatMemoryLimits());
+        var template = ObjectId.ForMember(context.Record.Primary);
+        var accepted = (context.Accepted with { Settings = context.Record.Settings }).FormatMemoryLimits();
         var observed = context.Record.PrimaryLimits ?? accepted;
         var isRestarting =
             !context.Live.HasPrimary
@@ -91,30 +92,49 @@ internal static class DataChecks
         return isRestarting ? accepted : observed;
     }
 
+    /// <summary>Replicas must hold whatever the primary accepts, so its maxmemory stays until all have the spec's memory.</summary>
+    public static string? FindHeldMaxMemory(PlanningContext context, ValkeySpec spec)
+    {
+        var current = ParseLimits(FindPrimaryLimits(context)).Last();
+        return context.IsNew || spec.Settings.GetMaxMemory() <= current || FitsAllMembers(context, spec) ? null : $"{current}";
+    }
+
+    /// <summary>A missing pod returns with the limit of its StatefulSet, which is known only if that has the spec's template.</summary>
+    public static bool FitsAllMembers(PlanningContext context, ValkeySpec spec) =>
+        context.Live.Members.All(member =>
+            member.Pod is { IsTerminating: false } pod
+                ? ServerSettings.ParseMaxMemory(pod.MemoryLimit) >= ServerSettings.ParseMaxMemory(spec.FormatMemoryLimit())
+                : context.Live.Objects.GetValueOrDefault(ObjectId.ForMember(member.Index))
+                    == (context.Record with { Spec = spec }).ComputeTemplateHash()
+        );
+
     private static Decision<ValkeyStep>? RequireApprovalForEviction(PlanningContext context, ValkeySpec spec)
     {
-        var limit = spec.Settings.GetMaxMemory();
+        var next =
+            spec == context.Accepted
+                ? context.Record
+                : context.Record with
+                {
+                    Spec = spec,
+                    HeldMaxMemory = FindHeldMaxMemory(context, spec),
+                };
+        var limit = next.Settings.GetMaxMemory();
         var mayEvict = context.Live.HasPrimary
-            ? context.Live.WouldLackMemory(spec.Settings)
-                || context.Live.WouldLackMemory(context.Live.GetTargetSettings(context.Live.Primary, spec))
+            ? context.Live.WouldLackMemory(next.Settings)
             : LowersMemory(context, spec) || spec.Settings.RankPolicy() != context.Accepted.Settings.RankPolicy();
         if (!mayEvict)
         {
             return null;
         }
 
-        var lowest =
-            context.Live.HasPrimary && !context.Live.WouldLackMemory(spec.Settings)
-                ? context.Live.Primary.Server!.Settings!.GetMaxMemory()
-                : limit;
         var loss = context.Live.HasPrimary
-            ? $"maxmemory ({ByteSize.Format(lowest)}) leaves no room for new data, so the primary may evict keys or reject writes"
+            ? $"maxmemory ({ByteSize.Format(limit)}) leaves no room for new data, so the primary may evict keys or reject writes"
             : "the new memory settings cannot be compared with the data, so the primary may evict keys, reject writes or fail to start";
 
         // Drift does not survive a restart, so an approval to revert it ends with the primary's process.
         var process = context.Record.IsApplied && context.Accepted == spec ? context.Live.Primary.Server?.RunId : null;
         var occasion = $"{context.Record.AppliedCount}{process}";
-        return context.RequireApproval(new($"maxmemory {limit} {spec.Settings.RankPolicy()}", occasion, loss));
+        return context.RequireApproval(new($"maxmemory {spec.Settings.GetMaxMemory()} {spec.Settings.RankPolicy()}", occasion, loss));
     }
 
     /// <summary>Returns true if an unreachable primary may have stored its data under a higher memory limit or maxmemory.</summary>

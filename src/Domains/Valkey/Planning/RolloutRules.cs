@@ -66,8 +66,8 @@ internal static class RolloutRules
     {
         var member = context.Live.Members.FirstOrDefault(member =>
             member.Server is { IsLoading: false, Settings: { } settings }
-            && settings != context.Accepted.Settings
-            && context.Live.GetTargetSettings(member, context.Accepted).ListChangesFrom(settings).Any()
+            && settings != context.Record.Settings
+            && context.Record.Settings.ListChangesFrom(settings).Any()
         );
         return member is null || context.KeepsDrift ? null : new Act(new ApplySettings(member.Index));
     }

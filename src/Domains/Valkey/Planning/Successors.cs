@@ -6,7 +6,7 @@ internal static class Successors
 {
     /// <summary>
     /// Orders members that have the same writes by their fitness to become the primary. The oldest version is preferred, because it may be
-    /// unable to replicate a newer one. The current primary's template and memory limits suit the clients and the data.
+    /// unable to replicate a newer one. The current primary's template suits the clients and the data.
     /// </summary>
     public static IEnumerable<MemberLive> Rank(ValkeyLive live, IEnumerable<MemberLive> members) =>
         members
@@ -15,7 +15,6 @@ internal static class Successors
             .ThenBy(member => member.Pod is { IsStranded: true } or { IsTerminating: true } or { HasUnreadySidecar: true })
             .ThenBy(member => member.FailedHandovers)
             .ThenBy(member => member.Server?.Version)
-            .ThenBy(member => member.FormatMemoryLimits() != live.Record!.PrimaryLimits)
             .ThenByDescending(member => member.Server?.Settings?.GetMaxMemory())
             .ThenBy(member => member.Pod?.Hash != live.Objects.GetValueOrDefault(ObjectId.ForMember(live.Primary.Index)))
             .ThenBy(member => member.HasEndangeredFiles);

@@ -159,7 +159,7 @@ internal static class ValkeyModel
             Claim = hasRole ? member.Claim : newClaim,
             Server = new(PlannedId, hasRole ? storedRole : member.Index, record.Spec.Version)
             {
-                Settings = record.Spec.Settings,
+                Settings = record.Settings,
                 IsFenced = hasRole && record.IsFenced,
             },
         };

@@ -35,14 +35,7 @@ internal sealed class ValkeyRendering(ValkeyDesired desired, ValkeyRecord record
             ObjectType.Secret => AddMetadata(id, RenderSecret(existing as V1Secret)),
             ObjectType.Settings => AddMetadata(
                 id,
-                new V1ConfigMap
-                {
-                    Data = new Dictionary<string, string>
-                    {
-                        ["valkey.conf"] = record.Spec.Settings.Text,
-                        ["earlier-maxmemory"] = record.EarlierMaxMemory,
-                    },
-                }
+                new V1ConfigMap { Data = new Dictionary<string, string> { ["valkey.conf"] = record.Settings.Text } }
             ),
             ObjectType.PeerService => AddMetadata(
                 id,

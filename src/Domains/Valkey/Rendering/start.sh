@@ -14,7 +14,6 @@ fi
 digest=$(printf %s "$MEMBER_PASSWORD" | sha256sum)
 {
   cat /config/valkey.conf
-  sed -n "s/^$MEMBER_MEMORY_LIMIT /maxmemory /p" /config/earlier-maxmemory
   echo "user default on #${digest%% *} ~* &* +@all -@admin"
   echo "user operator on >$MEMBER_INTERNAL_PASSWORD ~* &* +@all"
   [ "$MEMBER_MEMORY_LIMIT" = 0 ] || echo "client-output-buffer-limit replica $((MEMBER_MEMORY_LIMIT / 4)) 0 0"

@@ -29,5 +29,5 @@ internal sealed record ApplySettings(int Index, bool IsOnlyFixed = false) : Valk
     }
 
     private ServerSettings GetTarget(ValkeyLive live) =>
-        IsOnlyFixed ? live.Slots[Index].Server!.Settings!.RestoreFixed() : live.GetTargetSettings(live.Slots[Index], live.Record!.Spec);
+        IsOnlyFixed ? live.Slots[Index].Server!.Settings!.RestoreFixed() : live.Record!.Settings;
 }

@@ -38,7 +38,7 @@ internal sealed record RestartMember(int Index) : ValkeyStep
             _ => description with { Risk = RiskClass.Outage, ClientImpact = "no service until the member has loaded its data" },
         };
         return Index == before.Primary.Index
-            ? AddPrimaryRisks(description, before, before.Record.Spec.Version, before.Record.Spec.Settings)
+            ? AddPrimaryRisks(description, before, before.Record.Spec.Version, before.Record.Settings)
             : description;
     }
 
