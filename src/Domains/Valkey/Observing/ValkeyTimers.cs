@@ -15,15 +15,15 @@ internal sealed class ValkeyTimers(TimeProvider time, TimeSpan settle, TimeSpan 
     private readonly Lock _lock = new();
     private readonly ConditionTimer<string> _timer = new();
     private readonly Dictionary<int, MemberLive> _lastResponses = [];
-    private ServerState? _lastPrimary;
     private long? _lastMemoryErrorAt;
 
     public ValkeyLive Apply(ValkeyLive live)
     {
         lock (_lock)
         {
+            var lastPrimary = _lastResponses.GetValueOrDefault(live.Primary.Index)?.Server;
             var cached = live with { Slots = [.. live.Slots.Select(UseCachedResponse)] };
-            var primary = MarkIfFull(cached.Primary.Server);
+            var primary = MarkIfFull(cached.Primary.Server, lastPrimary);
             var timed = live with
             {
                 IsSettled =
@@ -111,18 +111,17 @@ internal sealed class ValkeyTimers(TimeProvider time, TimeSpan settle, TimeSpan 
     private TimeSpan? MeasureSilence(MemberLive member) =>
         _timer.Measure($"silence {member.Index}", member is { Server: null, Pod.IsRunning: true } ? member.Pod.Uid : null, time);
 
-    private ServerState? MarkIfFull(ServerState? primary)
+    private ServerState? MarkIfFull(ServerState? primary, ServerState? lastPrimary)
     {
-        if ((primary?.RunId, primary?.Settings) != (_lastPrimary?.RunId, _lastPrimary?.Settings))
+        if ((primary?.RunId, primary?.Follows, primary?.Settings) != (lastPrimary?.RunId, lastPrimary?.Follows, lastPrimary?.Settings))
         {
             _lastMemoryErrorAt = null;
         }
-        else if (primary?.MemoryErrors > _lastPrimary?.MemoryErrors)
+        else if (primary?.MemoryErrors > lastPrimary?.MemoryErrors)
         {
             _lastMemoryErrorAt = time.GetTimestamp();
         }
 
-        _lastPrimary = primary;
         return _lastMemoryErrorAt is { } errorAt && time.GetElapsedTime(errorAt) < MemoryErrorPeriod
             ? primary! with
             {
