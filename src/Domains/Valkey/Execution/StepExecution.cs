@@ -57,18 +57,25 @@ internal sealed class StepExecution(DomainServices services, KubernetesView view
             {
                 current = write;
                 services.Leadership.EnsureLeader();
-                await (
-                    write is Write.ToServer command
-                        ? servers.SendAsync(command, _record!, cancellationToken)
-                        : SendAsync(write, cancellationToken)
-                );
+                try
+                {
+                    await (
+                        write is Write.ToServer command
+                            ? servers.SendAsync(command, _record!, cancellationToken)
+                            : SendAsync(write, cancellationToken)
+                    );
+                }
+                catch (IOException) when (write is Write.ToServer { IsOptional: true })
+                {
+                    // A later step repeats this write and reports its error.
+                }
             }
 
             Failure = null;
         }
         catch (Exception error) when (error is IOException or KubernetesCallException { StatusCode: HttpStatusCode.TooManyRequests })
         {
-            Failure = current is Write.ToServer { IsOptional: true } ? null : new(error.Message, current, error is RejectedChangeException);
+            Failure = new(error.Message, current, error is RejectedChangeException);
         }
 
         return Failure is null ? new StepOutcome.Done() : new StepOutcome.NotYet(Failure.Reason);
