@@ -1,3 +1,4 @@
+using GitOpsOperator.Domains.Valkey.Access;
 using GitOpsOperator.Domains.Valkey.Live;
 using GitOpsOperator.Domains.Valkey.Observing;
 using GitOpsOperator.Domains.Valkey.Planning;
@@ -147,6 +148,29 @@ public sealed class CombinedFaultTests
             .WithMember(0, member => member with { Pod = member.Pod! with { IsReady = false, HasUnreadySidecar = true } });
 
         Assert.True(Simulate(Desire(), live).End.Record!.IsPrimaryAhead);
+    }
+
+    [Fact]
+    public void Suspension_does_not_hide_that_the_primary_is_alone()
+    {
+        var suspended = Desire("suspend: true");
+        var live = Crash(Crash(Healthy, 1), 2).WithServer(0, server => server with { LacksReplica = true });
+        live = live with { Record = live.Record! with { IsSuspended = true } };
+
+        var decision = ValkeyPlanner.Rules.Decide(new(suspended, live, () => ComputePlan(suspended, live))).Decision;
+
+        Assert.True(decision is Decision<ValkeyStep>.Act(WriteRecord { Record: { IsPrimaryAhead: true, IsSuspended: true } }));
+    }
+
+    [Fact]
+    public void Approval_outlasts_the_copy_that_the_failover_interrupts()
+    {
+        const string Replica = "run_id:a\r\nrole:slave\r\nslave_repl_offset:120\r\ndb0:keys=5\r\nmaster_sync_in_progress:";
+        ValkeyLive Observe(int copies) =>
+            Crash(Crash(Healthy, 0), 1).WithServer(2, _ => new ServerInfo(Replica + copies).ToState(Healthy.Names, 2, import: null));
+
+        Assert.Equal(Desire().Decide(Observe(copies: 1)).Blocker!.Approval!, Desire().Decide(Observe(copies: 0)).Blocker!.Approval);
+        Assert.NotNull(Desire().Decide(LosePrimary(Healthy).WithServer(1, server => server with { IsCopying = true })).Blocker?.Approval);
     }
 
     [Fact]

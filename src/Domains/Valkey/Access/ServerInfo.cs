@@ -27,12 +27,11 @@ internal sealed class ServerInfo(string text)
     {
         var isLinked = this["master_link_status"] == "up";
         var isLoading = this["loading"] == "1";
-        var isCopying = this["master_sync_in_progress"] == "1";
         var secondsSinceContact = ParseNumber(this[isLinked ? "master_last_io_seconds_ago" : "master_link_down_since_seconds"]);
         var offset = ParseNumber(this[IsPrimary ? "master_repl_offset" : "slave_repl_offset"]);
 
         // A replica that has no position in a replication stream reports 0 or 1.
-        var hasOffset = offset > 1 && !isLoading && !isCopying;
+        var hasOffset = offset > 1 && !isLoading;
         var isRewriteScheduled = this["aof_rewrite_scheduled"] == "1";
         var hasRewriteError = this["aof_last_bgrewrite_status"] == "err";
         var databases = _values.Where(entry => entry.Key.StartsWith("db", StringComparison.Ordinal)).ToList();
@@ -44,7 +43,7 @@ internal sealed class ServerInfo(string text)
             Offset = hasOffset ? offset : null,
             Keys = databases.Sum(counts => ParseNumber(counts.First().Split('=', ',').ElementAtOrDefault(1)) ?? 0),
             IsLoading = isLoading,
-            IsCopying = isCopying,
+            IsCopying = this["master_sync_in_progress"] == "1",
             IsHandingOver = IsHandingOver,
             LacksReplica = this["min_slaves_good_slaves"] is { } count ? count == "0" : null,
             HasDiskError = this["aof_last_write_status"] == "err",

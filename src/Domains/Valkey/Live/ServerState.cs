@@ -30,7 +30,7 @@ internal sealed record ServerState(string RunId, int? Follows, Version Version)
     /// <summary>The replication ID. Offsets are comparable only within one ID.</summary>
     public string History { get; init; } = "";
 
-    /// <summary>Null if the position is unknown, as it is after a restart or during a full synchronization.</summary>
+    /// <summary>Null if the position is unknown, as it is after a restart or while a full copy is loaded.</summary>
     public long? Offset { get; init; }
 
     public long Keys { get; init; }

@@ -109,7 +109,7 @@ internal static class FailoverRules
         // A primary that returned with data but without its role may be ahead of all replicas.
         var live = context.Live;
         var contenders = (live.Primary.Server is { Keys: > 0 } or { Offset: not null } ? live.Members : live.Replicas).ToList();
-        if (contenders.FindAll(member => member.Server?.Offset is null) is [_, ..] unknown)
+        if (contenders.FindAll(member => member.Server is not { Offset: not null, IsCopying: false }) is [_, ..] unknown)
         {
             return $"the replication offset of {string.Join(" and ", unknown.Select(context.GetName))} is unknown";
         }

@@ -50,7 +50,13 @@ internal static class LifecycleRules
             IsSuspended = context.Desired.Document.IsSuspended,
             IsDeleted = (hasStopped && context.Desired.Deletes(record)) || (record.IsDeleted && context.Desired.Document.IsSuspended),
         };
-        return updated == record ? null : new Act(new WriteRecord(updated, "spec.suspend or the tombstone has changed"));
+        if (updated != record)
+        {
+            return new Act(new WriteRecord(updated, "spec.suspend or the tombstone has changed"));
+        }
+
+        // The failover after a suspension must know what happened during it.
+        return record.IsSuspended ? RoleRules.RecordPrimaryLead(context) : null;
     }
 
     public static Decision<ValkeyStep>? StopIfUnsafe(PlanningContext context)

@@ -72,14 +72,21 @@ internal static class RoleRules
             return new Act(new ApplySettings(edited.Index, IsOnlyFixed: true));
         }
 
-        if (IsPrimaryAhead(live) is var isAhead && isAhead != context.Record.IsPrimaryAhead)
+        // Clients can reconnect to the previous primary before their node has seen the change of the Service.
+        return RecordPrimaryLead(context)
+            ?? (live.Replicas.Any(member => member.Server is { HasStrandedClients: true }) ? new Act(new DisconnectClients()) : null);
+    }
+
+    public static Decision<ValkeyStep>? RecordPrimaryLead(PlanningContext context)
+    {
+        if (!context.Live.HasPrimary || IsPrimaryAhead(context.Live) == context.Record.IsPrimaryAhead)
         {
-            var reason = isAhead ? "the primary may have writes that no replica has" : "the primary has a replica again";
-            return new Act(new WriteRecord(context.Record with { IsPrimaryAhead = isAhead }, reason));
+            return null;
         }
 
-        // Clients can reconnect to the previous primary before their node has seen the change of the Service.
-        return live.Replicas.Any(member => member.Server is { HasStrandedClients: true }) ? new Act(new DisconnectClients()) : null;
+        var record = context.Record with { IsPrimaryAhead = !context.Record.IsPrimaryAhead };
+        var reason = record.IsPrimaryAhead ? "the primary may have writes that no replica has" : "the primary has a replica again";
+        return new Act(new WriteRecord(record, reason));
     }
 
     /// <summary>The Service excludes a pod that is not ready, for example because of its sidecar or its kubelet.</summary>
