@@ -12,7 +12,7 @@ namespace GitOpsOperator.Reconcile.Modules;
 /// The reconcile loop of one cluster. <see cref="RunPassAsync"/> shows all phases of a pass in order.
 /// <see cref="ClusterDomain{TDesired, TLive, TStep}"/> documents how the loop handles each decision.
 /// </summary>
-internal sealed class ClusterLoop<TDesired, TLive, TStep> : IClusterControl
+internal sealed partial class ClusterLoop<TDesired, TLive, TStep> : IClusterControl
     where TDesired : class, IDesired
     where TLive : class
     where TStep : class, IStep<TLive>
@@ -28,20 +28,6 @@ internal sealed class ClusterLoop<TDesired, TLive, TStep> : IClusterControl
     private readonly PassExplainer<TDesired, TLive, TStep> _explainer;
     private readonly ChangeSignal _requests = new();
     private readonly PassSchedule _schedule;
-    private readonly Lock _watchLock = new();
-    private IDisposable? _watch;
-    private bool _hasEnded;
-
-    /// <summary>
-    /// The manifest and source that <see cref="_target"/> was built from. Null if the target was rebuilt from the last accepted manifest
-    /// that is stored in Kubernetes.
-    /// </summary>
-    private (ClusterDocument Document, DocumentSource Source)? _applied;
-
-    /// <summary>
-    /// The Git revision that was current when the operator rebuilt <see cref="_target"/> from the last accepted manifest.
-    /// </summary>
-    private DocumentSource? _acceptedSource;
     private volatile PassTarget<TDesired>? _target;
     private volatile PassTarget<TDesired>? _reportedTarget;
 
@@ -81,75 +67,6 @@ internal sealed class ClusterLoop<TDesired, TLive, TStep> : IClusterControl
     /// reliable observation.
     /// </summary>
     public TLive? Observed => _lastPass?.Observed;
-
-    public bool SetDesired(ClusterDocument document, DocumentSource source)
-    {
-        // Skip the reconcile pass if the commit does not affect this cluster, which is the usual case. After a failed pass, run a pass
-        // anyway, because the cause of the failure may have been fixed.
-        if (IsCurrent && _lastPass is not null && HasSameInputs(document, source))
-        {
-            return false;
-        }
-
-        ResumeStatus(source);
-        SetTarget(new(_domain.BuildDesired(document, source, _target?.Desired), source.HoldReason));
-        _applied = (document, source.DecisionInputs);
-        return true;
-    }
-
-    private bool HasSameInputs(ClusterDocument document, DocumentSource source) =>
-        _target?.HoldReason == source.HoldReason
-        && _applied is var (appliedDocument, appliedSource)
-        && appliedDocument.Equals(document)
-        && appliedSource.LeadsToSameDecisions(source);
-
-    public bool KeepAccepted(DocumentSource source)
-    {
-        ResumeStatus(source);
-
-        // The last valid manifest is in memory unless the operator has restarted. After a restart, read the copy that is stored in
-        // Kubernetes.
-        var desired = _target?.Desired;
-        var isInMemory = _applied is not null || _acceptedSource?.LeadsToSameDecisions(source) == true;
-        if (!isInMemory)
-        {
-            desired = _domain.LoadAccepted(_cluster, source) ?? desired;
-            _acceptedSource = source.DecisionInputs;
-        }
-        else if (
-            _applied is var (document, appliedSource)
-            && !source.Approvals.Union(document.Approvals).SequenceEqual(appliedSource.Approvals)
-        )
-        {
-            // A repair may need the approval, so it must not wait for the newer manifest.
-            var approvedSource = appliedSource with
-            {
-                Approvals = [.. source.Approvals.Union(document.Approvals)],
-                ReadStoredReport = source.ReadStoredReport,
-                RecordedStatus = source.RecordedStatus,
-            };
-            desired = _domain.BuildDesired(document, approvedSource, desired);
-            _applied = (document, approvedSource.DecisionInputs);
-        }
-
-        if (desired is null)
-        {
-            if (source.HoldReason is { } blocker)
-            {
-                _status.PublishMissingManifest(blocker);
-            }
-
-            return false;
-        }
-
-        var isSameTarget = _target is { } target && target.Desired == desired && target.HoldReason == source.HoldReason;
-        if (!isSameTarget)
-        {
-            SetTarget(new(desired, source.HoldReason) { Policy = _applied is null ? source.Policy : null });
-        }
-
-        return true;
-    }
 
     public Task ReconcileNowAsync()
     {
@@ -339,51 +256,5 @@ internal sealed class ClusterLoop<TDesired, TLive, TStep> : IClusterControl
         var isFirstPass = _reportedTarget != target;
         _reportedTarget = target;
         _reporter.ReportFailure(error, target, isFirstPass, _schedule);
-    }
-
-    /// <summary>
-    /// Initializes the status from the last status in Git, so that the cluster's UID is preserved even if no reconcile pass succeeds.
-    /// </summary>
-    private void ResumeStatus(DocumentSource source)
-    {
-        if (_status.Report is not null)
-        {
-            return;
-        }
-
-        if (source.ReadStoredReport() is { } storedReport)
-        {
-            _status.Restore(storedReport);
-        }
-        else if (source.RecordedStatus is { } recordedStatus)
-        {
-            _status.Restore(
-                ClusterReport.CreateUnobserved(_cluster, recordedStatus.Revision) with
-                {
-                    Uid = recordedStatus.Uid,
-                    NextMember = recordedStatus.NextMember,
-                }
-            );
-        }
-    }
-
-    private void SetTarget(PassTarget<TDesired> target)
-    {
-        _target = target;
-        WatchReferences(target.Desired);
-        _requests.Notify();
-    }
-
-    /// <summary>Watches the objects that the desired state references. Passing null stops watching permanently.</summary>
-    private void WatchReferences(TDesired? desired)
-    {
-        lock (_watchLock)
-        {
-            // Start the new watch before stopping the old watch, so that no change is missed in between.
-            var previousWatch = _watch;
-            _hasEnded |= desired is null;
-            _watch = desired is null || _hasEnded ? null : _domain.WatchReferences(desired);
-            previousWatch?.Dispose();
-        }
     }
 }
