@@ -10,8 +10,6 @@ namespace GitOpsOperator.Monitoring.Live;
 /// </summary>
 public static class FailingPods
 {
-    private const int CrashLoopRestarts = 2;
-
     /// <summary>The termination reason that the kubelet reports after a node reboot.</summary>
     private const string RebootReason = "Unknown";
 
@@ -39,7 +37,7 @@ public static class FailingPods
     }
 
     private static bool IsInCrashLoop(V1ContainerStatus? server, DateTime now) =>
-        server is { RestartCount: >= CrashLoopRestarts }
+        server is { RestartCount: >= PodMessages.CrashLoopRestarts }
         && GetLastExit(server) is { Reason: not RebootReason } exit
         && now - exit.FinishedAt < CrashRelevance;
 

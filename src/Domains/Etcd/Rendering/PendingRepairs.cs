@@ -1,5 +1,6 @@
 using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Domains.Etcd.Spec;
+using GitOpsOperator.Reconcile.Pods;
 
 namespace GitOpsOperator.Domains.Etcd.Rendering;
 
@@ -22,8 +23,6 @@ internal enum RepairSettings
 /// <summary>Selects the settings of a postponed rollout that may cure a current outage. The etcd version is never such a setting.</summary>
 internal static class PendingRepairs
 {
-    private const int CrashLoopRestarts = 2;
-
     /// <summary>Every distinct combination that successive repairs of one member can produce.</summary>
     public static readonly ImmutableArray<RepairSettings> Combinations =
     [
@@ -48,7 +47,7 @@ internal static class PendingRepairs
         }
 
         // A container also shows an exit after a node outage, and a slow kubelet may not have started it since.
-        var keepsCrashing = MemberHealth.IsUnresponsiveBeyondGrace(member) && member.Pod.Restarts >= CrashLoopRestarts;
+        var keepsCrashing = MemberHealth.IsUnresponsiveBeyondGrace(member) && member.Pod.Restarts >= PodMessages.CrashLoopRestarts;
         return keepsCrashing ? RepairSettings.Pod | RepairSettings.Options : RepairSettings.None;
     }
 
