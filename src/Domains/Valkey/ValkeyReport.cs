@@ -25,7 +25,7 @@ internal static class ValkeyReport
         return new()
         {
             Cluster = desired.Cluster,
-            Uid = live.Record?.Uid ?? desired.Source.RecordedStatus?.Uid,
+            Uid = live.Record?.Uid ?? live.LastUid ?? desired.Source.RecordedStatus?.Uid,
             Revision = desired.Commit,
             Path = desired.Document.Entry.Path,
             Desired = isDeleted ? "deleted" : $"{Plural.Format(desired.Spec.Size, "member")} of {desired.Spec.Version}",

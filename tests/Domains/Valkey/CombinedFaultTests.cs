@@ -115,53 +115,6 @@ public sealed class CombinedFaultTests
         static ServerState Unlink(ServerState server) => server with { IsLinked = false };
     }
 
-    [Theory]
-    [InlineData(true, false, true, true)]
-    [InlineData(false, true, true, true)]
-    [InlineData(true, false, false, false)]
-    [InlineData(false, false, true, false)]
-    public void Crashed_primary_that_served_without_a_replica_needs_an_approval(
-        bool lacksReplica,
-        bool isLoading,
-        bool isReady,
-        bool needsApproval
-    )
-    {
-        var alone = Healthy
-            .WithServer(0, server => server with { LacksReplica = lacksReplica })
-            .WithMember(0, member => member with { Pod = member.Pod! with { IsReady = isReady } })
-            .WithServer(1, server => server with { IsLinked = false, Offset = null, IsLoading = isLoading })
-            .WithServer(2, server => server with { IsLinked = false, Offset = null });
-        var record = Desire().Decide(alone) is Decision<ValkeyStep>.Act(WriteRecord write) ? write.Record : alone.Record!;
-
-        var decision = Desire().Decide(LosePrimary(Crash(Healthy, 0)) with { Record = ValkeyRecord.Parse(record.Serialize()) });
-
-        Assert.Equal(needsApproval, decision.Blocker?.Approval is not null);
-        Assert.False(Simulate(Desire(), Healthy with { Record = record }).End.Record!.IsPrimaryAhead);
-    }
-
-    [Fact]
-    public void Unready_sidecar_does_not_hide_that_the_primary_is_alone()
-    {
-        var live = Crash(Crash(Healthy, 1), 2)
-            .WithServer(0, server => server with { LacksReplica = true })
-            .WithMember(0, member => member with { Pod = member.Pod! with { IsReady = false, HasUnreadySidecar = true } });
-
-        Assert.True(Simulate(Desire(), live).End.Record!.IsPrimaryAhead);
-    }
-
-    [Fact]
-    public void Suspension_does_not_hide_that_the_primary_is_alone()
-    {
-        var suspended = Desire("suspend: true");
-        var live = Crash(Crash(Healthy, 1), 2).WithServer(0, server => server with { LacksReplica = true });
-        live = live with { Record = live.Record! with { IsSuspended = true } };
-
-        var decision = ValkeyPlanner.Rules.Decide(new(suspended, live, () => ComputePlan(suspended, live))).Decision;
-
-        Assert.True(decision is Decision<ValkeyStep>.Act(WriteRecord { Record: { IsPrimaryAhead: true, IsSuspended: true } }));
-    }
-
     [Fact]
     public void Approval_outlasts_the_copy_that_the_failover_interrupts()
     {
@@ -219,6 +172,64 @@ public sealed class CombinedFaultTests
         live = new RestartMember(1).ListWrites(live).Aggregate(live, ValkeyModel.Apply);
 
         Assert.Equal(smaller.Spec.Settings, Assert.IsType<WriteRecord>(Simulate(Desire(), live).Actions[0]).Record.Settings);
+    }
+
+    [Fact]
+    public void Failed_node_and_a_pending_upgrade_do_not_hold_back_maxmemory()
+    {
+        var relieved = Desire("version: 9.1.1", "config: {maxmemory: 700Mi}");
+        var live = Healthy.WithMember(
+            2,
+            member => member with { Server = null, Pod = member.Pod! with { IsTerminating = true, IsStranded = true } }
+        );
+
+        Assert.Equal(relieved.Spec.Settings, Simulate(relieved, live).End.Primary.Server!.Settings);
+    }
+
+    [Fact]
+    public void Upgrade_is_shown_as_permanent_while_the_pod_is_being_replaced()
+    {
+        var live = Converge(Desire("size: 1")).WithMember(0, member => new(0) { Claim = member.Claim });
+
+        Assert.Contains(Simulate(Desire("size: 1", "version: 9.2.0"), live).Steps, step => !step.Reversible);
+    }
+
+    [Fact]
+    public void Starting_replica_is_restarted_only_in_a_window() =>
+        Assert.True(
+            new RestartMember(1).Describe(Crash(Healthy, 1).WithMember(1, member => member with { IsOverdue = false })).IsDisruptive
+        );
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    public void Primary_that_waits_for_a_node_tries_only_a_later_change_without_an_approval(int size)
+    {
+        var (healthy, upgrade) = (Converge(Desire($"size: {size}")), Desire($"size: {size}", "version: 9.2.0"));
+        static ValkeyLive Drain(ValkeyLive live) =>
+            Crash(live, 0).WithMember(0, member => member with { Pod = member.Pod! with { HasNeverStarted = true } });
+        var pending = Drain(RunUntil<RestartMember>(upgrade, healthy));
+
+        var digest = Simulate(upgrade, pending).Stop!.Approval!;
+
+        Assert.Empty(Simulate(upgrade, pending).Actions);
+        Assert.Contains(new RestartMember(0), Simulate(upgrade.Approve(digest), pending).Actions);
+        Assert.Contains(new RestartMember(0), Simulate(upgrade, Drain(healthy)).Actions);
+    }
+
+    [Theory]
+    [InlineData("importFrom: {endpoint: 'old.shop.svc:6379'}")]
+    [InlineData("size: 3")]
+    public void Import_does_not_overwrite_a_member_that_was_promoted_manually(string field)
+    {
+        var source = Healthy.Primary.Server!;
+        var start = new ValkeyLive(Healthy.Cluster) { Source = (source, null) };
+        var live = Simulate(Desire("importFrom: {endpoint: 'old.shop.svc:6379'}"), start).End.WithServer(0, _ => source with { Keys = 9 });
+
+        var forecast = Simulate(Desire(field), live);
+
+        Assert.NotNull(forecast.Stop);
+        Assert.DoesNotContain(forecast.Actions, step => step is StartImport or Promote);
     }
 
     [Fact]

@@ -1,4 +1,5 @@
 using GitOpsOperator.Domains.Valkey.Live;
+using GitOpsOperator.Domains.Valkey.Observing;
 using GitOpsOperator.Domains.Valkey.Planning;
 using GitOpsOperator.Domains.Valkey.Steps;
 using GitOpsOperator.Reconcile.Deciding;
@@ -228,6 +229,27 @@ public sealed class PlanTests
         desired = desired with { Source = desired.Source with { RecordedStatus = new("earlier", null) } };
 
         Assert.NotNull(desired.Decide(new(desired.Cluster)).Blocker?.Approval);
+    }
+
+    [Fact]
+    public void Cluster_is_not_created_while_its_past_is_unknown()
+    {
+        var desired = Desired with { Source = Desired.Source with { StatusReadError = "timeout" } };
+
+        Assert.Empty(ValkeyForecast.Simulate(desired, new(desired.Cluster)).Actions);
+    }
+
+    [Fact]
+    public void Each_loss_of_an_observed_cluster_needs_its_own_approval()
+    {
+        var timers = new ValkeyTimers(TimeProvider.System, TimeSpan.Zero, TimeSpan.Zero);
+        timers.Apply(Healthy);
+        var lost = timers.Apply(new(Desired.Cluster));
+        var approved = Desired.Approve(Desired.Decide(lost).Blocker!.Approval!) with { NewUid = "second" };
+
+        timers.Apply(Scene.Converge(approved, lost));
+
+        Assert.NotNull(approved.Decide(timers.Apply(new(Desired.Cluster))).Blocker?.Approval);
     }
 
     [Fact]

@@ -94,8 +94,8 @@ internal sealed class ServerWriter(DomainServices services, ServerQueries querie
         );
         while ((await primary.ReadInfoAsync(cancellationToken)).IsHandingOver)
         {
-            // The server's timeout does not cover a target that freezes after it has caught up.
-            var isOverdue = services.Time.GetElapsedTime(startedAt) > HandoverLimit;
+            // The server's timeout does not cover a target that freezes after it has caught up. If it applies, it must expire first.
+            var isOverdue = services.Time.GetElapsedTime(startedAt) > HandoverLimit * 1.1;
             await (
                 isOverdue
                     ? primary.SendAsync(["FAILOVER", "ABORT"], cancellationToken)

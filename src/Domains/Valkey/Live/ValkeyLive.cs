@@ -54,6 +54,12 @@ internal sealed record ValkeyLive(ClusterKey Cluster)
 
     public PodCheck? PodCheck { get; init; }
 
+    /// <summary>The UID in the last record that this process has observed, which outlasts a deleted namespace.</summary>
+    public string? LastUid { get; init; }
+
+    /// <summary>The primary that was ahead in the last observation. The emergency stop keeps the record from storing that.</summary>
+    public int? LastAhead { get; init; }
+
     public IEnumerable<MemberLive> Members => Slots.Take(Record?.Size ?? 0);
 
     /// <summary>The recorded primary, whatever its current role is.</summary>
@@ -75,6 +81,12 @@ internal sealed record ValkeyLive(ClusterKey Cluster)
         );
 
     public bool HasPrimary => Primary.Server is { IsPrimary: true, IsLoading: false };
+
+    /// <summary>True from the time that a serving primary loses all replicas, until one is synchronized again.</summary>
+    public bool IsPrimaryAhead =>
+        Record is { IsFenced: true } record
+        && !(HasPrimary && Replicas.Any(IsSynchronized))
+        && (record.IsPrimaryAhead || LastAhead == record.Primary || (HasPrimary && MayHaveWrittenAlone(Primary.Server!)));
 
     public bool MayHaveOnlyCopy(MemberLive member) => !HasNothingToLose && (!HasPrimary || member.Index == Primary.Index);
 
@@ -125,11 +137,24 @@ internal sealed record ValkeyLive(ClusterKey Cluster)
         && (settings.GetMaxMemory() < current.GetMaxMemory() || settings.RankPolicy() != current.RankPolicy())
         && used > NearlyFull * settings.GetMaxMemory();
 
+    /// <summary>Returns the hash of the template that a member runs, or will run when its pod returns.</summary>
+    public string? FindTemplate(MemberLive member) =>
+        member.Pod is { IsTerminating: false } pod ? pod.Hash : Objects.GetValueOrDefault(ObjectId.ForMember(member.Index));
+
     public ValkeyLive WithMember(int index, Func<MemberLive, MemberLive> change) =>
         this with
         {
             Slots = Slots.SetItem(index, change(Slots[index])),
         };
+
+    /// <summary>
+    /// The fence counts a replica that still loads its copy. A restarted primary begins a new history, and accepts no write until a replica
+    /// shares it. The replicas' links alone prove nothing, because the primary may have exited just after its response.
+    /// </summary>
+    private bool MayHaveWrittenAlone(ServerState primary) =>
+        !primary.IsFenced
+        || Replicas.Any(member => member.Server is { IsLoading: true })
+        || (primary.LacksReplica == true && Replicas.Any(member => member.Server is null || member.Server.History == primary.History));
 }
 
 internal sealed record MemberLive(int Index)

@@ -47,6 +47,11 @@ internal sealed record ValkeyRecord
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? HeldMaxMemory { get; init; }
 
+    /// <summary>True if the pod template was accepted while the primary's server was not running, so it may be the fix.</summary>
+    [JsonPropertyName("IsRepair")]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsRepair { get; init; }
+
     /// <summary>The number of members. Their indexes start at 0 and have no gaps.</summary>
     [JsonPropertyName("Size")]
     public required int Size { get; init; }
@@ -81,7 +86,7 @@ internal sealed record ValkeyRecord
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? PrimaryLimits { get; init; }
 
-    /// <summary>True from the time that a serving primary loses all replicas, until one is synchronized again.</summary>
+    /// <inheritdoc cref="ValkeyLive.IsPrimaryAhead"/>
     [JsonPropertyName("IsPrimaryAhead")]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsPrimaryAhead { get; init; }

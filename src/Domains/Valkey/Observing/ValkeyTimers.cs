@@ -16,16 +16,22 @@ internal sealed class ValkeyTimers(TimeProvider time, TimeSpan settle, TimeSpan 
     private readonly ConditionTimer<string> _timer = new();
     private readonly Dictionary<int, MemberLive> _lastResponses = [];
     private long? _lastMemoryErrorAt;
+    private string? _lastUid;
+    private int? _lastAhead;
 
     public ValkeyLive Apply(ValkeyLive live)
     {
         lock (_lock)
         {
+            _lastUid = live.Record?.Uid ?? _lastUid;
+            _lastAhead = (live with { LastAhead = _lastAhead }).IsPrimaryAhead ? live.Primary.Index : null;
             var lastPrimary = _lastResponses.GetValueOrDefault(live.Primary.Index)?.Server;
             var cached = live with { Slots = [.. live.Slots.Select(UseCachedResponse)] };
             var primary = MarkIfFull(cached.Primary.Server, lastPrimary);
             var timed = live with
             {
+                LastUid = _lastUid,
+                LastAhead = _lastAhead,
                 IsSettled =
                     _timer.Measure("settled", ComputeFingerprint(cached), time) >= settle && cached.Members.SequenceEqual(live.Members),
                 Slots = [.. live.Slots.Zip(cached.Slots, AddTimedFacts)],

@@ -51,6 +51,9 @@ internal static class AcceptanceRules
             Commit = desired.Commit,
             Path = path,
             IsApplied = false,
+            IsRepair = record.ChangesPods(desired.Spec)
+                ? context.Live.Primary.Pod is not { IsRunning: true, IsTerminating: false }
+                : record.IsRepair,
             HeldMaxMemory = DataChecks.FindHeldMaxMemory(context, desired.Spec),
             PrimaryLimits = DataChecks.FindPrimaryLimits(context),
             Held = null,

@@ -52,7 +52,8 @@ internal static class BootstrapRules
 
     private static Decision<ValkeyStep> Import(PlanningContext context, ImportSource source, ServerState copy)
     {
-        var wouldEraseCopy = context.Live.Source.State is { Keys: 0 } && copy is { Keys: > 0, Follows: not ServerState.ImportedServer };
+        var wouldEraseCopy =
+            copy is { Keys: > 0, Follows: not ServerState.ImportedServer } && (copy.IsPrimary || context.Live.Source.State is { Keys: 0 });
         var isStuck = context.Live.Primary.IsOverdue && !copy.IsCopying;
         var cannotCompare = isStuck || context.Live.Source is { Error: not null } or { State.CanBeImported: false };
         if (context.Accepted.Import is null && (cannotCompare || wouldEraseCopy))
@@ -62,10 +63,13 @@ internal static class BootstrapRules
 
         if (wouldEraseCopy)
         {
+            var (cause, fix) = copy.IsPrimary
+                ? ("the member was promoted outside Git", "delete its pod and its PVC")
+                : ("the source has no keys", "restore the source's data");
             return new Blocked(
                 ValkeyBlockers.Importing,
-                $"{source} has no keys, so copying it again would erase the copy",
-                "Restore the source's data, or remove spec.importFrom to keep the copy"
+                $"copying {source} again would erase data, because {cause}",
+                $"To keep the member's data, remove spec.importFrom. Otherwise, {fix}"
             );
         }
 

@@ -99,14 +99,16 @@ internal static class DataChecks
         return context.IsNew || spec.Settings.GetMaxMemory() <= current || FitsAllMembers(context, spec) ? null : $"{current}";
     }
 
-    /// <summary>A missing pod returns with the limit of its StatefulSet, which is known only if that has the spec's template.</summary>
-    public static bool FitsAllMembers(PlanningContext context, ValkeySpec spec) =>
-        context.Live.Members.All(member =>
-            member.Pod is { IsTerminating: false } pod
-                ? ServerSettings.ParseMaxMemory(pod.MemoryLimit) >= ServerSettings.ParseMaxMemory(spec.FormatMemoryLimit())
-                : context.Live.Objects.GetValueOrDefault(ObjectId.ForMember(member.Index))
-                    == (context.Record with { Spec = spec }).ComputeTemplateHash()
-        );
+    /// <summary>A missing pod returns with the template of its StatefulSet, whose limit the spec or another pod may show.</summary>
+    public static bool FitsAllMembers(PlanningContext context, ValkeySpec spec)
+    {
+        var (live, limit) = (context.Live, ServerSettings.ParseMaxMemory(spec.FormatMemoryLimit()));
+        var fittingTemplates = live
+            .Members.Where(member => member.Pod is { } pod && ServerSettings.ParseMaxMemory(pod.MemoryLimit) >= limit)
+            .Select(member => member.Pod!.Hash)
+            .Append((context.Record with { Spec = spec }).ComputeTemplateHash());
+        return live.Members.All(member => fittingTemplates.Contains(live.FindTemplate(member)));
+    }
 
     private static Decision<ValkeyStep>? RequireApprovalForEviction(PlanningContext context, ValkeySpec spec)
     {

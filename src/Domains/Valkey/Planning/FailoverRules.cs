@@ -111,7 +111,7 @@ internal static class FailoverRules
         var contenders = (live.Primary.Server is { Keys: > 0 } or { Offset: not null } ? live.Members : live.Replicas).ToList();
         if (contenders.FindAll(member => member.Server is not { Offset: not null, IsCopying: false }) is [_, ..] unknown)
         {
-            return $"the replication offset of {string.Join(" and ", unknown.Select(context.GetName))} is unknown";
+            return $"the replication offset of {string.Join(" and ", unknown.Select(context.GetName))} is unknown or may still change";
         }
 
         if (contenders.DistinctBy(member => member.Server!.History).Count() > 1)
@@ -129,7 +129,7 @@ internal static class FailoverRules
             return $"{context.GetName(best)} could not run some replicated commands. Restart the cluster afterwards to align the replicas";
         }
 
-        if (live is { Record.IsPrimaryAhead: true, Primary.Server: null })
+        if (live is { IsPrimaryAhead: true, Primary.Server: null })
         {
             return "the primary had lost all replicas, and may have writes that they lack";
         }

@@ -18,9 +18,9 @@ internal static class LifecycleRules
             return null;
         }
 
-        if (context is { Live: { Record.IsDeleted: true, PodCheck.Rejection: { } rejection }, Desired.Document.Tombstone: null })
+        if (context is { Live.Record.IsDeleted: true, Desired.Document.Tombstone: null } && CheckFirstPod(context) is { } problem)
         {
-            return new Blocked(rejection);
+            return problem;
         }
 
         var isEmpty = context.Live.Slots.All(member => member is { Pod: null, Claim: null });
@@ -50,13 +50,7 @@ internal static class LifecycleRules
             IsSuspended = context.Desired.Document.IsSuspended,
             IsDeleted = (hasStopped && context.Desired.Deletes(record)) || (record.IsDeleted && context.Desired.Document.IsSuspended),
         };
-        if (updated != record)
-        {
-            return new Act(new WriteRecord(updated, "spec.suspend or the tombstone has changed"));
-        }
-
-        // The failover after a suspension must know what happened during it.
-        return record.IsSuspended ? RoleRules.RecordPrimaryLead(context) : null;
+        return updated == record ? null : new Act(new WriteRecord(updated, "spec.suspend or the tombstone has changed"));
     }
 
     public static Decision<ValkeyStep>? StopIfUnsafe(PlanningContext context)
@@ -137,19 +131,8 @@ internal static class LifecycleRules
             return null;
         }
 
-        if (context.Live.PodCheck?.Rejection is { } rejection)
-        {
-            return new Blocked(rejection);
-        }
-
-        var content = desired.Spec.Restore is { } restore ? $"from {restore.File}" : "empty";
-        var loss = $"the cluster existed before, but its record and volumes are gone. A new cluster starts {content}";
-        var approval =
-            desired.Source.RecordedStatus is { } status && desired.Spec is { Import: null, Storage: MemberStorage.Persistent }
-                ? context.RequireApproval(new($"recreate {desired.Spec.Restore?.File}", status.Uid, loss))
-                : null;
-        return approval
-            ?? PodStartChecks.WaitForDryRun(context)
+        return CheckFirstPod(context)
+            ?? (desired.Spec is { Import: null, Storage: MemberStorage.Persistent } ? ProtectLostCluster(context) : null)
             ?? new Act(new WriteRecord(desired.CreateRecord(), "the cluster is being created"));
     }
 
@@ -204,6 +187,24 @@ internal static class LifecycleRules
                 "Revert the change, or set the mode to correct"
             )
             : null;
+    }
+
+    private static Decision<ValkeyStep>? CheckFirstPod(PlanningContext context) =>
+        context.Live.PodCheck?.Rejection is { } rejection ? new Blocked(rejection) : PodStartChecks.WaitForDryRun(context);
+
+    private static Decision<ValkeyStep>? ProtectLostCluster(PlanningContext context)
+    {
+        var (source, file) = (context.Desired.Source, context.Desired.Spec.Restore?.File);
+        if ((context.Live.LastUid ?? source.RecordedStatus?.Uid) is not { } uid)
+        {
+            return source.StatusReadError is { } error
+                ? new Progress($"access to the status branch, to check whether this cluster existed before: {error}")
+                : null;
+        }
+
+        var content = file is null ? "empty" : $"from {file}";
+        var loss = $"the cluster existed before, but its record and volumes are gone. A new cluster starts {content}";
+        return context.RequireApproval(new($"recreate {file}", uid, loss));
     }
 
     private static Decision<ValkeyStep>? WaitForClaims(PlanningContext context) =>

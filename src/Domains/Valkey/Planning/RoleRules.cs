@@ -73,20 +73,23 @@ internal static class RoleRules
         }
 
         // Clients can reconnect to the previous primary before their node has seen the change of the Service.
-        return RecordPrimaryLead(context)
-            ?? (live.Replicas.Any(member => member.Server is { HasStrandedClients: true }) ? new Act(new DisconnectClients()) : null);
+        return live.Replicas.Any(member => member.Server is { HasStrandedClients: true }) ? new Act(new DisconnectClients()) : null;
     }
 
+    /// <summary>Runs even during a suspension. If the write fails, it takes turns with the other rules.</summary>
     public static Decision<ValkeyStep>? RecordPrimaryLead(PlanningContext context)
     {
-        if (!context.Live.HasPrimary || IsPrimaryAhead(context.Live) == context.Record.IsPrimaryAhead)
+        var live = context.Live;
+        if (
+            live is not { Obstacle: null, FailedStep: not nameof(WriteRecord), Record: { } record }
+            || record.IsPrimaryAhead == live.IsPrimaryAhead
+        )
         {
             return null;
         }
 
-        var record = context.Record with { IsPrimaryAhead = !context.Record.IsPrimaryAhead };
-        var reason = record.IsPrimaryAhead ? "the primary may have writes that no replica has" : "the primary has a replica again";
-        return new Act(new WriteRecord(record, reason));
+        var reason = live.IsPrimaryAhead ? "the primary may have writes that no replica has" : "the primary has a replica again";
+        return new Act(new WriteRecord(record with { IsPrimaryAhead = live.IsPrimaryAhead }, reason));
     }
 
     /// <summary>The Service excludes a pod that is not ready, for example because of its sidecar or its kubelet.</summary>
@@ -100,20 +103,6 @@ internal static class RoleRules
             is { } target
             ? new Act(new SwitchOver(target.Index))
             : null;
-
-    /// <summary>
-    /// A restarted primary accepts no write until it is ready. Its fence counts a replica that still loads its copy. The replicas' links
-    /// alone prove nothing, because the primary may have exited just after its response.
-    /// </summary>
-    private static bool IsPrimaryAhead(ValkeyLive live)
-    {
-        var hasNoUsableReplica =
-            live.Primary.Server!.LacksReplica == true || live.Replicas.Any(member => member.Server is { IsLoading: true });
-        return live.Record!.IsPrimaryAhead
-            ? live.Record.IsFenced && !live.Replicas.Any(live.IsSynchronized)
-            : live is { IsPrimaryAlone: true, Record.IsFenced: true, Primary.Pod: { IsReady: true } or { HasUnreadySidecar: true } }
-                && hasNoUsableReplica;
-    }
 
     /// <summary>A shrinking cluster keeps its fence until a member has left, unless the fence is already rejecting writes.</summary>
     private static bool NeedsFence(PlanningContext context) =>

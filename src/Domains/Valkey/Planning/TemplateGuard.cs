@@ -19,7 +19,7 @@ internal static class TemplateGuard
         return
             !context.TrustsTemplate
             && !updated.Exists(member => live.IsHealthy(member) || WaitsOnlyForOthers(live, member))
-            && updated.Find(member => !context.NeedsRestart(member)) is { } failure
+            && (updated.Find(member => !context.NeedsRestart(member)) ?? FindWaitingPrimary(context)) is { } failure
             && FindMissingApproval(context) is not null
             ? failure
             : null;
@@ -41,10 +41,17 @@ internal static class TemplateGuard
 
         var digest = FindMissingApproval(context);
         var remediation =
-            $"{blocker.Remediation}. The new pod settings have not worked on {context.GetName(failure)}. "
-            + $"To give them to other members anyway, add the annotation {new BlockerFix.Approve(digest!)}";
+            $"{blocker.Remediation}. The new pod settings have not worked on any member yet. "
+            + $"To apply them anyway, add the annotation {new BlockerFix.Approve(digest!)}";
         return new Blocked(new(ReconcileBlockers.NeedsApproval, blocker.Reason, remediation) { Approval = blocker.Approval ?? digest });
     }
+
+    /// <summary>A primary that waits for a node or a volume, as after a drain, must not be the first to try an earlier change.</summary>
+    private static MemberLive? FindWaitingPrimary(PlanningContext context) =>
+        context is { IsNew: false, Record.IsRepair: false, Live.Primary: { Pod: null or { HasNeverStarted: true } } primary }
+        && !HasCurrentTemplate(context, primary)
+            ? primary
+            : null;
 
     /// <summary>The planner repeats a failed expansion only if it can do nothing else.</summary>
     private static bool WouldApprovalHelp(PlanningContext context, Blocker blocker) =>
@@ -65,8 +72,8 @@ internal static class TemplateGuard
     private static bool HasCurrentTemplate(PlanningContext context, MemberLive member)
     {
         var id = ObjectId.ForMember(member.Index);
-        return context.Live.Objects.TryGetValue(id, out var template)
+        return context.Live.Objects.ContainsKey(id)
             && !context.Live.Terminating.Contains(id)
-            && (member.Pod is { IsTerminating: false } pod ? pod.Hash : template) == context.Record.ComputeTemplateHash();
+            && context.Live.FindTemplate(member) == context.Record.ComputeTemplateHash();
     }
 }

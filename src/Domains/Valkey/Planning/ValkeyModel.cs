@@ -153,11 +153,18 @@ internal static class ValkeyModel
         var hasRole = member.Claim is { IsTerminating: false } && record.Operation is not Operation.Bootstrap;
         int? storedRole = member.Index == record.Primary ? null : record.Primary;
         var newClaim = record.Spec.Storage is MemberStorage.Persistent storage ? new ClaimLive(PlannedId, storage.Size) : null;
+        var (version, limit) = (record.Spec.Version, record.Spec.FormatMemoryLimit());
+        if (hash != record.ComputeTemplateHash())
+        {
+            var twin = live.Slots.FirstOrDefault(other => other.Pod?.Hash == hash);
+            (version, limit) = (twin?.Server?.Version ?? record.HighestVersion ?? version, twin?.Pod?.MemoryLimit ?? limit);
+        }
+
         return new(member.Index)
         {
-            Pod = new(PlannedId, hash, IsRunning: true, IsReady: false) { MemoryLimit = record.Spec.FormatMemoryLimit() },
+            Pod = new(PlannedId, hash, IsRunning: true, IsReady: false) { MemoryLimit = limit },
             Claim = hasRole ? member.Claim : newClaim,
-            Server = new(PlannedId, hasRole ? storedRole : member.Index, record.Spec.Version)
+            Server = new(PlannedId, hasRole ? storedRole : member.Index, version)
             {
                 Settings = record.Settings,
                 IsFenced = hasRole && record.IsFenced,

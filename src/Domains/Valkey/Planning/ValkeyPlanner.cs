@@ -12,6 +12,7 @@ internal static class ValkeyPlanner
     public static RuleTable<PlanningContext, ValkeyStep> Rules { get; } =
         new(
             new("switches", LifecycleRules.RecordSwitches),
+            new("primary-lead", RoleRules.RecordPrimaryLead),
             new("guard", LifecycleRules.StopIfUnsafe),
             new("delete", LifecycleRules.Delete),
             new("create", LifecycleRules.CreateRecord),

@@ -18,6 +18,11 @@ internal sealed record Promote(int Index, bool IsFailover = false) : ValkeyStep
         var loss = before.Slots[Index].Server is { Keys: 0 }
             ? "the new primary has no keys, so the cluster has started empty"
             : $"failed over to {before.Names.GetMember(Index)}. Writes that did not reach the new primary are lost";
+        if (before.Slots[Index].Server is { Settings: { } settings, UsedMemory: var used } && used > settings.GetMaxMemory())
+        {
+            loss += ". Its data exceeds its maxmemory, so it evicts keys or rejects writes";
+        }
+
         return IsFailover
             ? description with
             {

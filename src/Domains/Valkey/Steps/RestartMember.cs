@@ -15,8 +15,7 @@ internal sealed record RestartMember(int Index) : ValkeyStep
         ) with
         {
             Risk = RiskClass.Availability,
-            IsDisruptive =
-                before.Record.Operation is not Operation.Bootstrap && before.Slots[Index] is { Pod.IsRunning: true, IsOutOfService: false },
+            IsDisruptive = before.Record.Operation is not Operation.Bootstrap && !before.Slots[Index].IsOutOfService,
         };
 
         description = before.Record switch

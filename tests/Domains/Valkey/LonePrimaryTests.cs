@@ -1,0 +1,78 @@
+using GitOpsOperator.Domains.Valkey.Live;
+using GitOpsOperator.Domains.Valkey.Observing;
+using GitOpsOperator.Domains.Valkey.Steps;
+using GitOpsOperator.Reconcile.Deciding;
+using static GitOpsOperator.Domains.Valkey.Planning.ValkeyForecast;
+using static GitOpsOperator.Domains.Valkey.Tests.Scene;
+
+namespace GitOpsOperator.Domains.Valkey.Tests;
+
+/// <summary>Covers the approval to replace a primary that has served without a replica.</summary>
+public sealed class LonePrimaryTests
+{
+    private static readonly ValkeyLive Healthy = Converge(Desire());
+    private static readonly ValkeyLive Crashed = LosePrimary(Crash(Healthy, 0));
+
+    private static readonly ValkeyLive Unlinked = Healthy
+        .WithServer(1, server => server with { IsLinked = false })
+        .WithServer(2, server => server with { IsLinked = false });
+
+    private static readonly ValkeyLive Alone = Unlinked.WithServer(0, server => server with { LacksReplica = true });
+
+    public static TheoryData<string, bool> States =>
+        new()
+        {
+            { "overflowed", true },
+            { "unready", true },
+            { "loading", true },
+            { "unfenced", true },
+            { "replicas down", true },
+            { "restarted", false },
+            { "exiting", false },
+        };
+
+    [Theory]
+    [MemberData(nameof(States))]
+    public void Evidence_is_stored_even_during_a_suspension(string state, bool needsApproval)
+    {
+        var live = Observe(state);
+        var record = Desire("suspend: true").Decide(live) is Decision<ValkeyStep>.Act(WriteRecord write) ? write.Record : live.Record!;
+
+        var decision = Desire().Decide(Crashed with { Record = ValkeyRecord.Parse(record.Serialize()) });
+
+        Assert.Equal(needsApproval, decision.Blocker?.Approval is not null);
+        Assert.False(Simulate(Desire(), Healthy with { Record = record }).End.Record!.IsPrimaryAhead);
+    }
+
+    [Theory]
+    [MemberData(nameof(States))]
+    public void Evidence_outlasts_a_stop_of_all_steps(string state, bool needsApproval)
+    {
+        var timers = new ValkeyTimers(TimeProvider.System, TimeSpan.Zero, grace: TimeSpan.FromMinutes(1));
+        timers.Apply(Observe(state));
+
+        Assert.Equal(needsApproval, Simulate(Desire(), timers.Apply(Crashed)).Stop?.Approval is not null);
+        timers.Apply(Healthy);
+        Assert.Contains(new FailOver(2), Simulate(Desire(), timers.Apply(Crashed)).Actions);
+    }
+
+    [Fact]
+    public void Record_that_cannot_be_written_does_not_keep_a_replica_detached()
+    {
+        var live = Alone.WithServer(1, server => server with { Follows = 1 }) with { FailedStep = nameof(WriteRecord) };
+
+        Assert.Equal(new Decision<ValkeyStep>.Act(new AttachReplica(1)), Desire().Decide(live));
+    }
+
+    private static ValkeyLive Observe(string state) =>
+        state switch
+        {
+            "overflowed" => Alone,
+            "unready" => Alone.WithMember(0, member => member with { Pod = member.Pod! with { IsReady = false } }),
+            "loading" => Unlinked.WithServer(1, server => server with { IsLoading = true }),
+            "unfenced" => Unlinked.WithServer(0, server => server with { IsFenced = false }),
+            "replicas down" => Crash(Crash(Alone, 1), 2),
+            "restarted" => Alone.WithServer(0, server => server with { History = "new" }),
+            _ => Unlinked,
+        };
+}
