@@ -190,6 +190,9 @@ public abstract partial class ClusterDomain<TDesired, TLive, TStep>(DomainServic
     /// </summary>
     protected internal virtual (bool Urgent, bool? HasStarted) ClassifyForAdmission(TLive live, TStep step) => (false, null);
 
+    /// <summary>Returns true for a step that only stores an observation, so that even an emergency stop does not postpone it.</summary>
+    protected internal virtual bool IgnoresAdmission(TStep step) => false;
+
     /// <summary>
     /// Returns how long it takes until the cluster's next timer expires, such as the wait for the cluster to stabilize. Returns null if no
     /// timer is running.

@@ -70,7 +70,11 @@ internal sealed class StepAdmission<TDesired, TLive, TStep>(
 
     private Pass<TDesired, TLive, TStep> CheckAdmission(Pass<TDesired, TLive, TStep> pass)
     {
-        if (pass.Decision is Decision<TStep>.Act(var step) && _services.Admission.Admit(CreateRequest(pass, step)) is { } denial)
+        if (
+            pass.Decision is Decision<TStep>.Act(var step)
+            && !domain.IgnoresAdmission(step)
+            && _services.Admission.Admit(CreateRequest(pass, step)) is { } denial
+        )
         {
             pass = PostponeStep(pass, step, denial);
         }
