@@ -151,6 +151,8 @@ internal sealed class ValkeyDomain : ClusterDomain<ValkeyDesired, ValkeyLive, Va
     protected override (bool Urgent, bool? HasStarted) ClassifyForAdmission(ValkeyLive live, ValkeyStep step) =>
         (false, step is DeleteObject ? false : null);
 
+    protected override bool IgnoresAdmission(ValkeyStep step) => step is WriteRecord { IsEvidence: true };
+
     protected override PolicyViolations ValidateStoredManifest(DocumentPolicy policy, ValkeyDesired accepted, ValkeyLive live) =>
         new(policy, "Valkey", accepted.Document with { Spec = live.Record?.Spec ?? accepted.Spec });
 

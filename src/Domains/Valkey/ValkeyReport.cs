@@ -22,10 +22,11 @@ internal static class ValkeyReport
         }
 
         var primary = live.HasPrimary ? $"primary {live.Names.GetMember(live.Primary.Index)}" : "no primary";
+        var uid = live.Record?.Uid ?? live.LastUid ?? desired.Source.RecordedStatus?.Uid;
         return new()
         {
             Cluster = desired.Cluster,
-            Uid = live.Record?.Uid ?? live.LastUid ?? desired.Source.RecordedStatus?.Uid,
+            Uid = uid,
             Revision = desired.Commit,
             Path = desired.Document.Entry.Path,
             Desired = isDeleted ? "deleted" : $"{Plural.Format(desired.Spec.Size, "member")} of {desired.Spec.Version}",
@@ -47,6 +48,7 @@ internal static class ValkeyReport
                 .. Condition.ReportOutage(
                     ready,
                     shouldServe: (!isDeleted || live.Objects.ContainsKey(ObjectId.ForMember(live.Primary.Index)))
+                        && (uid is not null || live.Routed is not null)
                         && live.Record?.Operation is not Operation.Bootstrap
                 ),
                 .. ReportSharedNode(live),
@@ -79,11 +81,12 @@ internal static class ValkeyReport
     private static Condition CheckReadiness(ValkeyLive live) =>
         live switch
         {
-            { Record: null, Routed: { } routed } when live.Slots[routed].Pod is not { IsReady: true } => new(
+            { Record: null, Obstacle: null, Routed: null } => new("Ready", false, "NoPrimary", "The client Service selects no member"),
+            { Record: null, Routed: { } routed } when !MayServe(live.Slots[routed]) => new(
                 "Ready",
                 false,
                 "NoPrimary",
-                "The client Service selects a member that is not ready"
+                "The client Service selects a member that is not ready or rejects writes"
             ),
             { Record: null } => new("Ready", null, "NoRecord", "The primary is unknown"),
             { Primary: { Server: null, Pod.IsReady: true } }
@@ -93,7 +96,7 @@ internal static class ValkeyReport
                 "PrimaryUnreachable",
                 "The operator cannot query the primary"
             ),
-            _ when FailoverRules.FindManualPrimary(live) is { Pod.IsReady: true, Server: not { HasDiskError: true } } => new(
+            _ when FailoverRules.FindManualPrimary(live) is { } manual && MayServe(manual) => new(
                 "Ready",
                 null,
                 "ManualPrimary",
@@ -127,6 +130,9 @@ internal static class ValkeyReport
             ),
             _ => new("Ready", true, "Serving", "The primary serves clients"),
         };
+
+    private static bool MayServe(MemberLive member) =>
+        member is { Pod.IsReady: true, Server: null or { IsPrimary: true, HasDiskError: false, LacksReplica: not true, IsFull: false } };
 
     private static MemberReport DescribeMember(ValkeyLive live, MemberLive member)
     {

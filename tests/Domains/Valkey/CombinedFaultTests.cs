@@ -161,6 +161,9 @@ public sealed class CombinedFaultTests
         var live = RunUntil<RestartMember>(larger, RunUntil<SwitchOver>(larger, Healthy));
 
         Assert.All(live.Members, member => Assert.Equal(Desire().Spec.Settings, member.Server!.Settings));
+        Assert.IsType<Decision<ValkeyStep>.Progress>(
+            larger.Decide(new RestartMember(0).ListWrites(live).Aggregate(live, ValkeyModel.Apply))
+        );
         Assert.All(Converge(larger, live).Members, member => Assert.Equal(larger.Spec.Settings, member.Server!.Settings));
     }
 
@@ -231,6 +234,30 @@ public sealed class CombinedFaultTests
         Assert.NotNull(forecast.Stop);
         Assert.DoesNotContain(forecast.Actions, step => step is StartImport or Promote);
     }
+
+    [Fact]
+    public void Manual_relief_of_a_full_primary_does_not_block_a_higher_limit()
+    {
+        var larger = Desire("resources: {limits: {memory: 4Gi}}");
+        var live = RunUntil<RestartMember>(larger, Healthy)
+            .WithServer(0, server => server with { Settings = Desire("config: {maxmemory: 800Mi}").Spec.Settings, UsedMemory = 700 << 20 });
+
+        Assert.Null(Simulate(larger, live).Stop);
+    }
+
+    [Fact]
+    public void Blocked_repair_of_a_replica_does_not_delay_settings()
+    {
+        var relieved = Desire("version: 9.1.1", "config: {maxmemory: 700Mi}");
+
+        var forecast = Simulate(relieved, Crash(Healthy, 1) with { PasswordError = "missing Secret" });
+
+        Assert.Equal((ValkeyBlockers.Password, relieved.Spec.Settings), (forecast.Stop?.Kind, forecast.End.Primary.Server!.Settings));
+    }
+
+    [Fact]
+    public void Unrelated_setting_does_not_relieve_a_full_primary() =>
+        Assert.NotNull(Simulate(Desire("config: {timeout: 60}"), Healthy.WithServer(0, server => server with { IsFull = true })).Stop);
 
     [Fact]
     public void Primary_gets_a_lower_maxmemory_before_any_replica_gets_the_lower_limit()

@@ -1,5 +1,4 @@
 using GitOpsOperator.Domains.Valkey.Live;
-using GitOpsOperator.Domains.Valkey.Observing;
 using GitOpsOperator.Domains.Valkey.Steps;
 using GitOpsOperator.Reconcile.Deciding;
 using static GitOpsOperator.Domains.Valkey.Planning.ValkeyForecast;
@@ -19,41 +18,25 @@ public sealed class LonePrimaryTests
 
     private static readonly ValkeyLive Alone = Unlinked.WithServer(0, server => server with { LacksReplica = true });
 
-    public static TheoryData<string, bool> States =>
-        new()
-        {
-            { "overflowed", true },
-            { "unready", true },
-            { "loading", true },
-            { "unfenced", true },
-            { "replicas down", true },
-            { "restarted", false },
-            { "exiting", false },
-        };
-
     [Theory]
-    [MemberData(nameof(States))]
+    [InlineData("overflowed", true)]
+    [InlineData("unready", true)]
+    [InlineData("loading", true)]
+    [InlineData("unfenced", true)]
+    [InlineData("replicas down", true)]
+    [InlineData("restarted", false)]
+    [InlineData("exiting", false)]
     public void Evidence_is_stored_even_during_a_suspension(string state, bool needsApproval)
     {
         var live = Observe(state);
-        var record = Desire("suspend: true").Decide(live) is Decision<ValkeyStep>.Act(WriteRecord write) ? write.Record : live.Record!;
+        var record = Desire("suspend: true").Decide(live) is Decision<ValkeyStep>.Act(WriteRecord { IsEvidence: true } write)
+            ? write.Record
+            : live.Record!;
 
         var decision = Desire().Decide(Crashed with { Record = ValkeyRecord.Parse(record.Serialize()) });
 
         Assert.Equal(needsApproval, decision.Blocker?.Approval is not null);
         Assert.False(Simulate(Desire(), Healthy with { Record = record }).End.Record!.IsPrimaryAhead);
-    }
-
-    [Theory]
-    [MemberData(nameof(States))]
-    public void Evidence_outlasts_a_stop_of_all_steps(string state, bool needsApproval)
-    {
-        var timers = new ValkeyTimers(TimeProvider.System, TimeSpan.Zero, grace: TimeSpan.FromMinutes(1));
-        timers.Apply(Observe(state));
-
-        Assert.Equal(needsApproval, Simulate(Desire(), timers.Apply(Crashed)).Stop?.Approval is not null);
-        timers.Apply(Healthy);
-        Assert.Contains(new FailOver(2), Simulate(Desire(), timers.Apply(Crashed)).Actions);
     }
 
     [Fact]
@@ -62,6 +45,7 @@ public sealed class LonePrimaryTests
         var live = Alone.WithServer(1, server => server with { Follows = 1 }) with { FailedStep = nameof(WriteRecord) };
 
         Assert.Equal(new Decision<ValkeyStep>.Act(new AttachReplica(1)), Desire().Decide(live));
+        Assert.True(Desire().Decide(Alone with { FailedStep = nameof(WriteRecord) }) is Decision<ValkeyStep>.Act(WriteRecord));
     }
 
     private static ValkeyLive Observe(string state) =>

@@ -47,7 +47,7 @@ internal sealed record ValkeyRecord
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? HeldMaxMemory { get; init; }
 
-    /// <summary>True if the pod template was accepted while the primary's server was not running, so it may be the fix.</summary>
+    /// <summary>True if the pod template was accepted since the primary's server last ran, so it may be the fix.</summary>
     [JsonPropertyName("IsRepair")]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsRepair { get; init; }

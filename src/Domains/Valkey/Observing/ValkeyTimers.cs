@@ -17,21 +17,18 @@ internal sealed class ValkeyTimers(TimeProvider time, TimeSpan settle, TimeSpan 
     private readonly Dictionary<int, MemberLive> _lastResponses = [];
     private long? _lastMemoryErrorAt;
     private string? _lastUid;
-    private int? _lastAhead;
 
     public ValkeyLive Apply(ValkeyLive live)
     {
         lock (_lock)
         {
             _lastUid = live.Record?.Uid ?? _lastUid;
-            _lastAhead = (live with { LastAhead = _lastAhead }).IsPrimaryAhead ? live.Primary.Index : null;
             var lastPrimary = _lastResponses.GetValueOrDefault(live.Primary.Index)?.Server;
             var cached = live with { Slots = [.. live.Slots.Select(UseCachedResponse)] };
             var primary = MarkIfFull(cached.Primary.Server, lastPrimary);
             var timed = live with
             {
                 LastUid = _lastUid,
-                LastAhead = _lastAhead,
                 IsSettled =
                     _timer.Measure("settled", ComputeFingerprint(cached), time) >= settle && cached.Members.SequenceEqual(live.Members),
                 Slots = [.. live.Slots.Zip(cached.Slots, AddTimedFacts)],
@@ -89,13 +86,15 @@ internal sealed class ValkeyTimers(TimeProvider time, TimeSpan settle, TimeSpan 
     /// <returns>True if the member is overdue.</returns>
     private bool MeasureFailures(ValkeyLive live, MemberLive member)
     {
-        var failure = HasFailed(live, member) ? $"{member.Pod?.Uid} {member.Server is null}" : null;
+        // Kubernetes replaces a pod that the kubelet rejects or evicts at once, so only another template starts a new attempt.
+        var template = live.FindTemplate(member);
+        var failure = HasFailed(live, member) ? $"{template} {member.Server is null}" : null;
         var timeWithFailure = _timer.Measure($"failure {member.Index}", failure, time);
         var awaitsData = LacksLink(live, member) || member.Pod is { IsRestoring: true };
         var timeWithoutData = _timer.Measure($"data {member.Index}", awaitsData ? member.Pod?.Uid : null, time);
 
         // A server that is killed while it loads interrupts the failure with each attempt.
-        var timeUnready = _timer.Measure($"unready {member.Index}", member.Pod is { IsReady: false } pod ? pod.Uid : null, time);
+        var timeUnready = _timer.Measure($"unready {member.Index}", member.Pod is { IsReady: true } ? null : template, time);
         var keepsCrashing = timeUnready >= grace && member.Pod is { IsRunning: false, IsTerminating: false, HasNeverStarted: false };
         return timeWithFailure >= grace || keepsCrashing || timeWithoutData >= SynchronizationLimit;
     }
@@ -139,7 +138,5 @@ internal sealed class ValkeyTimers(TimeProvider time, TimeSpan settle, TimeSpan 
     /// <summary>Includes the operation, so that a failed switchover is not repeated immediately.</summary>
     private static string ComputeFingerprint(ValkeyLive live) =>
         live.Record?.Operation
-        + string.Concat(
-            live.Members.Select(member => (member.Pod?.Uid, member.Server?.RunId, member.Server?.Follows, member.Server?.HasContact))
-        );
+        + string.Concat(live.Members.Select(member => (member.Server?.RunId, member.Server?.Follows, member.Server?.HasContact)));
 }

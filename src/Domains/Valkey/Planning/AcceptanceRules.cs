@@ -12,30 +12,12 @@ internal static class AcceptanceRules
 {
     public static Decision<ValkeyStep>? Decide(PlanningContext context)
     {
+        if (RecordObservations(context) is { } update)
+        {
+            return new Act(update);
+        }
+
         var (desired, record) = (context.Desired, context.Record);
-        if (
-            context.Live is { HasNothingToLose: false, Primary.Server: { IsLoading: false, Version: var version } }
-            && (context.Live.HasPrimary || context.Live.Primary.Server.Keys > 0)
-            && version > record.HighestVersion
-        )
-        {
-            return new Act(new WriteRecord(record with { HighestVersion = version }, $"the primary runs {version}"));
-        }
-
-        if (
-            context.Live is { HasPrimary: true, Primary: var primary }
-            && primary.FormatMemoryLimits() is var limits
-            && limits != record.PrimaryLimits
-        )
-        {
-            return new Act(new WriteRecord(record with { PrimaryLimits = limits }, "the primary runs with other memory limits"));
-        }
-
-        if (record.HeldMaxMemory is not null && DataChecks.FitsAllMembers(context, record.Spec))
-        {
-            return new Act(new WriteRecord(record with { HeldMaxMemory = null }, "all members have room for the higher maxmemory"));
-        }
-
         var path = desired.Source.IsDraft ? record.Path : desired.Document.Entry.Path;
         if (record.Spec == desired.Spec)
         {
@@ -51,9 +33,7 @@ internal static class AcceptanceRules
             Commit = desired.Commit,
             Path = path,
             IsApplied = false,
-            IsRepair = record.ChangesPods(desired.Spec)
-                ? context.Live.Primary.Pod is not { IsRunning: true, IsTerminating: false }
-                : record.IsRepair,
+            IsRepair = record.IsRepair || (!IsPrimaryRunning(context.Live) && record.ChangesPods(desired.Spec)),
             HeldMaxMemory = DataChecks.FindHeldMaxMemory(context, desired.Spec),
             PrimaryLimits = DataChecks.FindPrimaryLimits(context),
             Held = null,
@@ -65,6 +45,37 @@ internal static class AcceptanceRules
             ?? HoldIfWorseThanReviewed(context)
             ?? new Act(new WriteRecord(accepted, "the manifest is accepted"));
     }
+
+    /// <summary>Stores the facts on which the checks of a later manifest depend.</summary>
+    private static WriteRecord? RecordObservations(PlanningContext context)
+    {
+        var (live, record) = (context.Live, context.Record);
+        if (
+            live is { HasNothingToLose: false, Primary.Server: { IsLoading: false, Version: var version } }
+            && (live.HasPrimary || live.Primary.Server.Keys > 0)
+            && version > record.HighestVersion
+        )
+        {
+            return new(record with { HighestVersion = version }, $"the primary runs {version}");
+        }
+
+        if (live.HasPrimary && live.Primary.FormatMemoryLimits() is var limits && limits != record.PrimaryLimits)
+        {
+            return new(record with { PrimaryLimits = limits }, "the primary runs with other memory limits");
+        }
+
+        // The release waits for a restarting member, so that the settings are applied in the order of the plan.
+        var isRestarting = !live.Members.All(member => live.IsHealthy(member) || member.HasLastingFailure);
+        var held = record.HeldMaxMemory is null ? null : DataChecks.FindHeldMaxMemory(context, record.Spec);
+        if (held != record.HeldMaxMemory && !(held is null && isRestarting))
+        {
+            return new(record with { HeldMaxMemory = held }, "the members get another maxmemory");
+        }
+
+        return record.IsRepair && IsPrimaryRunning(live) ? new(record with { IsRepair = false }, "the primary runs again") : null;
+    }
+
+    private static bool IsPrimaryRunning(ValkeyLive live) => live.Primary.Pod is { IsRunning: true, IsTerminating: false };
 
     private static Decision<ValkeyStep>? Refuse(PlanningContext context)
     {

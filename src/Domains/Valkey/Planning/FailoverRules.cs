@@ -170,7 +170,7 @@ internal static class FailoverRules
         var position = server.IsPrimary || server.HasContact ? null : server.Offset;
         var processes = string.Join(
             ',',
-            context.Live.Replicas.Select(member => member.Server is { IsLoading: false } up ? up.RunId : null)
+            context.Live.Replicas.Select(member => member.Server is { IsLoading: false } up ? $"{up.RunId} {up.History}" : null)
         );
         var loss = $"promoting {DescribeCandidate(context, candidate)} discards every write that {name} lacks, and {doubt}";
         if (context.Record.IsFenced && context.Live.Members.Count(member => member.Server is not null) == 1)

@@ -76,20 +76,21 @@ internal static class RoleRules
         return live.Replicas.Any(member => member.Server is { HasStrandedClients: true }) ? new Act(new DisconnectClients()) : null;
     }
 
-    /// <summary>Runs even during a suspension. If the write fails, it takes turns with the other rules.</summary>
+    /// <summary>Runs even during a suspension or an emergency stop. If the write fails, the repair of a role goes first.</summary>
     public static Decision<ValkeyStep>? RecordPrimaryLead(PlanningContext context)
     {
         var live = context.Live;
         if (
-            live is not { Obstacle: null, FailedStep: not nameof(WriteRecord), Record: { } record }
+            live is not { Obstacle: null, Record: { } record }
             || record.IsPrimaryAhead == live.IsPrimaryAhead
+            || (live.FailedStep == nameof(WriteRecord) && RepairRoles(context) is not null)
         )
         {
             return null;
         }
 
-        var reason = live.IsPrimaryAhead ? "the primary may have writes that no replica has" : "the primary has a replica again";
-        return new Act(new WriteRecord(record with { IsPrimaryAhead = live.IsPrimaryAhead }, reason));
+        var reason = live.IsPrimaryAhead ? "the primary may have writes that no replica has" : "the primary no longer waits for a replica";
+        return new Act(new WriteRecord(record with { IsPrimaryAhead = live.IsPrimaryAhead }, reason) { IsEvidence = true });
     }
 
     /// <summary>The Service excludes a pod that is not ready, for example because of its sidecar or its kubelet.</summary>

@@ -27,8 +27,7 @@ internal static class RolloutRules
     private static Decision<ValkeyStep>? ChooseNext(PlanningContext context) =>
         context.IsNew
             ? null
-            : ApplySettings(context)
-                ?? KeepFailedMember(context)
+            : KeepFailedMember(context)
                 ?? ObjectRules.DeleteRemoved(context)
                 ?? CheckVersions(context)
                 ?? Shrink(context)
@@ -62,14 +61,17 @@ internal static class RolloutRules
             };
     }
 
-    private static Decision<ValkeyStep>? ApplySettings(PlanningContext context)
+    public static Decision<ValkeyStep>? ApplySettings(PlanningContext context)
     {
         var member = context.Live.Members.FirstOrDefault(member =>
             member.Server is { IsLoading: false, Settings: { } settings }
             && settings != context.Record.Settings
             && context.Record.Settings.ListChangesFrom(settings).Any()
         );
-        return member is null || context.KeepsDrift ? null : new Act(new ApplySettings(member.Index));
+        var mayApply = context is { IsNew: false, KeepsDrift: false, Live.HasPrimary: true };
+        return member is not null && mayApply && DataChecks.Check(context, context.Accepted) is null
+            ? new Act(new ApplySettings(member.Index))
+            : null;
     }
 
     /// <summary>Kubernetes ignores the tag of an image that has a digest.</summary>

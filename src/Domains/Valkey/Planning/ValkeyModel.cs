@@ -80,7 +80,10 @@ internal static class ValkeyModel
             Write.SetSettings { Settings: var settings } => server with
             {
                 Settings = settings,
-                IsFull = false,
+                IsFull =
+                    server is { IsFull: true, Settings: { } before }
+                    && settings.GetMaxMemory() <= before.GetMaxMemory()
+                    && settings.RankPolicy() <= before.RankPolicy(),
                 LacksCurrentFiles = server is { LacksCurrentFiles: true, HasRewriteError: true },
             },
             Write.HandOver { Target: var target } => server with { Follows = target, IsLinked = true, Silence = TimeSpan.Zero },

@@ -11,8 +11,8 @@ internal static class ValkeyPlanner
 {
     public static RuleTable<PlanningContext, ValkeyStep> Rules { get; } =
         new(
-            new("switches", LifecycleRules.RecordSwitches),
             new("primary-lead", RoleRules.RecordPrimaryLead),
+            new("switches", LifecycleRules.RecordSwitches),
             new("guard", LifecycleRules.StopIfUnsafe),
             new("delete", LifecycleRules.Delete),
             new("create", LifecycleRules.CreateRecord),
@@ -26,6 +26,7 @@ internal static class ValkeyPlanner
             new("revert", ObjectRules.Revert),
             new("repair-pod", context => RolloutRules.ReplaceFailedPod(context) as Decision<ValkeyStep>.Act),
             new("volumes", context => context.Live.FailedStep == nameof(GrowClaim) ? null : ObjectRules.ExpandVolumes(context)),
+            new("settings", RolloutRules.ApplySettings),
             new("await-repair", context => Wait(context, ObjectRules.Apply(context) ?? RolloutRules.ReplaceFailedPod(context))),
             new("bootstrap", context => BootstrapRules.Decide(context) as Decision<ValkeyStep>.Act),
             new("await-primary", context => Wait(context, TemplateGuard.OfferApproval(context, FailoverRules.Decide(context)))),

@@ -5,6 +5,9 @@ namespace GitOpsOperator.Domains.Valkey.Steps;
 
 internal sealed record WriteRecord(ValkeyRecord Record, string Reason) : ValkeyStep
 {
+    /// <summary>True if the step stores only a fact that a later observation cannot recover.</summary>
+    public bool IsEvidence { get; init; }
+
     public override StepDescription Describe(ValkeyLive before) =>
         DescribeHarmless(before, null, $"update the operator's record: {Reason}", isMinor: true);
 

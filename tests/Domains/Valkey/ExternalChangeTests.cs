@@ -1,0 +1,83 @@
+using GitOpsOperator.Domains.Valkey.Live;
+using GitOpsOperator.Domains.Valkey.Observing;
+using GitOpsOperator.Domains.Valkey.Steps;
+using GitOpsOperator.Reconcile.Reporting;
+using static GitOpsOperator.Domains.Valkey.Planning.ValkeyForecast;
+using static GitOpsOperator.Domains.Valkey.Tests.Scene;
+
+namespace GitOpsOperator.Domains.Valkey.Tests;
+
+/// <summary>Covers pods, primaries and whole clusters that change or disappear without the operator.</summary>
+public sealed class ExternalChangeTests
+{
+    private static readonly ValkeyLive Healthy = Converge(Desire());
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(3)]
+    public void Revert_reaches_a_pod_that_Kubernetes_keeps_replacing(int size)
+    {
+        var (desired, time) = (Desire($"size: {size}"), new ManualClock());
+        var timers = new ValkeyTimers(time, settle: TimeSpan.FromSeconds(10), grace: TimeSpan.FromMinutes(1));
+        var (id, live) = (ObjectId.ForMember(size - 1), Converge(desired));
+        live = live with { Objects = live.Objects.SetItem(id, "rejected") };
+        for (var second = 0; second <= 60; second += 2)
+        {
+            time.Elapsed = TimeSpan.FromSeconds(second);
+            var pod =
+                second % 4 == 0 ? new PodLive($"{second}", "rejected", IsRunning: false, IsReady: false) { HasNeverStarted = true } : null;
+            live = timers.Apply(live.WithMember(id.Index, member => member with { Server = null, Pod = pod }));
+        }
+
+        Assert.True(live.Slots[id.Index].IsDown);
+        Assert.Null(Simulate(desired, live with { Record = live.Record! with { IsRepair = true } }).Stop);
+    }
+
+    [Fact]
+    public void Change_is_a_repair_only_until_the_primary_runs()
+    {
+        var upgrade = Desire("size: 1", "version: 9.2.0");
+        var live = Converge(Desire("size: 1")).WithMember(0, member => new(0) { Claim = member.Claim });
+
+        Assert.False(RunUntil<RestartMember>(upgrade, live).Record!.IsRepair);
+    }
+
+    [Fact]
+    public void Restored_member_returns_without_the_backup_before_its_planned_restart()
+    {
+        var desired = Desire("size: 1", "restore: {claim: backups, file: a.rdb}");
+
+        var live = RunUntil<RestartMember>(desired, new(desired.Cluster));
+
+        Assert.Equal(live.Record!.ComputeTemplateHash(), live.Objects[ObjectId.ForMember(0)]);
+    }
+
+    [Fact]
+    public void Approval_to_keep_the_primary_does_not_cover_a_later_manual_failover()
+    {
+        static ValkeyLive PromoteManually(string history) =>
+            Healthy.WithServer(1, server => server with { Follows = null, IsLinked = false, History = history }) with
+            {
+                Routed = 1,
+            };
+        static string FindAlternative(ValkeyLive live) =>
+            Desire().Decide(live).Blocker!.Reason.Split("use the approval ")[1].Split(' ', '.')[0];
+
+        Assert.NotEqual(FindAlternative(PromoteManually("first")), FindAlternative(PromoteManually("second")));
+    }
+
+    [Fact]
+    public void Lost_cluster_and_a_lone_manual_primary_are_outages_but_a_new_cluster_is_not()
+    {
+        var manual = Healthy.WithServer(1, server => server with { Follows = null, LacksReplica = true }) with { Routed = 1 };
+
+        Assert.True(IsOutage(new(Healthy.Cluster) { LastUid = "earlier" }));
+        Assert.True(IsOutage(manual));
+        Assert.False(IsOutage(new(Healthy.Cluster)));
+
+        static bool IsOutage(ValkeyLive live) =>
+            ValkeyReport
+                .Create(Desire(), live, Desire().Decide(live), note: null)
+                .Conditions.Any(condition => condition.Type == Condition.Unavailable);
+    }
+}
