@@ -26,7 +26,7 @@ internal sealed class StepAdmission<TDesired, TLive, TStep>(
 
     public void UpdateSlot(Pass<TDesired, TLive, TStep> pass)
     {
-        if (pass.Outcome is StepOutcome.Done)
+        if (pass is { Outcome: StepOutcome.Done, Decision: Decision<TStep>.Act(var step) } && !domain.IgnoresAdmission(step))
         {
             _services.Admission.RenewSlot(cluster);
         }
