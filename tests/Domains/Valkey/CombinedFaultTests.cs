@@ -210,7 +210,8 @@ public sealed class CombinedFaultTests
     {
         var (healthy, upgrade) = (Converge(Desire($"size: {size}")), Desire($"size: {size}", "version: 9.2.0"));
         static ValkeyLive Drain(ValkeyLive live) =>
-            Crash(live, 0).WithMember(0, member => member with { Pod = member.Pod! with { HasNeverStarted = true } });
+            Crash(live.WithServer(1, _ => null), 0)
+                .WithMember(0, member => member with { Pod = member.Pod! with { HasNeverStarted = true } });
         var pending = Drain(RunUntil<RestartMember>(upgrade, healthy));
 
         var digest = Simulate(upgrade, pending).Stop!.Approval!;

@@ -1,5 +1,7 @@
 using GitOpsOperator.Domains.Valkey.Live;
 using GitOpsOperator.Domains.Valkey.Observing;
+using GitOpsOperator.Domains.Valkey.Planning;
+using GitOpsOperator.Domains.Valkey.Spec;
 using GitOpsOperator.Domains.Valkey.Steps;
 using GitOpsOperator.Reconcile.Reporting;
 using static GitOpsOperator.Domains.Valkey.Planning.ValkeyForecast;
@@ -34,6 +36,67 @@ public sealed class ExternalChangeTests
     }
 
     [Fact]
+    public void Server_that_has_just_started_gets_its_own_grace_period()
+    {
+        var time = new ManualClock();
+        var timers = new ValkeyTimers(time, TimeSpan.Zero, grace: TimeSpan.FromMinutes(1));
+        ValkeyLive Observe(bool isRunning) =>
+            timers.Apply(
+                Crash(Healthy, 0)
+                    .WithMember(0, member => member with { Pod = member.Pod! with { IsRunning = isRunning, HasNeverStarted = !isRunning } })
+            );
+        Observe(isRunning: false);
+        time.Elapsed = TimeSpan.FromMinutes(1);
+
+        Assert.Equal((true, false), (Observe(isRunning: false).Primary.IsDown, Observe(isRunning: true).Primary.IsDown));
+    }
+
+    [Theory]
+    [InlineData("0")]
+    [InlineData("1000")]
+    [InlineData("2000000000")]
+    public void Unsafe_manual_maxmemory_neither_ends_nor_replaces_the_held_value(string value)
+    {
+        var larger = Desire("resources: {limits: {memory: 4Gi}}");
+        var manual = ServerSettings.Create(name => name == ServerSettings.MaxMemory ? value : null);
+
+        var live = RunUntil<RestartMember>(
+            larger,
+            RunUntil<RestartMember>(larger, Healthy).WithServer(0, server => server with { Settings = manual })
+        );
+
+        Assert.All(live.Members, member => Assert.Equal(Desire().Spec.Settings, member.Server!.Settings));
+    }
+
+    [Fact]
+    public void Manual_primary_keeps_its_settings_until_a_primary_is_approved()
+    {
+        var raised = Desire("config: {maxmemory: 900Mi}").Spec.Settings;
+        var live = Healthy.WithServer(1, server => server with { Follows = null, Settings = raised }) with { Routed = 1 };
+
+        Assert.Empty(Simulate(Desire(), live).Actions);
+    }
+
+    [Fact]
+    public void Primary_that_outlives_its_pod_is_replaced_with_an_approval()
+    {
+        var live = Crash(Healthy, 0);
+
+        var digest = Desire().Decide(live).Blocker!.Approval!;
+
+        Assert.Contains(new FailOver(1), Simulate(Desire().Approve(digest), live).Actions);
+    }
+
+    [Fact]
+    public void Import_that_cannot_start_can_be_withdrawn()
+    {
+        var start = new ValkeyLive(Healthy.Cluster) { Source = (Healthy.Primary.Server! with { Version = new(10, 0) }, null) };
+        var live = Simulate(Desire("importFrom: {endpoint: 'old.shop.svc:6379'}"), start).End;
+
+        Assert.NotNull(Simulate(Desire(), live.WithServer(0, server => server with { RunId = "observed" })).Stop?.Approval);
+    }
+
+    [Fact]
     public void Change_is_a_repair_only_until_the_primary_runs()
     {
         var upgrade = Desire("size: 1", "version: 9.2.0");
@@ -47,7 +110,8 @@ public sealed class ExternalChangeTests
     {
         var desired = Desire("size: 1", "restore: {claim: backups, file: a.rdb}");
 
-        var live = RunUntil<RestartMember>(desired, new(desired.Cluster));
+        var live = RunUntil<Promote>(desired, new(desired.Cluster));
+        live = RunUntil<RestartMember>(Desire("size: 1"), new Promote(0).ListWrites(live).Aggregate(live, ValkeyModel.Apply));
 
         Assert.Equal(live.Record!.ComputeTemplateHash(), live.Objects[ObjectId.ForMember(0)]);
     }

@@ -1,4 +1,5 @@
 using GitOpsOperator.Domains.Valkey.Live;
+using GitOpsOperator.Domains.Valkey.Observing;
 using GitOpsOperator.Domains.Valkey.Steps;
 using GitOpsOperator.Reconcile.Deciding;
 using static GitOpsOperator.Domains.Valkey.Planning.ValkeyForecast;
@@ -40,12 +41,27 @@ public sealed class LonePrimaryTests
     }
 
     [Fact]
-    public void Record_that_cannot_be_written_does_not_keep_a_replica_detached()
+    public void Record_that_cannot_be_written_delays_no_repair()
     {
         var live = Alone.WithServer(1, server => server with { Follows = 1 }) with { FailedStep = nameof(WriteRecord) };
 
         Assert.Equal(new Decision<ValkeyStep>.Act(new AttachReplica(1)), Desire().Decide(live));
+        Assert.True(
+            Desire().Decide(Alone with { FailedStep = nameof(WriteRecord), Objects = Alone.Objects.Remove(ObjectId.ForMember(1)) })
+                is Decision<ValkeyStep>.Act(ApplyObject)
+        );
         Assert.True(Desire().Decide(Alone with { FailedStep = nameof(WriteRecord) }) is Decision<ValkeyStep>.Act(WriteRecord));
+    }
+
+    [Fact]
+    public void Evidence_outlasts_a_failed_write_until_a_replica_is_synchronized()
+    {
+        var timers = new ValkeyTimers(TimeProvider.System, TimeSpan.Zero, grace: TimeSpan.FromMinutes(1));
+        timers.Apply(Alone);
+
+        Assert.NotNull(Simulate(Desire(), timers.Apply(Crashed) with { FailedStep = nameof(WriteRecord) }).Stop?.Approval);
+        timers.Apply(Healthy);
+        Assert.Contains(new FailOver(2), Simulate(Desire(), timers.Apply(Crashed)).Actions);
     }
 
     private static ValkeyLive Observe(string state) =>

@@ -59,6 +59,30 @@ public sealed class ValkeyTests(ITestOutputHelper output)
     }
 
     [Fact]
+    public async Task Lone_primary_is_recorded_during_an_emergency_stop()
+    {
+        await using var run = await ValkeyRun.StartAsync();
+        await run.CommitAsync(run.Carts.WriteManifest(3));
+        string[] switches = ["configmap", "gitops-operator-default", "-n", "gitops-operator-system"];
+        await run.KubectlAsync(["create", .. switches]);
+        await run.KubectlAsync(["annotate", .. switches, "gitops-operator.dev/stop=maintenance"]);
+        await run.CommitAsync(run.Carts.WriteManifest(3, fields: "config: {timeout: 600}"), "operator-stopped");
+
+        await Task.WhenAll(run.InjectAsync("stop", 1), run.InjectAsync("stop", 2));
+
+        await run.WaitUntilAsync("the stored evidence", IsRecordedAsync);
+        await Task.WhenAll(run.InjectAsync("continue", 1), run.InjectAsync("continue", 2));
+        await run.WaitUntilAsync("the withdrawn evidence", async () => !await IsRecordedAsync());
+        Assert.Equal("timeout\n0", await run.Carts.AdministerAsync(0, "CONFIG", "GET", "timeout"));
+
+        async Task<bool> IsRecordedAsync() =>
+            (await run.KubectlAsync("get", "configmap", "valkey-carts-record", "-o", "json")).Contains(
+                "IsPrimaryAhead",
+                StringComparison.Ordinal
+            );
+    }
+
+    [Fact]
     public async Task Drift_is_reverted_volumes_grow_and_a_deleted_cluster_returns_with_its_data()
     {
         await using var run = await ValkeyRun.StartAsync();

@@ -57,6 +57,9 @@ internal sealed record ValkeyLive(ClusterKey Cluster)
     /// <summary>The UID in the last record that this process has observed, which outlasts a deleted namespace.</summary>
     public string? LastUid { get; init; }
 
+    /// <summary>The primary that was ahead in the last observation. Memory covers a failed write, and the record a restart.</summary>
+    public int? LastAhead { get; init; }
+
     public IEnumerable<MemberLive> Members => Slots.Take(Record?.Size ?? 0);
 
     /// <summary>The recorded primary, whatever its current role is.</summary>
@@ -83,7 +86,7 @@ internal sealed record ValkeyLive(ClusterKey Cluster)
     public bool IsPrimaryAhead =>
         Record is { IsFenced: true } record
         && !(HasPrimary && Replicas.Any(IsSynchronized))
-        && (record.IsPrimaryAhead || (HasPrimary && MayHaveWrittenAlone(Primary.Server!)));
+        && (record.IsPrimaryAhead || LastAhead == record.Primary || (HasPrimary && MayHaveWrittenAlone(Primary.Server!)));
 
     public bool MayHaveOnlyCopy(MemberLive member) => !HasNothingToLose && (!HasPrimary || member.Index == Primary.Index);
 

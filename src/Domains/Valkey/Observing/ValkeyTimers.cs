@@ -17,18 +17,21 @@ internal sealed class ValkeyTimers(TimeProvider time, TimeSpan settle, TimeSpan 
     private readonly Dictionary<int, MemberLive> _lastResponses = [];
     private long? _lastMemoryErrorAt;
     private string? _lastUid;
+    private int? _lastAhead;
 
     public ValkeyLive Apply(ValkeyLive live)
     {
         lock (_lock)
         {
             _lastUid = live.Record?.Uid ?? _lastUid;
+            _lastAhead = (live with { LastAhead = _lastAhead }).IsPrimaryAhead ? live.Primary.Index : null;
             var lastPrimary = _lastResponses.GetValueOrDefault(live.Primary.Index)?.Server;
             var cached = live with { Slots = [.. live.Slots.Select(UseCachedResponse)] };
             var primary = MarkIfFull(cached.Primary.Server, lastPrimary);
             var timed = live with
             {
                 LastUid = _lastUid,
+                LastAhead = _lastAhead,
                 IsSettled =
                     _timer.Measure("settled", ComputeFingerprint(cached), time) >= settle && cached.Members.SequenceEqual(live.Members),
                 Slots = [.. live.Slots.Zip(cached.Slots, AddTimedFacts)],
@@ -86,9 +89,10 @@ internal sealed class ValkeyTimers(TimeProvider time, TimeSpan settle, TimeSpan 
     /// <returns>True if the member is overdue.</returns>
     private bool MeasureFailures(ValkeyLive live, MemberLive member)
     {
-        // Kubernetes replaces a pod that the kubelet rejects or evicts at once, so only another template starts a new attempt.
+        // Kubernetes replaces a pod that the kubelet rejects at once, so a new pod is a new attempt only when its server has started.
         var template = live.FindTemplate(member);
-        var failure = HasFailed(live, member) ? $"{template} {member.Server is null}" : null;
+        var attempt = member.Pod is { HasNeverStarted: false } started ? started.Uid : template;
+        var failure = HasFailed(live, member) ? $"{attempt} {member.Server is null}" : null;
         var timeWithFailure = _timer.Measure($"failure {member.Index}", failure, time);
         var awaitsData = LacksLink(live, member) || member.Pod is { IsRestoring: true };
         var timeWithoutData = _timer.Measure($"data {member.Index}", awaitsData ? member.Pod?.Uid : null, time);

@@ -32,8 +32,19 @@ internal static class BootstrapRules
             return desired.IsFromRecord ? RolloutRules.WaitForManifest() : new Progress("the manifest to be accepted");
         }
 
-        return RolloutRules.CheckVersions(context)
-            ?? (source is null ? CheckRestore(context, server) ?? PromoteIfDataFits(context, server) : Import(context, source, server));
+        if (RolloutRules.CheckVersions(context) is { } wrongVersion)
+        {
+            return wrongVersion;
+        }
+
+        if (source is null)
+        {
+            return CheckRestore(context, server) ?? PromoteIfDataFits(context, server);
+        }
+
+        // Once the user has ended the import, an approval replaces whatever keeps it from completing.
+        var decision = Import(context, source, server);
+        return accepted.Import is null && decision.Blocker is { Approval: null } ? EndImportUnchecked(context, source, server) : decision;
     }
 
     /// <summary>A plan does not read the file.</summary>
@@ -52,16 +63,7 @@ internal static class BootstrapRules
 
     private static Decision<ValkeyStep> Import(PlanningContext context, ImportSource source, ServerState copy)
     {
-        var wouldEraseCopy =
-            copy is { Keys: > 0, Follows: not ServerState.ImportedServer } && (copy.IsPrimary || context.Live.Source.State is { Keys: 0 });
-        var isStuck = context.Live.Primary.IsOverdue && !copy.IsCopying;
-        var cannotCompare = isStuck || context.Live.Source is { Error: not null } or { State.CanBeImported: false };
-        if (context.Accepted.Import is null && (cannotCompare || wouldEraseCopy))
-        {
-            return EndImportUnchecked(context, source, copy);
-        }
-
-        if (wouldEraseCopy)
+        if (copy is { Keys: > 0, Follows: not ServerState.ImportedServer } && (copy.IsPrimary || context.Live.Source.State is { Keys: 0 }))
         {
             var (cause, fix) = copy.IsPrimary
                 ? ("the member was promoted outside Git", "delete its pod and its PVC")
@@ -105,7 +107,7 @@ internal static class BootstrapRules
         if (!copy.IsLinked)
         {
             var log = $"the log of pod {context.Live.Names.GetPod(0)}";
-            return isStuck
+            return context.Live.Primary.IsOverdue && !copy.IsCopying
                 ? new Blocked(
                     ValkeyBlockers.Importing,
                     $"cannot replicate {source}",

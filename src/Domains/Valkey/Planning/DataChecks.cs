@@ -92,15 +92,28 @@ internal static class DataChecks
         return isRestarting ? accepted : observed;
     }
 
-    /// <summary>Replicas must hold whatever the primary accepts, so its maxmemory stays until all have the spec's memory.</summary>
+    /// <summary>
+    /// Replicas must hold whatever the primary accepts, so maxmemory stays until all have the spec's memory. If a user has relieved the
+    /// primary with a value that fits every pod, that value stays instead.
+    /// </summary>
     public static string? FindHeldMaxMemory(PlanningContext context, ValkeySpec spec)
     {
-        var current = ParseLimits(FindPrimaryLimits(context)).Last();
-        return context.IsNew || spec.Settings.GetMaxMemory() <= current || FitsAllMembers(context, spec) ? null : $"{current}";
+        if (context.IsNew || FitsAllMembers(context, spec))
+        {
+            return null;
+        }
+
+        var primary = ParseLimits(FindPrimaryLimits(context)).ToList();
+        var smallestLimit = Math.Min(
+            primary[0],
+            context.Live.Members.Min(member => ServerSettings.ParseMaxMemory(member.Pod?.MemoryLimit))
+        );
+        var held = Math.Max(context.Record.Settings.GetMaxMemory(), primary[1] < smallestLimit ? primary[1] : 0);
+        return held < spec.Settings.GetMaxMemory() ? $"{held}" : null;
     }
 
     /// <summary>A missing pod returns with the template of its StatefulSet, whose limit the spec or another pod may show.</summary>
-    public static bool FitsAllMembers(PlanningContext context, ValkeySpec spec)
+    private static bool FitsAllMembers(PlanningContext context, ValkeySpec spec)
     {
         var (live, limit) = (context.Live, ServerSettings.ParseMaxMemory(spec.FormatMemoryLimit()));
         var fittingTemplates = live

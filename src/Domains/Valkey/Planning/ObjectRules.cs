@@ -17,9 +17,7 @@ internal static class ObjectRules
             var hash = context.Live.Objects.GetValueOrDefault(id);
             var member = context.Live.Slots[id.Index];
             var awaitsRestart =
-                id.Type == ObjectType.StatefulSet
-                && !EndsRestore(hash)
-                && (context.IsOutdated(member) || (member.Pod is null && !MayRepair(member)));
+                id.Type == ObjectType.StatefulSet && (context.IsOutdated(member) || (member.Pod is null && !MayRepair(member)));
             if (
                 hash is null
                 || NeedsNewRendering(context, id)
@@ -32,9 +30,6 @@ internal static class ObjectRules
         }
 
         return null;
-
-        // No later pod may depend on the backup's PVC.
-        bool EndsRestore(string? hash) => hash == (context.Record with { Operation = new Operation.Bootstrap(null) }).ComputeTemplateHash();
 
         bool MayRepair(MemberLive member) =>
             member.IsOverdue && !context.HasTemplateFailed && !(context.Live.HasPrimary && context.IsLeaving(member));

@@ -76,15 +76,11 @@ internal static class RoleRules
         return live.Replicas.Any(member => member.Server is { HasStrandedClients: true }) ? new Act(new DisconnectClients()) : null;
     }
 
-    /// <summary>Runs even during a suspension or an emergency stop. If the write fails, the repair of a role goes first.</summary>
+    /// <summary>Runs even during a suspension or an emergency stop.</summary>
     public static Decision<ValkeyStep>? RecordPrimaryLead(PlanningContext context)
     {
         var live = context.Live;
-        if (
-            live is not { Obstacle: null, Record: { } record }
-            || record.IsPrimaryAhead == live.IsPrimaryAhead
-            || (live.FailedStep == nameof(WriteRecord) && RepairRoles(context) is not null)
-        )
+        if (live is not { Obstacle: null, Record: { } record } || record.IsPrimaryAhead == live.IsPrimaryAhead)
         {
             return null;
         }

@@ -11,7 +11,7 @@ internal static class ValkeyPlanner
 {
     public static RuleTable<PlanningContext, ValkeyStep> Rules { get; } =
         new(
-            new("primary-lead", RoleRules.RecordPrimaryLead),
+            new("primary-lead", context => context.Live.FailedStep == nameof(WriteRecord) ? null : RoleRules.RecordPrimaryLead(context)),
             new("switches", LifecycleRules.RecordSwitches),
             new("guard", LifecycleRules.StopIfUnsafe),
             new("delete", LifecycleRules.Delete),
@@ -24,9 +24,11 @@ internal static class ValkeyPlanner
             new("relieve-primary", RoleRules.RelievePrimary),
             new("objects", context => ObjectRules.Apply(context) as Decision<ValkeyStep>.Act),
             new("revert", ObjectRules.Revert),
-            new("repair-pod", context => RolloutRules.ReplaceFailedPod(context) as Decision<ValkeyStep>.Act),
             new("volumes", context => context.Live.FailedStep == nameof(GrowClaim) ? null : ObjectRules.ExpandVolumes(context)),
+            new("await-choice", WaitForChoice),
+            new("repair-pod", context => RolloutRules.ReplaceFailedPod(context) as Decision<ValkeyStep>.Act),
             new("settings", RolloutRules.ApplySettings),
+            new("retry-primary-lead", RoleRules.RecordPrimaryLead),
             new("await-repair", context => Wait(context, ObjectRules.Apply(context) ?? RolloutRules.ReplaceFailedPod(context))),
             new("bootstrap", context => BootstrapRules.Decide(context) as Decision<ValkeyStep>.Act),
             new("await-primary", context => Wait(context, TemplateGuard.OfferApproval(context, FailoverRules.Decide(context)))),
@@ -47,6 +49,10 @@ internal static class ValkeyPlanner
                 ?? RoleRules.RepairRoles(context)
                 ?? RoleRules.RelievePrimary(context)
                 ?? ObjectRules.ExpandVolumes(context);
+
+    /// <summary>The later rules protect only the recorded primary, so they wait while clients use another one.</summary>
+    private static Decision<ValkeyStep>? WaitForChoice(PlanningContext context) =>
+        FailoverRules.FindManualPrimary(context.Live) is null ? null : Wait(context, FailoverRules.Decide(context));
 
     /// <summary>A failed expansion may be the reason for a wait, so it is repeated and reported unless it would hide an approval.</summary>
     private static Decision<ValkeyStep>? Wait(PlanningContext context, Decision<ValkeyStep>? decision) =>
