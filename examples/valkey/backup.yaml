@@ -35,7 +35,7 @@ spec:
                 - /bin/sh
                 - -ec
                 - |
-                  find /backups -maxdepth 1 -name 'carts-*.rdb' | sort -r | tail -n +7 | xargs rm -f
+                  find /backups -maxdepth 1 -name 'carts-????-??-??-??????.rdb' | sort -r | tail -n +7 | xargs rm -f
                   valkey-cli -h valkey-carts --user operator --rdb /backups/partial
                   valkey-check-rdb /backups/partial
                   mv /backups/partial "/backups/carts-$(date -u +%F-%H%M%S).rdb"
