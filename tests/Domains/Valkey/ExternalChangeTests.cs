@@ -52,20 +52,37 @@ public sealed class ExternalChangeTests
     }
 
     [Theory]
-    [InlineData("0")]
-    [InlineData("1000")]
-    [InlineData("2000000000")]
-    public void Unsafe_manual_maxmemory_neither_ends_nor_replaces_the_held_value(string value)
+    [InlineData(0, 930)]
+    [InlineData(2000, 930)]
+    [InlineData(700, 700)]
+    [InlineData(1, 512)]
+    public void Manual_maxmemory_is_adopted_only_within_the_smallest_limit(long manual, long expected)
     {
         var larger = Desire("resources: {limits: {memory: 4Gi}}");
-        var manual = ServerSettings.Create(name => name == ServerSettings.MaxMemory ? value : null);
+        ValkeyLive Edit(ValkeyLive live, long mebibytes) =>
+            RunUntil<RestartMember>(
+                larger,
+                live.WithServer(
+                    0,
+                    server =>
+                        server with
+                        {
+                            Settings = ServerSettings.Create(name => name == ServerSettings.MaxMemory ? $"{mebibytes << 20}" : null),
+                        }
+                )
+            );
 
-        var live = RunUntil<RestartMember>(
-            larger,
-            RunUntil<RestartMember>(larger, Healthy).WithServer(0, server => server with { Settings = manual })
-        );
+        var edited = Edit(Edit(RunUntil<RestartMember>(larger, Healthy), 800), manual);
 
-        Assert.All(live.Members, member => Assert.Equal(Desire().Spec.Settings, member.Server!.Settings));
+        Assert.All(edited.Members, member => Assert.Equal(expected, member.Server!.Settings!.GetMaxMemory() >> 20));
+    }
+
+    [Fact]
+    public void Manual_primary_that_keeps_crashing_gets_its_fix()
+    {
+        var live = Crash(Crash(Healthy.WithServer(0, _ => null), 1), 2) with { Routed = 1 };
+
+        Assert.Contains(new RestartMember(1), Simulate(Desire("resources: {limits: {memory: 4Gi}}"), live).Actions);
     }
 
     [Fact]
@@ -78,13 +95,16 @@ public sealed class ExternalChangeTests
     }
 
     [Fact]
-    public void Primary_that_outlives_its_pod_is_replaced_with_an_approval()
+    public void Process_that_outlives_the_pod_of_the_primary_is_reported()
     {
-        var live = Crash(Healthy, 0);
+        var replaced = Healthy
+            .WithServer(0, server => server with { History = "new" })
+            .WithMember(1, member => member with { IsOverdue = true });
 
-        var digest = Desire().Decide(live).Blocker!.Approval!;
-
-        Assert.Contains(new FailOver(1), Simulate(Desire().Approve(digest), live).Actions);
+        Assert.All(
+            [Crash(Healthy, 0), replaced],
+            live => Assert.Contains("outlived", Simulate(Desire(), live).Stop?.Reason, StringComparison.Ordinal)
+        );
     }
 
     [Fact]
@@ -93,7 +113,10 @@ public sealed class ExternalChangeTests
         var start = new ValkeyLive(Healthy.Cluster) { Source = (Healthy.Primary.Server! with { Version = new(10, 0) }, null) };
         var live = Simulate(Desire("importFrom: {endpoint: 'old.shop.svc:6379'}"), start).End;
 
-        Assert.NotNull(Simulate(Desire(), live.WithServer(0, server => server with { RunId = "observed" })).Stop?.Approval);
+        var stop = Simulate(Desire(), live.WithServer(0, server => server with { RunId = "observed" })).Stop;
+
+        Assert.NotNull(stop?.Approval);
+        Assert.Contains("newer release", stop.Reason, StringComparison.Ordinal);
     }
 
     [Fact]

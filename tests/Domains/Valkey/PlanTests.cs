@@ -279,7 +279,7 @@ public sealed class PlanTests
     }
 
     [Theory]
-    [InlineData(true, false, "cannot be compared")]
+    [InlineData(true, false, "import cannot complete")]
     [InlineData(false, false, "exceeds maxmemory")]
     [InlineData(false, true, "could not run some commands")]
     public void Import_ends_only_with_an_approval_if_it_may_lose_keys(bool isSourceGone, bool hasSkippedCommands, string reason)

@@ -88,7 +88,8 @@ internal sealed record ValkeyLive(ClusterKey Cluster)
         && !(HasPrimary && Replicas.Any(IsSynchronized))
         && (record.IsPrimaryAhead || LastAhead == record.Primary || (HasPrimary && MayHaveWrittenAlone(Primary.Server!)));
 
-    public bool MayHaveOnlyCopy(MemberLive member) => !HasNothingToLose && (!HasPrimary || member.Index == Primary.Index);
+    public bool MayHaveOnlyCopy(MemberLive member) =>
+        !HasNothingToLose && (!HasPrimary || member.Index == Primary.Index || member.Index == Routed);
 
     public bool MayLoseDataInRestart(MemberLive member) =>
         MayHaveOnlyCopy(member)
@@ -104,7 +105,15 @@ internal sealed record ValkeyLive(ClusterKey Cluster)
         );
 
     public bool IsSynchronized(MemberLive member) =>
-        member is { Server: { HasContact: true } server, Pod: not { IsTerminating: true } } && server.Follows == Primary.Index;
+        member is { Server: { HasContact: true } server, Pod: not { IsTerminating: true } }
+        && server.Follows == Primary.Index
+        && !FollowsOrphan(member);
+
+    /// <summary>Returns true if a replica hears from a primary's process that has outlived its pod, as after a forced deletion.</summary>
+    public bool FollowsOrphan(MemberLive member) =>
+        member.Server is { HasContact: true } server
+        && server.Follows == Primary.Index
+        && (HasPrimary ? server.History != Primary.Server!.History : Primary is { IsDown: true, Pod: not { IsRunning: true } });
 
     /// <summary>True if the primary rejects writes for lack of a replica. After a restart, its pod is then not ready either.</summary>
     public bool IsPrimaryAlone =>

@@ -44,7 +44,9 @@ internal static class BootstrapRules
 
         // Once the user has ended the import, an approval replaces whatever keeps it from completing.
         var decision = Import(context, source, server);
-        return accepted.Import is null && decision.Blocker is { Approval: null } ? EndImportUnchecked(context, source, server) : decision;
+        return accepted.Import is null && decision.Blocker is { Approval: null } blocker
+            ? EndImportUnchecked(context, blocker, server)
+            : decision;
     }
 
     /// <summary>A plan does not read the file.</summary>
@@ -53,11 +55,11 @@ internal static class BootstrapRules
             ? context.RequireApproval(new("restore nothing", file, $"{file} has no keys, so the cluster would start empty"))
             : null;
 
-    private static Decision<ValkeyStep> EndImportUnchecked(PlanningContext context, ImportSource source, ServerState copy)
+    private static Decision<ValkeyStep> EndImportUnchecked(PlanningContext context, Blocker cause, ServerState copy)
     {
         var loss =
-            $"the copy has {Plural.Format(copy.Keys, "key")} and may lack writes, because it cannot be compared with the data at {source}. "
-            + "If that server has stopped, do not start it without its data, because that can erase the copy";
+            $"the copy has {Plural.Format(copy.Keys, "key")} and may lack writes, because the import cannot complete: {cause.Reason}. "
+            + "If possible, fix that instead. If the source has stopped, do not start it without its data, because that can erase the copy";
         return context.RequireApproval(new("end import", $"{copy.RunId} {copy.History}", loss)) ?? PromoteIfDataFits(context, copy);
     }
 

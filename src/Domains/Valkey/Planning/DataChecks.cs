@@ -94,7 +94,7 @@ internal static class DataChecks
 
     /// <summary>
     /// Replicas must hold whatever the primary accepts, so maxmemory stays until all have the spec's memory. If a user has relieved the
-    /// primary with a value that fits every pod, that value stays instead.
+    /// primary manually, its value counts instead, as far as every pod can hold it.
     /// </summary>
     public static string? FindHeldMaxMemory(PlanningContext context, ValkeySpec spec)
     {
@@ -108,7 +108,8 @@ internal static class DataChecks
             primary[0],
             context.Live.Members.Min(member => ServerSettings.ParseMaxMemory(member.Pod?.MemoryLimit))
         );
-        var held = Math.Max(context.Record.Settings.GetMaxMemory(), primary[1] < smallestLimit ? primary[1] : 0);
+        var current = context.Record.Settings.GetMaxMemory();
+        var held = Math.Clamp(primary[1], Math.Min(current, smallestLimit / 2), Math.Max(current, (long)(smallestLimit / Headroom)));
         return held < spec.Settings.GetMaxMemory() ? $"{held}" : null;
     }
 

@@ -19,9 +19,7 @@ internal static class FailoverRules
             return null;
         }
 
-        // A server can outlive a pod that was deleted by force. Only detaching its replicas stops it.
-        var isOrphaned = manual is null && live.Primary.IsDown && live.Replicas.Any(live.IsSynchronized);
-        if (!HasFailed(context, manual ?? live.Primary) && !isOrphaned)
+        if (!HasFailed(context, manual ?? live.Primary))
         {
             return context.WaitFor(manual ?? live.Primary);
         }
@@ -129,11 +127,6 @@ internal static class FailoverRules
         if (best.Server!.HasSkippedCommands)
         {
             return $"{context.GetName(best)} could not run some replicated commands. Restart the cluster afterwards to align the replicas";
-        }
-
-        if (!HasFailed(context, live.Primary))
-        {
-            return $"the primary still replicates, although new clients cannot reach it: {live.Primary.Error}";
         }
 
         if (live is { IsPrimaryAhead: true, Primary.Server: null })

@@ -35,6 +35,18 @@ internal static class ObjectRules
             member.IsOverdue && !context.HasTemplateFailed && !(context.Live.HasPrimary && context.IsLeaving(member));
     }
 
+    /// <summary>A restored pod restarts in a window, but an earlier replacement must not depend on the backup's PVC.</summary>
+    public static Decision<ValkeyStep>? ReleaseBackup(PlanningContext context)
+    {
+        var id = ObjectId.ForMember(0);
+        return
+            context is { IsNew: false, Accepted.Restore: not null }
+            && context.Live.Objects.GetValueOrDefault(id)
+                == id.ComputeHash(context.Record with { Operation = new Operation.Bootstrap(null) })
+            ? new Act(new ApplyObject(id))
+            : null;
+    }
+
     public static Decision<ValkeyStep>? Revert(PlanningContext context) =>
         context.Desired.Mode == DriftMode.Correct
         && context.Live.Drifts.FirstOrDefault(fact => fact.Reverts && !IsProtected(context, fact.Target)) is { } drift

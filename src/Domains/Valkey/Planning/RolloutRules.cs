@@ -54,6 +54,7 @@ internal static class RolloutRules
             member switch
             {
                 _ when context.HasTemplateFailed => false,
+                _ when FailoverRules.FindManualPrimary(context.Live) is not null => member.Pod is { IsRunning: false },
                 _ when context.Record.Size == 1 => member.Server is null,
                 _ when member == context.Live.Primary => member.Pod is { IsRunning: false },
                 _ when context.Live.HasPrimary && context.IsLeaving(member) => false,
@@ -68,7 +69,10 @@ internal static class RolloutRules
             && settings != context.Record.Settings
             && context.Record.Settings.ListChangesFrom(settings).Any()
         );
-        var mayApply = context is { IsNew: false, KeepsDrift: false, Live.HasPrimary: true };
+
+        // The checks cover only the recorded primary's data.
+        var mayApply =
+            context is { IsNew: false, KeepsDrift: false, Live.HasPrimary: true } && FailoverRules.FindManualPrimary(context.Live) is null;
         return member is not null && mayApply && DataChecks.Check(context, context.Accepted) is null
             ? new Act(new ApplySettings(member.Index))
             : null;

@@ -121,13 +121,15 @@ internal static class ValkeyModel
             server = server with { History = source.History, Offset = source.Offset, Keys = source.Keys, UsedMemory = source.UsedMemory };
         }
 
-        var isLinked = server.Follows == ServerState.ImportedServer || (live.HasPrimary && server.Follows == live.Primary.Index);
+        var followsPrimary = live.HasPrimary && server.Follows == live.Primary.Index;
+        var isLinked = followsPrimary || server.Follows == ServerState.ImportedServer;
         return member with
         {
             Pod = member.Pod with { IsReady = server.IsPrimary || isLinked },
             Claim = member.Claim is { ExpansionError: null } claim ? claim with { SizeBeforeExpansion = null } : member.Claim,
             Server = server with
             {
+                History = followsPrimary ? live.Primary.Server!.History : server.History,
                 IsLoading = false,
                 IsCopying = false,
                 IsRewriting = false,

@@ -20,13 +20,13 @@ internal static class ValkeyPlanner
             new("resume", RoleRules.ResumeOperation),
             new("fail-over", context => FailoverRules.Decide(context) as Decision<ValkeyStep>.Act),
             new("roles", RoleRules.RepairRoles),
+            new("end-restore", ObjectRules.ReleaseBackup),
             new("accept", context => AcceptanceRules.Decide(context) as Decision<ValkeyStep>.Act),
             new("relieve-primary", RoleRules.RelievePrimary),
             new("objects", context => ObjectRules.Apply(context) as Decision<ValkeyStep>.Act),
             new("revert", ObjectRules.Revert),
-            new("volumes", context => context.Live.FailedStep == nameof(GrowClaim) ? null : ObjectRules.ExpandVolumes(context)),
-            new("await-choice", WaitForChoice),
             new("repair-pod", context => RolloutRules.ReplaceFailedPod(context) as Decision<ValkeyStep>.Act),
+            new("volumes", context => context.Live.FailedStep == nameof(GrowClaim) ? null : ObjectRules.ExpandVolumes(context)),
             new("settings", RolloutRules.ApplySettings),
             new("retry-primary-lead", RoleRules.RecordPrimaryLead),
             new("await-repair", context => Wait(context, ObjectRules.Apply(context) ?? RolloutRules.ReplaceFailedPod(context))),
@@ -49,10 +49,6 @@ internal static class ValkeyPlanner
                 ?? RoleRules.RepairRoles(context)
                 ?? RoleRules.RelievePrimary(context)
                 ?? ObjectRules.ExpandVolumes(context);
-
-    /// <summary>The later rules protect only the recorded primary, so they wait while clients use another one.</summary>
-    private static Decision<ValkeyStep>? WaitForChoice(PlanningContext context) =>
-        FailoverRules.FindManualPrimary(context.Live) is null ? null : Wait(context, FailoverRules.Decide(context));
 
     /// <summary>A failed expansion may be the reason for a wait, so it is repeated and reported unless it would hide an approval.</summary>
     private static Decision<ValkeyStep>? Wait(PlanningContext context, Decision<ValkeyStep>? decision) =>

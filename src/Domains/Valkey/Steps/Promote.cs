@@ -44,17 +44,12 @@ internal sealed record Promote(int Index, bool IsFailover = false) : ValkeyStep
             IsPrimaryAhead = live.Record.IsPrimaryAhead && Index == live.Record.Primary,
         };
 
-        // The pod restarts in a window, but an earlier replacement must not depend on the backup's PVC.
-        Write[] release = live.Record is { Operation: Operation.Bootstrap, Spec.Restore: not null }
-            ? [new Write.Apply(ObjectId.ForMember(Index))]
-            : [];
         return
         [
             new Write.Store(record),
             new Write.SetRole(Index, null),
             new Write.Route(),
             new Write.Store(record with { Operation = null }),
-            .. release,
             // Writes need a replica, and the next observation may wait for the failed primary.
             .. from member in live.Members
             where member.Index != Index && member.Server is { IsLoading: false }
