@@ -241,7 +241,7 @@ public sealed class CombinedFaultTests
     {
         var larger = Desire("resources: {limits: {memory: 4Gi}}");
         var live = RunUntil<RestartMember>(larger, Healthy)
-            .WithServer(0, server => server with { Settings = Desire("config: {maxmemory: 800Mi}").Spec.Settings, UsedMemory = 700 << 20 });
+            .WithServer(0, server => server with { Settings = Desire("config: {maxmemory: 750Mi}").Spec.Settings, UsedMemory = 700 << 20 });
 
         Assert.Null(Simulate(larger, live).Stop);
     }

@@ -3,6 +3,7 @@ using GitOpsOperator.Domains.Valkey.Observing;
 using GitOpsOperator.Domains.Valkey.Planning;
 using GitOpsOperator.Domains.Valkey.Spec;
 using GitOpsOperator.Domains.Valkey.Steps;
+using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Reporting;
 using static GitOpsOperator.Domains.Valkey.Planning.ValkeyForecast;
 using static GitOpsOperator.Domains.Valkey.Tests.Scene;
@@ -52,8 +53,8 @@ public sealed class ExternalChangeTests
     }
 
     [Theory]
-    [InlineData(0, 930)]
-    [InlineData(2000, 930)]
+    [InlineData(0, 768)]
+    [InlineData(2000, 768)]
     [InlineData(700, 700)]
     [InlineData(1, 512)]
     public void Manual_maxmemory_is_adopted_only_within_the_smallest_limit(long manual, long expected)
@@ -72,7 +73,7 @@ public sealed class ExternalChangeTests
                 )
             );
 
-        var edited = Edit(Edit(RunUntil<RestartMember>(larger, Healthy), 800), manual);
+        var edited = Edit(Edit(RunUntil<RestartMember>(larger, Healthy), 750), manual);
 
         Assert.All(edited.Members, member => Assert.Equal(expected, member.Server!.Settings!.GetMaxMemory() >> 20));
     }
@@ -94,17 +95,54 @@ public sealed class ExternalChangeTests
         Assert.Empty(Simulate(Desire(), live).Actions);
     }
 
-    [Fact]
-    public void Process_that_outlives_the_pod_of_the_primary_is_reported()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void One_approval_keeps_the_writes_of_a_process_that_outlives_its_pod(bool hasNewPodStarted)
     {
-        var replaced = Healthy
-            .WithServer(0, server => server with { History = "new" })
-            .WithMember(1, member => member with { IsOverdue = true });
+        var manual = Desire("failover: {mode: Manual}");
+        var live = hasNewPodStarted
+            ? Healthy.WithServer(0, server => server with { History = "new" }).WithMember(1, member => member with { IsOverdue = true })
+            : Crash(Healthy, 0);
+        var waiting = Simulate(manual, live);
 
-        Assert.All(
-            [Crash(Healthy, 0), replaced],
-            live => Assert.Contains("outlived", Simulate(Desire(), live).Stop?.Reason, StringComparison.Ordinal)
-        );
+        var actions = Simulate(manual.Approve(waiting.Stop!.Approval!), waiting.End).Actions;
+
+        Assert.Contains("outlived", waiting.Stop.Reason, StringComparison.Ordinal);
+        Assert.Equal(new FailOver(1), actions[0]);
+    }
+
+    [Fact]
+    public void Unused_approval_expires_when_the_primary_returns()
+    {
+        var (desired, healthy) = (Desire("size: 2"), Converge(Desire("size: 2")));
+        var alone = healthy.WithServer(1, server => server with { IsLinked = false });
+        var failed = Crash(alone, 0) with { Record = StoreEvidence(Crash(alone, 0)) };
+        var approved = desired.Approve(desired.Decide(failed).Blocker!.Approval!);
+
+        var returned = StoreEvidence(alone with { Record = failed.Record });
+
+        Assert.Contains(new FailOver(1), Simulate(approved, failed).Actions);
+        Assert.NotNull(Simulate(approved, failed with { Record = returned }).Stop?.Approval);
+
+        ValkeyRecord StoreEvidence(ValkeyLive live)
+        {
+            var decision = ValkeyPlanner.Rules.Decide(new(desired, live, () => ComputePlan(desired, live))).Decision;
+            return Assert.IsType<WriteRecord>(Assert.IsType<Decision<ValkeyStep>.Act>(decision).Step).Record;
+        }
+    }
+
+    [Fact]
+    public void Repair_of_a_down_primary_shows_its_approval_or_its_refusal()
+    {
+        var (live, repair) = (Crash(Converge(Desire("size: 1")), 0), Desire("size: 1", "config: {maxmemory-policy: allkeys-lru}"));
+
+        var digest = Simulate(repair, live).Stop!.Approval!;
+        var failover = Simulate(Desire("storage: {size: 1Gi}"), Crash(LosePrimary(Healthy), 1)).Stop!;
+
+        Assert.Equal(repair.Spec, Simulate(repair.Approve(digest), live).End.Record!.Spec);
+        Assert.NotNull(failover.Approval);
+        Assert.Contains("cannot shrink", failover.Remediation, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -235,6 +235,8 @@ internal sealed record PodLive(string Uid, string? Hash, bool IsRunning, bool Is
     /// <summary>True during the first attempt to copy and check a backup, which can take longer than the grace period.</summary>
     public bool IsRestoring { get; init; }
 
+    public bool MountsBackup { get; init; }
+
     public bool HasUnreadySidecar { get; init; }
 
     public bool IsRestartDue { get; init; }

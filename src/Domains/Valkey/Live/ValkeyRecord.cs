@@ -91,6 +91,16 @@ internal sealed record ValkeyRecord
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsPrimaryAhead { get; init; }
 
+    /// <summary>True from the time that a failover waits for an approval, until a primary serves again.</summary>
+    [JsonPropertyName("AwaitsApproval")]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool AwaitsApproval { get; init; }
+
+    /// <summary>The number of such waits that have ended. An approval covers only one of them.</summary>
+    [JsonPropertyName("EndedWaits")]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public int EndedWaits { get; init; }
+
     /// <summary>The settings that all members run and start with.</summary>
     [JsonIgnore]
     public ServerSettings Settings =>

@@ -141,6 +141,7 @@ internal sealed class ValkeyObserver(DomainServices services, KubernetesView vie
                 HasNeverStarted =
                     container is null or { State.Waiting: not null, RestartCount: 0 } && container?.LastState?.Terminated is null,
                 IsRestoring = isRestoring,
+                MountsBackup = containers.Exists(status => status.Name == ValkeyNames.RestoreContainer),
                 HasUnreadySidecar = containers.Exists(status =>
                     status != container && status is { Ready: false, State.Terminated: not { ExitCode: 0 } }
                 ),

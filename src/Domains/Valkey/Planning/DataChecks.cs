@@ -109,7 +109,7 @@ internal static class DataChecks
             context.Live.Members.Min(member => ServerSettings.ParseMaxMemory(member.Pod?.MemoryLimit))
         );
         var current = context.Record.Settings.GetMaxMemory();
-        var held = Math.Clamp(primary[1], Math.Min(current, smallestLimit / 2), Math.Max(current, (long)(smallestLimit / Headroom)));
+        var held = Math.Clamp(primary[1], Math.Min(current, smallestLimit / 2), Math.Max(current, smallestLimit / 4 * 3));
         return held < spec.Settings.GetMaxMemory() ? $"{held}" : null;
     }
 

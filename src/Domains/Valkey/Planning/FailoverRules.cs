@@ -14,12 +14,13 @@ internal static class FailoverRules
     {
         var live = context.Live;
         var manual = FindManualPrimary(live);
-        if (manual is null && (live.HasPrimary || context.IsNew))
+        var hasOrphan = live.Replicas.Any(member => live.FollowsOrphan(member) && (member.IsOverdue || live.Primary.IsDown));
+        if (manual is null && !hasOrphan && (live.HasPrimary || context.IsNew))
         {
             return null;
         }
 
-        if (!HasFailed(context, manual ?? live.Primary))
+        if (!hasOrphan && !HasFailed(context, manual ?? live.Primary))
         {
             return context.WaitFor(manual ?? live.Primary);
         }
@@ -29,7 +30,13 @@ internal static class FailoverRules
             return RestartEmpty(context);
         }
 
-        var doubt = manual is null ? FindDoubt(context, best) : $"the client Service was pointed at {context.GetName(manual)} outside Git";
+        var doubt = (manual, hasOrphan) switch
+        {
+            ({ } member, _) => $"the client Service was pointed at {context.GetName(member)} outside Git",
+            (_, true) =>
+                "a process of the primary has outlived its pod. Shut down its node afterwards, or its clients may keep writing to it",
+            _ => FindDoubt(context, best),
+        };
         if (candidates.Find(member => doubt is null || RequireApproval(context, member, doubt) is null) is not { } candidate)
         {
             // Only a user can choose between members whose offsets are not comparable.
@@ -40,11 +47,11 @@ internal static class FailoverRules
             return RequireApproval(context, best, doubt + string.Concat(alternatives));
         }
 
-        // The next pass chooses again, from offsets that can no longer change. A member that already serves needs its replicas.
+        // The next pass chooses again, from offsets that can no longer change. A member that already serves needs its replicas, and
+        // detaching an approved member that still receives writes would change its approval.
         var detachment = new DetachReplicas(candidate.Index);
-        return new Act(
-            IsManualPrimary(live, candidate) || detachment.ListWrites(live).IsEmpty ? new FailOver(candidate.Index) : detachment
-        );
+        var isFinal = IsManualPrimary(live, candidate) || (doubt is not null && candidate.Server!.HasContact);
+        return new Act(isFinal || detachment.ListWrites(live).IsEmpty ? new FailOver(candidate.Index) : detachment);
     }
 
     /// <summary>
@@ -178,6 +185,8 @@ internal static class FailoverRules
             loss += ". Until another member returns, writes also need size: 1";
         }
 
-        return context.RequireApproval(new($"promote {candidate.Index}", $"{server.History} {position} {processes}", loss));
+        return context.RequireApproval(
+            new($"promote {candidate.Index}", $"{context.Record.EndedWaits} {server.History} {position} {processes}", loss)
+        );
     }
 }

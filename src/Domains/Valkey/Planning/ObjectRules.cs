@@ -16,8 +16,13 @@ internal static class ObjectRules
             // A running member gets its new template only with its restart, so that an eviction cannot spread a broken change.
             var hash = context.Live.Objects.GetValueOrDefault(id);
             var member = context.Live.Slots[id.Index];
+
+            // No later pod may depend on the backup's PVC, which the user may delete.
+            var endsRestore = !context.IsNew && member.Pod is { MountsBackup: true } pod && pod.Hash == hash;
             var awaitsRestart =
-                id.Type == ObjectType.StatefulSet && (context.IsOutdated(member) || (member.Pod is null && !MayRepair(member)));
+                id.Type == ObjectType.StatefulSet
+                && !endsRestore
+                && (context.IsOutdated(member) || (member.Pod is null && !MayRepair(member)));
             if (
                 hash is null
                 || NeedsNewRendering(context, id)
@@ -33,18 +38,6 @@ internal static class ObjectRules
 
         bool MayRepair(MemberLive member) =>
             member.IsOverdue && !context.HasTemplateFailed && !(context.Live.HasPrimary && context.IsLeaving(member));
-    }
-
-    /// <summary>A restored pod restarts in a window, but an earlier replacement must not depend on the backup's PVC.</summary>
-    public static Decision<ValkeyStep>? ReleaseBackup(PlanningContext context)
-    {
-        var id = ObjectId.ForMember(0);
-        return
-            context is { IsNew: false, Accepted.Restore: not null }
-            && context.Live.Objects.GetValueOrDefault(id)
-                == id.ComputeHash(context.Record with { Operation = new Operation.Bootstrap(null) })
-            ? new Act(new ApplyObject(id))
-            : null;
     }
 
     public static Decision<ValkeyStep>? Revert(PlanningContext context) =>

@@ -77,11 +77,6 @@ internal sealed record PlanningContext(ValkeyDesired Desired, ValkeyLive Live, F
                 $"the node of {name} does not respond, or its pod cannot finish terminating",
                 "Check the pod's finalizers and its node. Repair a failed node, or shut it down and delete its Node object"
             ),
-            { IsOverdue: true } when Live.Replicas.FirstOrDefault(Live.FollowsOrphan) is { } follower => new Blocked(
-                ValkeyBlockers.MemberDown,
-                $"{GetName(follower)} still replicates a process that has outlived the primary's pod",
-                "Stop that process, for example by shutting down the pod's previous node"
-            ),
             { Server.HasDiskError: true } => new Blocked(ValkeyBlockers.MemberDown, $"{name} cannot write to its volume", RepairVolume),
             { Server: { IsPrimary: false, HasSkippedCommands: true, HasContact: true } } when !NeedsFullCopy(member) => new Blocked(
                 ValkeyBlockers.MemberDown,

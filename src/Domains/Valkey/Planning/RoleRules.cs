@@ -76,19 +76,6 @@ internal static class RoleRules
         return live.Replicas.Any(member => member.Server is { HasStrandedClients: true }) ? new Act(new DisconnectClients()) : null;
     }
 
-    /// <summary>Runs even during a suspension or an emergency stop.</summary>
-    public static Decision<ValkeyStep>? RecordPrimaryLead(PlanningContext context)
-    {
-        var live = context.Live;
-        if (live is not { Obstacle: null, Record: { } record } || record.IsPrimaryAhead == live.IsPrimaryAhead)
-        {
-            return null;
-        }
-
-        var reason = live.IsPrimaryAhead ? "the primary may have writes that no replica has" : "the primary no longer waits for a replica";
-        return new Act(new WriteRecord(record with { IsPrimaryAhead = live.IsPrimaryAhead }, reason) { IsEvidence = true });
-    }
-
     /// <summary>The Service excludes a pod that is not ready, for example because of its sidecar or its kubelet.</summary>
     public static Decision<ValkeyStep>? RelievePrimary(PlanningContext context) =>
         context.Live is { HasPrimary: true, IsSettled: true } live

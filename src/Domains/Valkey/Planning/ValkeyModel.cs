@@ -167,7 +167,11 @@ internal static class ValkeyModel
 
         return new(member.Index)
         {
-            Pod = new(PlannedId, hash, IsRunning: true, IsReady: false) { MemoryLimit = limit },
+            Pod = new(PlannedId, hash, IsRunning: true, IsReady: false)
+            {
+                MemoryLimit = limit,
+                MountsBackup = record is { Operation: Operation.Bootstrap, Spec.Restore: not null },
+            },
             Claim = hasRole ? member.Claim : newClaim,
             Server = new(PlannedId, hasRole ? storedRole : member.Index, version)
             {

@@ -11,7 +11,7 @@ internal static class ValkeyPlanner
 {
     public static RuleTable<PlanningContext, ValkeyStep> Rules { get; } =
         new(
-            new("primary-lead", context => context.Live.FailedStep == nameof(WriteRecord) ? null : RoleRules.RecordPrimaryLead(context)),
+            new("evidence", context => context.Live.FailedStep == nameof(WriteRecord) ? null : EvidenceRules.Decide(context)),
             new("switches", LifecycleRules.RecordSwitches),
             new("guard", LifecycleRules.StopIfUnsafe),
             new("delete", LifecycleRules.Delete),
@@ -20,7 +20,6 @@ internal static class ValkeyPlanner
             new("resume", RoleRules.ResumeOperation),
             new("fail-over", context => FailoverRules.Decide(context) as Decision<ValkeyStep>.Act),
             new("roles", RoleRules.RepairRoles),
-            new("end-restore", ObjectRules.ReleaseBackup),
             new("accept", context => AcceptanceRules.Decide(context) as Decision<ValkeyStep>.Act),
             new("relieve-primary", RoleRules.RelievePrimary),
             new("objects", context => ObjectRules.Apply(context) as Decision<ValkeyStep>.Act),
@@ -28,7 +27,7 @@ internal static class ValkeyPlanner
             new("repair-pod", context => RolloutRules.ReplaceFailedPod(context) as Decision<ValkeyStep>.Act),
             new("volumes", context => context.Live.FailedStep == nameof(GrowClaim) ? null : ObjectRules.ExpandVolumes(context)),
             new("settings", RolloutRules.ApplySettings),
-            new("retry-primary-lead", RoleRules.RecordPrimaryLead),
+            new("retry-evidence", EvidenceRules.Decide),
             new("await-repair", context => Wait(context, ObjectRules.Apply(context) ?? RolloutRules.ReplaceFailedPod(context))),
             new("bootstrap", context => BootstrapRules.Decide(context) as Decision<ValkeyStep>.Act),
             new("await-primary", context => Wait(context, TemplateGuard.OfferApproval(context, FailoverRules.Decide(context)))),
@@ -52,7 +51,27 @@ internal static class ValkeyPlanner
 
     /// <summary>A failed expansion may be the reason for a wait, so it is repeated and reported unless it would hide an approval.</summary>
     private static Decision<ValkeyStep>? Wait(PlanningContext context, Decision<ValkeyStep>? decision) =>
-        decision is null or { Blocker.Approval: not null } ? decision : ObjectRules.ExpandVolumes(context) ?? decision;
+        AddRefusal(context, decision) switch
+        {
+            null => null,
+            { Blocker.Approval: not null } approval => approval,
+            var wait => ObjectRules.ExpandVolumes(context) ?? wait,
+        };
+
+    /// <summary>The manifest in Git may be the fix for the wait, so the status shows what keeps it from being accepted.</summary>
+    private static Decision<ValkeyStep>? AddRefusal(PlanningContext context, Decision<ValkeyStep>? wait)
+    {
+        var isPending = wait is not null && !context.TrustsTemplate && context.Accepted != context.Desired.Spec;
+        if (!isPending || AcceptanceRules.Decide(context) is not { Blocker: { } refusal } refused)
+        {
+            return wait;
+        }
+
+        var note = $"In addition, the manifest in Git is not accepted: {refusal.Reason}. {refusal.Remediation}";
+        return wait!.Blocker is { Approval: not null } blocker
+            ? new Decision<ValkeyStep>.Blocked(blocker with { Remediation = $"{blocker.Remediation}. {note}" })
+            : refused;
+    }
 
     /// <summary>A full volume cannot store a role, so a failing step takes turns with a pending expansion.</summary>
     private static Decision<ValkeyStep>? FreeSpace(PlanningContext context) =>
