@@ -101,9 +101,7 @@ public sealed class ExternalChangeTests
     public void One_approval_keeps_the_writes_of_a_process_that_outlives_its_pod(bool hasNewPodStarted)
     {
         var manual = Desire("failover: {mode: Manual}");
-        var live = hasNewPodStarted
-            ? Healthy.WithServer(0, server => server with { History = "new" }).WithMember(1, member => member with { IsOverdue = true })
-            : Crash(Healthy, 0);
+        var live = hasNewPodStarted ? Healthy.WithServer(0, server => server with { History = "new" }) : Crash(Healthy, 0);
         var waiting = Simulate(manual, live);
 
         var actions = Simulate(manual.Approve(waiting.Stop!.Approval!), waiting.End).Actions;
@@ -113,7 +111,7 @@ public sealed class ExternalChangeTests
     }
 
     [Fact]
-    public void Unused_approval_expires_when_the_primary_returns()
+    public void Unused_approval_expires_when_the_primary_accepts_writes()
     {
         var (desired, healthy) = (Desire("size: 2"), Converge(Desire("size: 2")));
         var alone = healthy.WithServer(1, server => server with { IsLinked = false });
@@ -121,14 +119,15 @@ public sealed class ExternalChangeTests
         var approved = desired.Approve(desired.Decide(failed).Blocker!.Approval!);
 
         var returned = StoreEvidence(alone with { Record = failed.Record });
+        var fenced = StoreEvidence(alone.WithServer(0, server => server with { LacksReplica = true }) with { Record = failed.Record });
 
-        Assert.Contains(new FailOver(1), Simulate(approved, failed).Actions);
+        Assert.Contains(new FailOver(1), Simulate(approved, failed with { Record = fenced }).Actions);
         Assert.NotNull(Simulate(approved, failed with { Record = returned }).Stop?.Approval);
 
         ValkeyRecord StoreEvidence(ValkeyLive live)
         {
             var decision = ValkeyPlanner.Rules.Decide(new(desired, live, () => ComputePlan(desired, live))).Decision;
-            return Assert.IsType<WriteRecord>(Assert.IsType<Decision<ValkeyStep>.Act>(decision).Step).Record;
+            return decision is Decision<ValkeyStep>.Act(WriteRecord write) ? write.Record : live.Record!;
         }
     }
 

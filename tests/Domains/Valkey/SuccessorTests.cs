@@ -139,6 +139,16 @@ public sealed class SuccessorTests
     }
 
     [Fact]
+    public void Approved_member_that_cannot_store_its_role_hides_no_other_approval()
+    {
+        var manual = Desire("failover: {mode: Manual}");
+        var live = LosePrimary(Converge(manual)).WithServer(2, server => server with { Offset = 100 });
+        var approved = manual.Approve(manual.Decide(live).Blocker!.Approval!);
+
+        Assert.NotNull(approved.Decide(live.WithMember(1, member => member with { CannotStoreRole = true })).Blocker?.Approval);
+    }
+
+    [Fact]
     public void Failed_handovers_try_every_replica()
     {
         var (time, upgrade) = (TimeProvider.System, Desire("size: 4", "version: 9.1.1"));

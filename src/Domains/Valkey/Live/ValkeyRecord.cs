@@ -91,7 +91,7 @@ internal sealed record ValkeyRecord
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsPrimaryAhead { get; init; }
 
-    /// <summary>True from the time that a failover waits for an approval, until a primary serves again.</summary>
+    /// <summary>True from the time that a failover waits for an approval, until a primary accepts writes again.</summary>
     [JsonPropertyName("AwaitsApproval")]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool AwaitsApproval { get; init; }

@@ -141,7 +141,7 @@ internal sealed class ValkeyObserver(DomainServices services, KubernetesView vie
                 HasNeverStarted =
                     container is null or { State.Waiting: not null, RestartCount: 0 } && container?.LastState?.Terminated is null,
                 IsRestoring = isRestoring,
-                MountsBackup = containers.Exists(status => status.Name == ValkeyNames.RestoreContainer),
+                MountsBackup = FindVariable(pod, ValkeyNames.RestoreClaimVariable) is not null,
                 HasUnreadySidecar = containers.Exists(status =>
                     status != container && status is { Ready: false, State.Terminated: not { ExitCode: 0 } }
                 ),
@@ -155,7 +155,10 @@ internal sealed class ValkeyObserver(DomainServices services, KubernetesView vie
     }
 
     private static V1EnvVar? FindVariable(V1Pod pod, string name) =>
-        pod.Spec?.Containers.SelectMany(container => container.Env ?? []).FirstOrDefault(variable => variable.Name == name);
+        pod
+            .Spec?.Containers.Concat(pod.Spec.InitContainers ?? [])
+            .SelectMany(container => container.Env ?? [])
+            .FirstOrDefault(variable => variable.Name == name);
 
     private ClaimLive? ReadClaim(V1PersistentVolumeClaim? claim) =>
         claim is null

@@ -27,12 +27,19 @@ internal static class EvidenceRules
             return null;
         }
 
-        return (FailoverRules.Decide(context), record.AwaitsApproval) switch
+        if (FailoverRules.Decide(context) is { } failover)
         {
-            ({ Blocker.Approval: not null }, false) => Store(record with { AwaitsApproval = true }, "a failover needs an approval"),
-            (null, true) => Store(record with { AwaitsApproval = false, EndedWaits = record.EndedWaits + 1 }, "the approval has expired"),
-            _ => null,
-        };
+            var beginsWait = failover.Blocker?.Approval is not null && !record.AwaitsApproval;
+            return beginsWait ? Store(record with { AwaitsApproval = true }, "a failover needs an approval") : null;
+        }
+
+        // A primary in a crash loop responds without accepting a write, which must not void the approval that is in review.
+        var live = context.Live;
+        var acceptsWrites =
+            live.Primary.Server is { LacksReplica: not true, HasDiskError: false } && !live.Replicas.Any(live.FollowsOrphan);
+        return record.AwaitsApproval && acceptsWrites
+            ? Store(record with { AwaitsApproval = false, EndedWaits = record.EndedWaits + 1 }, "a primary accepts writes again")
+            : null;
     }
 
     private static Act Store(ValkeyRecord record, string reason) => new(new WriteRecord(record, reason) { IsEvidence = true });

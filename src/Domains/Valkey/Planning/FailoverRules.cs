@@ -14,7 +14,9 @@ internal static class FailoverRules
     {
         var live = context.Live;
         var manual = FindManualPrimary(live);
-        var hasOrphan = live.Replicas.Any(member => live.FollowsOrphan(member) && (member.IsOverdue || live.Primary.IsDown));
+
+        // A primary changes its history when the first replica connects, so one observation can show two of them.
+        var hasOrphan = live.IsSettled && live.Replicas.Any(live.FollowsOrphan);
         if (manual is null && !hasOrphan && (live.HasPrimary || context.IsNew))
         {
             return null;
@@ -33,11 +35,11 @@ internal static class FailoverRules
         var doubt = (manual, hasOrphan) switch
         {
             ({ } member, _) => $"the client Service was pointed at {context.GetName(member)} outside Git",
-            (_, true) =>
-                "a process of the primary has outlived its pod. Shut down its node afterwards, or its clients may keep writing to it",
+            (_, true) => "a process of the primary has outlived its pod. Shut down its node, but only after the failover",
             _ => FindDoubt(context, best),
         };
-        if (candidates.Find(member => doubt is null || RequireApproval(context, member, doubt) is null) is not { } candidate)
+        var usable = candidates.FindAll(member => member.IsUnfitForPromotion == best.IsUnfitForPromotion);
+        if (usable.Find(member => doubt is null || RequireApproval(context, member, doubt) is null) is not { } candidate)
         {
             // Only a user can choose between members whose offsets are not comparable.
             var alternatives =

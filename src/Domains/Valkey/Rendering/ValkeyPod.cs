@@ -49,7 +49,7 @@ internal static class ValkeyPod
             var container = RenderContainer(ValkeyNames.RestoreContainer, "restore.sh", spec, mountedVolume: "backup");
             container.Env =
             [
-                new() { Name = "RESTORE_CLAIM", Value = restore.Claim },
+                new() { Name = ValkeyNames.RestoreClaimVariable, Value = restore.Claim },
                 new() { Name = "RESTORE_FILE", Value = $"/backup/{restore.File}" },
             ];
             pod.InitContainers = [container];

@@ -12,6 +12,7 @@ internal readonly record struct ValkeyNames(ClusterKey Cluster)
     public const string Loopback = "127.0.0.1";
 
     public const string InternalUser = "operator";
+    public const string RestoreClaimVariable = "RESTORE_CLAIM";
     public const string MemoryLimitVariable = "MEMBER_MEMORY_LIMIT";
     public const string PasswordVariable = "MEMBER_PASSWORD";
     public const string PasswordKey = "password";
