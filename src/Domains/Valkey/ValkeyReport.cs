@@ -102,6 +102,12 @@ internal static class ValkeyReport
                 "ManualPrimary",
                 "The client Service selects a member that was promoted outside Git"
             ),
+            _ when live.IsSettled && live.Replicas.Any(live.FollowsOrphan) => new(
+                "Ready",
+                false,
+                "NoPrimary",
+                "The primary's pod does not run the process that the replicas follow"
+            ),
             { HasPrimary: false } => new("Ready", false, "NoPrimary", "The recorded primary is not serving"),
             { Primary.Server: { HasDiskError: false } primary } when primary.LacksReplica ?? live.IsPrimaryAlone => new(
                 "Ready",

@@ -111,6 +111,31 @@ public sealed class ExternalChangeTests
     }
 
     [Fact]
+    public void Disputed_primary_stays_fenced_and_wins_only_through_a_failover()
+    {
+        var live = Healthy.WithServer(0, server => server with { History = "new" });
+        var alternative = Desire().Decide(live).Blocker!.Reason.Split("use the approval ")[1].Split(' ', '.')[0];
+
+        var shrink = Simulate(Desire("size: 1"), live with { IsSettled = false });
+
+        Assert.DoesNotContain(shrink.Actions, step => step is SetFence or RemoveReplica);
+        Assert.Equal(new FailOver(0), Simulate(Desire().Approve(alternative), live).Actions[0]);
+        Assert.Contains(new Write.SetRole(1, 1), new FailOver(0).ListWrites(live));
+    }
+
+    [Fact]
+    public void Plan_expects_the_links_to_end_with_the_pod_of_the_primary()
+    {
+        var live = Healthy.Members.Aggregate(
+            Healthy,
+            (next, member) => next.WithServer(member.Index, server => server with { History = "old" })
+        );
+        live = live.WithMember(0, member => member with { Pod = member.Pod! with { IsTerminating = true } });
+
+        Assert.Null(Simulate(Desire("config: {timeout: 60}"), live).Stop);
+    }
+
+    [Fact]
     public void Unused_approval_expires_when_the_primary_accepts_writes()
     {
         var (desired, healthy) = (Desire("size: 2"), Converge(Desire("size: 2")));

@@ -138,11 +138,13 @@ public sealed class SuccessorTests
         Assert.Contains(new FailOver(1), Simulate(approved, live.WithServer(1, server => server with { HasRewriteError = true })).Actions);
     }
 
-    [Fact]
-    public void Approved_member_that_cannot_store_its_role_hides_no_other_approval()
+    [Theory]
+    [InlineData("")]
+    [InlineData("other")]
+    public void Approved_member_that_cannot_store_its_role_hides_no_other_approval(string history)
     {
         var manual = Desire("failover: {mode: Manual}");
-        var live = LosePrimary(Converge(manual)).WithServer(2, server => server with { Offset = 100 });
+        var live = LosePrimary(Converge(manual)).WithServer(2, server => server with { Offset = 100, History = history });
         var approved = manual.Approve(manual.Decide(live).Blocker!.Approval!);
 
         Assert.NotNull(approved.Decide(live.WithMember(1, member => member with { CannotStoreRole = true })).Blocker?.Approval);

@@ -33,10 +33,8 @@ internal static class EvidenceRules
             return beginsWait ? Store(record with { AwaitsApproval = true }, "a failover needs an approval") : null;
         }
 
-        // A primary in a crash loop responds without accepting a write, which must not void the approval that is in review.
-        var live = context.Live;
-        var acceptsWrites =
-            live.Primary.Server is { LacksReplica: not true, HasDiskError: false } && !live.Replicas.Any(live.FollowsOrphan);
+        // A primary in a crash loop responds for moments, which must not void the approval that is in review.
+        var acceptsWrites = context.Live is { IsSettled: true, Primary.Server: { LacksReplica: not true, HasDiskError: false } };
         return record.AwaitsApproval && acceptsWrites
             ? Store(record with { AwaitsApproval = false, EndedWaits = record.EndedWaits + 1 }, "a primary accepts writes again")
             : null;

@@ -14,12 +14,16 @@ internal static class FailoverRules
     {
         var live = context.Live;
         var manual = FindManualPrimary(live);
-
-        // A primary changes its history when the first replica connects, so one observation can show two of them.
-        var hasOrphan = live.IsSettled && live.Replicas.Any(live.FollowsOrphan);
+        var hasOrphan = live.Replicas.Any(live.FollowsOrphan);
         if (manual is null && !hasOrphan && (live.HasPrimary || context.IsNew))
         {
             return null;
+        }
+
+        // A primary changes its history when the first replica connects, so one observation can show two of them.
+        if (hasOrphan && !live.IsSettled)
+        {
+            return new Progress("the replicas to report the primary's replication ID");
         }
 
         if (!hasOrphan && !HasFailed(context, manual ?? live.Primary))
@@ -27,7 +31,8 @@ internal static class FailoverRules
             return context.WaitFor(manual ?? live.Primary);
         }
 
-        if (ListCandidates(live) is not [var best, ..] candidates)
+        var ranked = ListCandidates(live);
+        if (ranked.FindAll(member => member.IsUnfitForPromotion == ranked[0].IsUnfitForPromotion) is not [var best, ..] candidates)
         {
             return RestartEmpty(context);
         }
@@ -38,8 +43,7 @@ internal static class FailoverRules
             (_, true) => "a process of the primary has outlived its pod. Shut down its node, but only after the failover",
             _ => FindDoubt(context, best),
         };
-        var usable = candidates.FindAll(member => member.IsUnfitForPromotion == best.IsUnfitForPromotion);
-        if (usable.Find(member => doubt is null || RequireApproval(context, member, doubt) is null) is not { } candidate)
+        if (candidates.Find(member => doubt is null || RequireApproval(context, member, doubt) is null) is not { } candidate)
         {
             // Only a user can choose between members whose offsets are not comparable.
             var alternatives =
@@ -50,11 +54,14 @@ internal static class FailoverRules
         }
 
         // The next pass chooses again, from offsets that can no longer change. A member that already serves needs its replicas, and
-        // detaching an approved member that still receives writes would change its approval.
+        // ending live links would change the state that the user has approved.
         var detachment = new DetachReplicas(candidate.Index);
-        var isFinal = IsManualPrimary(live, candidate) || (doubt is not null && candidate.Server!.HasContact);
+        var isFinal = IsManualPrimary(live, candidate) || hasOrphan || (doubt is not null && candidate.Server!.HasContact);
         return new Act(isFinal || detachment.ListWrites(live).IsEmpty ? new FailOver(candidate.Index) : detachment);
     }
+
+    /// <summary>Returns true if the recorded primary runs, and no other member or process competes with it.</summary>
+    public static bool HasUndisputedPrimary(PlanningContext context) => !context.IsNew && Decide(context) is null;
 
     /// <summary>
     /// Finds a member that a user may have promoted while the operator was down. Even if it has failed since, the recorded primary may lack

@@ -32,7 +32,7 @@ internal static class RoleRules
     public static Decision<ValkeyStep>? RepairRoles(PlanningContext context)
     {
         var live = context.Live;
-        if (!live.HasPrimary || context.IsNew || FailoverRules.FindManualPrimary(live) is not null)
+        if (!FailoverRules.HasUndisputedPrimary(context))
         {
             return null;
         }

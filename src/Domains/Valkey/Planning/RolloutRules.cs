@@ -71,8 +71,7 @@ internal static class RolloutRules
         );
 
         // The checks cover only the recorded primary's data.
-        var mayApply =
-            context is { IsNew: false, KeepsDrift: false, Live.HasPrimary: true } && FailoverRules.FindManualPrimary(context.Live) is null;
+        var mayApply = !context.KeepsDrift && FailoverRules.HasUndisputedPrimary(context);
         return member is not null && mayApply && DataChecks.Check(context, context.Accepted) is null
             ? new Act(new ApplySettings(member.Index))
             : null;

@@ -111,6 +111,14 @@ internal static class ValkeyModel
             return member is { Pod: null, IsOverdue: true } ? member : Start(live, member, hash);
         }
 
+        if (
+            member.Server is { Follows: >= 0 and { } upstream } follower
+            && live.Slots[upstream].Pod is null or { IsTerminating: true, IsStranded: false }
+        )
+        {
+            return member with { Server = follower with { IsLinked = false } };
+        }
+
         if (member is not { Server: { } server, StaysUnhealthy: false })
         {
             return member;

@@ -18,6 +18,11 @@ internal sealed record FailOver(int Index) : ValkeyStep
     public override ImmutableArray<Write> ListWrites(ValkeyLive live)
     {
         Write[] serviceProbe = live.Routed == live.Primary.Index ? [new Write.Apply(new(ObjectType.ClientService))] : [];
-        return [new Write.SetFence(Index, live.Record!.IsFenced), .. serviceProbe, .. Promotion.ListWrites(live)];
+
+        // Afterwards, a process that has outlived the primary's pod reaches at most the new primary, which gets its last writes.
+        var detachments = live
+            .Replicas.Where(member => member.Index != Index && live.FollowsOrphan(member))
+            .Select(member => new Write.SetRole(member.Index, member.Index));
+        return [new Write.SetFence(Index, live.Record!.IsFenced), .. serviceProbe, .. detachments, .. Promotion.ListWrites(live)];
     }
 }
