@@ -104,10 +104,11 @@ public sealed class ExternalChangeTests
         var live = hasNewPodStarted ? Healthy.WithServer(0, server => server with { History = "new" }) : Crash(Healthy, 0);
         var waiting = Simulate(manual, live);
 
-        var actions = Simulate(manual.Approve(waiting.Stop!.Approval!), waiting.End).Actions;
+        var approved = Simulate(manual.Approve(waiting.Stop!.Approval!), waiting.End);
 
         Assert.Contains("outlived", waiting.Stop.Reason, StringComparison.Ordinal);
-        Assert.Equal(new FailOver(1), actions[0]);
+        Assert.Equal(new FailOver(1), approved.Actions[0]);
+        Assert.True(!hasNewPodStarted || approved.Stop is null);
     }
 
     [Fact]
@@ -122,6 +123,56 @@ public sealed class ExternalChangeTests
         Assert.Equal(new FailOver(0), Simulate(Desire().Approve(alternative), live).Actions[0]);
         Assert.Contains(new Write.SetRole(1, 1), new FailOver(0).ListWrites(live));
     }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Dispute_outlasts_its_evidence_until_a_primary_is_approved(bool isManual)
+    {
+        var desired = Desire("size: 1");
+        var seen = isManual
+            ? Healthy.WithServer(1, server => server with { Follows = null, IsLinked = false, History = "manual" }) with
+            {
+                Routed = 1,
+            }
+            : Healthy.WithServer(0, server => server with { History = "new" });
+        var hidden = isManual ? seen with { Routed = null } : seen.WithServer(1, Silence).WithServer(2, Silence);
+
+        var waiting = Simulate(desired, hidden with { Record = StoreEvidence(Desire(), seen) });
+
+        Assert.DoesNotContain(waiting.Actions, step => step is Promote or AttachReplica or SetFence or RemoveReplica);
+        Assert.False(Simulate(desired.Approve(waiting.Stop!.Approval!), waiting.End).End.Record!.IsDisputed);
+        Assert.False(StoreEvidence(Desire(), Healthy with { Record = Healthy.Record! with { IsDisputed = true } }).IsDisputed);
+
+        static ServerState Silence(ServerState server) => server with { Silence = TimeSpan.FromSeconds(8) };
+    }
+
+    [Fact]
+    public void Unready_primary_does_not_hand_over_during_a_dispute()
+    {
+        var live = Healthy
+            .WithServer(2, server => server with { History = "orphan" })
+            .WithMember(0, member => member with { IsOverdue = true, Pod = member.Pod! with { IsReady = false } });
+
+        Assert.NotNull(Desire().Decide(live).Blocker?.Approval);
+    }
+
+    [Fact]
+    public void Approval_to_start_empty_covers_one_outage()
+    {
+        var desired = Desire("size: 2");
+        var live = Crash(Converge(desired), 0).WithServer(1, server => server with { IsLinked = false, Keys = 0, Offset = null });
+        var approved = desired.Approve(desired.Decide(live).Blocker!.Approval!);
+
+        Assert.NotNull(approved.Decide(live with { Record = live.Record! with { EndedWaits = 1 } }).Blocker?.Approval);
+    }
+
+    [Fact]
+    public void Manual_handover_that_hangs_is_aborted() =>
+        Assert.Contains(
+            new AbortSwitchover(0),
+            Simulate(Desire(), Healthy.WithServer(0, server => server with { IsHandingOver = true })).Actions
+        );
 
     [Fact]
     public void Plan_expects_the_links_to_end_with_the_pod_of_the_primary()
@@ -140,20 +191,20 @@ public sealed class ExternalChangeTests
     {
         var (desired, healthy) = (Desire("size: 2"), Converge(Desire("size: 2")));
         var alone = healthy.WithServer(1, server => server with { IsLinked = false });
-        var failed = Crash(alone, 0) with { Record = StoreEvidence(Crash(alone, 0)) };
+        var failed = Crash(alone, 0) with { Record = StoreEvidence(desired, Crash(alone, 0)) };
         var approved = desired.Approve(desired.Decide(failed).Blocker!.Approval!);
 
-        var returned = StoreEvidence(alone with { Record = failed.Record });
-        var fenced = StoreEvidence(alone.WithServer(0, server => server with { LacksReplica = true }) with { Record = failed.Record });
+        var returned = StoreEvidence(desired, alone with { Record = failed.Record });
+        var fenced = StoreEvidence(
+            desired,
+            alone.WithServer(0, server => server with { LacksReplica = true }) with
+            {
+                Record = failed.Record,
+            }
+        );
 
         Assert.Contains(new FailOver(1), Simulate(approved, failed with { Record = fenced }).Actions);
         Assert.NotNull(Simulate(approved, failed with { Record = returned }).Stop?.Approval);
-
-        ValkeyRecord StoreEvidence(ValkeyLive live)
-        {
-            var decision = ValkeyPlanner.Rules.Decide(new(desired, live, () => ComputePlan(desired, live))).Decision;
-            return decision is Decision<ValkeyStep>.Act(WriteRecord write) ? write.Record : live.Record!;
-        }
     }
 
     [Fact]
@@ -228,5 +279,11 @@ public sealed class ExternalChangeTests
             ValkeyReport
                 .Create(Desire(), live, Desire().Decide(live), note: null)
                 .Conditions.Any(condition => condition.Type == Condition.Unavailable);
+    }
+
+    private static ValkeyRecord StoreEvidence(ValkeyDesired desired, ValkeyLive live)
+    {
+        var decision = ValkeyPlanner.Rules.Decide(new(desired, live, () => ComputePlan(desired, live))).Decision;
+        return decision is Decision<ValkeyStep>.Act(WriteRecord write) ? write.Record : live.Record!;
     }
 }

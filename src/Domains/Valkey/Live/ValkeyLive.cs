@@ -89,7 +89,7 @@ internal sealed record ValkeyLive(ClusterKey Cluster)
         && (record.IsPrimaryAhead || LastAhead == record.Primary || (HasPrimary && MayHaveWrittenAlone(Primary.Server!)));
 
     public bool MayHaveOnlyCopy(MemberLive member) =>
-        !HasNothingToLose && (!HasPrimary || member.Index == Primary.Index || member.Index == Routed);
+        !HasNothingToLose && (!HasPrimary || member.Index == Primary.Index || member.Index == Routed || Record!.IsDisputed);
 
     public bool MayLoseDataInRestart(MemberLive member) =>
         MayHaveOnlyCopy(member)

@@ -91,6 +91,11 @@ internal sealed record ValkeyRecord
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool IsPrimaryAhead { get; init; }
 
+    /// <summary>True from the time that a second primary has served, until a failover or the agreement of all members.</summary>
+    [JsonPropertyName("IsDisputed")]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool IsDisputed { get; init; }
+
     /// <summary>True from the time that a failover waits for an approval, until a primary accepts writes again.</summary>
     [JsonPropertyName("AwaitsApproval")]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]

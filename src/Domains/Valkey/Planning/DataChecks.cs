@@ -150,7 +150,7 @@ internal static class DataChecks
         // Drift does not survive a restart, so an approval to revert it ends with the primary's process.
         var process = context.Record.IsApplied && context.Accepted == spec ? context.Live.Primary.Server?.RunId : null;
         var occasion = $"{context.Record.AppliedCount}{process}";
-        return context.RequireApproval(new($"maxmemory {spec.Settings.GetMaxMemory()} {spec.Settings.RankPolicy()}", occasion, loss));
+        return context.RequireApproval(new($"maxmemory {spec.FormatMemoryLimits()} {spec.Settings.RankPolicy()}", occasion, loss));
     }
 
     /// <summary>Returns true if an unreachable primary may have stored its data under a higher memory limit or maxmemory.</summary>

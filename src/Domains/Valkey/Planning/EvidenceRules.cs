@@ -27,6 +27,12 @@ internal static class EvidenceRules
             return null;
         }
 
+        if (FailoverRules.IsDisputed(context.Live) != record.IsDisputed)
+        {
+            var reason = record.IsDisputed ? "all members follow the primary" : "a second primary has served";
+            return Store(record with { IsDisputed = !record.IsDisputed }, reason);
+        }
+
         if (FailoverRules.Decide(context) is { } failover)
         {
             var beginsWait = failover.Blocker?.Approval is not null && !record.AwaitsApproval;

@@ -15,7 +15,7 @@ internal static class FailoverRules
         var live = context.Live;
         var manual = FindManualPrimary(live);
         var hasOrphan = live.Replicas.Any(live.FollowsOrphan);
-        if (manual is null && !hasOrphan && (live.HasPrimary || context.IsNew))
+        if (manual is null && !hasOrphan && !IsDisputed(live) && (live.HasPrimary || context.IsNew))
         {
             return null;
         }
@@ -41,6 +41,7 @@ internal static class FailoverRules
         {
             ({ } member, _) => $"the client Service was pointed at {context.GetName(member)} outside Git",
             (_, true) => "a process of the primary has outlived its pod. Shut down its node, but only after the failover",
+            _ when IsDisputed(live) => "a second primary has served, so another member may have newer data",
             _ => FindDoubt(context, best),
         };
         if (candidates.Find(member => doubt is null || RequireApproval(context, member, doubt) is null) is not { } candidate)
@@ -59,6 +60,12 @@ internal static class FailoverRules
         var isFinal = IsManualPrimary(live, candidate) || hasOrphan || (doubt is not null && candidate.Server!.HasContact);
         return new Act(isFinal || detachment.ListWrites(live).IsEmpty ? new FailOver(candidate.Index) : detachment);
     }
+
+    /// <summary>The record keeps a dispute whose evidence has disappeared, such as the Service or a replica's link.</summary>
+    public static bool IsDisputed(ValkeyLive live) =>
+        FindManualPrimary(live) is { Server.IsPrimary: true }
+        || (live is { HasPrimary: true, IsSettled: true } && live.Replicas.Any(live.FollowsOrphan))
+        || (live.Record is { IsDisputed: true } && !(live.HasPrimary && live.Replicas.All(live.IsSynchronized)));
 
     /// <summary>Returns true if the recorded primary runs, and no other member or process competes with it.</summary>
     public static bool HasUndisputedPrimary(PlanningContext context) => !context.IsNew && Decide(context) is null;
@@ -174,7 +181,7 @@ internal static class FailoverRules
                 ? "all members have lost their data, so the cluster would start empty"
                 : $"starting empty discards any data on {string.Join(" and ", unknown.Select(context.GetName))}, which may be the only "
                     + "copy. To keep that data, repair the pods that do not respond instead";
-        var effect = new DataEffect("start empty", string.Join(',', members.Select(member => member.Server?.RunId)), loss);
+        var effect = CreateEffect(context, "start empty", string.Join(',', members.Select(member => member.Server?.RunId)), loss);
         return (isEphemeral && unknown.Count == 0 ? null : context.RequireApproval(effect))
             ?? new Act(new Promote(Successors.Rank(live, empty).First().Index, IsFailover: true));
     }
@@ -195,7 +202,10 @@ internal static class FailoverRules
         }
 
         return context.RequireApproval(
-            new($"promote {candidate.Index}", $"{context.Record.EndedWaits} {server.History} {position} {processes}", loss)
+            CreateEffect(context, $"promote {candidate.Index}", $"{server.History} {position} {processes}", loss)
         );
     }
+
+    private static DataEffect CreateEffect(PlanningContext context, string action, string state, string loss) =>
+        new(action, $"{context.Record.EndedWaits} {state}", loss);
 }

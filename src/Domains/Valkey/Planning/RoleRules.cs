@@ -20,8 +20,9 @@ internal static class RoleRules
         var primary = context.Live.Primary;
         return primary.Server switch
         {
-            _ when runId is null || FailoverRules.FindManualPrimary(context.Live) is not null => null,
+            _ when FailoverRules.FindManualPrimary(context.Live) is not null => null,
             { IsHandingOver: true } => new Act(new AbortSwitchover(primary.Index)),
+            _ when runId is null => null,
             { IsLoading: false } server when server.IsPrimary || server.RunId == runId => new Act(
                 new Promote(primary.Index, IsFailover: context.Record.Operation is Operation.Promotion { IsFailover: true })
             ),
@@ -81,6 +82,7 @@ internal static class RoleRules
         context.Live is { HasPrimary: true, IsSettled: true } live
         && live.Primary is { IsOutOfService: true, Server.HasDiskError: false }
         && live.Routed == live.Primary.Index
+        && FailoverRules.HasUndisputedPrimary(context)
         && Successors
             .Rank(live, live.Replicas)
             .FirstOrDefault(member => live.IsHealthy(member) && !live.WouldLackMemory(member.Server!.Settings!))

@@ -54,7 +54,8 @@ internal static class RolloutRules
             member switch
             {
                 _ when context.HasTemplateFailed => false,
-                _ when FailoverRules.FindManualPrimary(context.Live) is not null => member.Pod is { IsRunning: false },
+                _ when FailoverRules.FindManualPrimary(context.Live) is not null || FailoverRules.IsDisputed(context.Live) => member.Pod
+                    is { IsRunning: false },
                 _ when context.Record.Size == 1 => member.Server is null,
                 _ when member == context.Live.Primary => member.Pod is { IsRunning: false },
                 _ when context.Live.HasPrimary && context.IsLeaving(member) => false,

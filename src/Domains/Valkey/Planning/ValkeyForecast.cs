@@ -67,7 +67,7 @@ internal static class ValkeyForecast
             start.Cluster,
             start with
             {
-                Slots = [.. start.Slots.Select(member => member with { StaysUnhealthy = member.IsOverdue || start.IsStalled(member) })],
+                Slots = [.. start.Slots.Select(member => MarkIfFailing(start, member))],
             },
             live => ValkeyPlanner.Rules.Decide(new(desired, live)).Decision,
             (live, step) => step.ListWrites(live).Aggregate(live, ValkeyModel.Apply),
@@ -75,6 +75,18 @@ internal static class ValkeyForecast
             ListFigures,
             isSuspended: desired.Document.IsSuspended
         );
+
+    /// <summary>A replica that follows the wrong process recovers with the failover.</summary>
+    private static MemberLive MarkIfFailing(ValkeyLive live, MemberLive member) =>
+        live.FollowsOrphan(member)
+            ? member with
+            {
+                IsOverdue = false,
+            }
+            : member with
+            {
+                StaysUnhealthy = member.IsOverdue || live.IsStalled(member),
+            };
 
     /// <summary>The figure "primary" is the index of the member.</summary>
     private static ImmutableArray<PlanFigure> ListFigures(ValkeyLive before, ValkeyLive after) =>

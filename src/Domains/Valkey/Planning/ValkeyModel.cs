@@ -137,7 +137,7 @@ internal static class ValkeyModel
             Claim = member.Claim is { ExpansionError: null } claim ? claim with { SizeBeforeExpansion = null } : member.Claim,
             Server = server with
             {
-                History = followsPrimary ? live.Primary.Server!.History : server.History,
+                History = followsPrimary && !server.HasContact ? live.Primary.Server!.History : server.History,
                 IsLoading = false,
                 IsCopying = false,
                 IsRewriting = false,

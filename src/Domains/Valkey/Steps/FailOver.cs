@@ -9,10 +9,12 @@ internal sealed record FailOver(int Index) : ValkeyStep
     private Promote Promotion => new(Index, IsFailover: true);
 
     public override StepDescription Describe(ValkeyLive before) =>
-        Promotion.Describe(before) with
-        {
-            Sentence = $"fail over from {before.Names.GetMember(before.Primary.Index)} to {before.Names.GetMember(Index)}",
-        };
+        Index == before.Primary.Index
+            ? Promotion.Describe(before)
+            : Promotion.Describe(before) with
+            {
+                Sentence = $"fail over from {before.Names.GetMember(before.Primary.Index)} to {before.Names.GetMember(Index)}",
+            };
 
     /// <summary>The first writes change nothing. They fail early if the member or the Service cannot be updated.</summary>
     public override ImmutableArray<Write> ListWrites(ValkeyLive live)
@@ -21,7 +23,11 @@ internal sealed record FailOver(int Index) : ValkeyStep
 
         // Afterwards, a process that has outlived the primary's pod reaches at most the new primary, which gets its last writes.
         var detachments = live
-            .Replicas.Where(member => member.Index != Index && live.FollowsOrphan(member))
+            .Replicas.Where(member =>
+                member.Index != Index
+                && member.Server is { HasContact: true } server
+                && (server.Follows != Index || live.FollowsOrphan(member))
+            )
             .Select(member => new Write.SetRole(member.Index, member.Index));
         return [new Write.SetFence(Index, live.Record!.IsFenced), .. serviceProbe, .. detachments, .. Promotion.ListWrites(live)];
     }

@@ -41,6 +41,7 @@ internal sealed record Promote(int Index, bool IsFailover = false) : ValkeyStep
         {
             Primary = Index,
             Operation = promotion,
+            IsDisputed = live.Record.IsDisputed && !IsFailover,
             IsPrimaryAhead = live.Record.IsPrimaryAhead && Index == live.Record.Primary,
         };
 
