@@ -106,8 +106,8 @@ public sealed class ExternalChangeTests
 
         var approved = Simulate(manual.Approve(waiting.Stop!.Approval!), waiting.End);
 
-        Assert.Contains("outlived", waiting.Stop.Reason, StringComparison.Ordinal);
-        Assert.Equal(new FailOver(1), approved.Actions[0]);
+        Assert.Equal(hasNewPodStarted, waiting.End.Replicas.All(member => member.Server!.Follows == member.Index));
+        Assert.Contains(new FailOver(1), approved.Actions);
         Assert.True(!hasNewPodStarted || approved.Stop is null);
     }
 
@@ -115,12 +115,13 @@ public sealed class ExternalChangeTests
     public void Disputed_primary_stays_fenced_and_wins_only_through_a_failover()
     {
         var live = Healthy.WithServer(0, server => server with { History = "new" });
-        var alternative = Desire().Decide(live).Blocker!.Reason.Split("use the approval ")[1].Split(' ', '.')[0];
+        var waiting = Simulate(Desire(), live);
+        var alternative = waiting.Stop!.Reason.Split("use the approval ")[1].Split(' ', '.')[0];
 
         var shrink = Simulate(Desire("size: 1"), live with { IsSettled = false });
 
         Assert.DoesNotContain(shrink.Actions, step => step is SetFence or RemoveReplica);
-        Assert.Equal(new FailOver(0), Simulate(Desire().Approve(alternative), live).Actions[0]);
+        Assert.Equal(new FailOver(0), Simulate(Desire().Approve(alternative), waiting.End).Actions[0]);
         Assert.Contains(new Write.SetRole(1, 1), new FailOver(0).ListWrites(live));
     }
 
@@ -147,6 +148,20 @@ public sealed class ExternalChangeTests
         static ServerState Silence(ServerState server) => server with { Silence = TimeSpan.FromSeconds(8) };
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Interrupted_operation_does_not_override_a_manual_primary_that_is_down(bool isPromotion)
+    {
+        Operation operation = isPromotion ? new Operation.Promotion("observed") { Routed = 2 } : new Operation.Switchover("observed");
+        var seen = Crash(Healthy, 1) with { Routed = 1, Record = Healthy.Record! with { Operation = operation } };
+
+        var waiting = Simulate(Desire(), seen with { Routed = 0, Record = StoreEvidence(Desire(), seen) });
+
+        Assert.DoesNotContain(waiting.Actions, step => step is Promote or AttachReplica);
+        Assert.NotNull(waiting.Stop?.Approval);
+    }
+
     [Fact]
     public void Unready_primary_does_not_hand_over_during_a_dispute()
     {
@@ -154,7 +169,8 @@ public sealed class ExternalChangeTests
             .WithServer(2, server => server with { History = "orphan" })
             .WithMember(0, member => member with { IsOverdue = true, Pod = member.Pod! with { IsReady = false } });
 
-        Assert.NotNull(Desire().Decide(live).Blocker?.Approval);
+        Assert.DoesNotContain(Simulate(Desire(), live).Actions, step => step is SwitchOver);
+        Assert.NotNull(Simulate(Desire(), live).Stop?.Approval);
     }
 
     [Fact]

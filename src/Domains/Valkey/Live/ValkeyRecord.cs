@@ -164,5 +164,10 @@ internal abstract record Operation
         [JsonPropertyName("IsFailover")]
         [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
         public bool IsFailover { get; init; }
+
+        /// <summary>The member that the Service selected when the promotion began. A user has chosen any other one.</summary>
+        [JsonPropertyName("Routed")]
+        [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+        public int? Routed { get; init; }
     }
 }

@@ -26,6 +26,11 @@ internal static class FailoverRules
             return new Progress("the replicas to report the primary's replication ID");
         }
 
+        if (hasOrphan && live.HasPrimary && manual is null)
+        {
+            return new Act(new DetachReplicas(live.Primary.Index));
+        }
+
         if (!hasOrphan && !HasFailed(context, manual ?? live.Primary))
         {
             return context.WaitFor(manual ?? live.Primary);
@@ -51,20 +56,23 @@ internal static class FailoverRules
                 from other in candidates.DistinctBy(member => (member.Server!.History, member.Server.HasSkippedCommands)).Skip(1)
                 let digest = RequireApproval(context, other, doubt!)!.Blocker!.Approval
                 select $". To promote {DescribeCandidate(context, other)} instead, use the approval {digest}";
-            return RequireApproval(context, best, doubt + string.Concat(alternatives));
+            var excluded =
+                from other in ranked.Except(candidates)
+                select $". {DescribeCandidate(context, other)} cannot be promoted until it can write to its volume";
+            return RequireApproval(context, best, doubt + string.Concat(alternatives.Concat(excluded)));
         }
 
         // The next pass chooses again, from offsets that can no longer change. A member that already serves needs its replicas, and
         // ending live links would change the state that the user has approved.
         var detachment = new DetachReplicas(candidate.Index);
-        var isFinal = IsManualPrimary(live, candidate) || hasOrphan || (doubt is not null && candidate.Server!.HasContact);
+        var isFinal = doubt is not null && (hasOrphan || candidate.Server is { IsPrimary: true } or { HasContact: true });
         return new Act(isFinal || detachment.ListWrites(live).IsEmpty ? new FailOver(candidate.Index) : detachment);
     }
 
     /// <summary>The record keeps a dispute whose evidence has disappeared, such as the Service or a replica's link.</summary>
     public static bool IsDisputed(ValkeyLive live) =>
         FindManualPrimary(live) is { Server.IsPrimary: true }
-        || (live is { HasPrimary: true, IsSettled: true } && live.Replicas.Any(live.FollowsOrphan))
+        || (live.IsSettled && (FindManualPrimary(live) is not null || (live.HasPrimary && live.Replicas.Any(live.FollowsOrphan))))
         || (live.Record is { IsDisputed: true } && !(live.HasPrimary && live.Replicas.All(live.IsSynchronized)));
 
     /// <summary>Returns true if the recorded primary runs, and no other member or process competes with it.</summary>
@@ -75,9 +83,9 @@ internal static class FailoverRules
     /// writes that other members have.
     /// </summary>
     public static MemberLive? FindManualPrimary(ValkeyLive live) =>
-        live.Record?.Operation is null or Operation.Switchover
-            ? live.Replicas.FirstOrDefault(member => member.Index == live.Routed && member.Server?.Follows != live.Primary.Index)
-            : null;
+        live.Record?.Operation is Operation.Promotion promotion && promotion.Routed == live.Routed
+            ? null
+            : live.Replicas.FirstOrDefault(member => member.Index == live.Routed && member.Server?.Follows != live.Primary.Index);
 
     private static bool HasFailed(PlanningContext context, MemberLive primary)
     {

@@ -35,7 +35,7 @@ internal static class PodStartChecks
         if (context.Live.MayLoseDataInRestart(member))
         {
             var loss = $"restarting {context.GetName(member)} may delete the only copy of its data";
-            return context.RequireApproval(new("restart", member.Pod!.Uid, loss));
+            return context.RequireApproval(new("restart", $"{member.Pod!.Uid} {context.Record.AppliedCount}", loss));
         }
 
         // The first rewrite after appendonly was enabled creates the only current file, and delays the shutdown.

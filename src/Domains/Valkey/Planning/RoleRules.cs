@@ -22,7 +22,7 @@ internal static class RoleRules
         {
             _ when FailoverRules.FindManualPrimary(context.Live) is not null => null,
             { IsHandingOver: true } => new Act(new AbortSwitchover(primary.Index)),
-            _ when runId is null => null,
+            _ when runId is null || context.Record.IsDisputed => null,
             { IsLoading: false } server when server.IsPrimary || server.RunId == runId => new Act(
                 new Promote(primary.Index, IsFailover: context.Record.Operation is Operation.Promotion { IsFailover: true })
             ),

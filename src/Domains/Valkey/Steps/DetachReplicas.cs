@@ -6,10 +6,20 @@ namespace GitOpsOperator.Domains.Valkey.Steps;
 internal sealed record DetachReplicas(int Candidate) : ValkeyStep
 {
     public override StepDescription Describe(ValkeyLive before) =>
-        DescribeHarmless(before, null, "detach the replicas, so that they receive no more writes from the failed primary");
+        BeginsDispute(before)
+            ? DescribeHarmless(before, null, "detach the replicas, so that the primary's new pod cannot overwrite their data") with
+            {
+                Risk = RiskClass.Outage,
+                ClientImpact = "writes can fail until a primary is approved",
+            }
+            : DescribeHarmless(before, null, "detach the replicas, so that they receive no more writes from the failed primary");
 
-    public override ImmutableArray<Write> ListWrites(ValkeyLive live) =>
+    public override ImmutableArray<Write> ListWrites(ValkeyLive live)
+    {
+        Write[] evidence = BeginsDispute(live) ? [new Write.Store(live.Record! with { IsDisputed = true })] : [];
+        return
         [
+            .. evidence,
             .. from member in live.Replicas
             where
                 member.Server is { IsLoading: false } server
@@ -17,4 +27,7 @@ internal sealed record DetachReplicas(int Candidate) : ValkeyStep
                 && !(server.IsPrimary && member.Index == Candidate)
             select new Write.SetRole(member.Index, member.Index),
         ];
+    }
+
+    private static bool BeginsDispute(ValkeyLive live) => live.HasPrimary && live.Replicas.Any(live.FollowsOrphan);
 }

@@ -36,7 +36,7 @@ internal sealed record Promote(int Index, bool IsFailover = false) : ValkeyStep
 
     public override ImmutableArray<Write> ListWrites(ValkeyLive live)
     {
-        var promotion = new Operation.Promotion(live.Slots[Index].Server!.RunId) { IsFailover = IsFailover };
+        var promotion = new Operation.Promotion(live.Slots[Index].Server!.RunId) { IsFailover = IsFailover, Routed = live.Routed };
         var record = live.Record! with
         {
             Primary = Index,

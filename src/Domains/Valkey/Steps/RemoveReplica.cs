@@ -17,7 +17,8 @@ internal sealed record RemoveReplica(int Index) : ValkeyStep
     public override ImmutableArray<Write> ListWrites(ValkeyLive live)
     {
         // A replica that the failover rules no longer know must not keep the primary writable.
-        ImmutableArray<Write> detachment = live.Slots[Index] is { Server.IsLinked: true, IsUnfitForPromotion: false }
+        ImmutableArray<Write> detachment = live.Slots[Index]
+            is { Server: { IsLinked: true } or { IsCopying: true }, IsUnfitForPromotion: false }
             ? [new Write.SetRole(Index, Index)]
             : [];
         return [.. detachment, new Write.Store(live.Record! with { Size = Index })];

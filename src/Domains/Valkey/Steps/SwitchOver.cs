@@ -36,7 +36,13 @@ internal sealed record SwitchOver(int Index) : ValkeyStep
             new Write.SetRole(Index, null),
             new Write.SetRole(previous, Index),
             // From here on, the previous primary cannot restart as a primary.
-            new Write.Store(record with { Primary = Index, Operation = new Operation.Promotion(live.Slots[Index].Server!.RunId) }),
+            new Write.Store(
+                record with
+                {
+                    Primary = Index,
+                    Operation = new Operation.Promotion(live.Slots[Index].Server!.RunId) { Routed = previous },
+                }
+            ),
             new Write.Route(),
             new Write.Disconnect(previous),
             new Write.Store(record with { Primary = Index }),
