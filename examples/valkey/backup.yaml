@@ -29,20 +29,28 @@ spec:
           securityContext: {runAsNonRoot: true, runAsUser: 999, runAsGroup: 999, fsGroup: 999, seccompProfile: {type: RuntimeDefault}}
           containers:
             - name: backup
-              # Keep this version equal to spec.version, because older releases may reject the file.
+              # Keep this version equal to spec.version, because older releases may reject the file. The Alpine images have no Bash.
               image: docker.io/valkey/valkey:9.1.0
               command:
-                - /bin/sh
+                - bash
                 - -ec
                 - |
                   find /backups -maxdepth 1 -name 'carts-????-??-??-??????.rdb' | sort -r | tail -n +7 | xargs rm -f
-                  valkey-cli -h valkey-carts --user operator --rdb /backups/partial
+                  # valkey-cli --rdb announces no version, so it fails as soon as a hash field has an expiry.
+                  version=$(valkey-cli --version | cut -d ' ' -f 2)
+                  exec <>/dev/tcp/valkey-carts/6379
+                  printf '%s\r\n' "AUTH operator $PASSWORD" "REPLCONF capa eof rdb-only 1 version $version" SYNC >&0
+                  # The file follows a line with a marker of 40 bytes, and ends with that marker.
+                  while read -r line && [[ $line != \$EOF:* ]]; do
+                    [[ $line != -* ]] || { echo "error: cannot copy the data: $line" >&2; exit 1; }
+                  done
+                  head -c -40 >/backups/partial
                   valkey-check-rdb /backups/partial
                   mv /backups/partial "/backups/carts-$(date -u +%F-%H%M%S).rdb"
                   ls /backups
               env:
                 # Copying the data is an administrative command, which the password for applications does not permit.
-                - name: REDISCLI_AUTH
+                - name: PASSWORD
                   valueFrom: {secretKeyRef: {name: valkey-carts-auth, key: internal-password}}
               securityContext: {allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: {drop: [ALL]}}
               volumeMounts: [{name: backups, mountPath: /backups}]

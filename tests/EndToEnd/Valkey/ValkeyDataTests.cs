@@ -11,6 +11,7 @@ public sealed class ValkeyDataTests
     {
         await using var run = await ValkeyRun.StartAsync();
         await ImportAsync(run);
+        Assert.Equal("1", await run.Carts.SendAsync("HSETEX", "coupons", "EX", "86400", "FIELDS", "1", "spring", "10"));
         var file = await BackUpAsync(run);
 
         await using var copy = new ValkeyClient(run.Sandbox.Environment, "copy", ValkeyRun.Token);
@@ -23,6 +24,7 @@ public sealed class ValkeyDataTests
         await run.CommitAsync(copy.WriteManifest(2, fields: $"restore: {{claim: carts-backups, file: {file}}}"), client: copy);
 
         Assert.Equal("first\nlast", await copy.SendAsync("LRANGE", "cart", "0", "-1"));
+        Assert.Equal("10", await copy.SendAsync("HGET", "coupons", "spring"));
         Assert.Contains(
             "Ready to accept",
             await run.Sandbox.Environment.ExecuteAsync([SandboxRun.OperatorProgram, "logs", "valkey/copy"], ValkeyRun.Token),
