@@ -102,11 +102,11 @@ internal static class ValkeyReport
                 "ManualPrimary",
                 "The client Service selects a member that was promoted outside Git"
             ),
-            _ when live.IsSettled && live.Replicas.Any(live.FollowsOrphan) => new(
+            _ when (live.IsSettled && live.Replicas.Any(live.FollowsOrphan)) || (live.HasPrimary && FailoverRules.IsDisputed(live)) => new(
                 "Ready",
-                false,
-                "NoPrimary",
-                "The primary's pod does not run the process that the replicas follow"
+                live.Routed is { } routed && MayServe(live.Slots[routed]) ? null : false,
+                "DisputedPrimary",
+                "A second primary may have served, so clients may see outdated data until you approve one"
             ),
             { HasPrimary: false } => new("Ready", false, "NoPrimary", "The recorded primary is not serving"),
             { Primary.Server: { HasDiskError: false } primary } when primary.LacksReplica ?? live.IsPrimaryAlone => new(

@@ -3,7 +3,6 @@ using GitOpsOperator.Domains.Valkey.Observing;
 using GitOpsOperator.Domains.Valkey.Planning;
 using GitOpsOperator.Domains.Valkey.Spec;
 using GitOpsOperator.Domains.Valkey.Steps;
-using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Reporting;
 using static GitOpsOperator.Domains.Valkey.Planning.ValkeyForecast;
 using static GitOpsOperator.Domains.Valkey.Tests.Scene;
@@ -79,111 +78,6 @@ public sealed class ExternalChangeTests
     }
 
     [Fact]
-    public void Manual_primary_that_keeps_crashing_gets_its_fix()
-    {
-        var live = Crash(Crash(Healthy.WithServer(0, _ => null), 1), 2) with { Routed = 1 };
-
-        Assert.Contains(new RestartMember(1), Simulate(Desire("resources: {limits: {memory: 4Gi}}"), live).Actions);
-    }
-
-    [Fact]
-    public void Manual_primary_keeps_its_settings_until_a_primary_is_approved()
-    {
-        var raised = Desire("config: {maxmemory: 900Mi}").Spec.Settings;
-        var live = Healthy.WithServer(1, server => server with { Follows = null, Settings = raised }) with { Routed = 1 };
-
-        Assert.Empty(Simulate(Desire(), live).Actions);
-    }
-
-    [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public void One_approval_keeps_the_writes_of_a_process_that_outlives_its_pod(bool hasNewPodStarted)
-    {
-        var manual = Desire("failover: {mode: Manual}");
-        var live = hasNewPodStarted ? Healthy.WithServer(0, server => server with { History = "new" }) : Crash(Healthy, 0);
-        var waiting = Simulate(manual, live);
-
-        var approved = Simulate(manual.Approve(waiting.Stop!.Approval!), waiting.End);
-
-        Assert.Equal(hasNewPodStarted, waiting.End.Replicas.All(member => member.Server!.Follows == member.Index));
-        Assert.Contains(new FailOver(1), approved.Actions);
-        Assert.True(!hasNewPodStarted || approved.Stop is null);
-    }
-
-    [Fact]
-    public void Disputed_primary_stays_fenced_and_wins_only_through_a_failover()
-    {
-        var live = Healthy.WithServer(0, server => server with { History = "new" });
-        var waiting = Simulate(Desire(), live);
-        var alternative = waiting.Stop!.Reason.Split("use the approval ")[1].Split(' ', '.')[0];
-
-        var shrink = Simulate(Desire("size: 1"), live with { IsSettled = false });
-
-        Assert.DoesNotContain(shrink.Actions, step => step is SetFence or RemoveReplica);
-        Assert.Equal(new FailOver(0), Simulate(Desire().Approve(alternative), waiting.End).Actions[0]);
-        Assert.Contains(new Write.SetRole(1, 1), new FailOver(0).ListWrites(live));
-    }
-
-    [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public void Dispute_outlasts_its_evidence_until_a_primary_is_approved(bool isManual)
-    {
-        var desired = Desire("size: 1");
-        var seen = isManual
-            ? Healthy.WithServer(1, server => server with { Follows = null, IsLinked = false, History = "manual" }) with
-            {
-                Routed = 1,
-            }
-            : Healthy.WithServer(0, server => server with { History = "new" });
-        var hidden = isManual ? seen with { Routed = null } : seen.WithServer(1, Silence).WithServer(2, Silence);
-
-        var waiting = Simulate(desired, hidden with { Record = StoreEvidence(Desire(), seen) });
-
-        Assert.DoesNotContain(waiting.Actions, step => step is Promote or AttachReplica or SetFence or RemoveReplica);
-        Assert.False(Simulate(desired.Approve(waiting.Stop!.Approval!), waiting.End).End.Record!.IsDisputed);
-        Assert.False(StoreEvidence(Desire(), Healthy with { Record = Healthy.Record! with { IsDisputed = true } }).IsDisputed);
-
-        static ServerState Silence(ServerState server) => server with { Silence = TimeSpan.FromSeconds(8) };
-    }
-
-    [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public void Interrupted_operation_does_not_override_a_manual_primary_that_is_down(bool isPromotion)
-    {
-        Operation operation = isPromotion ? new Operation.Promotion("observed") { Routed = 2 } : new Operation.Switchover("observed");
-        var seen = Crash(Healthy, 1) with { Routed = 1, Record = Healthy.Record! with { Operation = operation } };
-
-        var waiting = Simulate(Desire(), seen with { Routed = 0, Record = StoreEvidence(Desire(), seen) });
-
-        Assert.DoesNotContain(waiting.Actions, step => step is Promote or AttachReplica);
-        Assert.NotNull(waiting.Stop?.Approval);
-    }
-
-    [Fact]
-    public void Unready_primary_does_not_hand_over_during_a_dispute()
-    {
-        var live = Healthy
-            .WithServer(2, server => server with { History = "orphan" })
-            .WithMember(0, member => member with { IsOverdue = true, Pod = member.Pod! with { IsReady = false } });
-
-        Assert.DoesNotContain(Simulate(Desire(), live).Actions, step => step is SwitchOver);
-        Assert.NotNull(Simulate(Desire(), live).Stop?.Approval);
-    }
-
-    [Fact]
-    public void Approval_to_start_empty_covers_one_outage()
-    {
-        var desired = Desire("size: 2");
-        var live = Crash(Converge(desired), 0).WithServer(1, server => server with { IsLinked = false, Keys = 0, Offset = null });
-        var approved = desired.Approve(desired.Decide(live).Blocker!.Approval!);
-
-        Assert.NotNull(approved.Decide(live with { Record = live.Record! with { EndedWaits = 1 } }).Blocker?.Approval);
-    }
-
-    [Fact]
     public void Manual_handover_that_hangs_is_aborted() =>
         Assert.Contains(
             new AbortSwitchover(0),
@@ -200,27 +94,6 @@ public sealed class ExternalChangeTests
         live = live.WithMember(0, member => member with { Pod = member.Pod! with { IsTerminating = true } });
 
         Assert.Null(Simulate(Desire("config: {timeout: 60}"), live).Stop);
-    }
-
-    [Fact]
-    public void Unused_approval_expires_when_the_primary_accepts_writes()
-    {
-        var (desired, healthy) = (Desire("size: 2"), Converge(Desire("size: 2")));
-        var alone = healthy.WithServer(1, server => server with { IsLinked = false });
-        var failed = Crash(alone, 0) with { Record = StoreEvidence(desired, Crash(alone, 0)) };
-        var approved = desired.Approve(desired.Decide(failed).Blocker!.Approval!);
-
-        var returned = StoreEvidence(desired, alone with { Record = failed.Record });
-        var fenced = StoreEvidence(
-            desired,
-            alone.WithServer(0, server => server with { LacksReplica = true }) with
-            {
-                Record = failed.Record,
-            }
-        );
-
-        Assert.Contains(new FailOver(1), Simulate(approved, failed with { Record = fenced }).Actions);
-        Assert.NotNull(Simulate(approved, failed with { Record = returned }).Stop?.Approval);
     }
 
     [Fact]
@@ -269,20 +142,6 @@ public sealed class ExternalChangeTests
     }
 
     [Fact]
-    public void Approval_to_keep_the_primary_does_not_cover_a_later_manual_failover()
-    {
-        static ValkeyLive PromoteManually(string history) =>
-            Healthy.WithServer(1, server => server with { Follows = null, IsLinked = false, History = history }) with
-            {
-                Routed = 1,
-            };
-        static string FindAlternative(ValkeyLive live) =>
-            Desire().Decide(live).Blocker!.Reason.Split("use the approval ")[1].Split(' ', '.')[0];
-
-        Assert.NotEqual(FindAlternative(PromoteManually("first")), FindAlternative(PromoteManually("second")));
-    }
-
-    [Fact]
     public void Lost_cluster_and_a_lone_manual_primary_are_outages_but_a_new_cluster_is_not()
     {
         var manual = Healthy.WithServer(1, server => server with { Follows = null, LacksReplica = true }) with { Routed = 1 };
@@ -295,11 +154,5 @@ public sealed class ExternalChangeTests
             ValkeyReport
                 .Create(Desire(), live, Desire().Decide(live), note: null)
                 .Conditions.Any(condition => condition.Type == Condition.Unavailable);
-    }
-
-    private static ValkeyRecord StoreEvidence(ValkeyDesired desired, ValkeyLive live)
-    {
-        var decision = ValkeyPlanner.Rules.Decide(new(desired, live, () => ComputePlan(desired, live))).Decision;
-        return decision is Decision<ValkeyStep>.Act(WriteRecord write) ? write.Record : live.Record!;
     }
 }

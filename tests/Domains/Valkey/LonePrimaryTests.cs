@@ -1,3 +1,4 @@
+using GitOpsOperator.Domains.Valkey.Access;
 using GitOpsOperator.Domains.Valkey.Live;
 using GitOpsOperator.Domains.Valkey.Observing;
 using GitOpsOperator.Domains.Valkey.Steps;
@@ -25,6 +26,7 @@ public sealed class LonePrimaryTests
     [InlineData("loading", true)]
     [InlineData("unfenced", true)]
     [InlineData("replicas down", true)]
+    [InlineData("foreign replica", true)]
     [InlineData("restarted", false)]
     [InlineData("exiting", false)]
     public void Evidence_is_stored_even_during_a_suspension(string state, bool needsApproval)
@@ -72,6 +74,16 @@ public sealed class LonePrimaryTests
             "loading" => Unlinked.WithServer(1, server => server with { IsLoading = true }),
             "unfenced" => Unlinked.WithServer(0, server => server with { IsFenced = false }),
             "replicas down" => Crash(Crash(Alone, 1), 2),
+            "foreign replica" => Unlinked.WithServer(
+                0,
+                server =>
+                    server with
+                    {
+                        HasForeignReplica = new ServerInfo("run_id:a\r\nrole:master\r\nslave0:ip=10.0.0.9,port=6379,state=online,offset=9")
+                            .ToState(Healthy.Names, 0, import: null)
+                            .HasForeignReplica,
+                    }
+            ),
             "restarted" => Alone.WithServer(0, server => server with { History = "new" }),
             _ => Unlinked,
         };

@@ -46,6 +46,11 @@ internal sealed class ServerInfo(string text)
             IsCopying = this["master_sync_in_progress"] == "1",
             IsHandingOver = IsHandingOver,
             LacksReplica = this["min_slaves_good_slaves"] is { } count ? count == "0" : null,
+            HasForeignReplica = _values
+                .Where(entry => entry.Key.StartsWith("slave", StringComparison.Ordinal))
+                .Any(entry =>
+                    entry.First().Split('=', ',') is ["ip", var host, _, _, "state", "online", ..] && names.FindIndex(host) is null
+                ),
             HasDiskError = this["aof_last_write_status"] == "err",
             IsRewriting = this["aof_rewrite_in_progress"] == "1" || (isRewriteScheduled && !hasRewriteError),
             RewriteDuration = TimeSpan.FromSeconds(Math.Clamp(ParseNumber(this["aof_last_rewrite_time_sec"]) ?? 0, 0, int.MaxValue)),

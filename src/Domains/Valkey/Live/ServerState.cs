@@ -52,6 +52,9 @@ internal sealed record ServerState(string RunId, int? Follows, Version Version)
     /// <summary>The fence's own verdict, which counts a replica that still loads its copy. Null if the server reports none.</summary>
     public bool? LacksReplica { get; init; }
 
+    /// <summary>True if a server outside the cluster replicates this one. The fence counts it too.</summary>
+    public bool HasForeignReplica { get; init; }
+
     /// <summary>True if the fence was raised manually, so that the loss of one replica can stop writes.</summary>
     public bool RequiresSeveralReplicas { get; init; }
 

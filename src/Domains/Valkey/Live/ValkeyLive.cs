@@ -88,8 +88,11 @@ internal sealed record ValkeyLive(ClusterKey Cluster)
         && !(HasPrimary && Replicas.Any(IsSynchronized))
         && (record.IsPrimaryAhead || LastAhead == record.Primary || (HasPrimary && MayHaveWrittenAlone(Primary.Server!)));
 
-    public bool MayHaveOnlyCopy(MemberLive member) =>
-        !HasNothingToLose && (!HasPrimary || member.Index == Primary.Index || member.Index == Routed || Record!.IsDisputed);
+    /// <summary>Returns true for the recorded primary, and for any member that may have served instead.</summary>
+    public bool MayBePrimary(MemberLive member) =>
+        member.Index == Primary.Index || member.Index == Routed || Record is { IsDisputed: true };
+
+    public bool MayHaveOnlyCopy(MemberLive member) => !HasNothingToLose && (!HasPrimary || MayBePrimary(member));
 
     public bool MayLoseDataInRestart(MemberLive member) =>
         MayHaveOnlyCopy(member)
@@ -113,7 +116,14 @@ internal sealed record ValkeyLive(ClusterKey Cluster)
     public bool FollowsOrphan(MemberLive member) =>
         member.Server is { HasContact: true } server
         && server.Follows == Primary.Index
-        && (HasPrimary ? server.History != Primary.Server!.History : Primary is { IsDown: true, Pod: not { IsRunning: true } });
+        && (
+            Primary.Server is { IsPrimary: true } primary
+                ? server.History != primary.History
+                : Primary is { IsDown: true, Pod: not { IsRunning: true } }
+        );
+
+    /// <summary>True if the primary's new pod runs, while a replica still hears from the previous process.</summary>
+    public bool HasTwoPrimaryProcesses => Primary.Server is not null && Replicas.Any(FollowsOrphan);
 
     /// <summary>True if the primary rejects writes for lack of a replica. After a restart, its pod is then not ready either.</summary>
     public bool IsPrimaryAlone =>
@@ -161,7 +171,7 @@ internal sealed record ValkeyLive(ClusterKey Cluster)
     /// shares it. The replicas' links alone prove nothing, because the primary may have exited just after its response.
     /// </summary>
     private bool MayHaveWrittenAlone(ServerState primary) =>
-        !primary.IsFenced
+        primary is { IsFenced: false } or { HasForeignReplica: true }
         || Replicas.Any(member => member.Server is { IsLoading: true })
         || (primary.LacksReplica == true && Replicas.Any(member => member.Server is null || member.Server.History == primary.History));
 }

@@ -50,11 +50,10 @@ internal static class AcceptanceRules
     private static WriteRecord? RecordObservations(PlanningContext context)
     {
         var (live, record) = (context.Live, context.Record);
-        if (
-            live is { HasNothingToLose: false, Primary.Server: { IsLoading: false, Version: var version } }
-            && (live.HasPrimary || live.Primary.Server.Keys > 0)
-            && version > record.HighestVersion
-        )
+        var version = live
+            .Members.Where(member => member == live.Primary || member.Server is { IsPrimary: true })
+            .Max(member => member.Server is { IsLoading: false } and ({ IsPrimary: true } or { Keys: > 0 }) ? member.Server.Version : null);
+        if (!live.HasNothingToLose && version > record.HighestVersion)
         {
             return new(record with { HighestVersion = version }, $"the primary runs {version}");
         }

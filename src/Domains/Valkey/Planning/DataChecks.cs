@@ -135,7 +135,8 @@ internal static class DataChecks
                     HeldMaxMemory = FindHeldMaxMemory(context, spec),
                 };
         var limit = next.Settings.GetMaxMemory();
-        var mayEvict = context.Live.HasPrimary
+        var isDataKnown = FailoverRules.HasUndisputedPrimary(context);
+        var mayEvict = isDataKnown
             ? context.Live.WouldLackMemory(next.Settings)
             : LowersMemory(context, spec) || spec.Settings.RankPolicy() != context.Accepted.Settings.RankPolicy();
         if (!mayEvict)
@@ -143,7 +144,7 @@ internal static class DataChecks
             return null;
         }
 
-        var loss = context.Live.HasPrimary
+        var loss = isDataKnown
             ? $"maxmemory ({ByteSize.Format(limit)}) leaves no room for new data, so the primary may evict keys or reject writes"
             : "the new memory settings cannot be compared with the data, so the primary may evict keys, reject writes or fail to start";
 

@@ -29,7 +29,7 @@ internal static class EvidenceRules
 
         if (FailoverRules.IsDisputed(context.Live) != record.IsDisputed)
         {
-            var reason = record.IsDisputed ? "all members follow the primary" : "a second primary has served";
+            var reason = record.IsDisputed ? "no member has other data than the primary" : "a second primary may have served";
             return Store(record with { IsDisputed = !record.IsDisputed }, reason);
         }
 

@@ -26,7 +26,7 @@ internal static class FailoverRules
             return new Progress("the replicas to report the primary's replication ID");
         }
 
-        if (hasOrphan && live.HasPrimary && manual is null)
+        if (manual is null && (live.HasTwoPrimaryProcesses || HasRejoinedDisputedPrimary(live)))
         {
             return new Act(new DetachReplicas(live.Primary.Index));
         }
@@ -46,7 +46,7 @@ internal static class FailoverRules
         {
             ({ } member, _) => $"the client Service was pointed at {context.GetName(member)} outside Git",
             (_, true) => "a process of the primary has outlived its pod. Shut down its node, but only after the failover",
-            _ when IsDisputed(live) => "a second primary has served, so another member may have newer data",
+            _ when IsDisputed(live) => "a second primary may have served, so another member may have newer data",
             _ => FindDoubt(context, best),
         };
         if (candidates.Find(member => doubt is null || RequireApproval(context, member, doubt) is null) is not { } candidate)
@@ -72,8 +72,8 @@ internal static class FailoverRules
     /// <summary>The record keeps a dispute whose evidence has disappeared, such as the Service or a replica's link.</summary>
     public static bool IsDisputed(ValkeyLive live) =>
         FindManualPrimary(live) is { Server.IsPrimary: true }
-        || (live.IsSettled && (FindManualPrimary(live) is not null || (live.HasPrimary && live.Replicas.Any(live.FollowsOrphan))))
-        || (live.Record is { IsDisputed: true } && !(live.HasPrimary && live.Replicas.All(live.IsSynchronized)));
+        || (live.IsSettled && (FindManualPrimary(live) is not null || live.HasTwoPrimaryProcesses))
+        || (live.Record is { IsDisputed: true } && !(live.HasPrimary && live.Replicas.All(member => HasNoOtherData(live, member))));
 
     /// <summary>Returns true if the recorded primary runs, and no other member or process competes with it.</summary>
     public static bool HasUndisputedPrimary(PlanningContext context) => !context.IsNew && Decide(context) is null;
@@ -86,6 +86,17 @@ internal static class FailoverRules
         live.Record?.Operation is Operation.Promotion promotion && promotion.Routed == live.Routed
             ? null
             : live.Replicas.FirstOrDefault(member => member.Index == live.Routed && member.Server?.Follows != live.Primary.Index);
+
+    private static bool HasNoOtherData(ValkeyLive live, MemberLive member) =>
+        live.IsSynchronized(member) || member.Server is { IsLoading: false, IsPrimary: false, Keys: 0, Offset: null };
+
+    /// <summary>A replica that returns in its stored role would make the primary writable, although a detached one has other data.</summary>
+    private static bool HasRejoinedDisputedPrimary(ValkeyLive live) =>
+        live is { Record.IsDisputed: true, Primary.Server: { IsPrimary: true } primary }
+        && live.Replicas.Any(member => member.Server is { IsLoading: false } server && server.Follows == live.Primary.Index)
+        && live.Replicas.Any(member =>
+            member.Server is { Offset: not null } server && server.Follows == member.Index && server.History != primary.History
+        );
 
     private static bool HasFailed(PlanningContext context, MemberLive primary)
     {
@@ -113,6 +124,7 @@ internal static class FailoverRules
                 .Rank(live, live.Members.Where(member => member.Server is { IsLoading: false } and ({ Offset: not null } or { Keys: > 0 })))
                 .OrderBy(member => member.IsUnfitForPromotion)
                 .ThenByDescending(member => IsManualPrimary(live, member))
+                .ThenBy(member => live.Record!.IsDisputed && member.Server!.History == live.Primary.Server?.History)
                 .ThenBy(member => IsFormerPrimary(live, member))
                 .ThenByDescending(member => member.Server!.IsPrimary)
                 .ThenBy(member => ListSameHistory(live, member).Min(server => server.Silence))

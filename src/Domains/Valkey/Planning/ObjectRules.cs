@@ -29,7 +29,7 @@ internal static class ObjectRules
                 || (hash != id.ComputeHash(context.Record) && !awaitsRestart && !IsProtected(context, id.GetTarget(context.Live.Names)))
             )
             {
-                var changesPrimary = id == ObjectId.ForMember(context.Record.Primary);
+                var changesPrimary = id.Type == ObjectType.StatefulSet && context.Live.MayBePrimary(member);
                 return (changesPrimary ? DataChecks.Check(context, context.Accepted) : null) ?? new Act(new ApplyObject(id));
             }
         }

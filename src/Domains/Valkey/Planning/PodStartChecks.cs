@@ -14,7 +14,8 @@ internal static class PodStartChecks
         ?? ProtectOnlyCopy(context, member)
         ?? FindRejection(context)
         ?? (member.IsDown ? null : WaitForDryRun(context))
-        ?? (member == context.Live.Primary ? DataChecks.Check(context, context.Accepted) ?? ProtectService(context) : null)
+        ?? (context.Live.MayBePrimary(member) ? DataChecks.Check(context, context.Accepted) : null)
+        ?? (member == context.Live.Primary ? ProtectService(context) : null)
         ?? DataChecks.FitFilesIntoMemory(context, member)
         ?? new Act(new RestartMember(member.Index));
 

@@ -6,7 +6,7 @@ namespace GitOpsOperator.Domains.Valkey.Steps;
 internal sealed record DetachReplicas(int Candidate) : ValkeyStep
 {
     public override StepDescription Describe(ValkeyLive before) =>
-        BeginsDispute(before)
+        before.Primary.Server is { IsPrimary: true }
             ? DescribeHarmless(before, null, "detach the replicas, so that the primary's new pod cannot overwrite their data") with
             {
                 Risk = RiskClass.Outage,
@@ -16,7 +16,7 @@ internal sealed record DetachReplicas(int Candidate) : ValkeyStep
 
     public override ImmutableArray<Write> ListWrites(ValkeyLive live)
     {
-        Write[] evidence = BeginsDispute(live) ? [new Write.Store(live.Record! with { IsDisputed = true })] : [];
+        Write[] evidence = live.HasTwoPrimaryProcesses ? [new Write.Store(live.Record! with { IsDisputed = true })] : [];
         return
         [
             .. evidence,
@@ -28,6 +28,4 @@ internal sealed record DetachReplicas(int Candidate) : ValkeyStep
             select new Write.SetRole(member.Index, member.Index),
         ];
     }
-
-    private static bool BeginsDispute(ValkeyLive live) => live.HasPrimary && live.Replicas.Any(live.FollowsOrphan);
 }

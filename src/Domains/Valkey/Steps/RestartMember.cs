@@ -36,7 +36,7 @@ internal sealed record RestartMember(int Index) : ValkeyStep
             var record when Index != record.Primary || record.Operation is Operation.Bootstrap => description,
             _ => description with { Risk = RiskClass.Outage, ClientImpact = "no service until the member has loaded its data" },
         };
-        return Index == before.Primary.Index
+        return before.MayBePrimary(before.Slots[Index])
             ? AddPrimaryRisks(description, before, before.Record.Spec.Version, before.Record.Settings)
             : description;
     }
