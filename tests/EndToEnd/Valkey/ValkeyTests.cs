@@ -83,6 +83,21 @@ public sealed class ValkeyTests(ITestOutputHelper output)
     }
 
     [Fact]
+    public async Task Edited_ConfigMap_does_not_hide_the_data_from_a_restarted_primary()
+    {
+        await using var run = await ValkeyRun.StartAsync();
+        await run.CommitAsync(run.Carts.WriteManifest(1));
+        await run.Carts.SendAsync("SET", "cart", "full");
+        await run.Sandbox.Environment.KillOperatorAsync();
+        await run.KubectlAsync("patch", "configmap", "valkey-carts-config", "-p", """{"data": {"valkey.conf": "appendonly no\n"}}""");
+
+        await run.InjectAsync("delete", 0);
+
+        await run.Carts.StartWritingAsync();
+        Assert.Equal("full", await run.Carts.SendAsync("GET", "cart"));
+    }
+
+    [Fact]
     public async Task Drift_is_reverted_volumes_grow_and_a_deleted_cluster_returns_with_its_data()
     {
         await using var run = await ValkeyRun.StartAsync();

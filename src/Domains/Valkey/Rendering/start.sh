@@ -14,6 +14,8 @@ fi
 digest=$(printf %s "$MEMBER_PASSWORD" | sha256sum)
 {
   cat /config/valkey.conf
+  # No edit of the ConfigMap may hide the data from a member that has a stored role.
+  printf '%s\n' "dir /data" "appendonly yes" "appenddirname appendonlydir" "appendfilename appendonly.aof"
   echo "user default on #${digest%% *} ~* &* +@all -@admin"
   echo "user operator on >$MEMBER_INTERNAL_PASSWORD ~* &* +@all"
   [ "$MEMBER_MEMORY_LIMIT" = 0 ] || echo "client-output-buffer-limit replica $((MEMBER_MEMORY_LIMIT / 4)) 0 0"
