@@ -120,6 +120,40 @@ public sealed class DisputeTests
     }
 
     [Fact]
+    public void Interrupted_failover_needs_a_new_approval_if_the_old_primary_serves_again()
+    {
+        var (desired, healthy) = (Desire("size: 2"), Converge(Desire("size: 2")));
+        var detached = healthy.WithServer(1, server => server with { Follows = 1, IsLinked = false });
+
+        var interrupted = ValkeyModel.Apply(detached, new Promote(1, IsFailover: true).ListWrites(detached)[0]);
+
+        Assert.NotNull(desired.Decide(interrupted).Blocker?.Approval);
+    }
+
+    [Fact]
+    public void Serving_primary_is_offered_before_a_former_one()
+    {
+        var live = Healthy.WithServer(1, server => server with { Follows = null, IsLinked = false, History = "old" }) with
+        {
+            Record = Healthy.Record! with { IsDisputed = true },
+        };
+
+        Assert.Contains(new FailOver(0), Simulate(Desire().Approve(Desire().Decide(live).Blocker!.Approval!), live).Actions);
+    }
+
+    [Fact]
+    public void Version_is_permanent_exactly_when_the_record_names_its_member()
+    {
+        var upgrade = Desire("version: 9.2.0");
+        var live = RunUntil<SwitchOver>(upgrade, Healthy);
+        var writes = new SwitchOver(1).ListWrites(live);
+        var interrupted = writes.TakeWhile(write => write is not Write.Store { Record.Primary: 1 }).Aggregate(live, ValkeyModel.Apply);
+
+        Assert.True(upgrade.Decide(interrupted with { FailedStep = nameof(SwitchOver) }) is Decision<ValkeyStep>.Act(Promote));
+        Assert.Equal(upgrade.Spec.Version, writes.Aggregate(live, ValkeyModel.Apply).Record!.HighestVersion);
+    }
+
+    [Fact]
     public void Unready_primary_does_not_hand_over_during_a_dispute()
     {
         var live = Healthy

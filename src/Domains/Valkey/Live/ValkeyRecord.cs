@@ -117,6 +117,14 @@ internal sealed record ValkeyRecord
     public bool IsPermanentUpgrade(Version version) =>
         HighestVersion is not null && HighestVersion < new Version(version.Major, version.Minor);
 
+    /// <summary>Stores the version too, because the new primary may crash before the next observation.</summary>
+    public ValkeyRecord WithPrimary(MemberLive member) =>
+        this with
+        {
+            Primary = member.Index,
+            HighestVersion = new[] { HighestVersion, member.Server!.Version }.Max(),
+        };
+
     /// <summary>Returns null if the text is not a record that this release can use.</summary>
     public static ValkeyRecord? Parse(string? json) =>
         StoredJson.TryDeserialize<ValkeyRecord>(json, Options)

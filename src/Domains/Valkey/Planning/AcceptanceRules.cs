@@ -51,7 +51,7 @@ internal static class AcceptanceRules
     {
         var (live, record) = (context.Live, context.Record);
         var version = live
-            .Members.Where(member => member == live.Primary || member.Server is { IsPrimary: true })
+            .Members.Where(member => member == live.Primary || (member.Index == live.Routed && member.Server is { IsPrimary: true }))
             .Max(member => member.Server is { IsLoading: false } and ({ IsPrimary: true } or { Keys: > 0 }) ? member.Server.Version : null);
         if (!live.HasNothingToLose && version > record.HighestVersion)
         {

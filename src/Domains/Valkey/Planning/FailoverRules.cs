@@ -83,7 +83,9 @@ internal static class FailoverRules
     /// writes that other members have.
     /// </summary>
     public static MemberLive? FindManualPrimary(ValkeyLive live) =>
-        live.Record?.Operation is Operation.Promotion promotion && promotion.Routed == live.Routed
+        live.Record?.Operation is Operation.Promotion promotion
+        && promotion.Routed == live.Routed
+        && !(promotion.IsFailover && IsRoutedMemberWritable(live))
             ? null
             : live.Replicas.FirstOrDefault(member => member.Index == live.Routed && member.Server?.Follows != live.Primary.Index);
 
@@ -92,11 +94,21 @@ internal static class FailoverRules
 
     /// <summary>A replica that returns in its stored role would make the primary writable, although a detached one has other data.</summary>
     private static bool HasRejoinedDisputedPrimary(ValkeyLive live) =>
+        HasDetachedData(live)
+        && live.Replicas.Any(member => member.Server is { IsLoading: false } server && server.Follows == live.Primary.Index);
+
+    private static bool HasDetachedData(ValkeyLive live) =>
         live is { Record.IsDisputed: true, Primary.Server: { IsPrimary: true } primary }
-        && live.Replicas.Any(member => member.Server is { IsLoading: false } server && server.Follows == live.Primary.Index)
         && live.Replicas.Any(member =>
-            member.Server is { Offset: not null } server && server.Follows == member.Index && server.History != primary.History
+            member.Server is { } server
+            && server.Follows == member.Index
+            && server.History != primary.History
+            && !HasNoOtherData(live, member)
         );
+
+    /// <summary>A primary can return while its failover is interrupted.</summary>
+    private static bool IsRoutedMemberWritable(ValkeyLive live) =>
+        live.Routed is { } routed && live.Slots[routed].Server is { IsPrimary: true } and ({ IsFenced: false } or { LacksReplica: false });
 
     private static bool HasFailed(PlanningContext context, MemberLive primary)
     {
@@ -124,7 +136,7 @@ internal static class FailoverRules
                 .Rank(live, live.Members.Where(member => member.Server is { IsLoading: false } and ({ Offset: not null } or { Keys: > 0 })))
                 .OrderBy(member => member.IsUnfitForPromotion)
                 .ThenByDescending(member => IsManualPrimary(live, member))
-                .ThenBy(member => live.Record!.IsDisputed && member.Server!.History == live.Primary.Server?.History)
+                .ThenBy(member => HasDetachedData(live) && member.Server!.History == live.Primary.Server?.History)
                 .ThenBy(member => IsFormerPrimary(live, member))
                 .ThenByDescending(member => member.Server!.IsPrimary)
                 .ThenBy(member => ListSameHistory(live, member).Min(server => server.Silence))

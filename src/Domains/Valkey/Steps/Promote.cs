@@ -37,9 +37,8 @@ internal sealed record Promote(int Index, bool IsFailover = false) : ValkeyStep
     public override ImmutableArray<Write> ListWrites(ValkeyLive live)
     {
         var promotion = new Operation.Promotion(live.Slots[Index].Server!.RunId) { IsFailover = IsFailover, Routed = live.Routed };
-        var record = live.Record! with
+        var record = live.Record!.WithPrimary(live.Slots[Index]) with
         {
-            Primary = Index,
             Operation = promotion,
             IsDisputed = live.Record.IsDisputed && !IsFailover,
             IsPrimaryAhead = live.Record.IsPrimaryAhead && Index == live.Record.Primary,

@@ -25,6 +25,7 @@ internal sealed record SwitchOver(int Index) : ValkeyStep
     public override ImmutableArray<Write> ListWrites(ValkeyLive live)
     {
         var (record, previous) = (live.Record!, live.Primary.Index);
+        var next = record.WithPrimary(live.Slots[Index]);
         return
         [
             // These writes change nothing. They fail before the handover if a member or the Service cannot be updated.
@@ -36,16 +37,10 @@ internal sealed record SwitchOver(int Index) : ValkeyStep
             new Write.SetRole(Index, null),
             new Write.SetRole(previous, Index),
             // From here on, the previous primary cannot restart as a primary.
-            new Write.Store(
-                record with
-                {
-                    Primary = Index,
-                    Operation = new Operation.Promotion(live.Slots[Index].Server!.RunId) { Routed = previous },
-                }
-            ),
+            new Write.Store(next with { Operation = new Operation.Promotion(live.Slots[Index].Server!.RunId) { Routed = previous } }),
             new Write.Route(),
             new Write.Disconnect(previous),
-            new Write.Store(record with { Primary = Index }),
+            new Write.Store(next),
         ];
     }
 }
