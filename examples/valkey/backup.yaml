@@ -37,13 +37,16 @@ spec:
                 - |
                   find /backups -maxdepth 1 -name 'carts-????-??-??-??????.rdb' | sort -r | tail -n +7 | xargs rm -f
                   # valkey-cli --rdb announces no version, so it fails as soon as a hash field has an expiry.
-                  version=$(valkey-cli --version | cut -d ' ' -f 2)
                   exec <>/dev/tcp/valkey-carts/6379
-                  printf '%s\r\n' "AUTH operator $PASSWORD" "REPLCONF capa eof rdb-only 1 version $version" SYNC >&0
-                  # The file follows a line with a marker of 40 bytes, and ends with that marker.
-                  while read -r line && [[ $line != \$EOF:* ]]; do
-                    [[ $line != -* ]] || { echo "error: cannot copy the data: $line" >&2; exit 1; }
-                  done
+                  send() {
+                    printf '%s\r\n' "$1" >&0
+                    while read -r reply && [ -z "$reply" ]; do :; done
+                    [[ $reply == "$2"* ]] || { echo "error: cannot copy the data: ${reply:-no response}" >&2; exit 1; }
+                  }
+                  send "AUTH operator $PASSWORD" +OK
+                  send "REPLCONF capa eof rdb-only 1 version $(valkey-cli --version | cut -d ' ' -f 2)" +OK
+                  # The reply contains a marker of 40 bytes, which also ends the file.
+                  send SYNC '$EOF:'
                   head -c -40 >/backups/partial
                   valkey-check-rdb /backups/partial
                   mv /backups/partial "/backups/carts-$(date -u +%F-%H%M%S).rdb"
