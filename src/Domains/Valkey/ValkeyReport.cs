@@ -100,7 +100,7 @@ internal static class ValkeyReport
                 "Ready",
                 null,
                 "ManualPrimary",
-                "The client Service selects a member that was promoted outside Git"
+                "The client Service selects another member than the recorded primary"
             ),
             _ when (live.IsSettled && live.Replicas.Any(live.FollowsOrphan)) || (live.HasPrimary && FailoverRules.IsDisputed(live)) => new(
                 "Ready",
@@ -142,13 +142,14 @@ internal static class ValkeyReport
 
     private static MemberReport DescribeMember(ValkeyLive live, MemberLive member)
     {
-        var isHealthy = live.IsHealthy(member) && member.Server is { HasRewriteError: false };
+        var isHealthy = live.IsHealthy(member) && member.Server is { HasRewriteError: false, HasSkippedCommands: false };
         var detail = member.Server switch
         {
             null => member.Error ?? "not running",
             { HasDiskError: true } => "cannot write to its volume",
             { HasRewriteError: true } => "cannot rewrite its append-only file",
             { IsPrimary: false, HasSkippedCommands: true } => "could not run some replicated commands",
+            { HasSkippedCommands: true } => "could not run some commands from its append-only file or an earlier primary",
             { IsLoading: true } => "loading its data",
             { Follows: ServerState.ImportedServer } => "copying the imported server",
             { Follows: var follows } when follows == member.Index => "detached",

@@ -119,15 +119,20 @@ public sealed class DisputeTests
         Assert.All([patch, smaller], desired => Assert.Equal(Healthy.Record!.Spec, Simulate(desired, live).End.Record!.Spec));
     }
 
-    [Fact]
-    public void Interrupted_failover_needs_a_new_approval_if_the_old_primary_serves_again()
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void Interrupted_promotion_needs_an_approval_if_the_old_primary_may_serve_again(bool isFailover)
     {
         var (desired, healthy) = (Desire("size: 2"), Converge(Desire("size: 2")));
         var detached = healthy.WithServer(1, server => server with { Follows = 1, IsLinked = false });
 
-        var interrupted = ValkeyModel.Apply(detached, new Promote(1, IsFailover: true).ListWrites(detached)[0]);
+        var interrupted = ValkeyModel.Apply(detached, new Promote(1, isFailover).ListWrites(detached)[0]);
 
         Assert.NotNull(desired.Decide(interrupted).Blocker?.Approval);
+        Assert.Empty(
+            Simulate(desired, interrupted.WithMember(0, member => member with { Server = null, IsBrieflyUnresponsive = true })).Actions
+        );
     }
 
     [Fact]

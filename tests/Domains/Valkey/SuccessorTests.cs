@@ -120,6 +120,14 @@ public sealed class SuccessorTests
     }
 
     [Fact]
+    public void Primary_that_skipped_commands_is_not_reported_as_healthy()
+    {
+        var live = Healthy.WithServer(0, server => server with { HasSkippedCommands = true });
+
+        Assert.False(ValkeyReport.Create(Desired, live, Desired.Decide(live), note: null).Members[0].Healthy);
+    }
+
+    [Fact]
     public void History_with_the_latest_contact_is_offered_first_whatever_its_offset()
     {
         var live = LosePrimary(Healthy)

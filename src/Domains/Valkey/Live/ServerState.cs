@@ -40,7 +40,7 @@ internal sealed record ServerState(string RunId, int? Follows, Version Version)
     /// <summary>True while a replica receives a full copy.</summary>
     public bool IsCopying { get; init; }
 
-    /// <summary>True if a replica could not run a replicated command. Its offset advances anyway.</summary>
+    /// <summary>True if a command from the primary or from the append-only file has failed. The offset advances anyway.</summary>
     public bool HasSkippedCommands { get; init; }
 
     public PasswordHashes? PasswordHashes { get; init; }

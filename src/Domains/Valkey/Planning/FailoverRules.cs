@@ -44,7 +44,7 @@ internal static class FailoverRules
 
         var doubt = (manual, hasOrphan) switch
         {
-            ({ } member, _) => $"the client Service was pointed at {context.GetName(member)} outside Git",
+            ({ } member, _) => $"the client Service selects {context.GetName(member)}, which may have served instead",
             (_, true) => "a process of the primary has outlived its pod. Shut down its node, but only after the failover",
             _ when IsDisputed(live) => "a second primary may have served, so another member may have newer data",
             _ => FindDoubt(context, best),
@@ -83,9 +83,7 @@ internal static class FailoverRules
     /// writes that other members have.
     /// </summary>
     public static MemberLive? FindManualPrimary(ValkeyLive live) =>
-        live.Record?.Operation is Operation.Promotion promotion
-        && promotion.Routed == live.Routed
-        && !(promotion.IsFailover && IsRoutedMemberWritable(live))
+        live.Record?.Operation is Operation.Promotion promotion && promotion.Routed == live.Routed && !MayRoutedMemberServe(live)
             ? null
             : live.Replicas.FirstOrDefault(member => member.Index == live.Routed && member.Server?.Follows != live.Primary.Index);
 
@@ -106,9 +104,13 @@ internal static class FailoverRules
             && !HasNoOtherData(live, member)
         );
 
-    /// <summary>A primary can return while its failover is interrupted.</summary>
-    private static bool IsRoutedMemberWritable(ValkeyLive live) =>
-        live.Routed is { } routed && live.Slots[routed].Server is { IsPrimary: true } and ({ IsFenced: false } or { LacksReplica: false });
+    /// <summary>The previous primary can return while a promotion is interrupted. Without a fence, a missed query proves nothing.</summary>
+    private static bool MayRoutedMemberServe(ValkeyLive live) =>
+        live.Routed is { } routed
+        && (
+            live.Slots[routed].Server is { IsPrimary: true } and ({ IsFenced: false } or { LacksReplica: false })
+            || (live.Record is { IsFenced: false } && live.Slots[routed] is { IsBrieflyUnresponsive: true, Pod.IsReady: true })
+        );
 
     private static bool HasFailed(PlanningContext context, MemberLive primary)
     {
