@@ -130,9 +130,17 @@ public sealed class DisputeTests
         var interrupted = ValkeyModel.Apply(detached, new Promote(1, isFailover).ListWrites(detached)[0]);
 
         Assert.NotNull(desired.Decide(interrupted).Blocker?.Approval);
-        Assert.Empty(
-            Simulate(desired, interrupted.WithMember(0, member => member with { Server = null, IsBrieflyUnresponsive = true })).Actions
-        );
+        Assert.Equal(isFailover, desired.Decide(Crash(interrupted, 0)).Blocker?.Approval is not null);
+    }
+
+    [Fact]
+    public void Interrupted_failover_needs_an_approval_if_a_replica_has_returned_to_the_old_primary()
+    {
+        var live = Healthy.WithServer(0, _ => null).WithServer(1, server => server with { Follows = 1, IsLinked = false });
+        live = ValkeyModel.Apply(live, new Promote(1, IsFailover: true).ListWrites(live)[0]);
+
+        Assert.DoesNotContain(Simulate(Desire(), live).Actions, step => step is Promote);
+        Assert.NotNull(Simulate(Desire(), Crash(live, 0).WithServer(2, server => server with { IsLinked = false })).Stop?.Approval);
     }
 
     [Fact]

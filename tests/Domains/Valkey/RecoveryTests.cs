@@ -19,7 +19,7 @@ public sealed class RecoveryTests
     [Fact]
     public void Failover_is_reported_wherever_it_is_interrupted()
     {
-        var failed = LosePrimary(Healthy);
+        var failed = RunUntil<FailOver>(Desired, LosePrimary(Healthy));
         var required = new FailOver(2).ListWrites(failed).TakeWhile(write => write is not Write.ToServer { IsOptional: true }).ToList();
 
         Assert.All(

@@ -83,14 +83,14 @@ internal static class FailoverRules
     /// writes that other members have.
     /// </summary>
     public static MemberLive? FindManualPrimary(ValkeyLive live) =>
-        live.Record?.Operation is Operation.Promotion promotion && promotion.Routed == live.Routed && !MayRoutedMemberServe(live)
+        live.Record?.Operation is Operation.Promotion promotion && promotion.Routed == live.Routed && !MayHaveServedSince(live, promotion)
             ? null
             : live.Replicas.FirstOrDefault(member => member.Index == live.Routed && member.Server?.Follows != live.Primary.Index);
 
     private static bool HasNoOtherData(ValkeyLive live, MemberLive member) =>
         live.IsSynchronized(member) || member.Server is { IsLoading: false, IsPrimary: false, Keys: 0, Offset: null };
 
-    /// <summary>A replica that returns in its stored role would make the primary writable, although a detached one has other data.</summary>
+    /// <summary>A returning replica would make the primary writable, although a detached one has other data.</summary>
     private static bool HasRejoinedDisputedPrimary(ValkeyLive live) =>
         HasDetachedData(live)
         && live.Replicas.Any(member => member.Server is { IsLoading: false } server && server.Follows == live.Primary.Index);
@@ -104,13 +104,18 @@ internal static class FailoverRules
             && !HasNoOtherData(live, member)
         );
 
-    /// <summary>The previous primary can return while a promotion is interrupted. Without a fence, a missed query proves nothing.</summary>
-    private static bool MayRoutedMemberServe(ValkeyLive live) =>
-        live.Routed is { } routed
-        && (
-            live.Slots[routed].Server is { IsPrimary: true } and ({ IsFenced: false } or { LacksReplica: false })
-            || (live.Record is { IsFenced: false } && live.Slots[routed] is { IsBrieflyUnresponsive: true, Pod.IsReady: true })
-        );
+    /// <summary>The previous primary can return during an interrupted promotion. Only a fence without a replica stops it.</summary>
+    private static bool MayHaveServedSince(ValkeyLive live, Operation.Promotion promotion)
+    {
+        if (promotion.Routed is not { } previous)
+        {
+            return false;
+        }
+
+        var hasFollower = live.Members.Any(member => member.Index != previous && member.Server?.Follows == previous);
+        return live.Slots[previous].Server is { IsPrimary: true } and ({ IsFenced: false } or { LacksReplica: false })
+            || (promotion.IsFailover && (hasFollower || !live.Record!.IsFenced));
+    }
 
     private static bool HasFailed(PlanningContext context, MemberLive primary)
     {
