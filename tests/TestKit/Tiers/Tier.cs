@@ -16,14 +16,17 @@ public static class Tier
     /// <summary>Further versions, sizes and faults, and slow tests. <c>make test-long</c> runs this tier.</summary>
     public const string Long = "long";
 
+    /// <summary>Release builds, large model checks and all real crash walks. <c>make test-nightly</c> runs this tier.</summary>
+    public const string Nightly = "nightly";
+
     /// <summary>Storms and the largest model checks. <c>make test-storm</c> runs this tier.</summary>
     public const string Storm = "storm";
 
     /// <summary>The shipped image and Helm chart on real Kubernetes. <c>make test-cluster</c> runs this tier.</summary>
     public const string Cluster = "cluster";
 
-    /// <summary>Whether the running test case belongs to the long tier or the storm tier.</summary>
-    public static bool IsLongOrStorm => TestContext.Current.TestCase?.Traits[Trait].Single() is Long or Storm;
+    /// <summary>Whether the running test case belongs to a tier that <c>make test</c> does not run, and needs no cluster.</summary>
+    public static bool IsLongOrStorm => TestContext.Current.TestCase?.Traits[Trait].Single() is Long or Nightly or Storm;
 
     /// <summary>Moves the rows of a theory to the long tier, except for the rows that match <paramref name="keep"/>.</summary>
     public static IEnumerable<TRow> LongUnless<TRow>(this IEnumerable<TRow> rows, Func<TRow, bool> keep)

@@ -19,7 +19,7 @@ public sealed class TieredTestFramework : XunitTestFramework
             ?? testClass.GetCustomAttribute<TierAttribute>()
             ?? testClass.Assembly.GetCustomAttribute<TierAttribute>();
         var tier = traits.TryGetValue(Tier.Trait, out var rowTiers) ? string.Join(" and ", rowTiers) : declared?.Name ?? Tier.Check;
-        if (tier is not (Tier.Check or Tier.Test or Tier.Long or Tier.Storm or Tier.Cluster))
+        if (tier is not (Tier.Check or Tier.Test or Tier.Long or Tier.Nightly or Tier.Storm or Tier.Cluster))
         {
             throw new InvalidOperationException($"invalid tier \"{tier}\" on {testClass.Name}.{method.Name}: use one constant of Tier");
         }
