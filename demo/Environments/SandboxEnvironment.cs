@@ -472,6 +472,7 @@ internal sealed class SandboxEnvironment : IAsyncDisposable
             timing:
               statusWindow: 1s
               settle: 5s
+              secretSync: 20s
               grace: {options.Grace.TotalSeconds}s
             etcd:
               tls: true

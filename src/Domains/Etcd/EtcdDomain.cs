@@ -66,6 +66,7 @@ public sealed partial class EtcdDomain : ClusterDomain<EtcdDesired, EtcdLive, Et
                 {
                     Grace = services.Grace,
                     Settle = services.Settle,
+                    SecretSync = services.SecretSync,
                     Writer = writer,
                 },
                 services.Time

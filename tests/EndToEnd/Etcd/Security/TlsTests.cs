@@ -192,10 +192,7 @@ public sealed class TlsTests
         Assert.Empty(account.History.Lost(account.Stored));
     }
 
-    /// <summary>
-    /// The operator waits two minutes for applications to trust the new CA, and another two minutes for them to load their new
-    /// certificates.
-    /// </summary>
+    /// <summary>The operator waits for applications to trust the new CA, and again for them to load their new certificates.</summary>
     [Fact]
     public async Task CA_rotation_loses_no_acknowledged_write()
     {
@@ -239,9 +236,9 @@ public sealed class TlsTests
         await run.ConvergedAsync(await run.CommitAsync(1, version, Token, Tls), 1, Token);
         await run.TakeCertificatesAsync(Token);
         var serial = await run.SerialAsync("orders-tls-0", Token);
-        var overlapEnd = TimeProvider.System.GetUtcNow().AddMinutes(4);
+        var overlapEnd = TimeProvider.System.GetUtcNow().AddMinutes(2);
 
-        await run.ConvergedAsync(await run.CommitAsync(1, version, Token, "  tls: {rotate: planned, overlap: 4m}"), 1, Token);
+        await run.ConvergedAsync(await run.CommitAsync(1, version, Token, "  tls: {rotate: planned, overlap: 2m}"), 1, Token);
 
         Assert.Equal(2, (await run.AuthoritiesAsync(Token)).Count);
         using var requests = new PeriodicTimer(TimeSpan.FromSeconds(5));

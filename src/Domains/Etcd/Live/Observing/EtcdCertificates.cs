@@ -9,14 +9,14 @@ using k8s.Models;
 namespace GitOpsOperator.Domains.Etcd.Live;
 
 /// <summary>Reads the public certificate information from a cluster's Secrets.</summary>
-internal sealed class EtcdCertificates(ObjectsByName<V1Secret> secrets, EtcdNames names, OwnerId owner, DateTimeOffset now)
+internal sealed class EtcdCertificates(
+    ObjectsByName<V1Secret> secrets,
+    EtcdNames names,
+    OwnerId owner,
+    DateTimeOffset now,
+    TimeSpan secretSync
+)
 {
-    /// <summary>
-    /// The maximum time that a kubelet needs to update a mounted Secret. This is the kubelet's sync period plus its cache lifetime
-    /// (https://kubernetes.io/docs/concepts/configuration/secret/#mounted-secrets-are-updated-automatically).
-    /// </summary>
-    private static readonly TimeSpan SecretSyncDelay = TimeSpan.FromMinutes(2);
-
     /// <summary>
     /// Caches the CAs of each trust bundle in the watch cache, because parsing a certificate takes longer than the rest of an observation.
     /// </summary>
@@ -149,7 +149,7 @@ internal sealed class EtcdCertificates(ObjectsByName<V1Secret> secrets, EtcdName
             Renews = CertificateAuthority.ComputeRenewalTime(certificate.NotBefore, certificate.NotAfter),
             IsDue = IsRenewalDue(certificate, signer),
             IsAnonymous = certificate is { HasCommonName: false, Names.Length: 0 },
-            IsLoaded = presentedSerial is not null ? presentedSerial == certificate.Serial : now >= GetWriteTime(secret) + SecretSyncDelay,
+            IsLoaded = presentedSerial is not null ? presentedSerial == certificate.Serial : now >= GetWriteTime(secret) + secretSync,
         };
     }
 
