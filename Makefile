@@ -5,7 +5,7 @@ export DOTNET_CLI_TELEMETRY_OPTOUT := 1
 export DOTNET_NOLOGO := 1
 VERSION_HERE = $(shell sed -n 's/.*<Version>\(.*\)<.*/\1/p' Directory.Build.props)
 
-.PHONY: help build tools binaries update-tools github-api browser demo demo-in-cluster check test test-long test-storm test-cluster bench test-kube kube lint format manifests image sandbox-image release clean
+.PHONY: help build tools binaries update-tools github-api browser demo demo-in-cluster check test test-long test-nightly test-storm test-cluster bench test-kube kube lint format manifests image sandbox-image release clean
 
 help: ## list these commands
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-16s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
@@ -36,14 +36,17 @@ demo: ## build and run a local demo with real etcd (ALL=1 runs all fifteen steps
 demo-in-cluster: build tools binaries ## run a demo that deploys, kills and reinstalls the operator (for your own cluster, set KUBECONFIG=FILE, IMAGE=NAME and optionally SANDBOX_IMAGE=NAME)
 	out/tools/gitops-demo in-cluster $(if $(filter command,$(origin KUBECONFIG)),--kubeconfig $(KUBECONFIG) --image $(or $(IMAGE),$(error missing IMAGE: set it to an operator image that the cluster can pull. To build the image, run make image)) $(if $(SANDBOX_IMAGE),--sandbox-image $(SANDBOX_IMAGE)))
 
-check: ## run the linters and the in-process tests (use this before each commit)
+check: ## run the linters, the analyzers and the in-process tests (use this before each commit)
 	@scripts/test.sh --tier check
 
-test: ## run make check, one test of each mechanism with real programs, and the main end-to-end scenarios
+test: ## run the in-process tests, one test of each mechanism with real programs, and the main end-to-end scenarios
 	@scripts/test.sh
 
-test-long: ## run the long test tier and resume an earlier run (options: AREA=EndToEnd, TEST_SAMPLE=all, RESUME=none)
+test-long: ## run a seeded sample of the long tier, or resume an interrupted run (options: AREA=EndToEnd, TEST_SEED=N, RESUME=none)
 	@scripts/test-queue.sh long
+
+test-nightly: ## run the whole long tier, the release builds and the large model checks (options of test-long, and SHARD=2/6)
+	@scripts/test-queue.sh nightly
 
 test-storm: ## run the storms (random fault injection) and the largest model checks (same options as test-long)
 	@scripts/test-queue.sh storm
@@ -63,7 +66,7 @@ bench: build binaries ## build the operator as in the image and run the benchmar
 	$(if $(OPERATOR),,bench/publish.sh out/bench/operator)
 	OPERATOR=$(or $(OPERATOR),out/bench/operator/gitops-operator) dotnet run --project bench/Bench.csproj -c Release -- $(ONLY)
 
-lint: ## check formatting, shell scripts, workflows and code conventions (the .NET analyzers run during the build)
+lint: ## check formatting, shell scripts, workflows and code conventions (make check also runs the .NET analyzers)
 	scripts/lint.sh
 
 format: ## format the sources

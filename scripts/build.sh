@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Builds the operator to out/, and the sandbox and the demo to out/tools/. make check and make test run the analyzers instead.
+# Builds the operator to out/, and the sandbox and the demo to out/tools/. The tests reuse this build, and make check runs the analyzers.
 # Usage: build.sh [operator] [tools]
 set -euo pipefail
 cd "$(dirname "$0")/.."
@@ -7,8 +7,8 @@ cd "$(dirname "$0")/.."
 # Profile-guided optimization of the compiler costs more CPU time than it saves in one build.
 export DOTNET_TieredPGO=0
 
-# publish PROJECT FOLDER: separate intermediate files ensure that this build never replaces the analyzed build.
-publish() { dotnet publish "$1" -c Release -o "$2" --artifacts-path out/build --nologo -v quiet -p:RunAnalyzers=false; }
+# publish PROJECT FOLDER
+publish() { dotnet publish "$1" -c Release -o "$2" --nologo -v quiet -p:RunAnalyzers=false; }
 
 for target in "$@"; do
   case $target in

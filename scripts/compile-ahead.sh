@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Compiles the CLI, or the programs that tests start, ahead of time (ReadyToRun). A short-lived process would otherwise spend most of its
-# time in the JIT compiler. The script takes about 30 seconds. If crossgen2 is unavailable, the programs still work but start more slowly.
+# time in the JIT compiler. If crossgen2 is unavailable, the programs still work but start more slowly.
 # The next build restores the original assemblies.
 # Usage: compile-ahead.sh [FOLDER]   (default: the output folders of all tests)
 set -euo pipefail
@@ -35,9 +35,9 @@ for framework in Microsoft.NETCore.App Microsoft.AspNetCore.App; do
   references+=(-r "$(dotnet --list-runtimes | awk -v name=$framework '$1 == name && $2 ~ /^10\./ { print substr($3, 2, length($3) - 2) "/" $2 }' | tail -n 1)/*.dll")
 done
 # The output is cached by the checksum of the input. Two compilers run in parallel, because startup time dominates for small assemblies.
-assemblies=(gitops-operator gitops-sandbox GitOpsOperator.{Specs,Sync,Drift,Reconcile,Monitoring,Domains.{Alertmanager,Etcd,Prometheus,Valkey}}
-  KubernetesClient LibGit2Sharp YamlDotNet System.CommandLine Quartz OpenTelemetry Google.Protobuf dotnet-etcd Grpc.Net.Client
-  StackExchange.Redis RESPite)
+# The largest assembly comes first. Quartz and StackExchange.Redis are omitted, because the operator runs only a small part of their code.
+assemblies=(KubernetesClient GitOpsOperator.{Specs,Sync,Drift,Reconcile,Monitoring,Domains.{Alertmanager,Etcd,Prometheus,Valkey}}
+  gitops-operator gitops-sandbox LibGit2Sharp YamlDotNet System.CommandLine OpenTelemetry Google.Protobuf dotnet-etcd Grpc.Net.Client)
 compile() {
   local sum
   [ -f "$from/$1.dll" ] || return 0

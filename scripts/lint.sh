@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Runs the checks below and fails if any of them finds a problem. The .NET analyzers run during the build instead.
+# Runs the checks below and fails if any of them finds a problem. make check also runs the .NET analyzers.
 #   formatting           dotnet csharpier check
 #   shell scripts        ShellCheck from the PATH, or else the pinned build in .cache/
 #                        Set SHELLCHECK=PROGRAM to use another executable, or SHELLCHECK=none to skip the check.

@@ -7,7 +7,7 @@
 
 BEGIN { MAX_DETAIL_LINES = 40; RECENT_LINES = 15 }
 
-FNR == 1 { in_failure = in_skip = has_totals = passed = failed = skipped = 0; seconds = 0 }
+FNR == 1 { in_failure = in_skip = has_totals = passed = failed = skipped = seconds = cpu_seconds = 0 }
 
 { recent[FNR % RECENT_LINES] = $0 }
 
@@ -39,10 +39,12 @@ in_failure { end_failure() }
   seconds = count("Time")
 }
 
+/^CPU seconds: / { cpu_seconds = $3 + $4 }
+
 /^Exit code: [0-9]+$/ {
   name = FILENAME; sub(/.*\//, "", name); sub(/\.log$/, "", name)
-  if (!failed && ($3 != 0 || (!has_totals && name !~ /^(lint|permissions)$/))) explain_exit($3)
-  if (mode == "result" && has_totals) printf "%-22s %d passed, %d failed, %d skipped (%d s)\n", name, passed, failed, skipped, seconds
+  if (!failed && ($3 != 0 || (!has_totals && name != "lint"))) explain_exit($3)
+  if (mode == "result" && has_totals) printf "%-22s %d passed, %d failed, %d skipped (%d s, %d s of CPU)\n", name, passed, failed, skipped, seconds, cpu_seconds
   if (mode == "result" && !has_totals) printf "%-22s %s\n", name, failed ? "failed" : "passed"
   sub(/-[0-9]+of[0-9]+$/, "", name); durations[name] += seconds
   all_passed += passed; all_failed += failed; all_skipped += skipped
@@ -91,9 +93,8 @@ function repeat_log(    name) {
   name = FILENAME; sub(/.*\//, "", name); sub(/\.log$/, "", name)
   if (name == "lint") return "make lint"
   if (tiers == "cluster") return "make test-cluster PROFILE=" name
-  if (name == "permissions") return "make test-long AREA=EndToEnd"
   sub(/-[0-9]+of[0-9]+$/, "", name); sub(/\./, "/", name)
-  return settings() "scripts/test.sh --tier " tiers " " name
+  return settings() setting("TEST_SEED") "scripts/test.sh --tier " tiers " " name
 }
 
 function settings() { return setting("TEST_KUBERNETES") setting("TEST_PAUSES") setting("TEST_SAMPLE") }

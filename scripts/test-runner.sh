@@ -3,7 +3,7 @@
 # shellcheck shell=bash
 
 export DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1
-launcher=()
+launcher=() run_analyzers=false
 
 list_areas() {
   local project
@@ -53,15 +53,15 @@ prepare() {
   fi
   for project in "${@:-GitOpsOperator.sln}"; do
     # Profile-guided optimization of the compiler costs more CPU time than it saves in one build.
-    DOTNET_TieredPGO=0 dotnet build "$project" -c Release --nologo -v quiet >"$results/build.log" 2>&1 \
+    DOTNET_TieredPGO=0 dotnet build "$project" -c Release --nologo -v quiet -p:RunAnalyzers="$run_analyzers" >"$results/build.log" 2>&1 \
       || abort "The build failed." "$results/build.log"
   done
   [ -n "$fetching" ] || return 0
+  (($# > 0)) || scripts/compile-ahead.sh >>"$results/build.log" 2>&1
   wait "$fetching" || abort "Cannot fetch the programs that the tests start." "$results/fetch.log"
   grep '^Notice: ' "$results/fetch.log"
   [ -n "${KUBEBUILDER_ASSETS:-}" ] || KUBEBUILDER_ASSETS=$(tail -n 1 "$results/kube-assets")
   export KUBEBUILDER_ASSETS
-  (($# > 0)) || scripts/compile-ahead.sh >>"$results/build.log" 2>&1
 }
 
 # run_tests LOG TIERS AREA [XUNIT_FILTER...]: runs one test program. The last line of LOG records its exit code.
@@ -77,7 +77,7 @@ run_tests() {
     check) test_limit=120 program_limit=1200 ;;
     cluster) test_limit=2700 program_limit=3000 ;;
     *storm*) test_limit=10000 program_limit=43200 threads=2 ;;
-    *long*) test_limit=3600 program_limit=14400 ;;
+    *long* | *nightly*) test_limit=3600 program_limit=14400 ;;
     *) test_limit=600 program_limit=1800 ;;
   esac
 
@@ -101,8 +101,9 @@ run_tests() {
 
   # timeout has its own process group, which Ctrl-C does not reach.
   trap 'kill $pauses "$tests"; wait; exit 130' INT TERM HUP
-  wait "$tests"
-  printf '\nExit code: %s\n' $? >>"$log"
+  local TIMEFORMAT=$'\nCPU seconds: %0U %0S'
+  { time wait "$tests"; } 2>>"$log"
+  printf 'Exit code: %s\n' $? >>"$log"
   trap - INT TERM HUP
   [ -z "$pauses" ] || { kill "$pauses"; wait "$pauses"; } 2>/dev/null
   report result "$log"

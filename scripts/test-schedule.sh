@@ -1,18 +1,24 @@
 #!/usr/bin/env bash
 # Prints the jobs of one shard of the test queue, longest first. A job is a class (AREA.CLASS) or a part of it (AREA.CLASS-PARTofCOUNT).
-# Usage: test-schedule.sh DURATIONS CLASSES NUMBER/COUNT
+# Usage: test-schedule.sh DURATIONS CLASSES NUMBER/COUNT [SAMPLE]
 #   DURATIONS  a file with one "AREA.CLASS SECONDS" line for each class of an earlier run
 #   CLASSES    a file with one AREA.CLASS line for each class to run
+#   SAMPLE     a seed that selects one third of each end-to-end class. Three consecutive seeds select all parts.
 set -euo pipefail
 # Every machine of a sharded run must sort the jobs in the same way.
 export LC_ALL=C
 
 # A class without a recorded duration may be slow, so it counts as a job of the maximum length and starts first.
+# The line number varies the third, because small classes have tests only in their first parts. The seeded walk runs in every sample.
 split_classes() {
-  awk -v max_job_seconds=900 '
+  awk -v max_job_seconds=900 -v sample="$3" '
     FILENAME == ARGV[1] { recorded[$1] = $2; next }
+    { seconds = $1 in recorded ? recorded[$1] : max_job_seconds }
+    sample != "" && /^EndToEnd\./ && $1 != "EndToEnd.SeededWalkTests" {
+      print int(seconds / 3), $1 "-" ((sample + FNR) % 3 + 1) "of3"
+      next
+    }
     {
-      seconds = $1 in recorded ? recorded[$1] : max_job_seconds
       parts = seconds > max_job_seconds ? int((seconds - 1) / max_job_seconds) + 1 : 1
       for (part = 1; part <= parts; part++) print int(seconds / parts), $1 (parts > 1 ? "-" part "of" parts : "")
     }' "$1" "$2"
@@ -29,4 +35,4 @@ select_shard() {
     }'
 }
 
-split_classes "$1" "$2" | sort -k 1,1nr -k 2,2 | select_shard "$3"
+split_classes "$1" "$2" "${4:-}" | sort -k 1,1nr -k 2,2 | select_shard "$3"

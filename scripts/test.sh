@@ -1,7 +1,8 @@
 #!/usr/bin/env bash
 # Builds and runs tests. See docs/development/testing.md.
 # Usage: test.sh [--tier TIER[,TIER...]] [AREA | [AREA/]CLASS[.METHOD]]...
-# Without a selection, runs the linters and all areas. The default tiers are check and test, or all tiers if a class is selected.
+# Without a selection, runs all areas. The default tiers are check and test, or all tiers if a class is selected.
+# The check tier of all areas also runs the linters and the analyzers.
 set -uo pipefail
 cd "$(dirname "$0")/.." || exit
 # shellcheck source=scripts/test-runner.sh
@@ -10,11 +11,13 @@ cd "$(dirname "$0")/.." || exit
 tiers=
 if [ "${1:-}" = --tier ]; then
   tiers=${2:-}
-  [[ ,$tiers =~ ^(,(check|test|long|storm))+$ ]] || abort "Invalid tier \"$tiers\": use check, test, long or storm, separated by commas."
+  [[ ,$tiers =~ ^(,(check|test|long|nightly|storm))+$ ]] \
+    || abort "Invalid tier \"$tiers\": use check, test, long, nightly or storm, separated by commas."
   shift 2
 fi
 
-[ "$tiers" = check ] || check_prerequisites
+# CI runs make test next, so a missing prerequisite must stop it before the build.
+[[ $tiers == check && -z ${TEST_REQUIRE_TOOLS:-} ]] || check_prerequisites
 
 # Prints AREA or AREA/CLASS[.METHOD] for each area that contains the selection.
 resolve() {
@@ -29,6 +32,18 @@ resolve() {
   done
 }
 
+# print_slowest_classes FOLDER: adds up the durations in the folder's TRX files, so that a new slow test is noticed.
+print_slowest_classes() {
+  echo "The slowest classes, with the summed seconds of their tests:"
+  grep -soh '<UnitTestResult [^>]*' "$1"/*.trx | awk '
+    match($0, /testName="[^"(]*/) { depth = split(substr($0, RSTART, RLENGTH), name, ".") }
+    match($0, / duration="[^"]*/) {
+      split(substr($0, RSTART + 11, RLENGTH - 11), time, ":")
+      seconds[name[depth - 1]] += time[1] * 3600 + time[2] * 60 + time[3]
+    }
+    END { for (class in seconds) printf "%6d  %s\n", seconds[class], class }' | sort -nr | head -n 10
+}
+
 selections=() projects=()
 declare -A resolved
 for argument in "$@"; do
@@ -38,7 +53,7 @@ for argument in "$@"; do
   resolved[$argument]=${found[*]}
   for selection in "${found[@]}"; do projects+=("$(find_project "${selection%%/*}")"); done
 done
-[[ ${selections[*]} != */* ]] || tiers=${tiers:-check,test,long,storm}
+[[ ${selections[*]} != */* ]] || tiers=${tiers:-check,test,long,nightly,storm}
 tiers=${tiers:-check,test}
 
 results=out/test-results/latest
@@ -48,13 +63,16 @@ logs=()
 
 if (($# == 0)); then
   # Start the slowest areas first to keep both workers busy until the end.
-  mapfile -t selections < <({ printf '%s\n' EndToEnd Operator Etcd; list_areas; } | awk '!seen[$0]++')
+  mapfile -t selections < <({ printf '%s\n' EndToEnd Operator Etcd Prometheus Forge; list_areas; } | awk '!seen[$0]++')
+fi
+if [[ $# == 0 && $tiers == check ]]; then
+  run_analyzers=true
   logs+=("$results/lint.log")
   { scripts/lint.sh; echo "Exit code: $?"; } >"$results/lint.log" 2>&1 &
 fi
 prepare "$results" "$tiers" "${projects[@]}"
 wait
-(($# > 0)) || report result "$results/lint.log"
+[ ! -f "$results/lint.log" ] || report result "$results/lint.log"
 
 run_selection() {
   local filter=()
@@ -63,7 +81,7 @@ run_selection() {
     */*) filter=(-class "*.${1#*/}") ;;
   esac
   # End-to-end tests share no state and take minutes, so the cases of one class run in parallel too.
-  [[ ${1%%/*} != EndToEnd || ,$tiers, != *,@(long|storm),* ]] || filter+=(-parallelMode all)
+  [[ ${1%%/*} != EndToEnd || ,$tiers, != *,@(long|nightly|storm),* ]] || filter+=(-parallelMode all)
   run_tests "$results/${1/\//.}.log" "$tiers" "${1%%/*}" "${filter[@]}"
 }
 export -f run_selection run_tests find_project find_test_program report
@@ -86,4 +104,5 @@ for argument in "$@"; do
   done
   unmatched+=" $argument"
 done
+(($# > 0)) || print_slowest_classes "$results"
 UNMATCHED=$unmatched report summary "${logs[@]}" && ((workers == 0))

@@ -1,10 +1,11 @@
-# Runs `make test-long` with all combinations, and tests the official etcd releases.
+# Runs `make test-nightly`, and tests the official etcd releases, daily and before a release.
 # Each action is pinned to the commit of the version in its comment.
 name: nightly
 on:
   schedule:
     - cron: "17 2 * * *"
   workflow_dispatch:
+  workflow_call:
 permissions: {}
 env:
   TEST_REQUIRE_TOOLS: "1"
@@ -35,15 +36,14 @@ jobs:
         with:
           init-shell: none
           generate-run-shell: false
-      - run: make test-long
+      - run: make test-nightly
         env:
-          TEST_SAMPLE: all
           SHARD: ${{ matrix.shard }}/${{ strategy.job-total }}
       - if: ${{ !cancelled() }}
         uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
         with:
           name: shard-${{ matrix.shard }}
-          path: out/test-results/long/
+          path: out/test-results/nightly/
           overwrite: true
       - if: failure() || cancelled()
         uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
@@ -69,7 +69,7 @@ jobs:
         with:
           pattern: shard-*
           path: out/shards
-      - run: scripts/unused-permissions.sh out/shards/*/*.permissions
+      - run: scripts/unused-permissions.sh out/shards/*/jobs/*.permissions
 
   official-etcd:
     timeout-minutes: 120

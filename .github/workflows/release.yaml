@@ -13,6 +13,11 @@ jobs:
     permissions:
       contents: read
 
+  nightly:
+    uses: ./.github/workflows/nightly.yaml
+    permissions:
+      contents: read
+
   # Resolves the image digests and the Ubuntu archive snapshot once, so that both architectures use the same inputs. The image's
   # provenance records these values.
   pins:
@@ -58,7 +63,7 @@ jobs:
 
   # Builds each image on a native runner to avoid emulation.
   image:
-    needs: [test, pins]
+    needs: [test, nightly, pins]
     strategy:
       matrix:
         include:

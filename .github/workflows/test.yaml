@@ -1,4 +1,5 @@
-# Runs `make test` on pull requests, on main and before a release. Each action is pinned to the commit of the version in its comment.
+# Runs `make check` and `make test` on pull requests, on main and before a release.
+# Each action is pinned to the commit of the version in its comment.
 name: test
 on:
   pull_request:
@@ -34,7 +35,6 @@ jobs:
         with:
           init-shell: none
           generate-run-shell: false
-      # Only `make check` detects a test that starts a process but has no tier.
       - run: make check
       # Releases restore packages in locked mode. To update the lock files, run dotnet restore --force-evaluate.
       - run: git diff --exit-code -- '*packages.lock.json'

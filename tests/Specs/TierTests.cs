@@ -19,7 +19,7 @@ public sealed class TierTests
 
     [Theory]
     [InlineData("invalid tier", Tier.Trait, Tier.Test, Tier.Long)]
-    [InlineData("invalid tier", Tier.Trait, "nightly")]
+    [InlineData("invalid tier", Tier.Trait, "weekly")]
     [InlineData("unknown trait", "speed", "slow")]
     public void Trait_that_no_command_selects_is_rejected(string error, string trait, params string[] values)
     {

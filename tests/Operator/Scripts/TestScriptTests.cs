@@ -5,16 +5,19 @@ namespace GitOpsOperator.Operator.Tests.Scripts;
 public sealed class TestScriptTests : IDisposable
 {
     private const string Dotnet = """
+        echo "seed=$TEST_SEED sample=$TEST_SAMPLE part=$TEST_SHARD $*" >>out/calls
         case "$*" in
           *-list*) printf 'GitOpsOperator.Area.Tests.%s\n' QuickTests SlowTests ;;
           *Typo* | *Second*OnlyInFirst*) echo '   GitOpsOperator.Area.Tests  Total: 0' ;;
           *${CRASHING:-no test}*) exit 134 ;;
+          *${CRASHING_ONCE:-no test}*) mkdir out/crashed && exit 134; echo '   GitOpsOperator.Area.Tests  Total: 2' ;;
           *) echo '   GitOpsOperator.Area.Tests  Total: 2, Errors: 0, Failed: 0, Skipped: 0, Not Run: 0, Time: 1.0s' ;;
         esac
-        [ "$2" != -class ] || echo "$TEST_SAMPLE $TEST_SHARD" >>out/calls
         """;
 
-    private const string RunQueue = "WORKERS=1 scripts/test-queue.sh long";
+    private const string RunLongTier = "WORKERS=1 scripts/test-queue.sh long";
+
+    private const string RunNightly = "WORKERS=1 scripts/test-queue.sh nightly";
 
     private readonly ScriptCheckout _checkout = new();
 
@@ -26,7 +29,7 @@ public sealed class TestScriptTests : IDisposable
             _checkout.Write($"{area}/SharedTests.cs", "class SharedTests;");
         }
 
-        foreach (var script in (string[])["prerequisites", "binaries", "browser", "kube", "compile-ahead", "unused-permissions"])
+        foreach (var script in (string[])["prerequisites", "binaries", "browser", "kube", "compile-ahead", "lint"])
         {
             _checkout.WriteProgram($"scripts/{script}.sh", "");
         }
@@ -61,33 +64,104 @@ public sealed class TestScriptTests : IDisposable
     [InlineData("2/2", "Second.SlowTests First.SlowTests-1of2 First.QuickTests")]
     public async Task Queue_starts_unrecorded_and_long_jobs_first_and_balances_the_shards(string shard, string jobs)
     {
-        var output = await _checkout.RunAsync($"SHARD={shard} {RunQueue}");
+        var output = await _checkout.RunAsync($"SHARD={shard} {RunNightly}");
 
         Assert.Equal(jobs.Split(' '), output.Split('\n').Select(line => line.Split(' ')[0]).Where(word => word.Contains('.')));
     }
 
     [Fact]
-    public async Task Result_is_reused_only_with_the_same_downloads()
+    public async Task Three_consecutive_seeds_run_every_part_of_the_end_to_end_classes_and_always_the_seeded_walk()
     {
-        await _checkout.RunAsync($"AREA=Second {RunQueue}");
-        Assert.Contains("Running 0 of 2", await _checkout.RunAsync($"AREA=Second {RunQueue}"), StringComparison.Ordinal);
+        _checkout.Write("classes", "EndToEnd.BackupTests\nEndToEnd.SeededWalkTests\nFirst.QuickTests\n");
 
-        _checkout.Write(".cache/binaries/etcd/3.6.14/.etcd.sha256", "0123\n");
+        var jobs = await _checkout.RunAsync("for seed in 7 8 9; do scripts/test-schedule.sh tests/durations.txt classes 1/1 $seed; done");
 
-        Assert.Contains("Running 2 of 2", await _checkout.RunAsync($"AREA=Second {RunQueue}"), StringComparison.Ordinal);
+        Assert.Equal(
+            [
+                "1 EndToEnd.BackupTests-1of3",
+                "1 EndToEnd.BackupTests-2of3",
+                "1 EndToEnd.BackupTests-3of3",
+                "3 EndToEnd.SeededWalkTests",
+                "3 First.QuickTests",
+            ],
+            jobs.Split('\n').Order(StringComparer.Ordinal).CountBy(job => job).Select(job => $"{job.Value} {job.Key}")
+        );
     }
 
     [Fact]
-    public async Task Resumed_queue_repeats_only_the_failed_jobs_with_the_same_sample()
+    public async Task Nightly_run_includes_the_long_tier_without_sampling()
     {
-        var failedRun = await _checkout.RunAsync($"CRASHING='First*Slow' {RunQueue}", 1);
+        await _checkout.RunAsync($"TEST_SEED=5 AREA=Second {RunNightly}");
+
+        Assert.Matches("^seed=5 sample= .* -trait tier=long -trait tier=nightly ", await _checkout.RunAsync("tail -n 1 out/calls"));
+    }
+
+    [Theory]
+    [InlineData("scripts/test.sh --tier check", true)]
+    [InlineData("scripts/test.sh", false)]
+    public async Task Only_make_check_runs_the_linters_and_analyzers(string command, bool isChecked)
+    {
+        _checkout.WriteProgram("scripts/lint.sh", "exit 1");
+        foreach (var area in (string[])["EndToEnd", "Operator", "Etcd", "Prometheus", "Forge"])
+        {
+            _checkout.Write($"tests/{area}/{area}.Tests.csproj", "");
+        }
+
+        await _checkout.RunAsync(command, isChecked ? 1 : 0);
+
+        Assert.Contains($"RunAnalyzers={isChecked}", await _checkout.RunAsync("cat out/calls"), StringComparison.OrdinalIgnoreCase);
+    }
+
+    [Fact]
+    public async Task Job_that_passes_only_on_its_second_attempt_is_flaky_and_fails_the_run()
+    {
+        var output = await _checkout.RunAsync($"AREA=Second TEST_SEED=5 CRASHING_ONCE=Slow {RunLongTier}", 1);
+
+        Assert.Contains("FLAKY Second.SlowTests passed only on its second attempt", output, StringComparison.Ordinal);
+        Assert.EndsWith("2 passed, 1 failed, 0 skipped", output, StringComparison.Ordinal);
+        Assert.Equal("2", await _checkout.RunAsync("grep -c '^seed=5 sample=5 .*SlowTests' out/calls"));
+    }
+
+    [Fact]
+    public async Task Job_that_fails_twice_is_not_flaky_and_shows_how_to_repeat_it()
+    {
+        var output = await _checkout.RunAsync($"AREA=Second TEST_SEED=5 CRASHING=Slow {RunLongTier}", 1);
+
+        Assert.DoesNotContain("FLAKY", output, StringComparison.Ordinal);
+        Assert.Contains("TEST_SAMPLE=5 TEST_SEED=5 scripts/test.sh --tier long Second/SlowTests\n", output, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Resumed_run_keeps_its_seed_and_its_failures()
+    {
+        await RunAndInterruptAsync();
         var seed = await _checkout.RunAsync("rm out/calls; cat out/test-results/long/seed");
-        Assert.Contains($"TEST_SAMPLE={seed} scripts/test.sh --tier long First/SlowTests\n", failedRun, StringComparison.Ordinal);
 
-        var resumedRun = await _checkout.RunAsync(RunQueue);
+        var output = await _checkout.RunAsync($"AREA=Second {RunLongTier}", 1);
 
-        Assert.EndsWith("10 passed, 0 failed, 0 skipped", resumedRun, StringComparison.Ordinal);
-        Assert.Equal($"{seed} 1/2\n{seed} 2/2", await _checkout.RunAsync("cat out/calls"));
-        Assert.Equal("First.SlowTests 2", await _checkout.RunAsync("head -n 1 out/test-results/long/durations.txt"));
+        Assert.Contains("Running 1 of 2", output, StringComparison.Ordinal);
+        Assert.EndsWith("2 passed, 1 failed, 0 skipped", output, StringComparison.Ordinal);
+        Assert.Equal("1", await _checkout.RunAsync($"grep -c '^seed={seed} sample={seed} .*SlowTests' out/calls"));
+    }
+
+    [Theory]
+    [InlineData("RESUME=none")]
+    [InlineData("mkdir -p .cache/binaries/etcd/3.6.14; echo 0123 >.cache/binaries/etcd/3.6.14/.etcd.sha256;")]
+    public async Task Interrupted_run_starts_again_on_request_or_with_other_downloads(string change)
+    {
+        await RunAndInterruptAsync();
+
+        var output = await _checkout.RunAsync($"{change} AREA=Second {RunLongTier}");
+
+        Assert.Contains("Running 2 of 2", output, StringComparison.Ordinal);
+    }
+
+    /// <summary>The first job fails, and the second job is terminated before its result is recorded.</summary>
+    private async Task RunAndInterruptAsync()
+    {
+        _checkout.WriteProgram("bin/timeout", """case "$*" in *Slow*) kill -TERM $PPID ;; *) exit 134 ;; esac""");
+        var output = await _checkout.RunAsync($"AREA=Second {RunLongTier}", 1);
+        Assert.Contains("The job Second.SlowTests was interrupted", output, StringComparison.Ordinal);
+        _checkout.WriteProgram("bin/timeout", """shift 2; exec "$@" """);
     }
 }

@@ -6,9 +6,7 @@ namespace GitOpsOperator.TestKit.Tiers;
 public static class MatrixSample
 {
     public static int? Seed =>
-        Environment.GetEnvironmentVariable("TEST_SAMPLE") is { Length: > 0 } seed and not "all"
-            ? int.Parse(seed, CultureInfo.InvariantCulture)
-            : null;
+        Environment.GetEnvironmentVariable("TEST_SAMPLE") is { Length: > 0 } seed ? int.Parse(seed, CultureInfo.InvariantCulture) : null;
 
     /// <summary>Returns random rows that together cover every value of every dimension. Without a seed, returns all rows.</summary>
     public static IEnumerable<TRow> SampleCovering<TRow>(this IEnumerable<TRow> rows, params Func<TRow, object>[] dimensions) =>

@@ -25,8 +25,8 @@ public static class Tier
     /// <summary>The shipped image and Helm chart on real Kubernetes. <c>make test-cluster</c> runs this tier.</summary>
     public const string Cluster = "cluster";
 
-    /// <summary>Whether the running test case belongs to a tier that <c>make test</c> does not run, and needs no cluster.</summary>
-    public static bool IsLongOrStorm => TestContext.Current.TestCase?.Traits[Trait].Single() is Long or Nightly or Storm;
+    /// <summary>Whether the running test case belongs to one of the slow tiers that run from the queue.</summary>
+    public static bool IsQueued => TestContext.Current.TestCase?.Traits[Trait].Single() is Long or Nightly or Storm;
 
     /// <summary>Moves the rows of a theory to the long tier, except for the rows that match <paramref name="keep"/>.</summary>
     public static IEnumerable<TRow> LongUnless<TRow>(this IEnumerable<TRow> rows, Func<TRow, bool> keep)
