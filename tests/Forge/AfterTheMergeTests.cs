@@ -52,7 +52,7 @@ public sealed partial class AfterTheMergeTests
     }
 
     [GitHubFact]
-    [Tier(Tier.Test)]
+    [Tier(Tier.Long)]
     public async Task Merge_over_the_memory_budget_is_not_marked_done_and_is_tracked_later()
     {
         var time = new FakeTimeProvider(DateTimeOffset.UnixEpoch.AddYears(56));

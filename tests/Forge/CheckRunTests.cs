@@ -24,8 +24,8 @@ public sealed class CheckRunTests : IDisposable
     [Tier(Tier.Test)]
     [InlineData(5, 0, "completed", "success")]
     [InlineData(0, 0, "completed", "failure")]
-    [InlineData(1, 0, "completed", "neutral")]
-    [InlineData(5, 2, "in_progress", null)]
+    [InlineData(1, 0, "completed", "neutral", Traits = [Tier.Trait, Tier.Long])]
+    [InlineData(5, 2, "in_progress", null, Traits = [Tier.Trait, Tier.Long])]
     public async Task Pull_request_gets_one_check_run_and_no_commit_status(int size, int unresponsive, string status, string? conclusion)
     {
         await using var repository = await StartAsync();

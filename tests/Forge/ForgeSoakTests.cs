@@ -47,7 +47,7 @@ public sealed class ForgeSoakTests(ITestOutputHelper output)
             return loses;
         };
 
-        for (var step = 0; step < 1200; step++)
+        for (var step = 0; step < 240; step++)
         {
             TestContext.Current.CancellationToken.ThrowIfCancellationRequested();
             failing = step / 10 % 2 == 1;

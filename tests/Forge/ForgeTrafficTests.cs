@@ -257,7 +257,7 @@ public sealed class ForgeTrafficTests
     }
 
     [GitHubFact]
-    [Tier(Tier.Test)]
+    [Tier(Tier.Long)]
     public async Task Redirect_for_a_renamed_repository_is_followed_for_reads_and_writes()
     {
         await using var repository = await ReviewedRepository.StartAsync();

@@ -103,6 +103,7 @@ public sealed class GitLabPipelineTests : IAsyncLifetime
     }
 
     [Theory]
+    [Tier(Tier.Long)]
     [InlineData("failed", false, null)]
     [InlineData("skipped", false, null)]
     [InlineData("skipped", true, "success")]
@@ -193,6 +194,7 @@ public sealed class GitLabPipelineTests : IAsyncLifetime
     }
 
     [Fact]
+    [Tier(Tier.Long)]
     public async Task Idle_poll_has_a_constant_cost_and_a_new_pipeline_is_still_noticed()
     {
         var heads = Enumerable.Range(8, 7).Select(number => _repository.Propose(number, files: ("README.md", $"{number}"))).ToList();

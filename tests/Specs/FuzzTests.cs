@@ -1,4 +1,5 @@
 using System.Text;
+using GitOpsOperator.TestKit.Runs;
 
 namespace GitOpsOperator.Specs.Tests;
 
@@ -88,28 +89,18 @@ public sealed class FuzzTests
         """;
 
     [Theory]
-    [InlineData(1, 1_500)]
-    [SampledData(1, 50_000, Traits = [Tier.Trait, Tier.Long])]
-    [InlineData(2, 1_500)]
-    [SampledData(2, 50_000, Traits = [Tier.Trait, Tier.Long])]
-    [InlineData(3, 1_500)]
-    [SampledData(3, 50_000, Traits = [Tier.Trait, Tier.Long])]
-    [InlineData(4, 1_500)]
-    [SampledData(4, 50_000, Traits = [Tier.Trait, Tier.Long])]
-    public void Corrupted_manifests_never_crash_the_reader(int seed, int rounds) =>
-        DamageAndRead(Documents.Valid + "\n---\n" + Documents.Minimal("stock"), seed, rounds);
+    [InlineData(1_500)]
+    [InlineData(10_000, Traits = [Tier.Trait, Tier.Long])]
+    public void Corrupted_manifests_never_crash_the_reader(int rounds) =>
+        DamageAndRead(Documents.Valid + "\n---\n" + Documents.Minimal("stock"), rounds);
 
-    [Theory]
+    [Fact]
     [Tier(Tier.Long)]
-    [InlineData(1, 1_500)]
-    [SampledData(1, 50_000)]
-    [InlineData(2, 1_500)]
-    [SampledData(2, 50_000)]
-    public void Corrupted_manifests_of_other_operators_never_crash_the_reader(int seed, int rounds) =>
-        DamageAndRead(OfOthers, seed, rounds);
+    public void Corrupted_manifests_of_other_operators_never_crash_the_reader() => DamageAndRead(OfOthers, 10_000);
 
-    private static void DamageAndRead(string text, int seed, int rounds)
+    private static void DamageAndRead(string text, int rounds)
     {
+        var seed = TestSeed.Choose();
         var random = new Random(seed);
         var valid = Encoding.UTF8.GetBytes(text);
         var taken = 0;

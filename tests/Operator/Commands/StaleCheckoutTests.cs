@@ -14,6 +14,7 @@ namespace GitOpsOperator.Operator.Tests.Commands;
 public sealed class StaleCheckoutTests
 {
     [Fact]
+    [Tier(Tier.Long)]
     public async Task Plan_warns_first_in_every_format_if_the_checkout_is_behind()
     {
         await using var world = await OperatorWorld.StartAsync();

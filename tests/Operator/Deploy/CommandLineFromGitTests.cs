@@ -6,7 +6,7 @@ namespace GitOpsOperator.Operator.Tests.Deploy;
 /// <summary>
 /// Builds the CLI from a Git URL with the commands in docs/install.md. Uncommitted changes are not included in the build.
 /// </summary>
-[Tier(Tier.Long)]
+[Tier(Tier.Nightly)]
 public sealed partial class CommandLineFromGitTests : IDisposable
 {
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("from-git-");

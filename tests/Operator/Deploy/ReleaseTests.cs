@@ -21,13 +21,8 @@ public sealed class ReleaseTests : IDisposable
         File.ReadAllLines(Checkout.File("deploy", "chart", "Chart.yaml"))
             .Single(line => line.StartsWith("version: ", StringComparison.Ordinal))[9..];
 
-    /// <summary>Precompiling takes minutes for each platform, so a sampled run builds only the one that it can execute.</summary>
-    private static string[] Architectures => MatrixSample.Seed is null ? ["amd64", "arm64"] : [InstalledCommandLine.OwnArchitecture];
-
-    private static string[] Systems => MatrixSample.Seed is null ? ["linux", "darwin"] : ["linux"];
-
     [Fact]
-    [Tier(Tier.Long)]
+    [Tier(Tier.Nightly)]
     public async Task Release_pins_the_image_by_digest_and_lists_a_checksum_for_every_file()
     {
         // The release builds the program several times, so skip the test early if Helm is missing.
@@ -66,7 +61,7 @@ public sealed class ReleaseTests : IDisposable
 
         using var commandLine = new InstalledCommandLine(_folder.FullName);
         await commandLine.AssertWorksAsync();
-        foreach (var platform in from system in Systems from architecture in Architectures select $"{system}/{architecture}")
+        foreach (var platform in (string[])["linux/amd64", "linux/arm64", "darwin/amd64", "darwin/arm64"])
         {
             await commandLine.AssertBuiltForAsync(platform);
         }
@@ -125,7 +120,7 @@ public sealed class ReleaseTests : IDisposable
     }
 
     [Fact]
-    [Tier(Tier.Long)]
+    [Tier(Tier.Nightly)]
     public async Task Chart_and_manifests_pin_promtool_and_amtool_to_the_given_digests()
     {
         string[] pins = [.. (await ListToolsAsync()).Select((image, index) => $"{image}@sha256:{new string((char)('a' + index), 64)}")];
@@ -188,8 +183,6 @@ public sealed class ReleaseTests : IDisposable
             [
                 $"IMAGE={Image}",
                 $"PINS={pins ?? string.Join(' ', (await ListToolsAsync()).Select(tool => $"{tool}@{Digest}"))}",
-                $"SYSTEMS={string.Join(' ', Systems)}",
-                $"ARCHITECTURES={string.Join(' ', Architectures)}",
                 Checkout.File("scripts", "release.sh"),
                 version,
                 _folder.FullName,

@@ -105,7 +105,7 @@ public sealed partial class SupplyChainTests
 
     /// <summary>Scanners find the copied programs and libraries only through their package records.</summary>
     [Fact]
-    [Tier(Tier.Test)]
+    [Tier(Tier.Long)]
     public async Task Copied_programs_and_libraries_have_package_records_and_licenses()
     {
         var root = Directory.CreateTempSubdirectory("image-programs-");

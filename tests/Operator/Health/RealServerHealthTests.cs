@@ -51,7 +51,7 @@ public sealed class RealServerHealthTests : IAsyncDisposable
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Theory]
-    [InlineData(Binaries.Old)]
+    [InlineData(Binaries.Old, Traits = [Tier.Trait, Tier.Long])]
     [InlineData(Binaries.Newest)]
     public async Task Real_servers_report_each_outcome(string release)
     {

@@ -73,6 +73,7 @@ public sealed class GoLicensesTests : IDisposable
     }
 
     [Theory]
+    [Tier(Tier.Long)]
     [InlineData($"dep\texample.com/fork\tv0.3.0\t{BareChecksum}", $"expected {BareChecksum}, got {ForkChecksum}")]
     [InlineData($"dep\texample.com/bare\tv1.0.0\t{BareChecksum}", "cannot find a license file in example.com/bare@v1.0.0")]
     [InlineData(

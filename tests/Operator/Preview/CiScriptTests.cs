@@ -59,6 +59,7 @@ public sealed class CiScriptTests : IAsyncLifetime
     }
 
     [Theory]
+    [Tier(Tier.Long)]
     [InlineData("github", "groups: [{name: a, rules: [{alert: A, expr: up, for: soon}]}]", RuleFile)]
     [InlineData("gitlab", "apiVersion: gitops-operator.dev/v1alpha1\nkind: EtcdCluster\nmetadata: {name: a}\nspek: {}", "`validate`")]
     public async Task Invalid_file_fails_the_job(string provider, string content, string expectedText)
@@ -71,6 +72,7 @@ public sealed class CiScriptTests : IAsyncLifetime
     }
 
     [Theory]
+    [Tier(Tier.Long)]
     [InlineData("github", "--history 1h")]
     [InlineData("gitlab", "--history invalid")]
     public async Task Unreachable_server_or_failure_without_output_replaces_the_comment(string provider, string arguments)
@@ -86,6 +88,7 @@ public sealed class CiScriptTests : IAsyncLifetime
     }
 
     [Theory]
+    [Tier(Tier.Long)]
     [MemberData(nameof(Providers))]
     public async Task Fork_passes_without_a_server_or_a_comment(string provider)
     {

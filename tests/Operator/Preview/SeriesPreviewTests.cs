@@ -186,7 +186,7 @@ public sealed class SeriesPreviewTests : IAsyncLifetime
 
     [Theory]
     [Tier(Tier.Test)]
-    [InlineData(Binaries.Old)]
+    [InlineData(Binaries.Old, Traits = [Tier.Trait, Tier.Long])]
     [InlineData(Binaries.Newest)]
     public async Task Real_Prometheus_counts_series_and_finds_missing_metrics(string role)
     {

@@ -186,6 +186,7 @@ public sealed class FollowedOverlayTests : IDisposable
     }
 
     [Theory]
+    [Tier(Tier.Long)]
     [InlineData("targetRevision: v1", "https://kubernetes.default.svc")]
     [InlineData("", "https://renamed.example")]
     public async Task Clusters_are_unchanged_while_a_parent_Application_is_no_longer_followed(string pin, string server)

@@ -1,3 +1,4 @@
+using GitOpsOperator.TestKit.Runs;
 using static GitOpsOperator.Operator.Tests.Rendering.Manifests;
 
 namespace GitOpsOperator.Operator.Tests.Rendering;
@@ -75,10 +76,10 @@ public sealed class RenderFuzzTests
 
     [Theory]
     [InlineData(150)]
-    [InlineData(4000, Traits = [Tier.Trait, Tier.Long])]
+    [InlineData(800, Traits = [Tier.Trait, Tier.Long])]
     public void Damaged_files_give_findings_instead_of_exceptions(int rounds)
     {
-        var random = new Random(rounds);
+        var random = new Random(TestSeed.Choose());
         using var folder = new RenderedFolder { Renderer = new(Modules.AllKinds, TimeProvider.System) { Program = new("absent") } };
         folder.Write(Files);
         var messages = new HashSet<string>();

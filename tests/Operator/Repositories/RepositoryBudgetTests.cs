@@ -32,6 +32,7 @@ public sealed class RepositoryBudgetTests : IAsyncDisposable
     }
 
     [Fact]
+    [Tier(Tier.Long)]
     public void Revision_with_more_clusters_than_fit_in_memory_is_rejected()
     {
         var error = Assert.Throws<OverBudgetException>(() => Read(Open(512, 2, TimeSpan.FromHours(1)), Clusters(3_000)));

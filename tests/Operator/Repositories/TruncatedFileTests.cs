@@ -101,6 +101,7 @@ public sealed class TruncatedFileTests : IDisposable
     }
 
     [Theory]
+    [Tier(Tier.Long)]
     [InlineData("\n")]
     [InlineData("\r\n")]
     public void Every_cut_is_detected_except_at_the_end_of_a_manifest(string newline)

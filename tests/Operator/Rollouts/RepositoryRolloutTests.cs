@@ -221,7 +221,7 @@ public sealed class RepositoryRolloutTests : IAsyncLifetime
     }
 
     [Theory]
-    [Tier(Tier.Test)]
+    [Tier(Tier.Long)]
     [InlineData("canary.yaml")]
     [InlineData("canary-rules.yaml")]
     public async Task Reverted_typo_in_a_canary_releases_a_commit_that_changed_other_files(string file)
@@ -351,7 +351,7 @@ public sealed class RepositoryRolloutTests : IAsyncLifetime
     }
 
     [Theory]
-    [Tier(Tier.Test)]
+    [Tier(Tier.Long)]
     [InlineData(false)]
     [InlineData(true)]
     public async Task Reviewed_plan_of_a_waiting_cluster_survives_a_restart_until_the_manifest_changes(bool isEditedAgain)

@@ -51,6 +51,7 @@ public sealed class RolloutRecordTests : IAsyncLifetime
 
     /// <summary>The write must fail, so that the operator does not start a change that it would forget after a restart.</summary>
     [Fact]
+    [Tier(Tier.Long)]
     public async Task Oversized_record_fails_to_write_and_leaves_the_previous_record_intact()
     {
         var records = _records.Open();

@@ -13,6 +13,7 @@ public sealed class InvalidCanaryManifestTests
 
     /// <summary>The wave's pattern includes the default namespace, which commands also accept.</summary>
     [Fact]
+    [Tier(Tier.Long)]
     public async Task Invalid_canary_manifest_blocks_later_waves()
     {
         await using var world = await OperatorWorld.StartAsync();

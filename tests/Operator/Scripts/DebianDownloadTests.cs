@@ -44,6 +44,7 @@ public sealed class DebianDownloadTests : IDisposable
     }
 
     [Fact]
+    [Tier(Tier.Long)]
     public async Task Replacement_that_cannot_run_is_omitted_if_another_version_works()
     {
         await PinPackageAsync();

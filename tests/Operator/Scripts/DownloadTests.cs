@@ -46,6 +46,7 @@ public sealed class DownloadTests : IAsyncLifetime
     }
 
     [Theory]
+    [Tier(Tier.Long)]
     [InlineData(".cache/downloads")]
     [InlineData(".cache/binaries")]
     public async Task Old_cache_needs_no_network(string deletedFolder)
@@ -58,6 +59,7 @@ public sealed class DownloadTests : IAsyncLifetime
     }
 
     [Theory]
+    [Tier(Tier.Long)]
     [InlineData("server/mirror")]
     [InlineData("file://$PWD/server/mirror")]
     [InlineData("$server/mirror/")]

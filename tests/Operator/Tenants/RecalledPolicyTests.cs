@@ -53,7 +53,7 @@ public sealed class RecalledPolicyTests
     }
 
     [Fact]
-    [Tier(Tier.Test)]
+    [Tier(Tier.Long)]
     public async Task Newly_disallowed_Service_is_not_recreated_but_members_are_still_repaired()
     {
         await using var world = await StartAsync(allow => _allow(allow));

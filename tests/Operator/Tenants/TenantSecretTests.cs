@@ -15,7 +15,7 @@ public sealed class TenantSecretTests
     private const string PasswordOfB = "password-of-the-second-team";
 
     [Fact]
-    [Tier(Tier.Test)]
+    [Tier(Tier.Long)]
     public async Task Prometheus_that_selects_everything_gets_no_data_of_another_tenant()
     {
         await using var world = await StartAsync(withPrometheus: true);

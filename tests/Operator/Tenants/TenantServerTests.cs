@@ -14,7 +14,7 @@ public sealed class TenantServerTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
-    [Tier(Tier.Test)]
+    [Tier(Tier.Long)]
     public async Task Denied_Alertmanager_Secret_is_reported_with_the_account_and_missing_permission()
     {
         await using var world = await StartAsync(withAlertmanager: true);

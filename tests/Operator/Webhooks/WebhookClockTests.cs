@@ -9,6 +9,7 @@ public sealed class WebhookClockTests
 {
     /// <summary>A machine's clock can be wrong until its first time synchronization.</summary>
     [Fact]
+    [Tier(Tier.Long)]
     public async Task Standby_signature_is_accepted_once_the_clock_is_corrected()
     {
         var clock = new TurnedClock { Ahead = TimeSpan.FromMinutes(-10) };

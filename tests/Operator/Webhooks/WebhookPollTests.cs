@@ -105,6 +105,7 @@ public sealed class WebhookPollTests
     }
 
     [Fact]
+    [Tier(Tier.Long)]
     public async Task Webhook_burst_is_rate_limited_and_coalesced_into_few_polls()
     {
         await using var world = await OperatorWorld.StartAsync();

@@ -68,7 +68,7 @@ public sealed class BadInputTests
 
     /// <summary>Starts with a fully populated object of each kind, and sets one field at a time to an invalid value.</summary>
     [Theory]
-    [Tier(Tier.Test)]
+    [Tier(Tier.Long)]
     [MemberData(nameof(KindNames))]
     public void Arbitrary_value_in_any_field_is_rejected_or_stored(string name)
     {

@@ -9,7 +9,7 @@ namespace GitOpsOperator.Sandbox.Tests.Api;
 
 public sealed class DefinitionsInProcess(InProcessApi api) : DefinitionContract(api);
 
-[Tier(Tier.Test)]
+[Tier(Tier.Long)]
 public sealed class DefinitionsOnRealKubernetes(RealApi api) : DefinitionContract(api);
 
 /// <summary>Tests CRDs and custom resources.</summary>

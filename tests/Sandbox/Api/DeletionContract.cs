@@ -7,7 +7,7 @@ namespace GitOpsOperator.Sandbox.Tests.Api;
 
 public sealed class DeletionsInProcess(InProcessApi api) : DeletionContract(api);
 
-[Tier(Tier.Test)]
+[Tier(Tier.Long)]
 public sealed class DeletionsOnRealKubernetes(RealApi api) : DeletionContract(api);
 
 public abstract class DeletionContract(ApiUnderTest api)

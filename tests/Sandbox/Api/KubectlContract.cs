@@ -3,7 +3,7 @@ namespace GitOpsOperator.Sandbox.Tests.Api;
 [Tier(Tier.Test)]
 public sealed class KubectlInProcess(InProcessApi api) : KubectlContract(api);
 
-[Tier(Tier.Test)]
+[Tier(Tier.Long)]
 public sealed class KubectlOnRealKubernetes(RealApi api) : KubectlContract(api);
 
 /// <summary>

@@ -8,7 +8,7 @@ namespace GitOpsOperator.Sandbox.Tests.Api;
 
 public sealed class ListsInProcess(InProcessApi api) : ListContract(api);
 
-[Tier(Tier.Test)]
+[Tier(Tier.Long)]
 public sealed class ListsOnRealKubernetes(RealApi api) : ListContract(api);
 
 /// <summary>Tests paginated lists and metadata-only lists.</summary>

@@ -6,7 +6,7 @@ namespace GitOpsOperator.Sandbox.Tests.Api;
 
 public sealed class ObjectsInProcess(InProcessApi api) : ObjectContract(api);
 
-[Tier(Tier.Test)]
+[Tier(Tier.Long)]
 public sealed class ObjectsOnRealKubernetes(RealApi api) : ObjectContract(api);
 
 /// <summary>Tests creating, reading, listing and updating objects.</summary>

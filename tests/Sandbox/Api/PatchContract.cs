@@ -6,7 +6,7 @@ namespace GitOpsOperator.Sandbox.Tests.Api;
 
 public sealed class PatchesInProcess(InProcessApi api) : PatchContract(api);
 
-[Tier(Tier.Test)]
+[Tier(Tier.Long)]
 public sealed class PatchesOnRealKubernetes(RealApi api) : PatchContract(api);
 
 public abstract class PatchContract(ApiUnderTest api)

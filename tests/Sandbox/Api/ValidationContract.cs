@@ -6,7 +6,7 @@ namespace GitOpsOperator.Sandbox.Tests.Api;
 
 public sealed class ValidationInProcess(InProcessApi api) : ValidationContract(api);
 
-[Tier(Tier.Test)]
+[Tier(Tier.Long)]
 public sealed class ValidationOnRealKubernetes(RealApi api) : ValidationContract(api);
 
 /// <summary>Tests that invalid objects are rejected, and that the error identifies the invalid field.</summary>

@@ -7,7 +7,7 @@ namespace GitOpsOperator.Sandbox.Tests.Api;
 
 public sealed class WatchesInProcess(InProcessApi api) : WatchContract(api);
 
-[Tier(Tier.Test)]
+[Tier(Tier.Long)]
 public sealed class WatchesOnRealKubernetes(RealApi api) : WatchContract(api);
 
 public abstract class WatchContract(ApiUnderTest api)

@@ -9,6 +9,7 @@ public sealed class HistoryWriterTests(SandboxFixture sandbox)
     private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
 
     [Fact]
+    [Tier(Tier.Long)]
     public async Task Watches_resume_and_leases_survive_after_a_member_is_killed()
     {
         var ns = await StartEtcdAsync("history-killed");

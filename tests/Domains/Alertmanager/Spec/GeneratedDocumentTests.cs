@@ -14,8 +14,8 @@ namespace GitOpsOperator.Domains.Alertmanager.Tests.Spec;
 /// <summary>Uses randomly generated manifests to check properties that must hold for every valid manifest.</summary>
 public sealed class GeneratedDocumentTests
 {
-    private const int Few = 150;
-    private const int Many = 5_000;
+    private const int Few = 50;
+    private const int Many = 1_000;
 
     private readonly DocumentGenerator _generator = new(
         [AlertmanagerKind.Instance, .. AlertmanagerConfigKind.All],

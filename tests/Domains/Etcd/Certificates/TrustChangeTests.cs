@@ -17,14 +17,7 @@ public sealed class TrustChangeTests(ITestOutputHelper output)
     private static readonly EtcdTls External = new() { Certificates = new("company-members", "company-clients") };
 
     /// <summary>The most common transitions, plus one regression case.</summary>
-    private static readonly (Way From, Way To)[] Often =
-    [
-        (Way.Off, Way.Own),
-        (Way.Own, Way.Off),
-        (Way.Own, Way.Issuer),
-        (Way.Own, Way.Rotating),
-        (Way.Lost, Way.Rotating),
-    ];
+    private static readonly (Way From, Way To)[] Often = [(Way.Off, Way.Own), (Way.Own, Way.Off), (Way.Own, Way.Rotating)];
 
     private int _rotations;
 

@@ -19,6 +19,7 @@ public sealed class AlarmObservationProcessTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
+    [Tier(Tier.Long)]
     public async Task Slow_count_of_key_prefixes_is_reused_until_the_alarm_ends()
     {
         await using var world = await OneMemberWorld.StartSeededAsync();
@@ -61,6 +62,7 @@ public sealed class AlarmObservationProcessTests
     }
 
     [Theory]
+    [Tier(Tier.Long)]
     [InlineData(2, 4, 0)]
     [InlineData(2, 5, 1)]
     [InlineData(0, 0, 1)]

@@ -17,13 +17,10 @@ public sealed class DayTests(ITestOutputHelper output)
     /// <summary>Short scenarios that cover losses, a restore and an upgrade. The other scenarios belong to the long tier.</summary>
     private static readonly string[] TestTierDays =
     [
-        "claims-deleted",
         "majority-gone-for-good",
         "member-without-its-data",
-        "node-gone-for-good",
         "record-lost",
         "snapshot-restored",
-        "window-closed-and-a-slow-pod",
         "version-and-back",
     ];
 

@@ -45,7 +45,7 @@ public sealed class SimulationTests(ITestOutputHelper output)
     /// lost. No member may start with a version that is too old for its data.
     /// </summary>
     [Theory]
-    [Tier(Tier.Test)]
+    [Tier(Tier.Long)]
     [InlineData(1)]
     [InlineData(500, Traits = [Tier.Trait, Tier.Storm])]
     public void Downgrades_and_upgrades_are_safe_under_random_faults(int runs)

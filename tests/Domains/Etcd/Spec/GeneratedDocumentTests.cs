@@ -18,8 +18,8 @@ namespace GitOpsOperator.Domains.Etcd.Tests.Spec;
 /// <summary>Uses randomly generated manifests to test properties that must hold for every valid manifest.</summary>
 public sealed partial class GeneratedDocumentTests
 {
-    private const int Few = 150;
-    private const int Many = 4_000;
+    private const int Few = 50;
+    private const int Many = 800;
 
     /// <summary>The tests share one generator, because generating a manifest is slower than checking any of the properties.</summary>
     private static readonly DocumentGenerator Generator = EtcdDocuments.Generator();

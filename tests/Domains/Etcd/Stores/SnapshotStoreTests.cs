@@ -233,6 +233,7 @@ public sealed class SnapshotStoreTests : IAsyncLifetime
     }
 
     [Fact]
+    [Tier(Tier.Long)]
     public async Task Upload_that_cannot_be_read_back_is_deleted()
     {
         await using var server = await ObjectServer.StartAsync(
@@ -268,7 +269,7 @@ public sealed class SnapshotStoreTests : IAsyncLifetime
     }
 
     [Fact]
-    [Tier(Tier.Test)]
+    [Tier(Tier.Long)]
     public async Task Stalled_transfer_is_retried_on_a_new_connection_and_then_fails()
     {
         using var unresponsive = new TcpListener(IPAddress.Loopback, 0);

@@ -12,6 +12,7 @@ namespace GitOpsOperator.Domains.Etcd.Tests.Verdicts;
 public sealed class DriftReportTests
 {
     [Theory]
+    [Tier(Tier.Long)]
     [InlineData(2)]
     [InlineData(3)]
     public void Members_that_are_scaled_to_zero_stay_reported_and_return_without_quorum(int scaledCount)
@@ -47,6 +48,7 @@ public sealed class DriftReportTests
     }
 
     [Theory]
+    [Tier(Tier.Long)]
     [InlineData(true)]
     [InlineData(false)]
     public void Missing_voter_label_is_drift_unless_the_template_has_just_gained_it(bool isBeingLabeled)
@@ -90,12 +92,12 @@ public sealed class DriftReportTests
 
     [Theory]
     [InlineData("converged", "{hibernate: true}")]
-    [InlineData("converged", "{restore: {file: snapshot-1.db}}")]
+    [InlineData("converged", "{restore: {file: snapshot-1.db}}", Traits = [Tier.Trait, Tier.Long])]
     [InlineData("converged", "{version: 3.5.33}")]
-    [InlineData("hibernated", "{hibernate: false}")]
-    [InlineData("secured", "{size: 3}")]
-    [InlineData("secured", "{auth: {users: [{name: shop, roles: [root]}]}}")]
-    [InlineData("converged", "{storage: {storageClassName: fast}}")]
+    [InlineData("hibernated", "{hibernate: false}", Traits = [Tier.Trait, Tier.Long])]
+    [InlineData("secured", "{size: 3}", Traits = [Tier.Trait, Tier.Long])]
+    [InlineData("secured", "{auth: {users: [{name: shop, roles: [root]}]}}", Traits = [Tier.Trait, Tier.Long])]
+    [InlineData("converged", "{storage: {storageClassName: fast}}", Traits = [Tier.Trait, Tier.Long])]
     public void Change_from_Git_is_not_reported_as_drift(string state, string change)
     {
         using var cluster = new ClusterScenario(state);

@@ -23,6 +23,7 @@ public sealed class ResultingStateTests : IDisposable
     public void Dispose() => _cluster.Dispose();
 
     [Fact]
+    [Tier(Tier.Long)]
     public void StorageClass_change_replaces_members_without_data_loss_and_steers_each_successor()
     {
         Run("{size: 3}", "{storage: {storageClassName: fast}}");
@@ -55,9 +56,9 @@ public sealed class ResultingStateTests : IDisposable
 
     [Theory]
     [InlineData("{}", "{rotate: a}", false)]
-    [InlineData("{}", "{issuer: {secret: company-ca}}", false)]
-    [InlineData("{}", "{rotate: a, overlap: 0s}", true)]
-    [InlineData("{issuer: {secret: company-ca}}", "{issuer: null}", true)]
+    [InlineData("{}", "{issuer: {secret: company-ca}}", false, Traits = [Tier.Trait, Tier.Long])]
+    [InlineData("{}", "{rotate: a, overlap: 0s}", true, Traits = [Tier.Trait, Tier.Long])]
+    [InlineData("{issuer: {secret: company-ca}}", "{issuer: null}", true, Traits = [Tier.Trait, Tier.Long])]
     public void CA_change_keeps_the_server_certificate_or_reports_an_outage(string before, string after, bool isOutage)
     {
         Run($"{{tls: {before}}}");
@@ -70,6 +71,7 @@ public sealed class ResultingStateTests : IDisposable
     }
 
     [Fact]
+    [Tier(Tier.Long)]
     public void New_members_use_the_previous_CA_until_the_overlap_is_shortened()
     {
         Run("{tls: {}}");
@@ -145,6 +147,7 @@ public sealed class ResultingStateTests : IDisposable
     }
 
     [Fact]
+    [Tier(Tier.Long)]
     public void New_member_waits_15_minutes_for_an_autoscaler()
     {
         Day.IsPredictable = false;
@@ -176,6 +179,7 @@ public sealed class ResultingStateTests : IDisposable
     }
 
     [Fact]
+    [Tier(Tier.Long)]
     public void Replacement_does_not_get_settings_that_no_member_runs_anymore()
     {
         Day.IsPredictable = false;

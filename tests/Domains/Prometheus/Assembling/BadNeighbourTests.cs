@@ -20,9 +20,9 @@ public sealed class BadNeighbourTests
     [Theory]
     [Tier(Tier.Test)]
     [InlineData("relabelings: [{sourceLabels: [a], regex: \"*a\", action: keep}]", "missing argument to repetition operator")]
-    [InlineData("relabelings: [{sourceLabels: [a], action: labeldrop, regex: b}]", "labeldrop")]
-    [InlineData("scrapeTimeout: 5m", "timeout")]
-    [InlineData("proxyFromEnvironment: true, proxyUrl: \"http://proxy\"", "proxyUrl")]
+    [InlineData("relabelings: [{sourceLabels: [a], action: labeldrop, regex: b}]", "labeldrop", Traits = [Tier.Trait, Tier.Long])]
+    [InlineData("scrapeTimeout: 5m", "timeout", Traits = [Tier.Trait, Tier.Long])]
+    [InlineData("proxyFromEnvironment: true, proxyUrl: \"http://proxy\"", "proxyUrl", Traits = [Tier.Trait, Tier.Long])]
     public async Task Invalid_monitor_is_skipped_and_reported_without_affecting_others(string invalidField, string reason)
     {
         foreach (var version in (string[])["v3.5.3", "v2.53.3", Newer])

@@ -213,8 +213,8 @@ public sealed class AdditionalArgumentTests
 
     /// <summary>The excluded flags are missing from Debian's builds, which invert the lockfile flag and omit the OTLP receiver.</summary>
     [Theory]
-    [InlineData(Binaries.Old, "storage.tsdb.no-lockfile")]
-    [InlineData(Binaries.Newer, "storage.tsdb.no-lockfile")]
+    [InlineData(Binaries.Old, "storage.tsdb.no-lockfile", Traits = [Tier.Trait, Tier.Long])]
+    [InlineData(Binaries.Newer, "storage.tsdb.no-lockfile", Traits = [Tier.Trait, Tier.Long])]
     [InlineData(Binaries.Newest, "web.enable-otlp-receiver")]
     [Tier(Tier.Test)]
     public async Task Flag_table_matches_the_real_Prometheus_binary(string role, string except)

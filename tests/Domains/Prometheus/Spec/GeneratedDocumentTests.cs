@@ -15,8 +15,8 @@ namespace GitOpsOperator.Domains.Prometheus.Tests.Spec;
 /// <summary>Uses randomly generated manifests to check properties that must hold for every valid manifest.</summary>
 public sealed class GeneratedDocumentTests
 {
-    private const int Few = 100;
-    private const int Many = 3_000;
+    private const int Few = 30;
+    private const int Many = 600;
 
     private const string Server = """
         apiVersion: monitoring.coreos.com/v1

@@ -18,7 +18,7 @@ public sealed class RolloutProofTests
     /// <param name="faults">The maximum number of cluster failures and operator restarts.</param>
     [Theory]
     [InlineData("012", "revert suspend", 2, 0, 1, 0)]
-    [InlineData("012", "list", 2, 0, 1, 0)]
+    [InlineData("012", "list", 2, 0, 1, 0, Traits = [Tier.Trait, Tier.Long])]
     [InlineData("012", "list", 3, 1, 1, 0, Traits = [Tier.Trait, Tier.Long])]
     [InlineData("012", "policy suspend", 2, 0, 1, 0, Traits = [Tier.Trait, Tier.Long])]
     [InlineData("012", "edit revert suspend delete invalid readme", 2, 1, 1, 0, Traits = [Tier.Trait, Tier.Long])]
