@@ -29,6 +29,8 @@ namespace GitOpsOperator.Domains.Etcd.Tests.Simulation;
 /// <para><c>fill 300</c> stores 300 MiB of keys. <c>writable</c> asserts that etcd has no alarm.</para>
 /// <para>After <c>loading 90</c>, each starting member is unresponsive for 90 rounds.</para>
 /// <para><c>quota 512</c> asserts each pod's quota in MiB. <c>halfway</c> waits until a rollout is between two restarts.</para>
+/// <para>After <c>crashes 25</c>, the operator crashes at every write and restarts 25 seconds later.</para>
+/// <para><c>import-source 3.5.33</c> starts the <see cref="ImportSource"/> with that version.</para>
 /// <para><see cref="DayStorage"/> has the commands for volumes and conditions.</para>
 /// </remarks>
 internal sealed record DayScript(IReadOnlyList<string> Lines)
@@ -63,6 +65,12 @@ internal sealed record DayScript(IReadOnlyList<string> Lines)
     {
         var image = Lines.Contains("operator with image") ? "registry.example/gitops-operator:1" : null;
         using var day = new SimulatedDay(seed, secrets: !Lines.Contains("operator without secrets"), image);
+        return Live(day);
+    }
+
+    /// <inheritdoc cref="Live(int)"/>
+    public string? Live(SimulatedDay day)
+    {
         var texts = new Stack<string>();
         string? expected = null;
         foreach (var line in Lines)
@@ -125,6 +133,12 @@ internal sealed record DayScript(IReadOnlyList<string> Lines)
                 break;
             case "restart":
                 day.Restart();
+                break;
+            case "crashes":
+                day.CrashDowntime = TimeSpan.FromSeconds(Number(rest));
+                break;
+            case "import-source":
+                ImportSource.Start(day.Etcd, rest);
                 break;
             case "rest":
                 day.Rest(Settling);
@@ -203,7 +217,11 @@ internal sealed record DayScript(IReadOnlyList<string> Lines)
 
                 break;
             case "members":
-                Assert.Equal(rest, string.Join(' ', day.Etcd.Running.Select(member => member.Index).Order()));
+                if (string.Join(' ', day.Etcd.Running.Select(member => member.Index).Order()) is var members && members != rest)
+                {
+                    day.Break("members", $"expected {rest}, but found {members}");
+                }
+
                 break;
             case "edit":
                 day.Happen($"somebody edits {words[0]} {words[1]}", () => day.Edit(ParseKind(words[0]), words[1], Fields(rest)));

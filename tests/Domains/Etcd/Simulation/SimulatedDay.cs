@@ -134,6 +134,7 @@ internal sealed partial class SimulatedDay : SimulatedWorld
 
     public override void NoteChange(string description)
     {
+        ThrowIfCrashed();
         _lastChange = Time.GetTimestamp();
         Tell($"    {description}");
         if (_noReasonToWrite is { } reason)
@@ -167,8 +168,10 @@ internal sealed partial class SimulatedDay : SimulatedWorld
         Time.Advance(Round);
         GoOn();
         NoteSilence();
+        RestartIfCrashed();
         Pump();
         CheckProperties();
+        CheckDriftAfterCrash();
         _windowInvariant.Check(Window.IsOpen);
         CheckVerdicts();
         if (Report is { } report)

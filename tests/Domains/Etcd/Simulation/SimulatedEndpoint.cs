@@ -59,7 +59,9 @@ internal sealed class SimulatedEndpoint(SimulatedWorld run, int? index, EtcdIden
         Respond(reached =>
         {
             run.NoteChange("a member is added");
-            return run.Etcd.AddLearner(Index, peerUrl, reached);
+            var learner = run.Etcd.AddLearner(Index, peerUrl, reached);
+            run.AfterWrite("a member is added");
+            return learner;
         });
 
     public Task UpdatePeerUrlAsync(ulong memberId, string peerUrl, CancellationToken cancellationToken) =>
@@ -107,6 +109,7 @@ internal sealed class SimulatedEndpoint(SimulatedWorld run, int? index, EtcdIden
             run.NoteChange(description);
             call(reached);
             run.After(description);
+            run.AfterWrite(description);
             return true;
         });
 

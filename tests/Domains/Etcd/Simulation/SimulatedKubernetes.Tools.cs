@@ -29,7 +29,7 @@ internal sealed partial class SimulatedKubernetes
             };
             Put(pod, new V1PodStatus { Phase = "Running", ContainerStatuses = [running] });
         }
-        else if (!AreToolsHung && pod.Status?.Phase is not ("Succeeded" or "Failed") && !IsHeldUp(pod))
+        else if (!AreToolsHung && pod.Status?.Phase is not ("Succeeded" or "Failed") && !IsHeldUp(pod) && !LacksDataClaim(pod))
         {
             var error = (pod.Spec.InitContainers ?? [])
                 .Concat(pod.Spec.Containers)
@@ -38,6 +38,11 @@ internal sealed partial class SimulatedKubernetes
             Put(pod, new V1PodStatus { Phase = error is null ? "Succeeded" : "Failed", Message = error });
         }
     }
+
+    /// <summary>The operator creates a restore pod before its PVC, and Kubernetes does not start the pod until the PVC exists.</summary>
+    private bool LacksDataClaim(V1Pod pod) =>
+        pod.Spec.Volumes?.Any(volume => volume is { Name: "data", PersistentVolumeClaim: not null }) == true
+        && FindClaim(pod, "data") is null;
 
     /// <summary>Runs one command and returns its error message, or null if the command succeeds.</summary>
     private string? RunProgram(V1Pod pod, string command)

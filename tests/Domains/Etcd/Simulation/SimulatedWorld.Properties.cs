@@ -56,11 +56,17 @@ internal abstract partial class SimulatedWorld
         {
             After($"pod of {index} is taken down");
         }
+
+        if (IsWrite(request))
+        {
+            var body = request.Content?.ReadAsStringAsync().GetAwaiter().GetResult();
+            AfterWrite($"{request.Method} {request.RequestUri!.AbsolutePath}", body ?? "");
+        }
     }
 
     protected virtual void BeforeRequest(HttpRequestMessage request)
     {
-        if (request.Method != HttpMethod.Get && !request.RequestUri!.Query.Contains("dryRun", StringComparison.Ordinal))
+        if (IsWrite(request))
         {
             NoteChange($"{request.Method} {request.RequestUri!.AbsolutePath}");
             Before();
@@ -106,6 +112,9 @@ internal abstract partial class SimulatedWorld
             }
         }
     }
+
+    private static bool IsWrite(HttpRequestMessage request) =>
+        request.Method != HttpMethod.Get && !request.RequestUri!.Query.Contains("dryRun", StringComparison.Ordinal);
 
     /// <summary>Returns the index of the member whose pod the request deletes or evicts, or null for any other request.</summary>
     private static int? Restarted(HttpRequestMessage request) =>

@@ -92,6 +92,9 @@ internal abstract partial class SimulatedWorld : IDisposable
     /// <summary>Receives a notification for each change that the operator makes in Kubernetes or etcd.</summary>
     public virtual void NoteChange(string description) { }
 
+    /// <summary>Runs after a write has taken effect, before the operator gets the response. Excludes etcd's users and roles.</summary>
+    public virtual void AfterWrite(string description, string body = "") { }
+
     /// <summary>Whether the manifest requests the deletion of the cluster and its volumes.</summary>
     protected virtual bool IsGivenUp => false;
 
