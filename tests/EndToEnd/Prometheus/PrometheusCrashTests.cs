@@ -3,6 +3,7 @@ using static GitOpsOperator.EndToEnd.Tests.PrometheusDocuments;
 namespace GitOpsOperator.EndToEnd.Tests;
 
 /// <summary>Kills the operator at every write of a change to a Prometheus (<see cref="BoundaryWalk"/>).</summary>
+[Tier(Tier.Nightly)]
 public sealed class PrometheusCrashTests
 {
     private static string Newer => Binaries.Prometheus(Binaries.Newer);

@@ -16,6 +16,8 @@ internal sealed partial class BoundaryWalk : IDisposable
 {
     private static readonly string Any = $"{Holds.OfAccount}system:serviceaccount:{OperatorAccess.Namespace}:{OperatorAccess.Account}";
 
+    private static readonly AsyncLocal<Predicate<int>?> IsSampled = new();
+
     private readonly SandboxRun _sandbox;
     private readonly HashSet<string> _crossed = [];
     private HeldWrite _hold;
@@ -32,6 +34,14 @@ internal sealed partial class BoundaryWalk : IDisposable
     {
         RealApiServer.SkipHeldWrites(sandbox.Environment);
         return new(sandbox, await sandbox.Environment.HoldAsync(HoldPoint.Before, Any, cancellationToken));
+    }
+
+    /// <summary>Runs a test whose walk kills the operator at only some writes.</summary>
+    /// <param name="isSampled">Selects the writes by their position in the change, starting at 0.</param>
+    public static async Task SampleAsync(Func<Task> test, Predicate<int> isSampled)
+    {
+        IsSampled.Value = isSampled;
+        await test();
     }
 
     /// <summary>Continues until the change is complete. Fails if the change ends without any write.</summary>
@@ -56,7 +66,8 @@ internal sealed partial class BoundaryWalk : IDisposable
             }
 
             var write = Identify(await held);
-            await (_crossed.Add(write) ? CrossAsync(write, cancellationToken) : ArmAsync(HoldPoint.Before, cancellationToken));
+            var shouldKill = _crossed.Add(write) && IsSampled.Value?.Invoke(_crossed.Count - 1) != false;
+            await (shouldKill ? CrossAsync(write, cancellationToken) : ArmAsync(HoldPoint.Before, cancellationToken));
         }
     }
 

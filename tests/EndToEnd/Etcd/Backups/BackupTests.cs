@@ -70,6 +70,7 @@ public sealed partial class BackupTests
     }
 
     [Fact]
+    [Tier(Tier.Nightly)]
     public async Task Backup_completes_after_a_crash_at_any_write()
     {
         var version = Binaries.Etcd(Binaries.Newer);

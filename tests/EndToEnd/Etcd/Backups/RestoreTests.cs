@@ -69,6 +69,7 @@ public sealed partial class RestoreTests
     }
 
     [Fact]
+    [Tier(Tier.Nightly)]
     public async Task Restore_completes_with_its_data_after_a_crash_at_any_write()
     {
         await using var run = await EtcdRun.StartAsync(Version, Token);
@@ -89,6 +90,7 @@ public sealed partial class RestoreTests
     }
 
     [Fact]
+    [Tier(Tier.Nightly)]
     public async Task Quorum_recovery_completes_after_a_crash_at_any_write()
     {
         // Use a short grace period, because the operator waits that long after every restart before it declares the quorum lost.

@@ -1,6 +1,7 @@
 namespace GitOpsOperator.EndToEnd.Tests;
 
 /// <summary>Kills the operator at every write of each change (<see cref="BoundaryWalk"/>).</summary>
+[Tier(Tier.Nightly)]
 public sealed class CrashAtBoundariesTests
 {
     private const string Replace = "replace";

@@ -41,6 +41,7 @@ public sealed class ImportTests
     }
 
     [Fact]
+    [Tier(Tier.Nightly)]
     public async Task Import_completes_after_a_crash_at_any_write()
     {
         await using var run = await BeginAsync(1);
