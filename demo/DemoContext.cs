@@ -44,23 +44,35 @@ internal sealed class DemoContext(Terminal terminal, SandboxEnvironment environm
     }
 
     public async Task ShowPlanAsync(CancellationToken cancellationToken) =>
-        await ShowPlanAsync([Clone.Folder], "text", "$ gitops-operator plan", cancellationToken);
+        await ShowPlanAsync([Clone.Folder], "$ gitops-operator plan", cancellationToken);
 
     /// <summary>Shows the plan of a folder of the clone, such as <c>clusters/monitoring</c>.</summary>
     public Task ShowPlanAsync(string folder, CancellationToken cancellationToken) =>
-        ShowPlanAsync([Path.Combine(Clone.Folder, folder)], "text", $"$ gitops-operator plan {folder}", cancellationToken);
+        ShowPlanAsync([Path.Combine(Clone.Folder, folder)], $"$ gitops-operator plan {folder}", cancellationToken);
+
+    /// <summary>Shows the plan of a pushed branch, and returns the plan as JSON.</summary>
+    public Task<string> ShowBranchPlanAsync(string branch, CancellationToken cancellationToken)
+    {
+        Terminal.Print($"Pushed branch {branch}. On a pull request, the operator would post this plan as a comment:");
+        string[] arguments = ["--revision", $"refs/heads/{branch}"];
+        return ShowPlanAsync(arguments, $"$ gitops-operator plan {string.Join(' ', arguments)}", cancellationToken);
+    }
 
     /// <param name="arguments">The arguments that select the folder or revision to plan.</param>
     /// <param name="displayText">The command line to display, as a user would type it.</param>
-    public async Task ShowPlanAsync(IReadOnlyList<string> arguments, string output, string displayText, CancellationToken cancellationToken)
+    private async Task<string> ShowPlanAsync(IReadOnlyList<string> arguments, string displayText, CancellationToken cancellationToken)
     {
         Terminal.Print(displayText);
-        Terminal.Quote(await PlanAsync(arguments, output, cancellationToken));
-        _planned = await PlannedChange.ReadAsync(await PlanAsync(arguments, "json", cancellationToken), _events, cancellationToken);
+        var text = PlanAsync(arguments, "text", cancellationToken);
+        var json = PlanAsync(arguments, "json", cancellationToken);
+        await Task.WhenAll(text, json);
+        Terminal.Quote(await text);
+        _planned = await PlannedChange.ReadAsync(await json, _events, cancellationToken);
+        return await json;
     }
 
     /// <summary>Returns the output of <c>gitops-operator plan</c> in the given format.</summary>
-    public async Task<string> PlanAsync(IReadOnlyList<string> arguments, string output, CancellationToken cancellationToken)
+    private async Task<string> PlanAsync(IReadOnlyList<string> arguments, string output, CancellationToken cancellationToken)
     {
         var plan = await environment.PlanAsync([.. arguments, "--output", output], cancellationToken);
         return plan.ExitCode is 2 ? throw new DemoFailedException($"`plan` failed: {plan.Error}{plan.Output}") : plan.Output;

@@ -24,15 +24,17 @@ public static partial class LocalDemo
     /// <summary>The main steps, which take about two minutes.</summary>
     private static readonly (string Title, Func<DemoContext, CancellationToken, Task> RunAsync)[] Main =
     [
-        ("Create a three-member etcd cluster with a commit", BeginAsync),
+        ("Create a three-member etcd cluster and a Prometheus with a commit", BeginAsync),
         ("Scale to five members with a pull request", (context, token) => PullRequestStep.RunAsync(context, 3, 5, token)),
         ("Kill a member and wipe its volume to trigger a replacement", FailureSteps.MemberWipedAsync),
+        ("Edit the cluster with kubectl. The operator reverts the edit and reports it in Git", ManualEditStep.LowerBudgetAsync),
+        ("Commit an alerting rule, which Prometheus loads without a restart", PrometheusSteps.AddRuleAsync),
         ("View the status in Git", EndAsync),
     ];
 
     private static readonly (string Title, Func<DemoContext, CancellationToken, Task> RunAsync)[] All =
     [
-        ("Create a three-member etcd cluster with a commit", BeginAsync),
+        ("Create a three-member etcd cluster and a Prometheus with a commit", BeginAsync),
         ("Scale to five members, adding one learner at a time", (context, token) => context.ResizeAsync(3, 5, token)),
         (
             "Scale back to three members with a pull request. The operator transfers leadership and removes one member at a time",
@@ -40,10 +42,10 @@ public static partial class LocalDemo
         ),
         ("Kill a member and wipe its volume to trigger a replacement", FailureSteps.MemberWipedAsync),
         ("Commit an invalid size, which the operator rejects", InvalidDocumentStep.RunAsync),
-        ("Scale a member's StatefulSet to zero with kubectl", ManualEditStep.RunAsync),
+        ("Scale a member's StatefulSet to zero with kubectl", ManualEditStep.ScaleToZeroAsync),
         ("Kill the operator during a scale-up", FailureSteps.OperatorKilledAsync),
         ("Resize a Valkey with a pull request while an application writes", ValkeyStep.RunAsync),
-        ("Deploy Prometheus to monitor the members, then add a recording rule", PrometheusSteps.RunAsync),
+        ("Commit an alerting rule, which Prometheus loads without a restart", PrometheusSteps.AddRuleAsync),
         ("Commit an invalid PrometheusRule, which the operator skips", PrometheusSteps.BadRuleAsync),
         ("Restart every Alertmanager replica without losing or duplicating a notification", AlertmanagerSteps.RunAsync),
         ("Preview the alerts of a pull request on the live Prometheus", AlertPreviewStep.RunAsync),
@@ -82,7 +84,7 @@ public static partial class LocalDemo
             terminal.Print(
                 options.All
                     ? "The demo has fifteen steps and takes 7 to 15 minutes."
-                    : "The demo has four steps and takes about two minutes. Use `make demo ALL=1` to run all fifteen steps, "
+                    : "The demo has six steps and takes about two minutes. Use `make demo ALL=1` to run all fifteen steps, "
                         + "or `make demo KEEP=1` to keep the demo running afterward."
             );
             terminal.Print(
@@ -145,9 +147,11 @@ public static partial class LocalDemo
 
     private static async Task BeginAsync(DemoContext context, CancellationToken cancellationToken)
     {
-        var commit = await context.Clone.PushAsync("Add etcd cluster orders", cancellationToken);
+        await PrometheusSteps.PrepareAsync(context, cancellationToken);
+        var commit = await context.Clone.PushAsync("Add etcd cluster orders and its Prometheus", cancellationToken);
         var document = await File.ReadAllLinesAsync(Path.Combine(context.Clone.Folder, DemoContext.File), cancellationToken);
         context.Terminal.Quote(string.Join('\n', document.Where(line => !context.IsBrief || !line.TrimStart().StartsWith('#'))));
+        context.Terminal.Print($"The same commit adds a Prometheus and a PodMonitor for the members in {PrometheusSteps.Folder}/.");
         await context.ShowPlanAsync(cancellationToken);
         context.Environment.StartOperator();
         await context.ConvergedAsync(commit, 3, cancellationToken);
@@ -162,7 +166,7 @@ public static partial class LocalDemo
         if (context.IsBrief)
         {
             context.Terminal.Print($"{Overview} on branch {DemoContext.StatusBranch}:");
-            context.Terminal.Quote(
+            context.Terminal.QuoteMarkdown(
                 await context.FileUntilAsync(
                     Overview,
                     "five healthy members",

@@ -1,7 +1,10 @@
+using System.Net;
+using System.Text.RegularExpressions;
+
 namespace GitOpsOperator.Demo;
 
 /// <summary>Formats the demo's output. Colors are used only if the output is a terminal.</summary>
-internal sealed class Terminal(TextWriter output, bool colour)
+internal sealed partial class Terminal(TextWriter output, bool colour)
 {
     private readonly Lock _lock = new();
 
@@ -17,6 +20,9 @@ internal sealed class Terminal(TextWriter output, bool colour)
             Line($"  {Dim(line)}");
         }
     }
+
+    /// <summary>Quotes a Markdown file without the escapes that the operator adds for a Git provider's renderer.</summary>
+    public void QuoteMarkdown(string markdown) => Quote(WebUtility.HtmlDecode(EscapeCharacter().Replace(markdown, "$1")));
 
     /// <summary>Prints a diff with added and removed lines in color.</summary>
     public void Diff(string text)
@@ -52,4 +58,8 @@ internal sealed class Terminal(TextWriter output, bool colour)
     private string Dim(string text) => Colour(text, 2);
 
     private string Colour(string text, int code) => colour ? $"\x1b[{code}m{text}\x1b[0m" : text;
+
+    /// <summary>Matches a backslash with the character that it escapes, or the zero-width space that disables a mention.</summary>
+    [GeneratedRegex(@"\\(.)|\u200b")]
+    private static partial Regex EscapeCharacter();
 }

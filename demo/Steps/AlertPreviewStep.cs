@@ -26,12 +26,7 @@ internal static class AlertPreviewStep
         await context.Clone.ReplaceAsync(File, "    rules:", NewRules, cancellationToken);
         context.Terminal.Diff(await context.Clone.DiffAsync(cancellationToken));
         await context.Clone.PushAsync("Alert on each member of orders", cancellationToken);
-
-        string[] revision = ["--revision", $"refs/heads/{Branch}"];
-        context.Terminal.Print($"Pushed branch {Branch}. On a pull request, the operator would post this plan as a comment:");
-        context.Terminal.Print($"$ gitops-operator plan {string.Join(' ', revision)} --output markdown");
-        context.Terminal.Quote(await context.PlanAsync(revision, "markdown", cancellationToken));
-        Verify(context.Terminal, await context.PlanAsync(revision, "json", cancellationToken));
+        Verify(context.Terminal, await context.ShowBranchPlanAsync(Branch, cancellationToken));
     }
 
     /// <summary>Previews the same branch as a CI job would, with only the checkout and two URLs.</summary>

@@ -41,6 +41,7 @@ internal static class AlertmanagerSteps
         await context.AsPlannedAsync(cancellationToken);
 
         var check = new AlertDeliveryCheck(context.Environment.ExecuteAsync);
+        await PrometheusSteps.EnableAlertingAsync(context, cancellationToken);
         await CommitAsync(context, "alerts", AlertDeliveryCheck.Rule, "Add alerts for orders", cancellationToken);
         await check.NotifiedAsync(1, cancellationToken);
         await context.AsPlannedAsync(cancellationToken);

@@ -8,22 +8,19 @@ internal static class ManualEditStep
     private const string DriftPath = "drift/default/orders.md";
     private const string DriftDataPath = "drift/default/orders.yaml";
 
-    public static async Task RunAsync(DemoContext context, CancellationToken cancellationToken)
-    {
-        var member = (await context.StatusAsync(cancellationToken)).Members.First(member => member.Role == "voter").Name;
-        string[] edit = ["scale", "statefulset", member, "--replicas=0"];
-        context.Terminal.Print($"$ kubectl {string.Join(' ', edit)}");
-        await context.Environment.KubectlAsync(edit, cancellationToken);
-
-        await context.FileUntilAsync(
-            DriftDataPath,
-            "the operator to revert the edit and report its author",
-            text => DriftFile.Parse(text).Drifts.Any(IsRevertedEdit),
+    /// <summary>Makes an edit that stops no member, so the demo does not have to wait for a recovery.</summary>
+    public static Task LowerBudgetAsync(DemoContext context, CancellationToken cancellationToken) =>
+        EditAsync(
+            context,
+            ["patch", "poddisruptionbudget", "orders-voters", "--type=merge", "--patch", "spec: {minAvailable: 1}"],
+            "spec.minAvailable",
             cancellationToken
         );
-        var drift = await context.FileUntilAsync(DriftPath, "the drift report", _ => true, cancellationToken);
-        context.Terminal.Print($"{DriftPath} on the status branch:");
-        context.Terminal.Quote(drift);
+
+    public static async Task ScaleToZeroAsync(DemoContext context, CancellationToken cancellationToken)
+    {
+        var member = (await context.StatusAsync(cancellationToken)).Members.First(member => member.Role == "voter").Name;
+        await EditAsync(context, ["scale", "statefulset", member, "--replicas=0"], "spec.replicas", cancellationToken);
         var status = await context.StatusUntilAsync(
             $"{member} to become healthy again",
             status => status.Phase == "Converged" && status.HealthyVoters == 3,
@@ -32,8 +29,23 @@ internal static class ManualEditStep
         context.Terminal.Good($"status in Git: {status.Summary}");
     }
 
-    private static bool IsRevertedEdit(DriftFile.Entry entry) =>
-        entry.CuredAt is not null
-        && entry.Path.Contains("replicas", StringComparison.Ordinal)
-        && entry.ChangedBy.Contains("kubectl", StringComparison.Ordinal);
+    private static async Task EditAsync(DemoContext context, string[] arguments, string field, CancellationToken cancellationToken)
+    {
+        var quotedArguments = arguments.Select(argument => argument.Contains(' ', StringComparison.Ordinal) ? $"'{argument}'" : argument);
+        context.Terminal.Print($"$ kubectl {string.Join(' ', quotedArguments)}");
+        await context.Environment.KubectlAsync(arguments, cancellationToken);
+
+        await context.FileUntilAsync(
+            DriftDataPath,
+            "the operator to revert the edit and report its author",
+            text => DriftFile.Parse(text).Drifts.Any(entry => IsRevertedEdit(entry, field)),
+            cancellationToken
+        );
+        context.Terminal.Print($"{DriftPath} on branch {DemoContext.StatusBranch}:");
+        context.Terminal.QuoteMarkdown(await context.FileUntilAsync(DriftPath, "the drift report", _ => true, cancellationToken));
+        context.Terminal.Good($"the operator reverted {field} and reported the edit in Git");
+    }
+
+    private static bool IsRevertedEdit(DriftFile.Entry entry, string field) =>
+        entry.CuredAt is not null && entry.Path == field && entry.ChangedBy.Contains("kubectl", StringComparison.Ordinal);
 }

@@ -1,4 +1,4 @@
-using System.Text.Json;
+using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
 using GitOpsOperator.Demo.Environments;
 
@@ -10,6 +10,7 @@ internal static partial class PrometheusSteps
     public const string Pod = "prometheus-main-0";
     private const string StatusPath = "status/default/prometheus-main.yaml";
     public const string Folder = "clusters/monitoring";
+    private const string Api = "http://prometheus-operated.default.svc:9090/api/v1";
 
     private static string Documents(string version) =>
         $$"""
@@ -23,9 +24,6 @@ internal static partial class PrometheusSteps
               podMonitorSelector: {}
               ruleSelector: {}
               evaluationInterval: 2s
-              alerting:
-                alertmanagers:
-                - {name: alertmanager-operated, port: web}
               # A restarted Alertmanager receives all firing alerts again within this delay.
               rules:
                 alert: {resendDelay: 10s}
@@ -59,45 +57,59 @@ internal static partial class PrometheusSteps
           groups:
           - name: orders
             rules:
-            - record: orders:members_with_leader:sum
-              expr: sum(etcd_server_has_leader)
+            - alert: OrdersMemberHasNoLeader
+              expr: etcd_server_has_leader == 0
+              for: 1m
 
         """;
 
-    /// <summary>Checks that Prometheus discovers the etcd members, and then adds a rule, which requires no restart.</summary>
-    public static async Task RunAsync(DemoContext context, CancellationToken cancellationToken)
+    /// <summary>Writes the manifests for the demo's first commit, so that Prometheus starts while the etcd cluster is forming.</summary>
+    public static async Task PrepareAsync(DemoContext context, CancellationToken cancellationToken)
     {
         await PrometheusAccess.GrantAsync(context.Environment, cancellationToken);
-        Directory.CreateDirectory(Path.Combine(context.Clone.Folder, Folder));
-        await WriteAsync(
+        var folder = Directory.CreateDirectory(Path.Combine(context.Clone.Folder, Folder)).FullName;
+        await File.WriteAllTextAsync(Path.Combine(folder, "main.yaml"), Documents(context.Environment.NewestPrometheus), cancellationToken);
+    }
+
+    /// <summary>Commits an alerting rule, and checks with Prometheus's API that the rule is evaluated on the members' metrics.</summary>
+    public static async Task AddRuleAsync(DemoContext context, CancellationToken cancellationToken)
+    {
+        await WriteAsync(context, "rule.yaml", Rule, cancellationToken);
+        await context.Clone.PushAsync("Alert if a member has no leader", cancellationToken);
+        context.Terminal.Print($"$ curl {Api}/rules");
+        var rule = await PollAsync(context, "rules", FindEvaluatedRule, cancellationToken);
+        context.Terminal.Quote($"name: {rule["name"]}, query: {rule["query"]}, health: {rule["health"]}, state: {rule["state"]}");
+        var members = await PollAsync(
             context,
-            "main.yaml",
-            Documents(context.Environment.NewestPrometheus),
-            "Monitor orders with Prometheus",
+            "query?query=count(etcd_server_has_leader)",
+            data => data["result"]!.AsArray().FirstOrDefault()?["value"]?[1],
             cancellationToken
         );
-        await ConvergedAsync(context, "Prometheus has loaded the configuration", cancellationToken);
-        await context.AsPlannedAsync(cancellationToken);
-        var address = (
-            await context.Environment.KubectlAsync(["get", "pod", Pod, "-o", "jsonpath={.status.podIP}"], cancellationToken)
-        ).Trim();
-        context.Terminal.Print($"The Prometheus web UI is available inside the sandbox at http://{address}:9090.");
-        var up = await UntilAsync(context, address, "count(up{job=\"default/orders\"}==1)", cancellationToken);
-        context.Terminal.Good($"Prometheus is scraping {up} of the etcd members");
-
-        await WriteAsync(context, "rule.yaml", Rule, "Count members that have a leader", cancellationToken);
-        var value = await UntilAsync(context, address, "orders:members_with_leader:sum", cancellationToken);
-        await ConvergedAsync(context, "Prometheus has loaded the rule", cancellationToken);
-        await context.AsPlannedAsync(cancellationToken);
-        context.Terminal.Good($"the new rule is active without a restart: orders:members_with_leader:sum = {value}");
+        context.Terminal.Good($"Prometheus has loaded the rule and evaluates it for {members} etcd members");
+        await context.FileUntilAsync(
+            StatusPath,
+            "the operator to confirm the reload",
+            text => text.Contains("reason: Reload", StringComparison.Ordinal) && StatusFile.Parse(text).Phase == "Converged",
+            cancellationToken
+        );
     }
+
+    /// <summary>Adds the Alertmanager to the manifest. Until that Alertmanager exists, this setting would degrade Prometheus.</summary>
+    public static Task EnableAlertingAsync(DemoContext context, CancellationToken cancellationToken) =>
+        context.Clone.ReplaceAsync(
+            $"{Folder}/main.yaml",
+            "  ruleSelector: {}",
+            "  ruleSelector: {}\n  alerting:\n    alertmanagers:\n    - {name: alertmanager-operated, port: web}",
+            cancellationToken
+        );
 
     /// <summary>Commits an invalid rule and checks that the operator excludes only that rule.</summary>
     public static async Task BadRuleAsync(DemoContext context, CancellationToken cancellationToken)
     {
-        var bad = Rule.Replace("name: orders", "name: careless", StringComparison.Ordinal)
-            .Replace("sum(etcd_server_has_leader)", "sum(etcd_server_has_leader", StringComparison.Ordinal);
-        await WriteAsync(context, "careless.yaml", bad, "Add a rule with a syntax error", cancellationToken);
+        var bad = Rule.Replace("name: orders", "name: careless", StringComparison.Ordinal).Replace("== 0", "==", StringComparison.Ordinal);
+        await WriteAsync(context, "careless.yaml", bad, cancellationToken);
+        await context.ShowPlanAsync(Folder, cancellationToken);
+        await context.Clone.PushAsync("Add a rule with a syntax error", cancellationToken);
         var status = await context.FileUntilAsync(
             StatusPath,
             "the operator to skip the invalid rule",
@@ -111,43 +123,37 @@ internal static partial class PrometheusSteps
         await context.Clone.PushAsync("Remove the invalid rule", cancellationToken);
     }
 
-    private static async Task WriteAsync(DemoContext context, string file, string text, string subject, CancellationToken cancellationToken)
+    private static async Task WriteAsync(DemoContext context, string file, string text, CancellationToken cancellationToken)
     {
         await File.WriteAllTextAsync(Path.Combine(context.Clone.Folder, Folder, file), text, cancellationToken);
         context.Terminal.Diff(await context.Clone.DiffAsync(cancellationToken));
-        await context.ShowPlanAsync(Folder, cancellationToken);
-        await context.Clone.PushAsync(subject, cancellationToken);
     }
 
-    private static async Task ConvergedAsync(DemoContext context, string outcome, CancellationToken cancellationToken)
-    {
-        await context.FileUntilAsync(
-            StatusPath,
-            $"confirmation that {outcome}",
-            text => text.Contains("phase: Converged", StringComparison.Ordinal),
-            cancellationToken
-        );
-        context.Terminal.Good($"status in Git: {outcome}");
-    }
+    /// <summary>The health of a loaded rule is <c>unknown</c> until Prometheus has evaluated the rule.</summary>
+    private static JsonNode? FindEvaluatedRule(JsonNode data) =>
+        data["groups"]!.AsArray().SelectMany(group => group!["rules"]!.AsArray()).FirstOrDefault(rule => $"{rule!["health"]}" == "ok");
 
-    /// <summary>Repeats a query until it has a result, and returns the value.</summary>
-    private static async Task<string> UntilAsync(DemoContext context, string address, string query, CancellationToken cancellationToken)
+    /// <summary>Repeats an API request until <paramref name="find"/> returns a value from the response's data.</summary>
+    private static async Task<JsonNode> PollAsync(
+        DemoContext context,
+        string path,
+        Func<JsonNode, JsonNode?> find,
+        CancellationToken cancellationToken
+    )
     {
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        deadline.CancelAfter(TimeSpan.FromSeconds(120));
+        deadline.CancelAfter(DemoContext.StepDeadline);
         try
         {
             while (true)
             {
                 var response = await context.Environment.ExecuteAsync(
-                    ["curl", "-sS", "--max-time", "10", $"http://{address}:9090/api/v1/query?query={Uri.EscapeDataString(query)}"],
+                    ["curl", "-sS", "--fail", "--max-time", "10", $"{Api}/{path}"],
                     deadline.Token
                 );
-                using var document = JsonDocument.Parse(response);
-                var result = document.RootElement.GetProperty("data").GetProperty("result");
-                if (result.GetArrayLength() > 0)
+                if (find(JsonNode.Parse(response)!["data"]!) is { } value)
                 {
-                    return result[0].GetProperty("value")[1].GetString() ?? "";
+                    return value;
                 }
 
                 await Task.Delay(500, deadline.Token);
@@ -155,7 +161,9 @@ internal static partial class PrometheusSteps
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
-            throw new DemoFailedException($"Prometheus returned no result for {query} within 120 s");
+            throw new DemoFailedException(
+                $"Timed out after {DemoContext.StepDeadline.TotalSeconds} s waiting for a result from {Api}/{path}"
+            );
         }
     }
 

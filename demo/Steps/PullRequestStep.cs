@@ -11,14 +11,7 @@ internal static class PullRequestStep
         await context.Clone.ReplaceAsync(DemoContext.File, $"size: {from}", $"size: {to}", cancellationToken);
         context.Terminal.Diff(await context.Clone.DiffAsync(cancellationToken));
         var proposed = await context.Clone.PushAsync($"Scale orders from {from} to {to}", cancellationToken);
-        var output = context.IsBrief ? "text" : "markdown";
-        context.Terminal.Print($"Pushed branch {Branch}. On a pull request, the operator would post this plan as a comment:");
-        await context.ShowPlanAsync(
-            ["--revision", $"refs/heads/{Branch}"],
-            output,
-            $"$ gitops-operator plan --revision refs/heads/{Branch} --output {output}",
-            cancellationToken
-        );
+        await context.ShowBranchPlanAsync(Branch, cancellationToken);
 
         context.Terminal.Print("The reviewer approves the change and merges the branch.");
         await context.Clone.MergeAsync(Branch, cancellationToken);

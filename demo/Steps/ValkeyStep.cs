@@ -29,12 +29,7 @@ internal static class ValkeyStep
         await File.WriteAllTextAsync(file, carts.WriteManifest(size: 3, memory: "384Mi"), cancellationToken);
         context.Terminal.Diff(await context.Clone.DiffAsync(cancellationToken));
         var proposed = await context.Clone.PushAsync("Give carts two replicas and more memory", cancellationToken);
-        await context.ShowPlanAsync(
-            ["--revision", $"refs/heads/{Branch}"],
-            "text",
-            $"$ gitops-operator plan --revision refs/heads/{Branch}",
-            cancellationToken
-        );
+        await context.ShowBranchPlanAsync(Branch, cancellationToken);
         await context.Clone.MergeAsync(Branch, cancellationToken);
         await WaitUntilAppliedAsync(proposed);
         await context.AsPlannedAsync(cancellationToken);

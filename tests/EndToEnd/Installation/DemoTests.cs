@@ -18,7 +18,7 @@ public sealed partial class DemoTests
     public async Task Demo_runs_to_completion(string demo, params string[] options)
     {
         await SandboxSupport.SkipUnlessAvailableAsync();
-        await SucceedsAsync(
+        var output = await SucceedsAsync(
             [
                 demo,
                 .. options,
@@ -29,6 +29,12 @@ public sealed partial class DemoTests
             ],
             TestContext.Current.CancellationToken
         );
+
+        if (demo == "local")
+        {
+            Assert.Contains("# Drift in etcd/orders", output, StringComparison.Ordinal);
+            Assert.Contains("query: etcd_server_has_leader == 0, health: ok", output, StringComparison.Ordinal);
+        }
     }
 
     /// <summary>
@@ -171,12 +177,14 @@ public sealed partial class DemoTests
             cancellationToken
         );
 
-    private static async Task SucceedsAsync(string[] arguments, CancellationToken cancellationToken)
+    private static async Task<string> SucceedsAsync(string[] arguments, CancellationToken cancellationToken)
     {
         var (exitCode, output) = await RunAsync(arguments, cancellationToken);
         TestContext.Current.TestOutputHelper?.WriteLine(output);
         Assert.Equal(0, exitCode);
         Assert.Matches(Acknowledged(), output);
+        Assert.DoesNotContain("&#", output, StringComparison.Ordinal);
+        return output;
     }
 
     private static async Task<(int ExitCode, string Output)> RunAsync(string[] arguments, CancellationToken cancellationToken)
