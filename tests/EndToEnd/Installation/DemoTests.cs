@@ -10,8 +10,8 @@ namespace GitOpsOperator.EndToEnd.Tests;
 /// <summary>Runs <c>make demo</c> and <c>make demo-in-cluster</c> unattended. Each demo step verifies its own result.</summary>
 public sealed partial class DemoTests
 {
-    /// <summary>The full demo takes longer than a shard of the long tier if it shares two cores with other tests.</summary>
     [Theory]
+    [Tier(Tier.Nightly)]
     [InlineData("local")]
     [InlineData("local", "--all", Traits = [Tier.Trait, Tier.Storm])]
     [InlineData("in-cluster")]
@@ -41,6 +41,7 @@ public sealed partial class DemoTests
     /// A sandbox simulates a user's Kubernetes cluster. As with a real cluster, the demo receives only a kubeconfig and an image name.
     /// </summary>
     [Fact(Timeout = 900_000)]
+    [Tier(Tier.Nightly)]
     public async Task Demo_leaves_an_existing_Kubernetes_cluster_unchanged()
     {
         await SandboxSupport.SkipUnlessAvailableAsync();

@@ -70,9 +70,9 @@ public sealed class TestScriptTests : IDisposable
     }
 
     [Fact]
-    public async Task Three_consecutive_seeds_run_every_part_of_the_end_to_end_classes_and_always_the_seeded_walk()
+    public async Task Three_consecutive_seeds_run_every_part_of_the_end_to_end_classes_and_always_the_crash_walk()
     {
-        _checkout.Write("classes", "EndToEnd.BackupTests\nEndToEnd.SeededWalkTests\nFirst.QuickTests\n");
+        _checkout.Write("classes", "EndToEnd.BackupTests\nEndToEnd.SampledCrashTests\nFirst.QuickTests\n");
 
         var jobs = await _checkout.RunAsync("for seed in 7 8 9; do scripts/test-schedule.sh tests/durations.txt classes 1/1 $seed; done");
 
@@ -81,7 +81,7 @@ public sealed class TestScriptTests : IDisposable
                 "1 EndToEnd.BackupTests-1of3",
                 "1 EndToEnd.BackupTests-2of3",
                 "1 EndToEnd.BackupTests-3of3",
-                "3 EndToEnd.SeededWalkTests",
+                "3 EndToEnd.SampledCrashTests",
                 "3 First.QuickTests",
             ],
             jobs.Split('\n').Order(StringComparer.Ordinal).CountBy(job => job).Select(job => $"{job.Value} {job.Key}")
