@@ -10,7 +10,8 @@ internal class GitContext(Terminal terminal, DesiredStateClone clone)
     public const string StatusPath = "status/default/orders.yaml";
     public const string StatusBranch = "gitops-status/default";
 
-    public static readonly TimeSpan StepDeadline = TimeSpan.FromSeconds(120);
+    /// <summary>The longest wait is the recovery from quorum loss, which takes about 100 s on an idle machine.</summary>
+    public static readonly TimeSpan StepDeadline = TimeSpan.FromSeconds(180);
 
     public Terminal Terminal => terminal;
 
