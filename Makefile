@@ -29,7 +29,7 @@ github-api: ## download GitHub's API description to .cache/ (without it, the pul
 browser: ## download a headless browser and axe-core to .cache/ (without them, the browser tests of the web UI are skipped)
 	@scripts/browser.sh || echo "the browser tests will be skipped"
 
-demo: ## build and run a local demo with real etcd (ALL=1 runs all fifteen steps, KEEP=1 keeps the demo running)
+demo: ## build and run a local demo with real etcd and Prometheus (ALL=1 runs all fifteen steps, KEEP=1 keeps the demo running)
 	@scripts/prepare-demo.sh $(if $(ALL),demo-all,demo)
 	@out/tools/gitops-demo local $(if $(ALL),--all) $(if $(KEEP),--keep)
 
