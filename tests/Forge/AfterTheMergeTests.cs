@@ -52,7 +52,6 @@ public sealed partial class AfterTheMergeTests
     }
 
     [GitHubFact]
-    [Tier(Tier.Long)]
     public async Task Merge_over_the_memory_budget_is_not_marked_done_and_is_tracked_later()
     {
         var time = new FakeTimeProvider(DateTimeOffset.UnixEpoch.AddYears(56));
@@ -92,7 +91,6 @@ public sealed partial class AfterTheMergeTests
     }
 
     [GitHubFact]
-    [Tier(Tier.Test)]
     public async Task Live_state_worse_than_at_review_time_is_reported_with_the_reason()
     {
         await using var repository = await ReviewedAsync();
@@ -353,7 +351,6 @@ public sealed partial class AfterTheMergeTests
     }
 
     [GitHubFact]
-    [Tier(Tier.Test)]
     public async Task Reviewed_plan_survives_an_unrelated_commit_to_the_same_manifest()
     {
         await using var repository = await ReviewedAsync();

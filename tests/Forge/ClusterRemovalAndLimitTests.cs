@@ -8,12 +8,13 @@ namespace GitOpsOperator.Forge.Tests;
 /// Tests pull requests that would leave clusters unmanaged or would not be applied. The verdict must not describe them as safe or as having
 /// no effect.
 /// </summary>
-[Tier(Tier.Test)]
+[Tier(Tier.Long)]
 public sealed class ClusterRemovalAndLimitTests
 {
     private const string File = ReviewedRepository.File;
 
     [GitHubFact]
+    [Tier(Tier.Test)]
     public async Task Removed_manifest_gets_a_stops_managing_verdict()
     {
         await using var repository = await ReviewedRepository.StartAsync();
@@ -66,7 +67,6 @@ public sealed class ClusterRemovalAndLimitTests
     }
 
     [GitHubFact]
-    [Tier(Tier.Long)]
     public async Task Waves_lift_the_change_limit_and_the_comment_lists_their_order()
     {
         await using var repository = await ReviewedRepository.StartAsync();
@@ -90,7 +90,6 @@ public sealed class ClusterRemovalAndLimitTests
     }
 
     [GitHubFact]
-    [Tier(Tier.Long)]
     public async Task Reviews_pause_while_another_Kubernetes_cluster_uses_the_same_operator_ID()
     {
         await using var repository = await ReviewedRepository.StartAsync();
@@ -107,7 +106,6 @@ public sealed class ClusterRemovalAndLimitTests
     }
 
     [GitHubFact]
-    [Tier(Tier.Long)]
     public async Task Cluster_owned_by_another_repository_is_rejected_without_planning()
     {
         await using var repository = await ReviewedRepository.StartAsync();

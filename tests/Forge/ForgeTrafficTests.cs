@@ -28,7 +28,6 @@ public sealed class ForgeTrafficTests
     }
 
     [GitHubFact]
-    [Tier(Tier.Test)]
     public async Task Live_state_change_updates_the_comment_in_place()
     {
         await using var repository = await GrownAsync();
@@ -44,7 +43,6 @@ public sealed class ForgeTrafficTests
     }
 
     [GitHubFact]
-    [Tier(Tier.Test)]
     public async Task Existing_comment_is_not_rewritten_after_a_restart()
     {
         await using var repository = await GrownAsync();
@@ -257,7 +255,6 @@ public sealed class ForgeTrafficTests
     }
 
     [GitHubFact]
-    [Tier(Tier.Long)]
     public async Task Redirect_for_a_renamed_repository_is_followed_for_reads_and_writes()
     {
         await using var repository = await ReviewedRepository.StartAsync();

@@ -12,7 +12,7 @@ using GitOpsOperator.TestKit.GitHub;
 namespace GitOpsOperator.Forge.Tests;
 
 /// <summary>Tests a repository whose only Git credentials come from the GitHub App that reviews it.</summary>
-[Tier(Tier.Test)]
+[Tier(Tier.Long)]
 public sealed class GitAsAppTests : IAsyncLifetime
 {
     private readonly ShortDelaySkippingClock _time = new();
@@ -46,6 +46,7 @@ public sealed class GitAsAppTests : IAsyncLifetime
     }
 
     [GitHubFact]
+    [Tier(Tier.Test)]
     public async Task App_token_is_renewed_and_used_to_fetch_and_push_status()
     {
         var repository = await StartAsync();
@@ -107,7 +108,6 @@ public sealed class GitAsAppTests : IAsyncLifetime
     }
 
     [GitHubFact]
-    [Tier(Tier.Long)]
     public async Task Wrong_private_key_is_reported_without_contacting_the_Git_server()
     {
         using var mirror = Open(await StartAsync());
@@ -125,7 +125,6 @@ public sealed class GitAsAppTests : IAsyncLifetime
         Assert.Null(Read("url: https://mirror.example/a.git", "https://api.github.com/", useForGit: false).OpenRemote(_time).Tokens);
 
     [Theory]
-    [Tier(Tier.Long)]
     [InlineData("url: 'git@github.com:acme/clusters.git', sshKeyFile: /dev/null, knownHostsFile: /dev/null", "over HTTPS")]
     [InlineData("url: 'http://git.example/acme/clusters.git'", "over HTTPS")]
     [InlineData("url: 'https://github.com/acme/clusters.git', tokenFile: /dev/null", "cannot be combined with the repository's tokenFile")]
@@ -137,7 +136,6 @@ public sealed class GitAsAppTests : IAsyncLifetime
     }
 
     [Fact]
-    [Tier(Tier.Long)]
     public void Legacy_client_ID_format_is_accepted() =>
         Assert.NotNull(Read("url: https://github.com/a/b", "https://api.github.com/", useForGit: true, "Iv1.8a61f9b3a7aba766"));
 

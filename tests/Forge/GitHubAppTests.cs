@@ -5,10 +5,11 @@ using Microsoft.Extensions.Time.Testing;
 namespace GitOpsOperator.Forge.Tests;
 
 /// <summary>Tests authentication as a GitHub App installation.</summary>
-[Tier(Tier.Test)]
+[Tier(Tier.Long)]
 public sealed class GitHubAppTests
 {
     [GitHubFact]
+    [Tier(Tier.Test)]
     public async Task Installation_token_is_reused_and_renewed_shortly_before_expiry()
     {
         using var key = RSA.Create(2048);
@@ -64,7 +65,6 @@ public sealed class GitHubAppTests
     }
 
     [GitHubFact]
-    [Tier(Tier.Long)]
     public async Task Revoked_installation_token_is_replaced()
     {
         using var key = RSA.Create(2048);
@@ -81,7 +81,6 @@ public sealed class GitHubAppTests
     }
 
     [GitHubFact]
-    [Tier(Tier.Long)]
     public async Task Wrong_private_key_is_logged_and_no_comment_is_posted()
     {
         using var key = RSA.Create(2048);

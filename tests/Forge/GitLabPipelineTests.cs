@@ -6,7 +6,7 @@ using YamlDotNet.RepresentationModel;
 namespace GitOpsOperator.Forge.Tests;
 
 /// <summary>Tests that the commit status is part of the pipeline that gates the merge, and never hides a failing pipeline.</summary>
-[Tier(Tier.Test)]
+[Tier(Tier.Long)]
 public sealed class GitLabPipelineTests : IAsyncLifetime
 {
     private const string Branch = GitLabStandIn.SourceBranch;
@@ -63,6 +63,7 @@ public sealed class GitLabPipelineTests : IAsyncLifetime
     }
 
     [Theory, InlineData(Detached), InlineData(MergedResults)]
+    [Tier(Tier.Test)]
     public async Task Failing_merge_request_pipeline_remains_the_head_pipeline(string reference)
     {
         var failing = AddPipeline(reference, _head);
@@ -103,7 +104,6 @@ public sealed class GitLabPipelineTests : IAsyncLifetime
     }
 
     [Theory]
-    [Tier(Tier.Long)]
     [InlineData("failed", false, null)]
     [InlineData("skipped", false, null)]
     [InlineData("skipped", true, "success")]
@@ -194,7 +194,6 @@ public sealed class GitLabPipelineTests : IAsyncLifetime
     }
 
     [Fact]
-    [Tier(Tier.Long)]
     public async Task Idle_poll_has_a_constant_cost_and_a_new_pipeline_is_still_noticed()
     {
         var heads = Enumerable.Range(8, 7).Select(number => _repository.Propose(number, files: ("README.md", $"{number}"))).ToList();

@@ -2,12 +2,13 @@ using GitOpsOperator.TestKit.Forges;
 
 namespace GitOpsOperator.Forge.Tests;
 
-[Tier(Tier.Test)]
+[Tier(Tier.Long)]
 public sealed class GiteaTests
 {
     private const string File = ReviewedRepository.File;
 
     [Fact]
+    [Tier(Tier.Test)]
     public async Task API_calls_conform_to_the_Forgejo_specification()
     {
         Assert.SkipWhen(ForgejoDescription.Value is null, ForgejoDescription.Skipped);
@@ -51,7 +52,6 @@ public sealed class GiteaTests
     }
 
     [Fact]
-    [Tier(Tier.Long)]
     public async Task Pull_request_without_a_head_does_not_block_other_reviews()
     {
         var forge = await GiteaStandIn.StartAsync();

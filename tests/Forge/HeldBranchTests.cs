@@ -10,6 +10,7 @@ namespace GitOpsOperator.Forge.Tests;
 public sealed partial class HeldBranchTests
 {
     [GitHubFact]
+    [Tier(Tier.Long)]
     public async Task Pull_request_is_counted_and_planned_together_with_held_commits()
     {
         await using var repository = await ReviewedRepository.StartAsync();

@@ -30,7 +30,6 @@ public sealed class MergeQueueTests
     }
 
     [GitHubFact]
-    [Tier(Tier.Test)]
     public async Task Queued_merge_that_conflicts_with_an_earlier_entry_fails()
     {
         await using var repository = await ReviewedRepository.StartAsync(_time);
@@ -48,7 +47,6 @@ public sealed class MergeQueueTests
     }
 
     [GitHubFact]
-    [Tier(Tier.Test)]
     public async Task Plan_of_a_queue_entry_is_stored_next_to_the_plan_of_its_pull_request()
     {
         await using var repository = await ReviewedRepository.StartAsync(_time);

@@ -12,7 +12,6 @@ public sealed class PullRequestIsolationTests
     private readonly FakeTimeProvider _time = new(DateTimeOffset.UnixEpoch.AddYears(56));
 
     [GitHubFact]
-    [Tier(Tier.Test)]
     public async Task Locked_pull_request_gets_a_status_and_a_comment_after_unlocking()
     {
         await using var repository = await TwoAsync();
@@ -56,7 +55,6 @@ public sealed class PullRequestIsolationTests
     }
 
     [GitHubFact]
-    [Tier(Tier.Test)]
     public async Task Rejected_comment_update_after_a_merge_is_logged_and_retried()
     {
         await using var repository = await TwoAsync();

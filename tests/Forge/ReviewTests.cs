@@ -17,7 +17,6 @@ public sealed partial class ReviewTests
     private const string File = ReviewedRepository.File;
 
     [GitHubFact]
-    [Tier(Tier.Test)]
     public async Task Scale_up_gets_one_comment_with_the_plan_and_a_success_status()
     {
         await using var repository = await ReviewedRepository.StartAsync();
@@ -31,7 +30,6 @@ public sealed partial class ReviewTests
     }
 
     [GitHubFact]
-    [Tier(Tier.Test)]
     public async Task Invalid_manifest_fails_and_the_comment_shows_its_file_and_line()
     {
         await using var repository = await ReviewedRepository.StartAsync();
@@ -59,7 +57,6 @@ public sealed partial class ReviewTests
     }
 
     [GitHubFact]
-    [Tier(Tier.Test)]
     public async Task Verdict_reports_an_outage_and_the_step_that_causes_it()
     {
         await using var repository = await ReviewedRepository.StartAsync();
@@ -74,7 +71,6 @@ public sealed partial class ReviewTests
     }
 
     [GitHubFact]
-    [Tier(Tier.Test)]
     public async Task Verdict_reports_an_irreversible_step()
     {
         await using var repository = await ReviewedRepository.StartAsync();
@@ -94,7 +90,6 @@ public sealed partial class ReviewTests
     }
 
     [GitHubFact]
-    [Tier(Tier.Test)]
     public async Task Existing_drift_is_shown_with_its_field_manager_and_escaped()
     {
         await using var repository = await ReviewedRepository.StartAsync();
@@ -183,7 +178,6 @@ public sealed partial class ReviewTests
     }
 
     [GitHubFact]
-    [Tier(Tier.Test)]
     public async Task Change_blocked_by_unresponsive_members_gets_a_pending_status()
     {
         await using var repository = await ReviewedRepository.StartAsync();
@@ -200,7 +194,6 @@ public sealed partial class ReviewTests
     }
 
     [GitHubFact]
-    [Tier(Tier.Test)]
     public async Task Forbidden_change_fails_and_the_comment_shows_the_fix()
     {
         await using var repository = await ReviewedRepository.StartAsync();
@@ -216,7 +209,6 @@ public sealed partial class ReviewTests
     }
 
     [GitHubFact]
-    [Tier(Tier.Test)]
     public async Task Combined_version_and_size_change_produces_one_ordered_plan()
     {
         await using var repository = await ReviewedRepository.StartAsync();
@@ -231,7 +223,6 @@ public sealed partial class ReviewTests
     }
 
     [GitHubFact]
-    [Tier(Tier.Test)]
     public async Task Comment_reports_that_a_removed_manifest_leaves_its_cluster_running()
     {
         await using var repository = await ReviewedRepository.StartAsync();
@@ -288,7 +279,6 @@ public sealed partial class ReviewTests
     }
 
     [GitHubFact]
-    [Tier(Tier.Test)]
     public async Task Fork_gets_validation_and_a_manifest_diff_without_live_state()
     {
         await using var repository = await ReviewedRepository.StartAsync();
@@ -302,7 +292,6 @@ public sealed partial class ReviewTests
     }
 
     [GitHubFact]
-    [Tier(Tier.Test)]
     public async Task Live_state_is_shown_only_to_trusted_authors()
     {
         await using var repository = await ReviewedRepository.StartAsync(trusted: "alice");
@@ -360,7 +349,6 @@ public sealed partial class ReviewTests
     }
 
     [GitHubFact]
-    [Tier(Tier.Test)]
     public async Task Clusters_with_identical_plans_share_a_row()
     {
         await using var repository = await ReviewedRepository.StartAsync();

@@ -146,7 +146,7 @@ public sealed class LimitsTests
     /// Each input is one megabyte of YAML that is crafted to be slow, such as deep nesting, unclosed brackets or repeated anchors.
     /// </summary>
     [Theory]
-    [Tier(Tier.Test)]
+    [Tier(Tier.Long)]
     [InlineData("[")]
     [InlineData("{")]
     [InlineData("{a: ")]

@@ -63,6 +63,7 @@ public sealed class CredentialTests : IDisposable
 
     /// <summary>Without a token, the operator can fetch a public repository but cannot push its status.</summary>
     [Fact]
+    [Tier(Tier.Long)]
     public async Task Rejected_push_does_not_block_fetching_and_is_not_retried_immediately()
     {
         var pushes = _repository.Folder("pushes");
@@ -85,6 +86,7 @@ public sealed class CredentialTests : IDisposable
     }
 
     [Fact]
+    [Tier(Tier.Long)]
     public async Task Archived_repository_is_not_reported_as_invalid_credentials()
     {
         var archived = _repository.Program(
@@ -100,6 +102,7 @@ public sealed class CredentialTests : IDisposable
     }
 
     [Fact]
+    [Tier(Tier.Long)]
     public async Task Missing_token_error_suggests_setting_tokenFile()
     {
         await using var server = await GitHttpServer.StartAsync(new() { Root = _repository.Root, Token = () => "x" }, Token);
@@ -110,6 +113,7 @@ public sealed class CredentialTests : IDisposable
     }
 
     [Theory]
+    [Tier(Tier.Long)]
     [InlineData(null, "Cannot read the token file")]
     [InlineData("\n", "is empty")]
     [InlineData("one\ntwo", "more than one line")]

@@ -27,7 +27,7 @@ public sealed class StatusFaultTests : IDisposable
     }
 
     [Theory]
-    [Tier(Tier.Test)]
+    [Tier(Tier.Long)]
     [InlineData("..", "")]
     [InlineData(".", "")]
     [InlineData(".git", "")]

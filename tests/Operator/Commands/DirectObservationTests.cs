@@ -33,7 +33,7 @@ public sealed class DirectObservationTests
     }
 
     [Fact]
-    [Tier(Tier.Test)]
+    [Tier(Tier.Long)]
     public async Task Folder_plan_rejects_a_cluster_owned_by_another_repository()
     {
         await using var world = await OperatorWorld.StartAsync();

@@ -80,6 +80,7 @@ public sealed class OperatorAnswersTests
     }
 
     [Fact]
+    [Tier(Tier.Long)]
     public async Task Cluster_not_reconciled_since_the_latest_commit_is_reported_as_an_error()
     {
         _sample.State.Clusters.MarkReportPending(First);

@@ -19,7 +19,7 @@ public sealed class SlowOperatorTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Theory]
-    [Tier(Tier.Test)]
+    [Tier(Tier.Long)]
     [InlineData("status")]
     [InlineData("events")]
     public async Task Request_to_an_unresponsive_operator_times_out_as_set_by_the_timeout_flag(string command)

@@ -8,7 +8,7 @@ using Microsoft.AspNetCore.Http;
 namespace GitOpsOperator.Operator.Tests.Commands;
 
 /// <summary>Tests <c>wait</c> immediately after a push, while the operator's status is still stale.</summary>
-[Tier(Tier.Test)]
+[Tier(Tier.Long)]
 public sealed class WaitCommandTests
 {
     /// <summary>An operator with one cluster that has converged at the previous commit.</summary>
@@ -61,6 +61,7 @@ public sealed class WaitCommandTests
     }
 
     [Theory]
+    [Tier(Tier.Test)]
     [InlineData("etcd/team-001", "etcd/team-002")]
     [InlineData("etcd/team-002", "etcd/team-001")]
     public async Task Wait_for_several_clusters_reports_each_one_and_returns_the_worst_result(string second, string third)

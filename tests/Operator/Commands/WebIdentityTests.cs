@@ -77,7 +77,7 @@ public sealed class WebIdentityTests : IDisposable
     }
 
     [Fact]
-    [Tier(Tier.Test)]
+    [Tier(Tier.Long)]
     public async Task Snapshot_is_downloaded_with_the_credentials_of_the_role()
     {
         var (code, text) = await FetchAsync("trusted-token");
@@ -88,7 +88,7 @@ public sealed class WebIdentityTests : IDisposable
     }
 
     [Fact]
-    [Tier(Tier.Test)]
+    [Tier(Tier.Long)]
     public async Task Rejected_token_is_reported_with_the_role_and_the_reason()
     {
         var (code, text) = await FetchAsync("other-token");

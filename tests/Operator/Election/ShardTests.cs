@@ -26,6 +26,7 @@ public sealed class ShardTests
 
     /// <summary>Replaces two shards with three, one replica at a time, as in a rolling update.</summary>
     [Fact]
+    [Tier(Tier.Long)]
     public async Task Resharding_never_assigns_a_cluster_to_two_active_shards()
     {
         await using var api = await ApiServer.StartAsync(new ApiServerOptions(), TestContext.Current.CancellationToken);

@@ -77,6 +77,7 @@ public sealed partial class KubernetesAccessTests : IDisposable
     }
 
     [Fact, Tier(Tier.Test)]
+    [Tier(Tier.Long)]
     public async Task Server_must_match_the_kubeconfig_CA_even_if_the_system_trusts_its_certificate()
     {
         var cancellationToken = TestContext.Current.CancellationToken;

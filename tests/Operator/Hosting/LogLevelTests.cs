@@ -36,7 +36,7 @@ public sealed class LogLevelTests
     }
 
     [Fact]
-    [Tier(Tier.Test)]
+    [Tier(Tier.Long)]
     public async Task Debug_log_shows_polls_and_decisions_without_credentials()
     {
         await using var world = await OperatorWorld.StartAsync();

@@ -3,7 +3,7 @@ using GitOpsOperator.TestKit;
 namespace GitOpsOperator.Operator.Tests.Preview;
 
 /// <summary>Replays rules on a Prometheus whose data starts at minute 80, and that is down from minute 150 to minute 180.</summary>
-[Tier(Tier.Test)]
+[Tier(Tier.Long)]
 public sealed class BacktestTests(BacktestTests.History history) : IClassFixture<BacktestTests.History>
 {
     private const string Routes = """
@@ -12,6 +12,7 @@ public sealed class BacktestTests(BacktestTests.History history) : IClassFixture
         """;
 
     [Theory]
+    [Tier(Tier.Test)]
     [InlineData("expr: load > 5", 3, "")]
     [InlineData("expr: load > 5, for: 10m", 0, "")]
     [InlineData("expr: load > 5, keep_firing_for: 15m", 2, "")]

@@ -45,6 +45,7 @@ public sealed class AccountingPropertyTests
     public static TheoryData<int> Seeds => [.. Enumerable.Range(1, 40)];
 
     [Theory, MemberData(nameof(Seeds))]
+    [Tier(Tier.Long)]
     public void Every_manifest_has_exactly_one_outcome(int seed)
     {
         var random = new Random(seed);

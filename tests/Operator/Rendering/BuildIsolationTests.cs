@@ -9,7 +9,7 @@ using static GitOpsOperator.Operator.Tests.Rendering.Manifests;
 namespace GitOpsOperator.Operator.Tests.Rendering;
 
 /// <summary>A build uses no network, plugin or file outside the repository, stays within its limits, and reveals no Secret.</summary>
-[Tier(Tier.Test)]
+[Tier(Tier.Long)]
 public sealed class BuildIsolationTests : IDisposable
 {
     private const string Password = "correct-horse-battery";
@@ -137,6 +137,7 @@ public sealed class BuildIsolationTests : IDisposable
     }
 
     [Theory]
+    [Tier(Tier.Test)]
     [InlineData("while :; do :; done", "limits.maxReadSeconds")]
     [InlineData("i=0; while [ $i -lt 2000 ]; do echo 0123456789; i=$((i+1)); done >\"$4\"", "limits.maxTotalBytes")]
     public void Build_that_exceeds_a_limit_is_aborted_and_names_the_setting(string script, string setting)

@@ -17,7 +17,7 @@ using static GitOpsOperator.Operator.Tests.Rendering.Manifests;
 namespace GitOpsOperator.Operator.Tests.Rendering;
 
 /// <summary>The operator follows the overlay <c>live</c>, which builds the clusters a and b from a base.</summary>
-[Tier(Tier.Test)]
+[Tier(Tier.Long)]
 public sealed class FollowedOverlayTests : IDisposable
 {
     private const string Overlay = "resources: [../base]\nnamespace: live\npatches: [{path: size.yaml}]\n";
@@ -56,6 +56,7 @@ public sealed class FollowedOverlayTests : IDisposable
     }
 
     [Fact]
+    [Tier(Tier.Test)]
     public async Task Failed_build_changes_no_cluster_and_is_not_repeated_by_each_poll()
     {
         await using var repository = Follow(new());
@@ -128,6 +129,7 @@ public sealed class FollowedOverlayTests : IDisposable
     }
 
     [Fact]
+    [Tier(Tier.Test)]
     public async Task Pull_request_that_changes_a_base_lists_the_cluster_of_every_overlay()
     {
         _git.Commit("Staging", ("staging/kustomization.yaml", "resources: [../base]\nnamespace: staging"));
@@ -186,7 +188,6 @@ public sealed class FollowedOverlayTests : IDisposable
     }
 
     [Theory]
-    [Tier(Tier.Long)]
     [InlineData("targetRevision: v1", "https://kubernetes.default.svc")]
     [InlineData("", "https://renamed.example")]
     public async Task Clusters_are_unchanged_while_a_parent_Application_is_no_longer_followed(string pin, string server)

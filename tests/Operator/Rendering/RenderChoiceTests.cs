@@ -8,7 +8,7 @@ using static GitOpsOperator.Operator.Tests.Rendering.Manifests;
 namespace GitOpsOperator.Operator.Tests.Rendering;
 
 /// <summary>An upgraded operator finds the cluster <c>default/orders</c>, which an earlier release created from etcd.yaml.</summary>
-[Tier(Tier.Test)]
+[Tier(Tier.Long)]
 public sealed class RenderChoiceTests : IDisposable
 {
     private const string Unchanged = "resources: [etcd.yaml]";
@@ -52,6 +52,7 @@ public sealed class RenderChoiceTests : IDisposable
     }
 
     [Theory]
+    [Tier(Tier.Test)]
     [InlineData(RenderMode.Kustomize, "etcd/orders with size 5")]
     [InlineData(RenderMode.Plain, "etcd/orders with size 3")]
     public async Task Setting_selects_either_reading_without_a_warning(RenderMode render, string expected)
@@ -64,6 +65,7 @@ public sealed class RenderChoiceTests : IDisposable
     }
 
     [Fact]
+    [Tier(Tier.Test)]
     public async Task Equal_result_switches_to_Kustomize_and_a_restart_does_not_switch_back()
     {
         await using var kept = await KeptRecords.StartAsync();

@@ -8,7 +8,7 @@ using GitOpsOperator.TestKit.Git;
 namespace GitOpsOperator.Operator.Tests.Repositories;
 
 /// <summary>The file fleet.yaml defines the clusters a, b and c, and a commit truncates the file.</summary>
-[Tier(Tier.Test)]
+[Tier(Tier.Long)]
 public sealed class TruncatedFileTests : IDisposable
 {
     private static readonly string A = Manifest("a");
@@ -32,6 +32,7 @@ public sealed class TruncatedFileTests : IDisposable
     public void Dispose() => _git.Dispose();
 
     [Theory]
+    [Tier(Tier.Test)]
     [MemberData(nameof(CutNames))]
     public async Task Cluster_after_the_cut_is_kept_until_it_is_released_deliberately(string cut)
     {
@@ -101,7 +102,6 @@ public sealed class TruncatedFileTests : IDisposable
     }
 
     [Theory]
-    [Tier(Tier.Long)]
     [InlineData("\n")]
     [InlineData("\r\n")]
     public void Every_cut_is_detected_except_at_the_end_of_a_manifest(string newline)

@@ -68,7 +68,6 @@ public sealed class RepositoryRolloutTests : IAsyncLifetime
     }
 
     [Fact]
-    [Tier(Tier.Test)]
     public async Task Removing_all_waves_clears_the_stored_rollout()
     {
         Assert.NotEmpty((await _records.Open().ReadAsync("platform.rollout", TestContext.Current.CancellationToken))!);
@@ -81,7 +80,6 @@ public sealed class RepositoryRolloutTests : IAsyncLifetime
     }
 
     [Fact]
-    [Tier(Tier.Test)]
     public async Task Typo_in_the_canary_label_does_not_let_later_waves_start_early()
     {
         _git.Commit(
@@ -204,7 +202,6 @@ public sealed class RepositoryRolloutTests : IAsyncLifetime
 
     /// <summary>This annotation makes a Prometheus drop all selected resources that are not in Git.</summary>
     [Fact]
-    [Tier(Tier.Test)]
     public async Task Annotations_wait_for_the_wave_together_with_the_rest_of_the_manifest()
     {
         const string Annotations = "annotations: {gitops-operator.dev/objects-from: Git, gitops-operator.dev/approve: d1}, labels";
@@ -221,7 +218,6 @@ public sealed class RepositoryRolloutTests : IAsyncLifetime
     }
 
     [Theory]
-    [Tier(Tier.Long)]
     [InlineData("canary.yaml")]
     [InlineData("canary-rules.yaml")]
     public async Task Reverted_typo_in_a_canary_releases_a_commit_that_changed_other_files(string file)
@@ -241,7 +237,6 @@ public sealed class RepositoryRolloutTests : IAsyncLifetime
     }
 
     [Fact]
-    [Tier(Tier.Test)]
     public async Task Waiting_cluster_starts_its_own_change_when_it_becomes_blocked()
     {
         _git.Commit("Another canary version", ("canary.yaml", Prometheus("canary", "v3.6.0")));
@@ -257,7 +252,6 @@ public sealed class RepositoryRolloutTests : IAsyncLifetime
     }
 
     [Fact]
-    [Tier(Tier.Test)]
     public async Task Former_canary_leaves_its_wave_while_another_manifest_is_invalid()
     {
         _git.Commit(
@@ -307,7 +301,6 @@ public sealed class RepositoryRolloutTests : IAsyncLifetime
 
     /// <summary>Only the record shows that the canary was reverted before it passed the change.</summary>
     [Fact]
-    [Tier(Tier.Test)]
     public async Task Record_that_cannot_be_read_after_a_restart_is_used_when_access_returns()
     {
         await UpgradeAsync();
@@ -324,7 +317,6 @@ public sealed class RepositoryRolloutTests : IAsyncLifetime
     }
 
     [Fact]
-    [Tier(Tier.Test)]
     public async Task Revert_reaches_a_cluster_during_the_emergency_stop()
     {
         await UpgradeAsync();
@@ -351,7 +343,6 @@ public sealed class RepositoryRolloutTests : IAsyncLifetime
     }
 
     [Theory]
-    [Tier(Tier.Long)]
     [InlineData(false)]
     [InlineData(true)]
     public async Task Reviewed_plan_of_a_waiting_cluster_survives_a_restart_until_the_manifest_changes(bool isEditedAgain)

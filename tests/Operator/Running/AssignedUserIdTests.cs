@@ -12,6 +12,7 @@ public sealed class AssignedUserIdTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Theory]
+    [Tier(Tier.Long)]
     [InlineData("{}", 65532L)]
     [InlineData("{assignUserIds: false}", null)]
     public async Task Members_and_restore_pods_have_fixed_IDs_unless_the_configuration_disables_them(string etcd, long? id)

@@ -24,6 +24,7 @@ public sealed class MovedDocumentTests : IDisposable
     public void Dispose() => _other.Dispose();
 
     [Fact]
+    [Tier(Tier.Long)]
     public async Task Moved_cluster_stays_with_its_new_repository_if_the_old_one_becomes_unreadable()
     {
         await using var world = await OperatorWorld.StartAsync();

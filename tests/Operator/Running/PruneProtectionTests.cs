@@ -20,8 +20,8 @@ public sealed class PruneProtectionTests
 
     [Theory]
     [InlineData("gitops-operator.dev/v1alpha1", "EtcdCluster", "size: 1, version: 3.5.33, storage: {size: 1Gi}", "Service")]
-    [InlineData("monitoring.coreos.com/v1", "Prometheus", "replicas: 2", "Secret")]
-    [InlineData("monitoring.coreos.com/v1", "Alertmanager", "replicas: 2", "Secret")]
+    [InlineData("monitoring.coreos.com/v1", "Prometheus", "replicas: 2", "Secret", Traits = [Tier.Trait, Tier.Long])]
+    [InlineData("monitoring.coreos.com/v1", "Alertmanager", "replicas: 2", "Secret", Traits = [Tier.Trait, Tier.Long])]
     public async Task Objects_are_protected_on_creation_and_again_after_they_lose_the_annotations(
         string apiVersion,
         string kind,

@@ -68,6 +68,7 @@ public sealed class RestartedOperatorTests
 
     /// <summary>The node failure that the operator has to repair may also have caused the Git server outage.</summary>
     [Fact]
+    [Tier(Tier.Long)]
     public async Task Cluster_is_repaired_from_its_accepted_manifest_while_Git_is_unreachable()
     {
         await using var world = await OperatorWorld.StartAsync();

@@ -18,6 +18,7 @@ public sealed class RewrittenBranchTests : IDisposable
 
     /// <summary>Leadership can return to a replica, which keeps its state folder for the lifetime of its pod.</summary>
     [Fact]
+    [Tier(Tier.Long)]
     public async Task Reelected_leader_does_not_fall_back_to_its_stale_local_revision()
     {
         await using var world = await OperatorWorld.StartAsync();

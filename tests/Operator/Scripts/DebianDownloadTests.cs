@@ -3,7 +3,7 @@ using GitOpsOperator.TestKit;
 namespace GitOpsOperator.Operator.Tests.Scripts;
 
 /// <summary>Runs the real apt against an unsigned archive in a temporary folder.</summary>
-[Tier(Tier.Test)]
+[Tier(Tier.Long)]
 public sealed class DebianDownloadTests : IDisposable
 {
     private const string Download = "OS_RELEASE_FILE=$PWD/os-release APT_CONFIG=$PWD/apt.conf scripts/binaries.sh demo";
@@ -13,6 +13,7 @@ public sealed class DebianDownloadTests : IDisposable
     public void Dispose() => _checkout.Dispose();
 
     [Fact]
+    [Tier(Tier.Test)]
     public async Task Package_from_a_mirror_is_unpacked_without_apt_and_dpkg()
     {
         await PinPackageAsync();
@@ -44,7 +45,6 @@ public sealed class DebianDownloadTests : IDisposable
     }
 
     [Fact]
-    [Tier(Tier.Long)]
     public async Task Replacement_that_cannot_run_is_omitted_if_another_version_works()
     {
         await PinPackageAsync();

@@ -6,7 +6,7 @@ using Microsoft.Extensions.Logging;
 namespace GitOpsOperator.Operator.Tests.Scripts;
 
 /// <summary>Downloads archives in the layout of etcd's official releases from a loopback server.</summary>
-[Tier(Tier.Test)]
+[Tier(Tier.Long)]
 public sealed class DownloadTests : IAsyncLifetime
 {
     private const int ChecksumMismatch = 65;
@@ -37,6 +37,7 @@ public sealed class DownloadTests : IAsyncLifetime
     }
 
     [Fact]
+    [Tier(Tier.Test)]
     public async Task Official_release_is_used_without_apt()
     {
         await _checkout.RunAsync(Download);
@@ -46,7 +47,6 @@ public sealed class DownloadTests : IAsyncLifetime
     }
 
     [Theory]
-    [Tier(Tier.Long)]
     [InlineData(".cache/downloads")]
     [InlineData(".cache/binaries")]
     public async Task Old_cache_needs_no_network(string deletedFolder)
@@ -59,7 +59,6 @@ public sealed class DownloadTests : IAsyncLifetime
     }
 
     [Theory]
-    [Tier(Tier.Long)]
     [InlineData("server/mirror")]
     [InlineData("file://$PWD/server/mirror")]
     [InlineData("$server/mirror/")]
@@ -73,6 +72,7 @@ public sealed class DownloadTests : IAsyncLifetime
     }
 
     [Theory]
+    [Tier(Tier.Test)]
     [InlineData($"head -c 50 {Archive} >truncated && mv truncated {Archive}")]
     [InlineData($"tar -czf {Archive} etcd-v3.6.14-linux Makefile")]
     public async Task Truncated_or_modified_archive_is_fatal_even_for_an_optional_product(string damage)

@@ -1,6 +1,6 @@
 namespace GitOpsOperator.Operator.Tests.Scripts;
 
-[Tier(Tier.Test)]
+[Tier(Tier.Long)]
 public sealed class PrerequisiteTests : IDisposable
 {
     private const int MakeFailed = 2;
@@ -18,6 +18,7 @@ public sealed class PrerequisiteTests : IDisposable
     public void Dispose() => _checkout.Dispose();
 
     [Theory]
+    [Tier(Tier.Test)]
     [InlineData("ID=ubuntu\nID_LIKE=debian", "apt-get install curl dotnet-sdk-10.0", "apparmor_restrict_unprivileged_userns=0")]
     [InlineData("ID=rocky\nID_LIKE=\"rhel fedora\"", "dnf install curl dotnet-sdk-10.0", "sysctl")]
     public async Task All_problems_are_listed_with_the_commands_of_the_distribution(string release, string install, string setting)
@@ -35,6 +36,7 @@ public sealed class PrerequisiteTests : IDisposable
     }
 
     [Theory]
+    [Tier(Tier.Test)]
     [InlineData("make -j demo")]
     [InlineData(".ci/run")]
     public async Task Forbidden_namespaces_fail_before_any_build_or_download(string command)

@@ -85,6 +85,7 @@ public sealed partial class ToyDomainTests
     }
 
     [Fact]
+    [Tier(Tier.Long)]
     public async Task Commit_does_not_trigger_observation_of_unchanged_clusters()
     {
         var other = Box with { Name = "other" };

@@ -178,6 +178,7 @@ public abstract class AdmissionTests(AdmittingApi api)
     }
 
     [Fact]
+    [Tier(Tier.Long)]
     public async Task Pod_label_that_admission_rewrites_is_reverted_only_once()
     {
         const string Name = "label-pod";

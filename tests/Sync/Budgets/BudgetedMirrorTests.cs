@@ -32,7 +32,7 @@ public sealed class BudgetedMirrorTests : IDisposable
     }
 
     [Fact]
-    [Tier(Tier.Test)]
+    [Tier(Tier.Long)]
     public async Task Repository_keeps_only_its_disk_share_when_another_uses_the_pool()
     {
         using var first = Open("first", _first);

@@ -6,7 +6,7 @@ using static GitOpsOperator.Domains.Alertmanager.Tests.AlertmanagerScene;
 namespace GitOpsOperator.Domains.Alertmanager.Tests.Assembling;
 
 /// <summary>An edit of the base Secret must not remove the receivers of an AlertmanagerConfig.</summary>
-[Tier(Tier.Test)]
+[Tier(Tier.Long)]
 public sealed class BaseEditTests
 {
     private const string Slack = "slackConfigs: [{channel: x}]";
@@ -65,6 +65,7 @@ public sealed class BaseEditTests
     }
 
     [Fact]
+    [Tier(Tier.Test)]
     public async Task Base_that_leaves_no_room_for_a_loaded_config_is_blamed()
     {
         var receiver = $"slackConfigs: [{{channel: x, text: {new string('a', 60 << 10)}}}]";

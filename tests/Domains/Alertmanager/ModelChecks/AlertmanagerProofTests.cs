@@ -53,6 +53,7 @@ public sealed class AlertmanagerProofTests(ITestOutputHelper output)
     }
 
     [Theory]
+    [Tier(Tier.Long)]
     [InlineData(nameof(ServerMutants.RestartsWithoutWaiting), "ac", "no-work-is-let-go")]
     [InlineData(nameof(ServerMutants.TreatsUnresponsiveAsDown), "ac", "one-restart-at-a-time")]
     [InlineData(nameof(ServerMutants.TakesUnreadyForDown), "ac", "one-restart-at-a-time")]

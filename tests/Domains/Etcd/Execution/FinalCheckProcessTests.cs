@@ -7,7 +7,7 @@ using Microsoft.Extensions.Time.Testing;
 namespace GitOpsOperator.Domains.Etcd.Tests.Execution;
 
 /// <summary>Tests that a step stops if its preconditions fail between the observation and the change.</summary>
-[Tier(Tier.Test)]
+[Tier(Tier.Long)]
 public sealed class FinalCheckProcessTests
 {
     private static CancellationToken Token => TestContext.Current.CancellationToken;
@@ -32,6 +32,7 @@ public sealed class FinalCheckProcessTests
     }
 
     [Fact]
+    [Tier(Tier.Test)]
     public async Task Learner_that_no_longer_responds_is_not_promoted()
     {
         await using var world = await OneMemberWorld.StartSeededAsync();

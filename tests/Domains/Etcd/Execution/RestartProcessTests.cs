@@ -15,7 +15,7 @@ namespace GitOpsOperator.Domains.Etcd.Tests.Execution;
 /// Tests the final checks before the operator evicts a member's pod. The member must still be a follower, and the disruption budget must
 /// allow the eviction. The queried member belongs to a real three-member cluster.
 /// </summary>
-[Tier(Tier.Test)]
+[Tier(Tier.Long)]
 public sealed class RestartProcessTests
 {
     private static readonly EtcdStep Restart = new EtcdStep.UpdateMember(0, Version, Version, NoReturn: false);
@@ -25,6 +25,7 @@ public sealed class RestartProcessTests
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Fact]
+    [Tier(Tier.Test)]
     public Task Member_that_became_leader_since_the_last_observation_is_not_restarted() =>
         HoldsAsync(
             async (world, leader, _) =>
@@ -59,7 +60,6 @@ public sealed class RestartProcessTests
     /// A node drain may have evicted another member since the observation. The API server checks the budget at the time of the eviction.
     /// </summary>
     [Fact]
-    [Tier(Tier.Long)]
     public Task Follower_is_evicted_only_if_the_disruption_budget_allows_it() =>
         HoldsAsync(
             async (world, _, follower) =>

@@ -112,6 +112,7 @@ public sealed class FaultWalkTests(ITestOutputHelper output)
 
     /// <summary>The model check explores every order and outcome of events, but the plan follows only the expected sequence.</summary>
     [Theory]
+    [Tier(Tier.Long)]
     [InlineData(2, 3, Version)]
     [InlineData(3, 4, Version)]
     [InlineData(4, 3, Version)]

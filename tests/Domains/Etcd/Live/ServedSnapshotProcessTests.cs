@@ -11,12 +11,13 @@ using Grpc.Net.Client;
 namespace GitOpsOperator.Domains.Etcd.Tests.Live;
 
 /// <summary>Tests the verification queries that are sent to an etcd process running on a copy of a snapshot.</summary>
-[Tier(Tier.Test)]
+[Tier(Tier.Long)]
 public sealed class ServedSnapshotProcessTests
 {
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Theory]
+    [Tier(Tier.Test)]
     [InlineData(Binaries.Old)]
     [InlineData(Binaries.Newest)]
     public async Task Keys_are_counted_unless_authentication_is_enabled(string role)

@@ -10,7 +10,7 @@ public sealed class ImportProofTests(ITestOutputHelper output)
 {
     [Theory]
     [InlineData(1, 1)]
-    [InlineData(2, 1)]
+    [InlineData(2, 1, Traits = [Tier.Trait, Tier.Long])]
     [InlineData(1, 3, Traits = [Tier.Trait, Tier.Long])]
     [InlineData(3, 3, Traits = [Tier.Trait, Tier.Storm])]
     public void Import_is_safe_and_terminates_in_every_reachable_state(int foreign, int size)

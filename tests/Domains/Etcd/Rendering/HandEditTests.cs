@@ -24,6 +24,7 @@ public sealed class HandEditTests
     private static EtcdTarget Desired => Of("3.5.16");
 
     [Fact]
+    [Tier(Tier.Long)]
     public async Task Every_manual_edit_to_a_shared_object_is_reverted_or_reported()
     {
         await using var edits = await HandEdits.StartAsync(Owner, Token);

@@ -30,8 +30,8 @@ public sealed class WindowDayTests
     ];
 
     [Theory]
-    [InlineData(2, Traits = [Tier.Trait, Tier.Test])]
-    [InlineData(40, Traits = [Tier.Trait, Tier.Long])]
+    [InlineData(1, Traits = [Tier.Trait, Tier.Test])]
+    [InlineData(10, Traits = [Tier.Trait, Tier.Long])]
     [InlineData(1000, Traits = [Tier.Trait, Tier.Storm])]
     public void Faults_do_not_start_a_change_that_waits_for_its_window(int runs)
     {

@@ -34,7 +34,7 @@ public sealed class DriftMatrixTests
             .Select(row => new TheoryDataRow<string, string, int>(row.state, row.operation, row.members));
 
     [Fact]
-    [Tier(Tier.Test)]
+    [Tier(Tier.Long)]
     public void Pod_from_an_edited_template_is_restarted() => Edit_stays_reported_until_it_is_undone("pod recreated", "Change", 1);
 
     [Theory]

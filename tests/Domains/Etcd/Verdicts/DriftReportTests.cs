@@ -8,11 +8,10 @@ using k8s.Models;
 namespace GitOpsOperator.Domains.Etcd.Tests.Verdicts;
 
 /// <summary>Checks the drift report of the real reconcile loop in the simulation.</summary>
-[Tier(Tier.Test)]
+[Tier(Tier.Long)]
 public sealed class DriftReportTests
 {
     [Theory]
-    [Tier(Tier.Long)]
     [InlineData(2)]
     [InlineData(3)]
     public void Members_that_are_scaled_to_zero_stay_reported_and_return_without_quorum(int scaledCount)
@@ -48,7 +47,6 @@ public sealed class DriftReportTests
     }
 
     [Theory]
-    [Tier(Tier.Long)]
     [InlineData(true)]
     [InlineData(false)]
     public void Missing_voter_label_is_drift_unless_the_template_has_just_gained_it(bool isBeingLabeled)
@@ -91,6 +89,7 @@ public sealed class DriftReportTests
     }
 
     [Theory]
+    [Tier(Tier.Test)]
     [InlineData("converged", "{hibernate: true}")]
     [InlineData("converged", "{restore: {file: snapshot-1.db}}", Traits = [Tier.Trait, Tier.Long])]
     [InlineData("converged", "{version: 3.5.33}")]
@@ -137,6 +136,7 @@ public sealed class DriftReportTests
     }
 
     [Theory]
+    [Tier(Tier.Test)]
     [InlineData(false)]
     [InlineData(true)]
     public void Edited_pod_is_restarted_unless_it_predates_the_operator_process(bool restartsOperator)

@@ -11,7 +11,7 @@ using k8s.Models;
 namespace GitOpsOperator.Domains.Etcd.Tests.Verdicts;
 
 /// <summary>Checks that plans and statuses describe the state that a change really produces.</summary>
-[Tier(Tier.Test)]
+[Tier(Tier.Long)]
 public sealed class ResultingStateTests : IDisposable
 {
     private readonly ClusterScenario _cluster = new("new");
@@ -23,7 +23,6 @@ public sealed class ResultingStateTests : IDisposable
     public void Dispose() => _cluster.Dispose();
 
     [Fact]
-    [Tier(Tier.Long)]
     public void StorageClass_change_replaces_members_without_data_loss_and_steers_each_successor()
     {
         Run("{size: 3}", "{storage: {storageClassName: fast}}");
@@ -55,6 +54,7 @@ public sealed class ResultingStateTests : IDisposable
     }
 
     [Theory]
+    [Tier(Tier.Test)]
     [InlineData("{}", "{rotate: a}", false)]
     [InlineData("{}", "{issuer: {secret: company-ca}}", false, Traits = [Tier.Trait, Tier.Long])]
     [InlineData("{}", "{rotate: a, overlap: 0s}", true, Traits = [Tier.Trait, Tier.Long])]
@@ -71,7 +71,6 @@ public sealed class ResultingStateTests : IDisposable
     }
 
     [Fact]
-    [Tier(Tier.Long)]
     public void New_members_use_the_previous_CA_until_the_overlap_is_shortened()
     {
         Run("{tls: {}}");
@@ -88,6 +87,7 @@ public sealed class ResultingStateTests : IDisposable
     }
 
     [Theory]
+    [Tier(Tier.Test)]
     [InlineData("{containers: [{name: etcd, volumeMounts: [{name: nosuch, mountPath: /x}]}]}")]
     [InlineData("{serviceAccountName: nosuch}")]
     public void Pod_that_Kubernetes_rejects_is_refused_before_any_restart(string template)
@@ -113,6 +113,7 @@ public sealed class ResultingStateTests : IDisposable
     }
 
     [Fact]
+    [Tier(Tier.Test)]
     public void Forbidden_dry_run_is_reported_as_not_checked()
     {
         Run("{}");
@@ -147,7 +148,6 @@ public sealed class ResultingStateTests : IDisposable
     }
 
     [Fact]
-    [Tier(Tier.Long)]
     public void New_member_waits_15_minutes_for_an_autoscaler()
     {
         Day.IsPredictable = false;
@@ -179,7 +179,6 @@ public sealed class ResultingStateTests : IDisposable
     }
 
     [Fact]
-    [Tier(Tier.Long)]
     public void Replacement_does_not_get_settings_that_no_member_runs_anymore()
     {
         Day.IsPredictable = false;

@@ -41,6 +41,7 @@ public sealed class ObservationTests : IAsyncLifetime
     public ValueTask DisposeAsync() => _cluster.DisposeAsync();
 
     [Theory]
+    [Tier(Tier.Long)]
     [MemberData(nameof(ServerDriftMatrix.Cases), MemberType = typeof(ServerDriftMatrix))]
     public Task Drift_matrix_reports_each_edit_until_no_object_or_pod_has_it(EditOperation operation, bool recreatesPods) =>
         CreateMatrix().AssertEditsAsync(operation, recreatesPods);

@@ -69,6 +69,7 @@ public sealed class PrometheusAgentTests
 
     /// <summary>The plan is recomputed after each step, so computing it must also be fast.</summary>
     [Fact]
+    [Tier(Tier.Long)]
     public async Task Plan_counts_the_restarts_of_thousands_of_DaemonSet_agents()
     {
         var before = Agents(OnEachNode);

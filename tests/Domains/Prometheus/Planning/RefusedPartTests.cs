@@ -58,9 +58,9 @@ public sealed class RefusedPartTests
     /// <summary>Unlike <c>externalLabels</c>, <c>enforcedNamespaceLabel</c> is rendered into the job of every monitor.</summary>
     [Theory]
     [InlineData($"externalLabels: {{a: {Refused}}}", "")]
-    [InlineData($"externalLabels: {{a: {Refused}}}", "rule-b monitor-a")]
-    [InlineData($"enforcedNamespaceLabel: {Refused}", "")]
-    [InlineData($"enforcedNamespaceLabel: {Refused}", "monitor-a")]
+    [InlineData($"externalLabels: {{a: {Refused}}}", "rule-b monitor-a", Traits = [Tier.Trait, Tier.Long])]
+    [InlineData($"enforcedNamespaceLabel: {Refused}", "", Traits = [Tier.Trait, Tier.Long])]
+    [InlineData($"enforcedNamespaceLabel: {Refused}", "monitor-a", Traits = [Tier.Trait, Tier.Long])]
     public async Task Rejected_Prometheus_field_does_not_block_rule_and_monitor_changes(string own, string bad)
     {
         const string first = "rule-a rule-b monitor-a monitor-b";

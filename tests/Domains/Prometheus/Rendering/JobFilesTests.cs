@@ -74,6 +74,7 @@ public sealed partial class JobFilesTests(ITestOutputHelper output)
     }
 
     [Fact]
+    [Tier(Tier.Long)]
     public async Task Confirmed_files_for_thousands_of_monitors_fit_in_one_Secret()
     {
         var desired = Desired(4000);

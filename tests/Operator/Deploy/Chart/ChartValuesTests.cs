@@ -64,7 +64,7 @@ public sealed class ChartValuesTests : IDisposable
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
     [Theory]
-    [Tier(Tier.Test)]
+    [Tier(Tier.Long)]
     [InlineData("{}")]
     [InlineData("{operatorId: team-a}")]
     [InlineData("{leaderElection: {name: ops}}")]
