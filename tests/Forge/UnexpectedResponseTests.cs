@@ -42,7 +42,7 @@ public sealed class UnexpectedResponseTests
         }
     }
 
-    [Theory, Tier(Tier.Test)]
+    [Theory]
     [Tier(Tier.Long)]
     [InlineData(200, "[null]"), InlineData(404, "{}"), InlineData(500, "{}")]
     public async Task Unreadable_pull_request_does_not_stop_the_other_reviews(int closedStatus, string closedBody)

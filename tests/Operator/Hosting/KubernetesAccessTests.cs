@@ -76,7 +76,7 @@ public sealed partial class KubernetesAccessTests : IDisposable
         Assert.Contains(Path.Combine(_folder, "authority.pem"), message, StringComparison.Ordinal);
     }
 
-    [Fact, Tier(Tier.Test)]
+    [Fact]
     [Tier(Tier.Long)]
     public async Task Server_must_match_the_kubeconfig_CA_even_if_the_system_trusts_its_certificate()
     {
