@@ -89,6 +89,8 @@ run_tests() {
   [ "$area" != EndToEnd ] || settings+=(DOTNET_TC_CallCountingDelayMs=FFFFFFF)
   # Dozens of mostly idle Go servers share the cores. With a single thread, they do not spin while they wait for work.
   [[ $area != EndToEnd || $tiers == cluster ]] || settings+=(GOMAXPROCS=1)
+  # The sandbox updates mounted Secrets immediately, so a CA rotation need not wait two minutes for the kubelet.
+  [[ $area != EndToEnd || $tiers == cluster ]] || settings+=(TEST_FAST_SECRET_SYNC=1)
   [ "$tiers" != check ] || settings+=(TEST_NO_PROCESSES=1)
   # The operator compares each cached result with a fresh computation.
   settings+=(TEST_VERIFY_CACHES=1)

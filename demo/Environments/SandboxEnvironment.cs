@@ -472,7 +472,6 @@ internal sealed class SandboxEnvironment : IAsyncDisposable
             timing:
               statusWindow: 1s
               settle: 5s
-              secretSync: 20s
               grace: {options.Grace.TotalSeconds}s
             etcd:
               tls: true

@@ -66,7 +66,6 @@ public sealed partial class EtcdDomain : ClusterDomain<EtcdDesired, EtcdLive, Et
                 {
                     Grace = services.Grace,
                     Settle = services.Settle,
-                    SecretSync = services.SecretSync,
                     Writer = writer,
                 },
                 services.Time

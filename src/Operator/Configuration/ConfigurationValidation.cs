@@ -174,7 +174,6 @@ internal static partial class ConfigurationValidation
             .. ValidateMinimum("timing.statusWindow", timing.StatusWindow, TimeSpan.Zero),
             .. ValidateMinimum("timing.grace", timing.Grace, MinSettle),
             .. ValidateMinimum("timing.settle", timing.Settle, MinSettle),
-            .. ValidateMinimum("timing.secretSync", timing.SecretSync, TimeSpan.FromSeconds(10)),
             .. ValidateMinimum("timing.staleness", timing.Staleness, MinStaleness),
             .. ValidateMinimum("timing.resync", timing.Resync, TimeSpan.FromSeconds(1)),
         ];

@@ -21,12 +21,6 @@ public sealed class TimingConfiguration
     public TimeSpan Settle { get; set; } = TimeSpan.FromSeconds(10);
 
     /// <summary>
-    /// Maximum time that a kubelet needs to update a mounted Secret, which is its sync period plus its cache lifetime. A CA rotation waits
-    /// this long for applications to receive their new certificates. Raise the value if your kubelets sync less often than once a minute.
-    /// </summary>
-    public TimeSpan SecretSync { get; set; } = TimeSpan.FromMinutes(2);
-
-    /// <summary>
     /// Maximum age of the operator's cached view of Kubernetes. If the view is older, for example because the API server is unresponsive,
     /// the operator pauses its decisions.
     /// </summary>

@@ -78,7 +78,6 @@ internal static class ClusterServices
         {
             Grace = configuration.Timing.Grace,
             Settle = configuration.Timing.Settle,
-            SecretSync = configuration.Timing.SecretSync,
             Admission = provider.GetRequiredService<IAdmission>(),
             Restarts = new(
                 () => provider.GetRequiredService<StopSwitch>().Map.Current?.GetAnnotation(ClusterDocument.RestartAnnotation),

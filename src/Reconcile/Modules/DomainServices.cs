@@ -27,9 +27,6 @@ public sealed record DomainServices(
     /// <summary>How long a cluster must be stable before the operator runs the next disruptive step. Default: 10 s.</summary>
     public TimeSpan Settle { get; init; } = TimeSpan.FromSeconds(10);
 
-    /// <summary>The maximum time that a kubelet needs to update a mounted Secret. Default: 2 min.</summary>
-    public TimeSpan SecretSync { get; init; } = TimeSpan.FromMinutes(2);
-
     public IAdmission Admission { get; init; } = OpenAdmission.Instance;
 
     public RestartRequests Restarts { get; init; } = new(() => null, Time);

@@ -9,14 +9,16 @@ using k8s.Models;
 namespace GitOpsOperator.Domains.Etcd.Live;
 
 /// <summary>Reads the public certificate information from a cluster's Secrets.</summary>
-internal sealed class EtcdCertificates(
-    ObjectsByName<V1Secret> secrets,
-    EtcdNames names,
-    OwnerId owner,
-    DateTimeOffset now,
-    TimeSpan secretSync
-)
+internal sealed class EtcdCertificates(ObjectsByName<V1Secret> secrets, EtcdNames names, OwnerId owner, DateTimeOffset now)
 {
+    /// <summary>
+    /// The maximum time that a kubelet needs to update a mounted Secret. This is the kubelet's sync period plus its cache lifetime
+    /// (https://kubernetes.io/docs/concepts/configuration/secret/#mounted-secrets-are-updated-automatically). The test scripts
+    /// shorten the delay, because the sandbox updates mounts immediately. A shorter delay would lock out clients on a real cluster.
+    /// </summary>
+    private static readonly TimeSpan SecretSyncDelay =
+        Environment.GetEnvironmentVariable("TEST_FAST_SECRET_SYNC") == "1" ? TimeSpan.FromSeconds(20) : TimeSpan.FromMinutes(2);
+
     /// <summary>
     /// Caches the CAs of each trust bundle in the watch cache, because parsing a certificate takes longer than the rest of an observation.
     /// </summary>
@@ -149,7 +151,7 @@ internal sealed class EtcdCertificates(
             Renews = CertificateAuthority.ComputeRenewalTime(certificate.NotBefore, certificate.NotAfter),
             IsDue = IsRenewalDue(certificate, signer),
             IsAnonymous = certificate is { HasCommonName: false, Names.Length: 0 },
-            IsLoaded = presentedSerial is not null ? presentedSerial == certificate.Serial : now >= GetWriteTime(secret) + secretSync,
+            IsLoaded = presentedSerial is not null ? presentedSerial == certificate.Serial : now >= GetWriteTime(secret) + SecretSyncDelay,
         };
     }
 

@@ -62,7 +62,7 @@ public sealed partial class EtcdObserver(
         var objects = new EtcdObjects(view, cluster, owner);
         var pods = objects.Indexes.ToDictionary(index => index, objects.ReadPod);
         var certificates = view.Secrets is { } secretCache
-            ? new EtcdCertificates(secretCache.Objects, names, owner, time.GetUtcNow(), options.SecretSync)
+            ? new EtcdCertificates(secretCache.Objects, names, owner, time.GetUtcNow())
             : null;
         foreach (var (index, pod) in pods)
         {

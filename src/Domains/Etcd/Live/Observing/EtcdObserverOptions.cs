@@ -16,9 +16,6 @@ public sealed record EtcdObserverOptions
     /// <summary>The time after which an unresponsive member may be considered lost. The default is 30 seconds.</summary>
     public TimeSpan Grace { get; init; } = TimeSpan.FromSeconds(30);
 
-    /// <summary>The maximum time that a kubelet needs to update a mounted Secret. The default is 2 minutes.</summary>
-    public TimeSpan SecretSync { get; init; } = TimeSpan.FromMinutes(2);
-
     /// <summary>
     /// The backoff before the operator adds another member after several consecutive failed joins. The backoff timer restarts when the
     /// operator restarts. The default is 5 minutes, doubling up to 1 hour.

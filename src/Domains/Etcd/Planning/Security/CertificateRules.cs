@@ -145,8 +145,8 @@ internal static class CertificateRules
     }
 
     /// <summary>
-    /// Waits until the members present their new certificates. etcd reads its certificate on every connection, but the kubelet needs time
-    /// to update the mounted Secret. A member that waits for its restart may not mount the Secret yet.
+    /// Waits until the members present their new certificates. etcd reads its certificate on every connection, but the kubelet takes up to
+    /// two minutes to update the mounted Secret. A member that waits for its restart may not mount the Secret yet.
     /// </summary>
     public static Progress? AwaitCertificateReload(EtcdPlanningContext context)
     {
