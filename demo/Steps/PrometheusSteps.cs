@@ -75,6 +75,7 @@ internal static partial class PrometheusSteps
     public static async Task AddRuleAsync(DemoContext context, CancellationToken cancellationToken)
     {
         await WriteAsync(context, "rule.yaml", Rule, cancellationToken);
+        await context.ShowPlanAsync(Folder, cancellationToken);
         await context.Clone.PushAsync("Alert if a member has no leader", cancellationToken);
         context.Terminal.Print($"$ curl {Api}/rules");
         var rule = await PollAsync(context, "rules", FindEvaluatedRule, cancellationToken);
@@ -92,6 +93,7 @@ internal static partial class PrometheusSteps
             text => text.Contains("reason: Reload", StringComparison.Ordinal) && StatusFile.Parse(text).Phase == "Converged",
             cancellationToken
         );
+        await context.AsPlannedAsync(cancellationToken);
     }
 
     /// <summary>Adds the Alertmanager to the manifest. Until that Alertmanager exists, this setting would degrade Prometheus.</summary>
