@@ -58,7 +58,7 @@ for name in "${assemblies[@]}"; do
 done
 wait
 for folder in "$@"; do
-  for assembly in "$to"/*.dll; do
-    [ ! -f "$folder/${assembly##*/}" ] || cp "$assembly" "$folder/"
+  for name in "${assemblies[@]}"; do
+    [[ ! -f $folder/$name.dll || ! -f $to/$name.dll ]] || cp "$to/$name.dll" "$folder/"
   done
 done

@@ -4,7 +4,7 @@
 #   AREA=NAME             only this area
 #   SHARD=NUMBER/COUNT    only one of COUNT shards of similar duration
 #   WORKERS=NUMBER        the number of jobs that run at the same time
-#   TEST_SEED=NUMBER      the seed of the sample and of all random tests (default: a new seed)
+#   TEST_SEED=NUMBER      the seed of the sample and of all random tests (default: the previous seed plus one)
 #   RESUME=none           start again after an interruption
 set -uo pipefail
 cd "$(dirname "$0")/.." || exit
@@ -49,18 +49,20 @@ compute_fingerprint() {
 
 # The file "unfinished" identifies the code and settings of an interrupted run. Only such a run keeps its results and its seed.
 start_or_resume() {
-  local fingerprint
+  local fingerprint previous_seed
   fingerprint=$(compute_fingerprint)
   if [[ -n ${RESUME:-} ]] || ! grep -qsx "$fingerprint" "$results/unfinished"; then
     rm -rf "$results/jobs"
     mkdir -p "$results/jobs/retried"
-    echo "${TEST_SEED:-$((RANDOM << 9))}" >"$results/seed"
+    # Consecutive seeds select different thirds of the end-to-end tests.
+    previous_seed=$(cat "$results/seed" 2>/dev/null || echo $((RANDOM * 512 + RANDOM)))
+    echo "${TEST_SEED:-$((previous_seed + 1))}" >"$results/seed"
     echo "$fingerprint" >"$results/unfinished"
   fi
   TEST_SEED=$(<"$results/seed") TEST_SAMPLE=
   [ "$suite" != long ] || TEST_SAMPLE=$TEST_SEED
   export TEST_SEED TEST_SAMPLE
-  echo "To repeat this run, set TEST_SEED=$TEST_SEED."
+  echo "${TEST_SAMPLE:+This run is a sample with a third of the end-to-end tests. }To repeat this run, set TEST_SEED=$TEST_SEED."
 }
 
 # Prints AREA.CLASS for each class that has a test in the tiers.
@@ -92,7 +94,6 @@ run_queue() {
   for job in "${pending[@]}"; do
     has_finished "$job" || abort "The job $job was interrupted. To resume, run the same command again."
   done
-  rm "$results/unfinished"
 }
 
 # Repeats each failed job alone with the same seed. The totals count only first attempts, so a flaky job fails the run.
@@ -126,7 +127,13 @@ logs=()
 for job in "${queue[@]}"; do logs+=("$results/jobs/$job.log"); done
 
 run_queue
-report_flaky_jobs
 report durations "${logs[@]}" | sort -k 2,2nr -k 1,1 >"$results/durations.txt"
+summary=$(report summary "${logs[@]}")
+exit_code=$?
+# The failures come before the slow retries, and the totals are the last line.
+head -n -1 <<<"$summary"
+report_flaky_jobs
+rm "$results/unfinished"
 echo "The run took $((SECONDS / 60)) minutes. $results/durations.txt lists the seconds of each class."
-report summary "${logs[@]}"
+tail -n 1 <<<"$summary"
+exit $exit_code

@@ -9,13 +9,14 @@ set -euo pipefail
 export LC_ALL=C
 
 # A class without a recorded duration may be slow, so it counts as a job of the maximum length and starts first.
-# The line number varies the third, because small classes have tests only in their first parts. The crash walk runs in every sample.
+# The length of the name varies the third, because small classes have tests only in their first parts.
+# The crash walk runs in every sample.
 split_classes() {
   awk -v max_job_seconds=900 -v sample="$3" '
     FILENAME == ARGV[1] { recorded[$1] = $2; next }
     { seconds = $1 in recorded ? recorded[$1] : max_job_seconds }
     sample != "" && /^EndToEnd\./ && $1 != "EndToEnd.SampledCrashTests" {
-      print int(seconds / 3), $1 "-" ((sample + FNR) % 3 + 1) "of3"
+      print int(seconds / 3), $1 "-" ((sample + length($1)) % 3 + 1) "of3"
       next
     }
     {

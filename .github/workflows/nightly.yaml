@@ -38,8 +38,10 @@ jobs:
           generate-run-shell: false
       - run: make test-nightly
         env:
+          # A second attempt keeps the seed, so that it cannot pass with other inputs.
+          TEST_SEED: ${{ github.run_number }}
           SHARD: ${{ matrix.shard }}/${{ strategy.job-total }}
-      - if: ${{ !cancelled() }}
+      - if: always()
         uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
         with:
           name: shard-${{ matrix.shard }}
@@ -48,7 +50,7 @@ jobs:
       - if: failure() || cancelled()
         uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
         with:
-          name: cluster-logs-${{ matrix.shard }}
+          name: cluster-logs-${{ matrix.shard }}-attempt-${{ github.run_attempt }}
           path: |
             /tmp/*/environment/*.log
             /tmp/*/environment/recording.jsonl
@@ -93,7 +95,7 @@ jobs:
           TEST_REQUIRE_TOOLS: ""
         run: |
           run_without_skips() {
-            scripts/test.sh --tier test,long "$@" | tee "$RUNNER_TEMP/output"
+            scripts/test.sh --tier test,long,nightly "$@" | tee "$RUNNER_TEMP/output"
             tail -n 1 "$RUNNER_TEMP/output" | grep ' 0 skipped$'
           }
           run_without_skips EndToEnd/{EtcdStoryTests,UpgradeTests,RestoreTests,AuthTests} Etcd/DowngradeProcessTests

@@ -13,7 +13,7 @@ public sealed partial class DemoTests
     [Theory]
     [Tier(Tier.Nightly)]
     [InlineData("local")]
-    [InlineData("local", "--all", Traits = [Tier.Trait, Tier.Storm])]
+    [InlineData("local", "--all")]
     [InlineData("in-cluster")]
     public async Task Demo_runs_to_completion(string demo, params string[] options)
     {

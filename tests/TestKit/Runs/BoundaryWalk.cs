@@ -21,6 +21,7 @@ internal sealed partial class BoundaryWalk : IDisposable
     private readonly SandboxRun _sandbox;
     private readonly HashSet<string> _crossed = [];
     private HeldWrite _hold;
+    private bool _hasKilled;
 
     /// <summary>The length of the recording at the previous kill, or null if there was no kill since the recording began.</summary>
     private long? _recordedAtKill;
@@ -44,7 +45,7 @@ internal sealed partial class BoundaryWalk : IDisposable
         await test();
     }
 
-    /// <summary>Continues until the change is complete. Fails if the change ends without any write.</summary>
+    /// <summary>Continues until the change is complete. Fails if the change ends without any kill.</summary>
     /// <param name="over">Waits for the end of the change. It is called again after each write.</param>
     public async Task<T> UntilAsync<T>(Func<CancellationToken, Task<T>> over, CancellationToken cancellationToken)
     {
@@ -61,7 +62,7 @@ internal sealed partial class BoundaryWalk : IDisposable
             if (first == ended)
             {
                 var result = await ended;
-                Assert.NotEmpty(_crossed);
+                Assert.True(_hasKilled, $"the operator was never killed during {_crossed.Count} writes");
                 return result;
             }
 
@@ -137,6 +138,7 @@ internal sealed partial class BoundaryWalk : IDisposable
     private async Task RestartOperatorAsync(HoldPoint next, CancellationToken cancellationToken)
     {
         await Environment.KillOperatorAsync();
+        _hasKilled = true;
         _recordedAtKill = new FileInfo(_sandbox.Recording) is { Exists: true } recording ? recording.Length : null;
         await ArmAsync(next, cancellationToken);
         await Environment.KubectlAsync(
