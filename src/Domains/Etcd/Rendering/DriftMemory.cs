@@ -15,8 +15,8 @@ internal sealed class DriftMemory
     /// <summary>The users and roles that etcd last matched. The box is null until they are known.</summary>
     private volatile StrongBox<EtcdAuth?>? _appliedAuth;
 
-    /// <summary>The members whose pods have not been given the voter label yet.</summary>
-    private volatile int[] _awaitingRole = [];
+    /// <summary>The members whose pods have not been given the voter label yet. Null before the first observation.</summary>
+    private volatile int[]? _awaitingRole;
 
     /// <summary>Whether the cluster has had quorum since it was last stopped. The record does not show that it is resuming.</summary>
     public bool HasServed { get; private set; }
@@ -27,8 +27,8 @@ internal sealed class DriftMemory
     /// <summary>True from a deletion until every member has a pod again. A deletion also removes the shared objects.</summary>
     public bool IsRecreating { get; private set; }
 
-    /// <summary>The operator labels the template before the pod, and can be interrupted in between.</summary>
-    public bool AwaitsRole(int index) => _awaitingRole.Contains(index);
+    /// <summary>The operator labels the template before the pod, and can be interrupted or restarted in between.</summary>
+    public bool AwaitsRole(int index) => _awaitingRole?.Contains(index) ?? true;
 
     public void Observe(EtcdLive live)
     {

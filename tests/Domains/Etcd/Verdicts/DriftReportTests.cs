@@ -47,9 +47,10 @@ public sealed class DriftReportTests
     }
 
     [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public void Missing_voter_label_is_drift_unless_the_template_has_just_gained_it(bool isBeingLabeled)
+    [InlineData(true, false)]
+    [InlineData(true, true)]
+    [InlineData(false, false)]
+    public void Missing_voter_label_is_drift_unless_the_template_has_just_gained_it(bool isBeingLabeled, bool restartsOperator)
     {
         using var cluster = new ClusterScenario("converged");
         var day = cluster.Day;
@@ -59,6 +60,12 @@ public sealed class DriftReportTests
         foreach (var role in new[] { isBeingLabeled ? null : "voter", "voter" })
         {
             day.Edit(Kinds.StatefulSet, "orders-0", new() { ["spec"] = new JsonObject { ["template"] = CreateLabelPatch(role) } });
+            cluster.Pass(seconds: 40);
+        }
+
+        if (restartsOperator)
+        {
+            day.Restart();
             cluster.Pass(seconds: 40);
         }
 
