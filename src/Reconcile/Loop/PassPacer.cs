@@ -17,7 +17,10 @@ internal sealed class PassPacer
     public async Task WaitAsync(CancellationToken cancellationToken)
     {
         await _semaphore.WaitAsync(cancellationToken);
-        for (var yields = 0; yields < MaxYields && ThreadPool.PendingWorkItemCount > 0; yields++)
+
+        // A simulation runs its passes in its own context. Their order must not depend on unrelated work in the thread pool.
+        var usesThreadPool = SynchronizationContext.Current is null;
+        for (var yields = 0; usesThreadPool && yields < MaxYields && ThreadPool.PendingWorkItemCount > 0; yields++)
         {
             // The continuation is queued behind the work of the running passes.
             await Task.Yield();
