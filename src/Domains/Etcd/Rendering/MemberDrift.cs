@@ -42,12 +42,13 @@ internal sealed class MemberDrift(KubernetesView view, MemberTarget target, Memb
         var set = view.StatefulSets.Find(Namespace, _names.GetMemberName(member.Index));
         var pod = view.Pods.Find(Namespace, _names.GetPodName(member.Index));
         var setFacts = CompareStatefulSet(set);
+        var metadataFacts = ComparePodMetadata(set, pod);
         DriftFact[] facts =
         [
             .. setFacts,
             .. memory.AddLoadedSettings(member.Index, pod, CompareBoot()),
             .. volumeFacts,
-            .. ComparePodMetadata(set, pod).Where(fact => !IsRoleLabel(fact) || !memory.AwaitsRole(member.Index)),
+            .. memory.AwaitsRole(member.Index) ? metadataFacts.Select(MarkRoleAsUnchecked) : metadataFacts,
             .. ComparePodSpec(set, setFacts, pod, startedAt),
             .. IsRestarting
                 ? [EtcdStateDrift.SkipProcess(_names.GetMemberName(member.Index), "the member is restarting")]
@@ -251,6 +252,11 @@ internal sealed class MemberDrift(KubernetesView view, MemberTarget target, Memb
         return ExcludePendingChanges(facts, liveSet, pod)
             .Select(fact => IsRoleLabel(fact) ? fact with { Reverts = false, Action = RoleAction } : fact);
     }
+
+    private static DriftFact MarkRoleAsUnchecked(DriftFact fact) =>
+        IsRoleLabel(fact)
+            ? DriftFact.CreateNotChecked(fact.Target, fact.Path, "the label was either removed or has not been added yet")
+            : fact;
 
     private static bool IsRoleLabel(DriftFact fact) => fact.Path.Contains(ObjectLabels.Role, StringComparison.Ordinal);
 

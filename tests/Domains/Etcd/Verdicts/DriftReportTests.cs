@@ -70,6 +70,7 @@ public sealed class DriftReportTests
         }
 
         Assert.Equal(!isBeingLabeled, day.Report!.Drifts.Any(entry => entry is { IsOpen: true, Fact.Target: "Pod/orders-0-0" }));
+        Assert.Equal(isBeingLabeled, day.Report.Drifts.Any(entry => entry.Fact is { IsNotChecked: true, Target: "Pod/orders-0-0" }));
 
         static JsonObject CreateLabelPatch(string? role) =>
             new() { ["metadata"] = new JsonObject { ["labels"] = new JsonObject { ["gitops-operator.dev/role"] = role } } };
