@@ -60,19 +60,19 @@ internal sealed class SimulatedEndpoint(SimulatedWorld run, int? index, EtcdIden
         {
             run.NoteChange("a member is added");
             var learner = run.Etcd.AddLearner(Index, peerUrl, reached);
-            run.AfterWrite("a member is added");
+            run.AfterWrite("a member is added", peerUrl);
             return learner;
         });
 
     public Task UpdatePeerUrlAsync(ulong memberId, string peerUrl, CancellationToken cancellationToken) =>
-        Change("an update", reached => run.Etcd.Update(Index, memberId, peerUrl, reached));
+        Change($"an update of {memberId:x} to {peerUrl}", reached => run.Etcd.Update(Index, memberId, peerUrl, reached));
 
     public Task PromoteAsync(ulong memberId, CancellationToken cancellationToken) =>
-        Change("a promotion", reached => run.Etcd.Promote(Index, memberId, reached));
+        Change($"a promotion of {memberId:x}", reached => run.Etcd.Promote(Index, memberId, reached));
 
     public Task RemoveAsync(ulong memberId, CancellationToken cancellationToken) =>
         Change(
-            "a removal",
+            $"a removal of {memberId:x}",
             reached =>
             {
                 run.BeforeRemoval(memberId);
@@ -81,7 +81,7 @@ internal sealed class SimulatedEndpoint(SimulatedWorld run, int? index, EtcdIden
         );
 
     public Task MoveLeaderAsync(ulong toMemberId, CancellationToken cancellationToken) =>
-        Change("a move of the lead", reached => run.Etcd.MoveLeader(Index, toMemberId, reached));
+        Change($"a move of the lead to {toMemberId:x}", reached => run.Etcd.MoveLeader(Index, toMemberId, reached));
 
     public IEtcdUsers Users =>
         new SimulatedUsers(
