@@ -4,7 +4,7 @@
 #   AREA=NAME             only this area
 #   SHARD=NUMBER/COUNT    only one of COUNT shards of similar duration
 #   WORKERS=NUMBER        the number of jobs that run at the same time
-#   TEST_SEED=NUMBER      the seed of the sample and of all random tests (default: the previous seed plus one)
+#   TEST_SEED=NUMBER      the seed of the sample and of all random tests (default: a new seed after each passing run)
 #   RESUME=none           start again after an interruption
 set -uo pipefail
 cd "$(dirname "$0")/.." || exit
@@ -16,6 +16,8 @@ results=out/test-results/$suite
 tiers=${suite/nightly/long,nightly}
 # More failed jobs indicate a defect, and repeating them one at a time could take hours.
 max_retried_jobs=5
+# Each selection of areas has its own sequence of seeds, so that a run of one area does not use up another area's sample.
+next_seed_file=$results/next-seed${AREA:+-$AREA}
 
 # Most long tests wait for servers, so a core can run several. Each job needs up to 2 GiB of memory.
 count_workers() {
@@ -47,16 +49,15 @@ compute_fingerprint() {
   } | sha256sum | cut -c 1-16
 }
 
-# The file "unfinished" identifies the code and settings of an interrupted run. Only such a run keeps its results and its seed.
+# The file "unfinished" identifies the code and settings of an interrupted run. Only such a run keeps its results.
 start_or_resume() {
-  local fingerprint previous_seed
+  local fingerprint
   fingerprint=$(compute_fingerprint)
   if [[ -n ${RESUME:-} ]] || ! grep -qsx "$fingerprint" "$results/unfinished"; then
     rm -rf "$results/jobs"
     mkdir -p "$results/jobs/retried"
-    # Consecutive seeds select different thirds of the end-to-end tests.
-    previous_seed=$(cat "$results/seed" 2>/dev/null || echo $((RANDOM * 512 + RANDOM)))
-    echo "${TEST_SEED:-$((previous_seed + 1))}" >"$results/seed"
+    [ -s "$next_seed_file" ] || echo $((RANDOM * 512 + RANDOM)) >"$next_seed_file"
+    echo "${TEST_SEED:-$(<"$next_seed_file")}" >"$results/seed"
     echo "$fingerprint" >"$results/unfinished"
   fi
   TEST_SEED=$(<"$results/seed") TEST_SAMPLE=
@@ -64,6 +65,10 @@ start_or_resume() {
   export TEST_SEED TEST_SAMPLE
   echo "${TEST_SAMPLE:+This run is a sample with a third of the end-to-end tests. }To repeat this run, set TEST_SEED=$TEST_SEED."
 }
+
+# Only a passing run advances the seed, because the next sample would omit a failed test. The step is a prime, which rotates the thirds
+# and the crash walks. It is large because a random test uses thousands of consecutive seeds.
+advance_seed() { echo $(((10#$TEST_SEED + 10007) % 999999999)) >"$next_seed_file"; }
 
 # Prints AREA.CLASS for each class that has a test in the tiers.
 list_classes() {
@@ -133,6 +138,7 @@ exit_code=$?
 # The failures come before the slow retries, and the totals are the last line.
 head -n -1 <<<"$summary"
 report_flaky_jobs
+((exit_code != 0)) || advance_seed
 rm "$results/unfinished"
 echo "The run took $((SECONDS / 60)) minutes. $results/durations.txt lists the seconds of each class."
 tail -n 1 <<<"$summary"

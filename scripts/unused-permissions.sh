@@ -15,11 +15,10 @@ awk '
   $1 == "unused" { unused[substr($0, 8)]++ }
   $1 == "used" { used[without_role($0)] }
   END {
-    if (!real) {
-      print "skipped: kube-apiserver is missing, so unused permissions cannot be detected"
-      exit 0
+    if (!real || !sandboxes) {
+      print "cannot detect unused permissions: pass the files of tests on both kube-apiserver and the API server of the sandbox"
+      exit 1
     }
-    if (!sandboxes) print "skipped: no test used the API server of the sandbox, so unused permissions cannot be detected"
     for (rule in unused) {
       if (unused[rule] == sandboxes && !(without_role(rule) in used)) {
         print "deploy/ grants a permission that no end-to-end test needs: " rule

@@ -38,9 +38,11 @@ jobs:
           generate-run-shell: false
       - run: make test-nightly
         env:
-          # A second attempt keeps the seed, so that it cannot pass with other inputs.
-          TEST_SEED: ${{ github.run_number }}
+          # A second attempt keeps the seed, so that it cannot pass with other inputs. The zeros keep the runs' ranges of seeds apart.
+          TEST_SEED: ${{ github.run_number }}0000
           SHARD: ${{ matrix.shard }}/${{ strategy.job-total }}
+      - if: github.run_attempt != '1'
+        run: echo "::warning::If this shard failed in an earlier attempt, it is FLAKY. That attempt's logs are in the artifacts."
       - if: always()
         uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
         with:
@@ -50,8 +52,9 @@ jobs:
       - if: failure() || cancelled()
         uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
         with:
-          name: cluster-logs-${{ matrix.shard }}-attempt-${{ github.run_attempt }}
+          name: failure-logs-${{ matrix.shard }}-attempt-${{ github.run_attempt }}
           path: |
+            out/test-results/nightly/
             /tmp/*/environment/*.log
             /tmp/*/environment/recording.jsonl
             /tmp/*/environment/sandbox/logs/

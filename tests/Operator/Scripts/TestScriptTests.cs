@@ -132,6 +132,18 @@ public sealed class TestScriptTests : IDisposable
     }
 
     [Fact]
+    public async Task Seed_advances_only_after_the_same_areas_have_passed()
+    {
+        await _checkout.RunAsync($"AREA=Second TEST_SEED=5 {RunLongTier}");
+        var failed = await _checkout.RunAsync($"AREA=Second CRASHING=Slow {RunLongTier}", 1);
+        await _checkout.RunAsync($"AREA=First {RunLongTier}");
+
+        var repeated = await _checkout.RunAsync($"AREA=Second {RunLongTier}");
+
+        Assert.All([failed, repeated], output => Assert.Contains("set TEST_SEED=10012.", output, StringComparison.Ordinal));
+    }
+
+    [Fact]
     public async Task Resumed_run_keeps_its_seed_and_its_failures()
     {
         await RunAndInterruptAsync();
