@@ -84,9 +84,9 @@ internal sealed class DemoContext(Terminal terminal, SandboxEnvironment environm
         Planned.UntilDoneAsync(kind, StepDeadline, cancellationToken);
 
     /// <summary>Compares the plan that was shown last with the steps that were carried out since, and shows the result.</summary>
-    public async Task AsPlannedAsync(CancellationToken cancellationToken)
+    public async Task AsPlannedAsync(CancellationToken cancellationToken, string? onlyCluster = null)
     {
-        var differences = await Planned.CompareAsync(StepDeadline, cancellationToken);
+        var differences = await Planned.CompareAsync(StepDeadline, cancellationToken, onlyCluster);
         if (differences.Count > 0)
         {
             IsAsPlanned = false;
@@ -94,7 +94,7 @@ internal sealed class DemoContext(Terminal terminal, SandboxEnvironment environm
             return;
         }
 
-        Terminal.Good($"the operator followed the plan ({Planned.InWords})");
+        Terminal.Good($"the operator followed the plan{(onlyCluster is null ? "" : $" for {onlyCluster}")} ({Planned.InWords})");
     }
 
     private PlannedChange Planned => _planned ?? throw new InvalidOperationException("No plan has been shown yet");

@@ -26,9 +26,9 @@ public static partial class LocalDemo
     [
         ("Create a three-member etcd cluster and a Prometheus with a commit", BeginAsync),
         ("Scale to five members with a pull request", (context, token) => PullRequestStep.RunAsync(context, 3, 5, token)),
+        ("Commit an alerting rule, which Prometheus loads without a restart", PrometheusSteps.AddRuleAsync),
         ("Kill a member and wipe its volume to trigger a replacement", FailureSteps.MemberWipedAsync),
         ("Edit the cluster with kubectl. The operator reverts the edit and reports it in Git", ManualEditStep.LowerBudgetAsync),
-        ("Commit an alerting rule, which Prometheus loads without a restart", PrometheusSteps.AddRuleAsync),
         ("View the status in Git", EndAsync),
     ];
 
@@ -165,6 +165,7 @@ public static partial class LocalDemo
     {
         if (context.IsBrief)
         {
+            await PrometheusSteps.ConfirmReloadAsync(context, cancellationToken);
             context.Terminal.Print($"{Overview} on branch {DemoContext.StatusBranch}:");
             context.Terminal.QuoteMarkdown(
                 await context.FileUntilAsync(

@@ -49,8 +49,18 @@ internal sealed class PlannedChange
     /// <summary>
     /// Waits until each cluster with planned steps has converged. Returns the differences between planned and executed steps.
     /// </summary>
-    public async Task<IReadOnlyList<string>> CompareAsync(TimeSpan patience, CancellationToken cancellationToken)
+    /// <param name="onlyCluster">A cluster of the plan, if other clusters may have been repaired since the plan.</param>
+    public async Task<IReadOnlyList<string>> CompareAsync(
+        TimeSpan patience,
+        CancellationToken cancellationToken,
+        string? onlyCluster = null
+    )
     {
+        if (onlyCluster is not null && !_steps.ContainsKey(onlyCluster))
+        {
+            return [$"the plan does not include {onlyCluster}"];
+        }
+
         var events = await UntilAsync(
             events => _steps.All(plan => plan.Value.Length == 0 || events[plan.Key].LastOrDefault() is { HasConverged: true }),
             patience,
@@ -60,6 +70,7 @@ internal sealed class PlannedChange
         [
             .. _steps
                 .Keys.Union(events.Select(cluster => cluster.Key))
+                .Where(cluster => onlyCluster is null || cluster == onlyCluster)
                 .SelectMany(cluster =>
                     Differences(
                         cluster,

@@ -87,13 +87,22 @@ internal static partial class PrometheusSteps
             cancellationToken
         );
         context.Terminal.Good($"Prometheus has loaded the rule and evaluates it for {members} etcd members");
+        if (!context.IsBrief)
+        {
+            await ConfirmReloadAsync(context, cancellationToken);
+        }
+    }
+
+    /// <summary>The operator watches a reloaded server for 15 seconds, so the default demo runs its etcd steps before this check.</summary>
+    public static async Task ConfirmReloadAsync(DemoContext context, CancellationToken cancellationToken)
+    {
         await context.FileUntilAsync(
             StatusPath,
             "the operator to confirm the reload",
             text => text.Contains("reason: Reload", StringComparison.Ordinal) && StatusFile.Parse(text).Phase == "Converged",
             cancellationToken
         );
-        await context.AsPlannedAsync(cancellationToken);
+        await context.AsPlannedAsync(cancellationToken, onlyCluster: "prometheus/default/main");
     }
 
     /// <summary>Adds the Alertmanager to the manifest. Until that Alertmanager exists, this setting would degrade Prometheus.</summary>
