@@ -57,7 +57,8 @@ prepare() {
       || abort "The build failed." "$results/build.log"
   done
   [ -n "$fetching" ] || return 0
-  (($# > 0)) || scripts/compile-ahead.sh >>"$results/build.log" 2>&1
+  # The downloads are unpacked one at a time, so they finish last unless they have priority.
+  (($# > 0)) || nice scripts/compile-ahead.sh >>"$results/build.log" 2>&1
   wait "$fetching" || abort "Cannot fetch the programs that the tests start." "$results/fetch.log"
   grep '^Notice: ' "$results/fetch.log"
   [ -n "${KUBEBUILDER_ASSETS:-}" ] || KUBEBUILDER_ASSETS=$(tail -n 1 "$results/kube-assets")

@@ -23,7 +23,7 @@ public sealed class CheckRunTests : IDisposable
     [GitHubTheory]
     [Tier(Tier.Test)]
     [InlineData(5, 0, "completed", "success")]
-    [InlineData(0, 0, "completed", "failure")]
+    [InlineData(0, 0, "completed", "failure", Traits = [Tier.Trait, Tier.Long])]
     [InlineData(1, 0, "completed", "neutral", Traits = [Tier.Trait, Tier.Long])]
     [InlineData(5, 2, "in_progress", null, Traits = [Tier.Trait, Tier.Long])]
     public async Task Pull_request_gets_one_check_run_and_no_commit_status(int size, int unresponsive, string status, string? conclusion)

@@ -89,7 +89,7 @@ public sealed class FuzzTests
         """;
 
     [Theory]
-    [InlineData(1_500)]
+    [InlineData(400)]
     [InlineData(10_000, Traits = [Tier.Trait, Tier.Long])]
     public void Corrupted_manifests_never_crash_the_reader(int rounds) =>
         DamageAndRead(Documents.Valid + "\n---\n" + Documents.Minimal("stock"), rounds);

@@ -61,12 +61,11 @@ public sealed partial class ExitCodeTests : IDisposable
     [Theory]
     [Tier(Tier.Test)]
     [InlineData("plan", "--no-such-option"), InlineData("no-such-command"), InlineData("validate")]
-    [InlineData("plan", "--config", "/no/such/config.yaml"), InlineData("diff", "--config", "/no/such/config.yaml")]
-    [InlineData("sync", "--config", "/no/such/config.yaml"), InlineData("run", "--config", "/no/such/config.yaml")]
-    [
-        InlineData("explain", "etcd/orders", "--config", "/no/such/config.yaml"),
-        InlineData("explain", "prometheus/k8s", "/no/such/folder", Traits = [Tier.Trait, Tier.Long])
-    ]
+    [InlineData("plan", "--config", "/no/such/config.yaml"), InlineData("run", "--config", "/no/such/config.yaml")]
+    [InlineData("diff", "--config", "/no/such/config.yaml", Traits = [Tier.Trait, Tier.Long])]
+    [InlineData("sync", "--config", "/no/such/config.yaml", Traits = [Tier.Trait, Tier.Long])]
+    [InlineData("explain", "etcd/orders", "--config", "/no/such/config.yaml", Traits = [Tier.Trait, Tier.Long])]
+    [InlineData("explain", "prometheus/k8s", "/no/such/folder", Traits = [Tier.Trait, Tier.Long])]
     [InlineData("snapshot", "orders"), InlineData("validate", "/no/such/folder", Traits = [Tier.Trait, Tier.Long])]
     public async Task Command_that_cannot_run_prints_a_message_and_exits_with_the_error_code(params string[] arguments)
     {

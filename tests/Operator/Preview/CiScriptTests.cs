@@ -40,7 +40,8 @@ public sealed class CiScriptTests : IAsyncLifetime
     }
 
     [Theory]
-    [MemberData(nameof(Providers))]
+    [InlineData("github")]
+    [InlineData("gitlab", Traits = [Tier.Trait, Tier.Long])]
     public async Task Job_maintains_one_comment_behind_a_page_of_other_comments(string provider)
     {
         (bool IsOwn, string Body)[] others = [(true, "Another job's comment"), .. Enumerable.Repeat((false, Marker), 100)];

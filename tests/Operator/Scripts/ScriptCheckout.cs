@@ -11,7 +11,7 @@ internal sealed class ScriptCheckout : IDisposable
 {
     private const string HostPrograms =
         "bash sh env awk sed grep sort cut tr head tail cat cmp find xargs dirname basename realpath uname nproc mkdir mktemp cp mv rm ln "
-        + "chmod install touch dd tar gzip flock sha256sum timeout git make nsenter setpriv setsid mount";
+        + "chmod install touch dd tar gzip flock sha256sum nice timeout git make nsenter setpriv setsid mount";
 
     private readonly DirectoryInfo _root = Directory.CreateTempSubdirectory("gitops-scripts-");
 

@@ -35,9 +35,9 @@ public sealed class AlertmanagerProofTests(ITestOutputHelper output)
     [InlineData("abr", Traits = [Tier.Trait, Tier.Long])]
     [InlineData("abc", Traits = [Tier.Trait, Tier.Long])]
     [InlineData("ac1", Traits = [Tier.Trait, Tier.Long])]
-    [InlineData("av")]
-    [InlineData("1w")]
-    [InlineData("ag")]
+    [InlineData("av", Traits = [Tier.Trait, Tier.Long])]
+    [InlineData("1w", Traits = [Tier.Trait, Tier.Long])]
+    [InlineData("ag", Traits = [Tier.Trait, Tier.Long])]
     public async Task Model_check_finds_no_silence_loss_and_every_path_terminates(string desired)
     {
         var explorer = await ExploreAsync(desired, (wish, live) => wish.Decide(live));

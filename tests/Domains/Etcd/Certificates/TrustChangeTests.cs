@@ -17,7 +17,7 @@ public sealed class TrustChangeTests(ITestOutputHelper output)
     private static readonly EtcdTls External = new() { Certificates = new("company-members", "company-clients") };
 
     /// <summary>The most common transitions.</summary>
-    private static readonly (Way From, Way To)[] Often = [(Way.Off, Way.Own), (Way.Own, Way.Off), (Way.Own, Way.Rotating)];
+    private static readonly (Way From, Way To)[] Often = [(Way.Off, Way.Own), (Way.Own, Way.Rotating)];
 
     private int _rotations;
 

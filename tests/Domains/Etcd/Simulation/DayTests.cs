@@ -14,13 +14,11 @@ public sealed class DayTests(ITestOutputHelper output)
     /// <summary>The scenarios that are known to fail, each with the reason. Remove an entry when its scenario passes.</summary>
     private static readonly Dictionary<string, string> Unmended = new(StringComparer.Ordinal) { };
 
-    /// <summary>Short scenarios that cover losses, a restore and an upgrade. The other scenarios belong to the long tier.</summary>
+    /// <summary>Short scenarios that cover losses and an upgrade. The other scenarios belong to the long tier.</summary>
     private static readonly string[] TestTierDays =
     [
         "majority-gone-for-good",
         "member-without-its-data",
-        "record-lost",
-        "snapshot-restored",
         "version-and-back",
     ];
 

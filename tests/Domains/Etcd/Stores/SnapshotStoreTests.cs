@@ -40,7 +40,7 @@ public sealed class SnapshotStoreTests : IAsyncLifetime
     [Theory]
     [InlineData(0)]
     [InlineData(70_000)]
-    [InlineData(40_000_000)] // This size requires a multipart upload.
+    [InlineData(40_000_000, Traits = [Tier.Trait, Tier.Long])] // This size requires a multipart upload.
     public async Task Uploaded_snapshot_is_downloaded_unchanged(int length)
     {
         var content = RandomNumberGenerator.GetBytes(length);

@@ -98,7 +98,7 @@ public sealed class DriftReportTests
 
     [Theory]
     [Tier(Tier.Test)]
-    [InlineData("converged", "{hibernate: true}")]
+    [InlineData("converged", "{hibernate: true}", Traits = [Tier.Trait, Tier.Long])]
     [InlineData("converged", "{restore: {file: snapshot-1.db}}", Traits = [Tier.Trait, Tier.Long])]
     [InlineData("converged", "{version: 3.5.33}")]
     [InlineData("hibernated", "{hibernate: false}", Traits = [Tier.Trait, Tier.Long])]
@@ -146,7 +146,7 @@ public sealed class DriftReportTests
     [Theory]
     [Tier(Tier.Test)]
     [InlineData(false)]
-    [InlineData(true)]
+    [InlineData(true, Traits = [Tier.Trait, Tier.Long])]
     public void Edited_pod_is_restarted_unless_it_predates_the_operator_process(bool restartsOperator)
     {
         using var cluster = new ClusterScenario("new");

@@ -113,7 +113,6 @@ public sealed class ResultingStateTests : IDisposable
     }
 
     [Fact]
-    [Tier(Tier.Test)]
     public void Forbidden_dry_run_is_reported_as_not_checked()
     {
         Run("{}");

@@ -22,10 +22,10 @@ public sealed partial class ChartTests : IDisposable
     [InlineData("prometheus", "config.prometheus.enabled=true")]
     [InlineData("alertmanager", "config.alertmanager.enabled=true")]
     [InlineData("valkey", "config.valkey.enabled=true")]
-    [InlineData("monitoring", "monitoring.enabled=true")]
-    [InlineData("admission", "admissionPolicy.enabled=true")]
-    [InlineData("openshift", "assignUserIds=false")]
-    [InlineData("namespaced", "config.namespaces={team-a,team-b}")]
+    [InlineData("monitoring", "monitoring.enabled=true", Traits = [Tier.Trait, Tier.Long])]
+    [InlineData("admission", "admissionPolicy.enabled=true", Traits = [Tier.Trait, Tier.Long])]
+    [InlineData("openshift", "assignUserIds=false", Traits = [Tier.Trait, Tier.Long])]
+    [InlineData("namespaced", "config.namespaces={team-a,team-b}", Traits = [Tier.Trait, Tier.Long])]
     [InlineData(
         "prometheus alertmanager monitoring namespaced",
         "config.prometheus.enabled=true",
