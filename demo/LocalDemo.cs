@@ -19,6 +19,9 @@ public static partial class LocalDemo
     /// <summary>A short grace period keeps the demo fast. It is safe because the failed member in this demo never recovers.</summary>
     private static readonly TimeSpan ShortGrace = TimeSpan.FromSeconds(10);
 
+    /// <summary>On two cores, a faster writer and its five members leave little CPU for the plans.</summary>
+    private static readonly TimeSpan SlowWriterPause = TimeSpan.FromMilliseconds(200);
+
     private static readonly string[] Domains = ["etcd/", "valkey/", "prometheus/", "alertmanager/"];
 
     /// <summary>The main steps, which take about two minutes.</summary>
@@ -65,6 +68,7 @@ public static partial class LocalDemo
                 {
                     Listen = $"{PageInside}",
                     Grace = options.All ? options.Environment.Grace : ShortGrace,
+                    WriterPause = options.All ? options.Environment.WriterPause : SlowWriterPause,
                 },
                 line => Repeat(terminal, line, isBrief: !options.All),
                 cancellationToken

@@ -345,7 +345,7 @@ internal sealed class SandboxEnvironment : IAsyncDisposable
     }
 
     public Task<ProgramRun.Result> PlanAsync(IReadOnlyList<string> arguments, CancellationToken cancellationToken) =>
-        ProgramRun.RunAsync(Inside([_programs.Operator, "plan", .. arguments, "--config", Configuration]), null, cancellationToken);
+        RunAsync([_programs.Operator, "plan", .. arguments, "--config", Configuration], cancellationToken);
 
     public Task<ProgramRun.Result> PreviewAsync(IReadOnlyList<string> arguments, CancellationToken cancellationToken) =>
         RunAsync(
