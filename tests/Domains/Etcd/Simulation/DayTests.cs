@@ -15,12 +15,7 @@ public sealed class DayTests(ITestOutputHelper output)
     private static readonly Dictionary<string, string> Unmended = new(StringComparer.Ordinal) { };
 
     /// <summary>Short scenarios that cover losses and an upgrade. The other scenarios belong to the long tier.</summary>
-    private static readonly string[] TestTierDays =
-    [
-        "majority-gone-for-good",
-        "member-without-its-data",
-        "version-and-back",
-    ];
+    private static readonly string[] TestTierDays = ["majority-gone-for-good", "member-without-its-data", "version-and-back"];
 
     /// <summary>Returns all scenarios, or only the scenarios that match a pattern in <c>TEST_DAY</c>, such as <c>majority-*</c>.</summary>
     public static IEnumerable<TheoryDataRow<string>> Names() =>
