@@ -18,8 +18,8 @@ using GitOpsOperator.Reconcile.Health;
 using GitOpsOperator.Reconcile.Modules;
 using GitOpsOperator.Reconcile.References;
 using GitOpsOperator.Reconcile.Reporting;
+using GitOpsOperator.Reconcile.Restarts;
 using GitOpsOperator.Reconcile.Steps;
-using GitOpsOperator.Reconcile.Writing;
 using k8s;
 using k8s.Models;
 
@@ -128,11 +128,7 @@ public abstract class ServerDomain<TDesired, TLive, TContext>(
         CancellationToken cancellationToken
     ) => _statuses.WriteAsync(desired, live is null ? null : Compare(desired, live), report, cancellationToken);
 
-    protected sealed override void ExpireReferences()
-    {
-        Referenced.Clear();
-        _executor?.Checks.Clear();
-    }
+    protected sealed override void ExpireReferences() => Referenced.Clear();
 
     protected sealed override void ResetCluster(ClusterKey cluster) => _statuses.RemoveCluster(cluster);
 
@@ -150,7 +146,7 @@ public abstract class ServerDomain<TDesired, TLive, TContext>(
         live = live with
         {
             Drifts = ExcludeOwnRestart(live, CreateDriftDetection(context).Detect(Services.StartedAt)),
-            PodCheck = Executor.Checks.FindFailure(context) ?? await CheckPodAsync(context, cancellationToken),
+            PodCheck = await CheckPodAsync(context, cancellationToken),
         };
         return live with { Shards = live.WithRestarts(desired, Services.Restarts) };
     }
@@ -186,7 +182,18 @@ public abstract class ServerDomain<TDesired, TLive, TContext>(
         }
 
         var desiredSet = CreateRendering(context).RenderStatefulSet(shard: 0, replicas: 1);
-        return await DryRun.CheckAsync(desiredSet, View.StatefulSets.Find(desiredSet.Namespace(), desiredSet.Name()), cancellationToken);
+        var currentSet = View.StatefulSets.Find(desiredSet.Namespace(), desiredSet.Name());
+        return await Preflight.CheckManifestAsync(
+            ServerReplacements.DescribePod(context.Desired, desiredSet),
+            currentSet,
+            cancellationToken
+        );
+    }
+
+    protected sealed override PodReplacement? FindReplacement(TDesired desired, TLive live, ServerStep step)
+    {
+        var context = Compare(desired, live);
+        return new ServerReplacements(context, CreateRendering(context), View).Find(step);
     }
 
     /// <summary>

@@ -29,6 +29,15 @@ rules:
     resources: [nodes]
     verbs: [get]
 
+  # Before a restart, the operator checks that a volume can follow its pod to another node, and that a new StorageClass exists. Without
+  # these rules, the operator skips both checks and reports that.
+  - apiGroups: [""]
+    resources: [persistentvolumes]
+    verbs: [get]
+  - apiGroups: [storage.k8s.io]
+    resources: [storageclasses]
+    verbs: [get]
+
   # This namespace identifies the Kubernetes cluster, which prevents operators in two clusters from writing to the same status branch.
   # Without this rule, the operator cannot detect that conflict.
   - apiGroups: [""]

@@ -4,8 +4,7 @@ using GitOpsOperator.Domains.Etcd.Rendering;
 using GitOpsOperator.Domains.Etcd.Steps;
 using GitOpsOperator.Drift.Comparison;
 using GitOpsOperator.Reconcile.Commands;
-using GitOpsOperator.Reconcile.Writing;
-using k8s.Models;
+using GitOpsOperator.Reconcile.Restarts;
 
 namespace GitOpsOperator.Domains.Etcd;
 
@@ -50,9 +49,8 @@ public sealed partial class EtcdDomain
             return null;
         }
 
-        return await DryRun.CheckAsync(Render(nextTarget), currentTarget is null ? null : Render(currentTarget), cancellationToken);
-
-        static V1StatefulSet Render(EtcdTarget target) => EtcdRendering.RenderStatefulSet(target, index: 0, voter: true);
+        var currentSet = currentTarget is null ? null : EtcdRendering.RenderStatefulSet(currentTarget, index: 0, voter: true);
+        return await Preflight.CheckManifestAsync(EtcdReplacements.DescribePod(nextTarget, index: 0), currentSet, cancellationToken);
     }
 
     /// <summary>Marks the members that run with a manual edit, or for which a user has requested a restart.</summary>

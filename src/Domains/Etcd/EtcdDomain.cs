@@ -13,6 +13,7 @@ using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Modules;
 using GitOpsOperator.Reconcile.References;
 using GitOpsOperator.Reconcile.Reporting;
+using GitOpsOperator.Reconcile.Restarts;
 using GitOpsOperator.Reconcile.Steps;
 using Microsoft.Extensions.Logging;
 
@@ -187,6 +188,9 @@ public sealed partial class EtcdDomain : ClusterDomain<EtcdDesired, EtcdLive, Et
             step,
             () => _executor.ExecuteAsync(desired, live, observedAt, step, cancellationToken)
         );
+
+    protected override PodReplacement? FindReplacement(EtcdDesired desired, EtcdLive live, EtcdStep step) =>
+        new EtcdReplacements(desired, live).Find(step);
 
     protected override (bool Urgent, bool? HasStarted) ClassifyForAdmission(EtcdLive live, EtcdStep step) =>
         EtcdAdmission.Classify(live, step);

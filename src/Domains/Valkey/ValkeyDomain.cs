@@ -13,6 +13,7 @@ using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Modules;
 using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Reconcile.Reporting;
+using GitOpsOperator.Reconcile.Restarts;
 using GitOpsOperator.Reconcile.Steps;
 
 namespace GitOpsOperator.Domains.Valkey;
@@ -73,7 +74,7 @@ internal sealed class ValkeyDomain : ClusterDomain<ValkeyDesired, ValkeyLive, Va
     }
 
     protected override Task<ValkeyLive> ObserveAsync(ValkeyDesired desired, CancellationToken cancellationToken) =>
-        ObserveAsync(desired, new(Services, View, DryRun, DryRunWait), cancellationToken);
+        ObserveAsync(desired, new(Services, View, Preflight, DryRunWait), cancellationToken);
 
     private async Task<ValkeyLive> ObserveAsync(ValkeyDesired desired, PodChecker podChecker, CancellationToken cancellationToken)
     {
@@ -116,7 +117,7 @@ internal sealed class ValkeyDomain : ClusterDomain<ValkeyDesired, ValkeyLive, Va
         CancellationToken cancellationToken
     )
     {
-        var live = await ObserveAsync(desired, new(Services, View, DryRun, BoundedCalls.Limit), cancellationToken);
+        var live = await ObserveAsync(desired, new(Services, View, Preflight, BoundedCalls.Limit), cancellationToken);
         return lastObserved is null ? AssumeStable(live) : live;
     }
 
@@ -150,6 +151,9 @@ internal sealed class ValkeyDomain : ClusterDomain<ValkeyDesired, ValkeyLive, Va
     /// <summary>A deletion must not continue the rollout that it interrupts after its window has closed.</summary>
     protected override (bool Urgent, bool? HasStarted) ClassifyForAdmission(ValkeyLive live, ValkeyStep step) =>
         (false, step is DeleteObject ? false : null);
+
+    protected override PodReplacement? FindReplacement(ValkeyDesired desired, ValkeyLive live, ValkeyStep step) =>
+        ValkeyReplacements.Find(desired, live, step);
 
     protected override bool IgnoresAdmission(ValkeyStep step) => step is WriteRecord { IsEvidence: true };
 

@@ -9,7 +9,8 @@ namespace GitOpsOperator.Drift.Cache;
 /// (https://kubernetes.io/docs/reference/kubernetes-api/cluster-resources/event-v1/). This class does not watch Events, but lists them when
 /// a pod is missing.
 /// </summary>
-public sealed class PodRefusals(IKubernetes client, TimeProvider time)
+/// <param name="eventReason">Selects the Events. With another reason, the class reads the errors of another kind of object.</param>
+public sealed class PodRefusals(IKubernetes client, TimeProvider time, string eventReason = "FailedCreate")
 {
     private const int MaxEvents = 50;
     private const int MaxLength = 400;
@@ -27,35 +28,35 @@ public sealed class PodRefusals(IKubernetes client, TimeProvider time)
     /// The StatefulSet controller's last error. The text has no trailing period. Null if no error exists or Events cannot be read. Repeated
     /// queries are rate limited, so the result can be up to ten minutes old.
     /// </returns>
-    public async Task<string?> ReadAsync(string @namespace, string statefulSetUid, CancellationToken cancellationToken)
+    public async Task<string?> ReadAsync(string @namespace, string objectUid, CancellationToken cancellationToken)
     {
-        if (_errors.FindActive(statefulSetUid) is { } cachedError)
+        if (_errors.FindActive(objectUid) is { } cachedError)
         {
             return cachedError.Reason;
         }
 
-        var error = await QueryLastErrorAsync(@namespace, statefulSetUid, cancellationToken);
+        var error = await QueryLastErrorAsync(@namespace, objectUid, cancellationToken);
         if (_errors.Count >= MaxCachedErrors)
         {
             _errors.KeepOnly(_ => false);
         }
 
-        if (error != _errors.FindLast(statefulSetUid)?.Reason)
+        if (error != _errors.FindLast(objectUid)?.Reason)
         {
-            _errors.Reset(statefulSetUid);
+            _errors.Reset(objectUid);
         }
 
-        _errors.RecordFailure(statefulSetUid, error);
+        _errors.RecordFailure(objectUid, error);
         return error;
     }
 
-    private async Task<string?> QueryLastErrorAsync(string @namespace, string statefulSetUid, CancellationToken cancellationToken)
+    private async Task<string?> QueryLastErrorAsync(string @namespace, string objectUid, CancellationToken cancellationToken)
     {
         try
         {
             var events = await client.CoreV1.ListNamespacedEventAsync(
                 @namespace,
-                fieldSelector: $"involvedObject.uid={statefulSetUid},reason=FailedCreate",
+                fieldSelector: $"involvedObject.uid={objectUid},reason={eventReason}",
                 limit: MaxEvents,
                 cancellationToken: cancellationToken
             );

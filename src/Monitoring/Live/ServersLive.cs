@@ -1,7 +1,7 @@
 using GitOpsOperator.Drift.Comparison;
 using GitOpsOperator.Reconcile.Modules;
 using GitOpsOperator.Reconcile.References;
-using GitOpsOperator.Reconcile.Writing;
+using GitOpsOperator.Reconcile.Restarts;
 
 namespace GitOpsOperator.Monitoring.Live;
 

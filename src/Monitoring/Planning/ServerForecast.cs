@@ -3,7 +3,7 @@ using GitOpsOperator.Monitoring.Steps;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Reconcile.References;
-using GitOpsOperator.Reconcile.Writing;
+using GitOpsOperator.Reconcile.Restarts;
 
 namespace GitOpsOperator.Monitoring.Planning;
 
@@ -57,6 +57,7 @@ public sealed class ServerForecast<TLive>(ServerModel<TLive> model, TLive start,
         )
         {
             Noun = "replica",
+            Trace = forecast.Trace,
             FollowsNodes = Desired.OnEachNode,
             Skipped = start.Outcome.SkippedResources,
             Warnings =

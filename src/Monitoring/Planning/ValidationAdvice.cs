@@ -13,12 +13,5 @@ internal static class ValidationAdvice
             yield return $"{context.Messages.Name} {context.Pods.DesiredVersion} loads the configuration, which {valid.Tool} has accepted "
                 + $"without reading {context.Messages.UncheckedFiles}";
         }
-
-        var beforeSecondReplica = steps.TakeWhile(step => step is not ServerStep.ApplySet { Replicas: > 1 });
-        if (beforeSecondReplica.Any(step => ConfigurationChecks.FindUntestedShard(context, step) is not null))
-        {
-            yield return $"{context.Messages.Validator} from the new image accepts the configuration. The operator checks this in a "
-                + "temporary pod before it stops the only working replica";
-        }
     }
 }

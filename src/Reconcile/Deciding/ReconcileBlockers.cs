@@ -103,6 +103,12 @@ public static class ReconcileBlockers
     /// <remarks>Follow the instructions in the message, or fix the manifest. The operator retries automatically.</remarks>
     public static readonly BlockerRule WriteRefused = new("write-refused");
 
+    /// <summary>
+    /// A pod keeps running, because its replacement has not passed the <see href="../git/restart-checks.md">restart checks</see>.
+    /// </summary>
+    /// <remarks>Correct or revert the change, or provide the missing image, object or node. The operator retries automatically.</remarks>
+    public static readonly BlockerRule ReplacementCannotStart = new("replacement-cannot-start");
+
     /// <summary>A setting that was added outside Git would make the next step destroy data.</summary>
     /// <remarks>
     /// Remove the setting with the command that <c>gitops-operator diff</c> shows. The operator then resumes automatically.

@@ -1,6 +1,7 @@
 using GitOpsOperator.Drift.Ledger;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Plans;
+using GitOpsOperator.Reconcile.Restarts;
 
 namespace GitOpsOperator.Reconcile.Modules;
 
@@ -14,7 +15,7 @@ public abstract partial class ClusterDomain<TDesired, TLive, TStep>
             var desired = await BuildProposalAsync(document, source, cancellationToken);
             var live = await ObserveForPlanAsync(desired, FindLastObservation(document.Key), cancellationToken);
             Services.Connections?.EnsureReached();
-            var plan = PlanWithNote(desired, live);
+            var plan = await PlanWithPreflightAsync(desired, live, cancellationToken);
             return PlanView.Create(desired.SpecRejection is { } rejection ? plan.WithPendingCommit(rejection) : plan, source);
         }
         catch (MissingSpecException exception)
@@ -113,7 +114,28 @@ public abstract partial class ClusterDomain<TDesired, TLive, TStep>
 
     protected internal PlanForecast PlanWithNote(TDesired desired, TLive live)
     {
-        var plan = Times.WithEstimates(PlanSafely(desired, live));
+        var plan = PlanSafely(desired, live);
+        return AddAnalysis(desired, live, PlannedChecks.AddTo(plan, ListReplacements(desired, plan), problems: null));
+    }
+
+    private async Task<PlanForecast> PlanWithPreflightAsync(TDesired desired, TLive live, CancellationToken cancellationToken)
+    {
+        var plan = PlanSafely(desired, live);
+        var replacements = ListReplacements(desired, plan);
+        var problems = replacements is [var first, ..]
+            ? await Preflight
+                .ListProblemsAsync(first.Next, View.Pods.Find(first.Cluster.Namespace, first.PodName))
+                .WaitAsync(cancellationToken)
+            : null;
+        return AddAnalysis(desired, live, PlannedChecks.AddTo(plan, replacements, problems));
+    }
+
+    private List<PodReplacement> ListReplacements(TDesired desired, PlanForecast plan) =>
+        [.. plan.Trace.Select(entry => FindReplacement(desired, (TLive)entry.Before, (TStep)entry.Step)).OfType<PodReplacement>()];
+
+    private PlanForecast AddAnalysis(TDesired desired, TLive live, PlanForecast simulatedPlan)
+    {
+        var plan = Times.WithEstimates(simulatedPlan with { Trace = [] });
         if (plan.Summary.Restart > 0 && GetDrifts(live).FirstOrDefault(fact => fact.IsAddition) is { } addition)
         {
             plan = plan.WithWarning(

@@ -5,8 +5,8 @@ using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Loop;
 using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Reconcile.Reporting;
+using GitOpsOperator.Reconcile.Restarts;
 using GitOpsOperator.Reconcile.Steps;
-using GitOpsOperator.Reconcile.Writing;
 using Microsoft.Extensions.Logging;
 
 namespace GitOpsOperator.Reconcile.Modules;
@@ -93,7 +93,7 @@ public abstract partial class ClusterDomain<TDesired, TLive, TStep>(DomainServic
 
     protected internal DomainServices Services { get; } = services;
 
-    protected PodDryRun DryRun { get; } = new(services.Kubernetes, view, services.Time);
+    protected internal PodPreflight Preflight { get; } = new(services.Kubernetes, services.Time);
 
     /// <param name="before">
     /// The cluster's previous desired state, or null if this operator process has not built a desired state for the cluster yet.
@@ -174,6 +174,12 @@ public abstract partial class ClusterDomain<TDesired, TLive, TStep>(DomainServic
         TLive live,
         Func<TStep, bool> mayRun
     ) => null;
+
+    /// <summary>
+    /// Describes the working pod that a step replaces. The step then waits for the <see cref="RestartGate"/>. Returns null for all other
+    /// steps, including failovers and the repair of a pod that is down. Plans call this method with simulated states.
+    /// </summary>
+    protected internal virtual PodReplacement? FindReplacement(TDesired desired, TLive live, TStep step) => null;
 
     /// <summary>Executes one step based on an observation. The step may be interrupted at any point and executed again.</summary>
     /// <param name="observedAt">The monotonic time (<see cref="TimeProvider.GetTimestamp"/>) just before the cluster was observed.</param>

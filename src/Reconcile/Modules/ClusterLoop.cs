@@ -3,6 +3,7 @@ using GitOpsOperator.Drift.Ledger;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Loop;
 using GitOpsOperator.Reconcile.Reporting;
+using GitOpsOperator.Reconcile.Restarts;
 using GitOpsOperator.Reconcile.Steps;
 using Microsoft.Extensions.Logging;
 
@@ -22,6 +23,7 @@ internal sealed partial class ClusterLoop<TDesired, TLive, TStep> : IClusterCont
     private readonly ClusterKey _cluster;
     private readonly ClusterStatus _status;
     private readonly DriftLedger _drifts;
+    private readonly RestartGate _restartGate;
     private readonly StepAdmission<TDesired, TLive, TStep> _admission;
     private readonly StepRunner<TDesired, TLive, TStep> _runner;
     private readonly PassReporter<TDesired, TLive, TStep> _reporter;
@@ -42,7 +44,8 @@ internal sealed partial class ClusterLoop<TDesired, TLive, TStep> : IClusterCont
         _cluster = cluster;
         _status = new(cluster, _services.Notify, onChanged, _services.Time);
         _drifts = new(new(), _services.Time);
-        _admission = new(domain, cluster, _drifts, RecordDecision);
+        _restartGate = new(_services, domain.View, domain.Preflight, _status.AddEvent);
+        _admission = new(domain, cluster, _drifts, _restartGate, RecordDecision);
         _runner = new(domain, cluster, _drifts);
         _reporter = new(domain, cluster, _status, _drifts, _services.Loggers.CreateLogger(domain.GetType()));
         _explainer = new(domain);
@@ -71,6 +74,7 @@ internal sealed partial class ClusterLoop<TDesired, TLive, TStep> : IClusterCont
     public Task ReconcileNowAsync()
     {
         _domain.ExpireReferences();
+        _restartGate.RequestRetry();
         var newRequest = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         var requestedPass = Interlocked.CompareExchange(ref _requestedPass, newRequest, null) ?? newRequest;
         _requests.Notify();
@@ -159,7 +163,7 @@ internal sealed partial class ClusterLoop<TDesired, TLive, TStep> : IClusterCont
                 decidedPass = await ObserveAndDecideAsync(latestTarget, cancellationToken);
             }
 
-            var admittedPass = _admission.Admit(decidedPass);
+            var admittedPass = await _admission.AdmitAsync(decidedPass, cancellationToken);
             try
             {
                 executedPass = await _runner.ExecuteAsync(admittedPass, cancellationToken);

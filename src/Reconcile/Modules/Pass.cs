@@ -15,6 +15,9 @@ internal sealed record Pass<TDesired, TLive, TStep>(PassTarget<TDesired> Target,
     /// <summary>The step that <c>IAdmission</c> or the repository's policy postponed, or null if no step was postponed.</summary>
     public TStep? PostponedStep { get; init; }
 
+    /// <summary>The reason why the restart gate stopped the planner's step, or null. The planner and its plans do not know it.</summary>
+    public Blocker? RestartBlocker { get; init; }
+
     public bool IsPostponed => PostponedStep is not null;
 
     /// <summary>True if the step waits for a newer manifest, whose plan will replace the remaining steps.</summary>

@@ -13,7 +13,7 @@ internal sealed class PassExplainer<TDesired, TLive, TStep>(ClusterDomain<TDesir
     public string Explain(PassTarget<TDesired> target, Pass<TDesired, TLive, TStep> lastPass, Predicate<string> omitsWarning)
     {
         var text = domain.Explain(target.Desired, lastPass.Live, omitsWarning);
-        var postponedNote = lastPass.IsPostponed ? DescribePostponed(lastPass) : "";
+        var postponedNote = lastPass.IsPostponed || lastPass.RestartBlocker is not null ? DescribePostponed(lastPass) : "";
         var pendingNote = target.HoldReason is { } blocker ? DescribePendingChange(blocker) : "";
         return postponedNote.Length + pendingNote.Length > 0 ? $"{text.TrimEnd('\n')}{postponedNote}{pendingNote}\n" : text;
     }
@@ -27,7 +27,9 @@ internal sealed class PassExplainer<TDesired, TLive, TStep>(ClusterDomain<TDesir
         }
 
         var view = PlanView.Create(plan, source);
-        return lastPass.Decision.Blocker is { } blocker && blocker.Kind == ReconcileBlockers.AcceptedNotAllowed
+        return
+            lastPass.Decision.Blocker is { } blocker
+            && (blocker.Kind == ReconcileBlockers.AcceptedNotAllowed || lastPass.RestartBlocker is not null)
             ? view.WithBlocker(blocker, PlanVerdict.Waits)
             : view;
     }

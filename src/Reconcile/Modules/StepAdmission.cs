@@ -1,16 +1,18 @@
 using GitOpsOperator.Drift.Ledger;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Loop;
+using GitOpsOperator.Reconcile.Restarts;
 using GitOpsOperator.Reconcile.Steps;
 
 namespace GitOpsOperator.Reconcile.Modules;
 
-/// <summary>Checks whether a cluster's step may run now. Both the repository's policy and <c>IAdmission</c> must allow the step.</summary>
+/// <summary>Checks whether a step may run now. The repository's policy, <c>IAdmission</c> and the restart gate must all allow it.</summary>
 /// <param name="record">Records a decision that replaces the original decision, together with its rule ID.</param>
 internal sealed class StepAdmission<TDesired, TLive, TStep>(
     ClusterDomain<TDesired, TLive, TStep> domain,
     ClusterKey cluster,
     DriftLedger drifts,
+    RestartGate restartGate,
     Action<Pass<TDesired, TLive, TStep>, string> record
 )
     where TDesired : class, IDesired
@@ -22,7 +24,13 @@ internal sealed class StepAdmission<TDesired, TLive, TStep>(
 
     private readonly DomainServices _services = domain.Services;
 
-    public Pass<TDesired, TLive, TStep> Admit(Pass<TDesired, TLive, TStep> pass) => CheckAdmission(CheckPolicy(pass));
+    /// <summary>The gate comes last, so that it creates no pod during an emergency stop or outside a maintenance window.</summary>
+    public async Task<Pass<TDesired, TLive, TStep>> AdmitAsync(Pass<TDesired, TLive, TStep> pass, CancellationToken cancellationToken)
+    {
+        pass = await CheckReplacementAsync(CheckAdmission(CheckPolicy(pass)), cancellationToken);
+        ReconcileMetrics.RecordPass(cluster.Domain, GetMetricLabel(pass.Decision));
+        return pass;
+    }
 
     public void UpdateSlot(Pass<TDesired, TLive, TStep> pass)
     {
@@ -76,11 +84,49 @@ internal sealed class StepAdmission<TDesired, TLive, TStep>(
             && _services.Admission.Admit(CreateRequest(pass, step)) is { } denial
         )
         {
-            pass = PostponeStep(pass, step, denial);
+            return PostponeStep(pass, step, denial);
         }
 
-        ReconcileMetrics.RecordPass(cluster.Domain, GetMetricLabel(pass.Decision));
         return pass;
+    }
+
+    private async Task<Pass<TDesired, TLive, TStep>> CheckReplacementAsync(
+        Pass<TDesired, TLive, TStep> pass,
+        CancellationToken cancellationToken
+    )
+    {
+        if (pass.Decision is not Decision<TStep>.Act(var step))
+        {
+            await restartGate.CleanUpAsync(cluster, hasConverged: pass.Decision is Decision<TStep>.Converged, cancellationToken);
+            return pass;
+        }
+
+        var replacement = domain.FindReplacement(pass.Target.Desired, pass.Live, step);
+        var wait = replacement is null ? null : await restartGate.CheckAsync<TStep>(replacement, cancellationToken);
+        if (wait is null)
+        {
+            return pass;
+        }
+
+        // A typo can block a restart for weeks, so renewals, backups and repairs continue.
+        var fallback = wait.Blocker is null ? null : domain.DecideWhilePostponed(pass.Target.Desired, pass.Live, MayRun);
+        if (fallback is (Decision<TStep>.Act alternative, var rule) && MayRun(alternative.Step))
+        {
+            var alternativePass = pass with { Decision = alternative };
+            record(alternativePass, rule);
+            return alternativePass;
+        }
+
+        return pass with
+        {
+            Decision = wait,
+            RestartBlocker = wait.Blocker,
+        };
+
+        bool MayRun(TStep candidate) =>
+            domain.FindReplacement(pass.Target.Desired, pass.Live, candidate) is null
+            && FindViolation(pass, new Decision<TStep>.Act(candidate)) is null
+            && _services.Admission.Admit(CreateRequest(pass, candidate)) is null;
     }
 
     /// <summary>Returns the pass with an alternative step that may run now, or with the reason why the original step must wait.</summary>

@@ -19,7 +19,13 @@ public sealed record Forecast<TLive, TStep>(
     Blocker? Stop
 )
     where TLive : class
-    where TStep : IStep<TLive>;
+    where TStep : IStep<TLive>
+{
+    public ImmutableArray<SimulatedStep> Trace { get; init; } = [];
+}
+
+/// <summary>A step of any domain, with the live state from which the planner chose it.</summary>
+public readonly record struct SimulatedStep(object Before, object Step);
 
 public static class Forecast
 {
@@ -55,7 +61,7 @@ public static class Forecast
         where TStep : IStep<TLive>
     {
         var steps = ImmutableArray.CreateBuilder<PlannedStep>();
-        var actions = ImmutableArray.CreateBuilder<TStep>();
+        var trace = ImmutableArray.CreateBuilder<SimulatedStep>();
         string? firstWait = null;
         var limit = MaxDecisions + (MaxDecisionsPerMember * size);
         for (var decisions = 0; decisions < limit; decisions++)
@@ -65,7 +71,7 @@ public static class Forecast
                 case Decision<TStep>.Act { Step: var step }:
                     var after = apply(live, step);
                     steps.Add(PlannedStep.FromStep(step, live, figures(live, after)));
-                    actions.Add(step);
+                    trace.Add(new(live, step));
                     live = after;
                     break;
                 case Decision<TStep>.Progress progress when ReferenceEquals(advance(live), live):
@@ -103,7 +109,7 @@ public static class Forecast
             new(ReconcileBlockers.Waiting, $"waiting for {expected}", "The operator resumes automatically");
 
         Forecast<TLive, TStep> CreateForecast(PlanVerdict verdict, Blocker? blocker) =>
-            new(steps.ToImmutable(), actions.ToImmutable(), live, verdict, blocker);
+            new(steps.ToImmutable(), [.. trace.Select(entry => (TStep)entry.Step)], live, verdict, blocker) { Trace = trace.ToImmutable() };
     }
 
     /// <summary>Distinguishes a stop that the user requested from a stop at which the change waits for an external condition.</summary>

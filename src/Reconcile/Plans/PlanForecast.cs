@@ -1,3 +1,4 @@
+using System.Text.Json.Serialization;
 using GitOpsOperator.Reconcile.Deciding;
 
 namespace GitOpsOperator.Reconcile.Plans;
@@ -51,6 +52,10 @@ public sealed record PlanForecast(
 
     /// <summary>The noun for the items that the summary counts, such as <c>member</c> or <c>replica</c>.</summary>
     public required string Noun { get; init; }
+
+    /// <summary>The simulated steps with their states. The engine finds the restarts in them, and then discards them to save memory.</summary>
+    [JsonIgnore]
+    public ImmutableArray<SimulatedStep> Trace { get; init; } = [];
 
     public IEnumerable<PlannedStep> MajorSteps => Steps.Where(step => !step.Minor);
 

@@ -4,8 +4,8 @@ using GitOpsOperator.Domains.Valkey.Observing;
 using GitOpsOperator.Domains.Valkey.Planning;
 using GitOpsOperator.Domains.Valkey.Steps;
 using GitOpsOperator.Reconcile.Deciding;
+using GitOpsOperator.Reconcile.Restarts;
 using GitOpsOperator.Reconcile.Steps;
-using GitOpsOperator.Reconcile.Writing;
 using static GitOpsOperator.Domains.Valkey.Planning.ValkeyForecast;
 using static GitOpsOperator.Domains.Valkey.Tests.Scene;
 
@@ -24,8 +24,7 @@ public sealed class CombinedFaultTests
             .WithMember(0, member => member with { IsOverdue = true, Pod = member.Pod! with { IsReady = false } });
 
         Assert.IsType<Decision<ValkeyStep>.Act>(upgrade.Decide(live));
-        Assert.Empty(Simulate(upgrade, live with { PodCheck = PodCheck.CreateUnchecked("timeout", PodDoubt.NoResponse) }).Actions);
-        Assert.Empty(Simulate(upgrade, live with { PodCheck = PodCheck.CreateUnchecked("quota", PodDoubt.MayFail) }).Actions);
+        Assert.True(ValkeyReplacements.Find(upgrade, live, new RestartMember(0))?.IsLastServing);
         Assert.Empty(Simulate(upgrade with { IsFromRecord = true }, live).Actions);
         Assert.Empty(Simulate(Desire("size: 1", "storage: {ephemeral: true}"), live).Actions);
     }
@@ -129,7 +128,7 @@ public sealed class CombinedFaultTests
     [Fact]
     public void Dry_run_without_a_response_does_not_accept_a_manifest()
     {
-        var live = Healthy with { PodCheck = PodCheck.CreateUnchecked("timeout", PodDoubt.NoResponse) };
+        var live = Healthy with { PodCheck = PodCheck.CreatePending("timeout") };
 
         Assert.Empty(Simulate(Desire("version: 9.1.1", "storage: {size: 3Gi}"), live).Actions);
         Assert.Empty(Simulate(Desire(), new(live.Cluster) { PodCheck = live.PodCheck }).Actions);

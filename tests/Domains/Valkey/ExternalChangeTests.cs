@@ -5,7 +5,7 @@ using GitOpsOperator.Domains.Valkey.Spec;
 using GitOpsOperator.Domains.Valkey.Steps;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Reporting;
-using GitOpsOperator.Reconcile.Writing;
+using GitOpsOperator.Reconcile.Restarts;
 using static GitOpsOperator.Domains.Valkey.Planning.ValkeyForecast;
 using static GitOpsOperator.Domains.Valkey.Tests.Scene;
 
@@ -105,7 +105,7 @@ public sealed class ExternalChangeTests
         var live = LosePrimary(Healthy) with
         {
             Record = Healthy.Record! with { IsDeleted = true },
-            PodCheck = PodCheck.CreateUnchecked("timeout", PodDoubt.NoResponse),
+            PodCheck = PodCheck.CreatePending("timeout"),
         };
 
         Assert.Contains(new FailOver(2), Simulate(Desire(), live).Actions);

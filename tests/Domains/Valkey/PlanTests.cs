@@ -4,7 +4,6 @@ using GitOpsOperator.Domains.Valkey.Planning;
 using GitOpsOperator.Domains.Valkey.Steps;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Plans;
-using GitOpsOperator.Reconcile.Writing;
 using static GitOpsOperator.Domains.Valkey.Tests.Scene;
 
 namespace GitOpsOperator.Domains.Valkey.Tests;
@@ -188,9 +187,9 @@ public sealed class PlanTests
     [Fact]
     public void Plan_prints_no_digest_for_a_pod_that_does_not_exist_yet()
     {
-        var live = new ValkeyLive(Desired.Cluster) { PodCheck = PodCheck.CreateUnchecked("a PVC is missing", PodDoubt.MayFail) };
+        var context = new PlanningContext(Desired, new(Desired.Cluster));
 
-        var stop = ValkeyForecast.Simulate(Scene.Desire("size: 1", "restore: {claim: backups, file: a.rdb}"), live).Stop;
+        var stop = context.RequireApproval(new("restart", ValkeyModel.PlannedId, "a loss"))?.Blocker;
 
         Assert.Equal(("needs-approval", null), (stop?.Rule, stop?.Approval));
     }

@@ -3,8 +3,8 @@ using GitOpsOperator.Domains.Valkey.Observing;
 using GitOpsOperator.Domains.Valkey.Planning;
 using GitOpsOperator.Domains.Valkey.Steps;
 using GitOpsOperator.Drift.Comparison;
+using GitOpsOperator.Reconcile.Approvals;
 using GitOpsOperator.Reconcile.Deciding;
-using GitOpsOperator.Reconcile.Writing;
 using static GitOpsOperator.Domains.Valkey.Planning.ValkeyForecast;
 using static GitOpsOperator.Domains.Valkey.Tests.Scene;
 
@@ -168,36 +168,42 @@ public sealed class RecoveryTests
     }
 
     [Theory]
-    [InlineData(1, PodDoubt.MayFail, "needs-approval")]
-    [InlineData(1, PodDoubt.NoResponse, "waiting")]
-    [InlineData(1, PodDoubt.NoPermission, "needs-approval")]
-    [InlineData(3, PodDoubt.MayFail, null)]
-    [InlineData(3, PodDoubt.NoResponse, "waiting")]
-    public void Doubtful_pod_does_not_replace_a_member_that_is_needed(int size, PodDoubt doubt, string? rule)
+    [InlineData(1, true)]
+    [InlineData(3, false)]
+    public void Restart_passes_the_gate_unless_the_member_is_down(int size, bool needsTrial)
     {
-        var live = Converge(Desire($"size: {size}")) with { PodCheck = PodCheck.CreateUnchecked("a reason", doubt) };
+        var upgrade = Desire($"size: {size}", "version: 9.1.1");
+        var live = RunUntil<RestartMember>(upgrade, Converge(Desire($"size: {size}")));
+        var step = new RestartMember(size - 1);
+        var unready = live.WithMember(step.Index, member => member with { Pod = member.Pod! with { IsReady = false } });
+        var down = unready.WithMember(step.Index, member => member with { IsOverdue = true, Server = null });
 
-        Assert.Equal(rule, Simulate(Desire($"size: {size}", "version: 9.1.1"), live).Stop?.Rule);
+        Assert.Equal(needsTrial, ValkeyReplacements.Find(upgrade, live, step)?.IsLastServing);
+        Assert.NotNull(ValkeyReplacements.Find(upgrade, unready, step));
+        Assert.Null(ValkeyReplacements.Find(upgrade, down, step));
     }
 
     [Fact]
-    public void Command_without_the_permission_for_a_dry_run_plans_the_restart()
+    public void Approval_of_an_unchecked_restart_from_an_earlier_release_stays_valid()
     {
-        var live = Converge(Desire("size: 1")) with { PodCheck = PodCheck.CreateUnchecked("forbidden", PodDoubt.NoPermission) };
+        var upgrade = Desire("size: 1", "version: 9.1.1");
+        var live = RunUntil<RestartMember>(upgrade, Converge(Desire("size: 1")));
+        var effect = new DataEffect("restart unchecked", $"{live.Primary.Pod!.Uid} {live.Record!.ComputeTemplateHash()}", "");
+        var digest = ApprovalDigest.Compute(live.Cluster, [live.Record.Uid], [effect], usedApprovals: 0);
+        var approved = upgrade with { Source = upgrade.Source with { Approvals = [digest] } };
 
-        Assert.Null(Simulate(Desire("size: 1", "version: 9.1.1"), ValkeyTimers.Estimate(live, DateTime.UnixEpoch)).Stop);
+        Assert.False(ValkeyReplacements.Find(upgrade, live, new RestartMember(0))!.IsApproved);
+        Assert.True(ValkeyReplacements.Find(approved, live, new RestartMember(0))!.IsApproved);
     }
 
     [Theory]
-    [InlineData(1, 1)]
     [InlineData(1, 3)]
     [InlineData(3, 4)]
     public void Moment_without_readiness_permits_no_restart_that_had_to_wait(int before, int after)
     {
         var desired = Desire($"size: {after}", "version: 9.9.9");
-        var live = Converge(Desire($"size: {before}")) with { PodCheck = PodCheck.CreateUnchecked("quota", PodDoubt.MayFail) };
-        live =
-            after == 1 ? Simulate(desired, live).End : Crash(RunUntil<WriteRecord>(desired, RunUntil<AddReplica>(desired, live)), before);
+        var live = Converge(Desire($"size: {before}"));
+        live = Crash(RunUntil<WriteRecord>(desired, RunUntil<AddReplica>(desired, live)), before);
 
         var unready = live.WithMember(before - 1, member => member with { Pod = member.Pod! with { IsReady = false } });
 

@@ -1,4 +1,5 @@
 using GitOpsOperator.Demo;
+using GitOpsOperator.TestKit;
 using static GitOpsOperator.EndToEnd.Tests.RealCluster.RealKubernetes;
 
 namespace GitOpsOperator.EndToEnd.Tests.RealCluster;
@@ -25,6 +26,49 @@ internal static class MonitoringScenario
             TestContext.Current.CancellationToken
         );
         Assert.Equal(containers, await ListContainersAsync());
+    }
+
+    /// <summary>Also tries an impossible request, and ends with a valid restart, so that a trial passes on a real container runtime.</summary>
+    public static async Task MisspellImageAsync(ClusterRun run)
+    {
+        var image = $"quay.io/prometheus/prometheus:v{Binaries.Prometheus(Binaries.Newest)}";
+        var security = ClusterManifests.RestrictedContainer.ReplaceLineEndings(" ");
+        var initContainer = $"initContainers: [{{name: prepare, image: '{image}', command: [sh, -c, exit], securityContext: {security}}}]";
+        await CommitSingleReplicaAsync(run, "", IsConverged);
+        var serving = await ReadPodAsync();
+
+        // The misspelled image has a registry on the node itself, so that the failing pull does not leave the cluster.
+        var typo = image.Replace("quay.io/prometheus/prometheus", "localhost:5000/promethues", StringComparison.Ordinal);
+        await CommitSingleReplicaAsync(run, $"image: {typo}", status => IsBlockedBy(status, $"cannot pull image {typo}"));
+        const string TooLarge = "containers: [{name: prometheus, resources: {requests: {cpu: '500'}, limits: {cpu: '500'}}}]";
+        await CommitSingleReplicaAsync(run, TooLarge, status => IsBlockedBy(status, "Insufficient cpu"));
+        await CommitSingleReplicaAsync(run, "", IsConverged);
+        Assert.Equal(serving, await ReadPodAsync());
+
+        await CommitSingleReplicaAsync(run, initContainer, IsConverged);
+        Assert.NotEqual(serving, await ReadPodAsync());
+        Assert.DoesNotContain("pod/prometheus-main-check", await ListAsync("-n", Namespace, "get", "pods", "-o", "name"));
+
+        static bool IsConverged(StatusFile status) => status.Phase == "Converged";
+        static bool IsBlockedBy(StatusFile status, string cause) =>
+            status.Blocked?.Reason.Contains(cause, StringComparison.Ordinal) == true;
+        static Task<string[]> ReadPodAsync() =>
+            ListAsync("-n", Namespace, "get", "pod/prometheus-main-0", "-o", "jsonpath={.status.containerStatuses[*].containerID}");
+    }
+
+    private static async Task CommitSingleReplicaAsync(ClusterRun run, string field, Func<StatusFile, bool> isExpected)
+    {
+        var manifest = (await ClusterManifests.PrometheusAsync()).Replace(
+            "  replicas: 2\n",
+            $"  replicas: 1\n  {field}\n",
+            StringComparison.Ordinal
+        );
+        var commit = await run.CommitAsync("prometheus.yaml", manifest);
+        await run.UntilAsync(
+            $"{Namespace}/prometheus-main",
+            $"the result of {field}",
+            status => status.Revision == commit && isExpected(status)
+        );
     }
 
     private static Task<StatusFile> UntilConvergedAsync(ClusterRun run, string name) =>

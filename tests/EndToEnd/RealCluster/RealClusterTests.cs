@@ -47,6 +47,7 @@ public sealed class RealClusterTests
         await StepAsync("Check the installation", OperatorChart.CheckAsync);
         await StepAsync("Tolerate the webhook", etcd.AssertWebhookIsToleratedAsync);
         await RunCoreScenariosAsync(run, etcd);
+        await StepAsync("Misspell the image of a single Prometheus", () => MonitoringScenario.MisspellImageAsync(run));
         await StepAsync("Remove the operator", EtcdScenarios.RemoveOperatorAsync);
         await ClearAsync();
     }

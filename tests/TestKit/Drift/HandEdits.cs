@@ -38,6 +38,8 @@ public sealed class HandEdits : IAsyncDisposable
 
     public OwnedObjects Objects { get; }
 
+    public KubernetesClientConfiguration Configuration => _server.ClientConfiguration();
+
     public IKubernetes Client => _connection.Client;
 
     public static async Task<HandEdits> StartAsync(OwnerId owner, CancellationToken cancellationToken)

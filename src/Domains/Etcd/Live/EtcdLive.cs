@@ -1,7 +1,7 @@
 using System.Text.Json.Serialization;
 using GitOpsOperator.Drift.Comparison;
 using GitOpsOperator.Reconcile.Deciding;
-using GitOpsOperator.Reconcile.Writing;
+using GitOpsOperator.Reconcile.Restarts;
 
 namespace GitOpsOperator.Domains.Etcd.Live;
 

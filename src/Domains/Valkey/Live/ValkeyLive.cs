@@ -2,7 +2,7 @@ using GitOpsOperator.Domains.Valkey.Spec;
 using GitOpsOperator.Drift.Comparison;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Members;
-using GitOpsOperator.Reconcile.Writing;
+using GitOpsOperator.Reconcile.Restarts;
 
 namespace GitOpsOperator.Domains.Valkey.Live;
 

@@ -2,20 +2,21 @@ using GitOpsOperator.Domains.Valkey.Access;
 using GitOpsOperator.Domains.Valkey.Live;
 using GitOpsOperator.Domains.Valkey.Planning;
 using GitOpsOperator.Domains.Valkey.Rendering;
+using GitOpsOperator.Domains.Valkey.Steps;
 using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Members;
 using GitOpsOperator.Reconcile.Modules;
+using GitOpsOperator.Reconcile.Restarts;
 using GitOpsOperator.Reconcile.Writing;
-using k8s.Models;
 
 namespace GitOpsOperator.Domains.Valkey.Observing;
 
 /// <summary>Asks Kubernetes whether a pod of the desired spec could be created and could read its password.</summary>
 /// <param name="maxWait">The longest wait for the dry run.</param>
-internal sealed class PodChecker(DomainServices services, KubernetesView view, PodDryRun dryRun, TimeSpan maxWait)
+internal sealed class PodChecker(DomainServices services, KubernetesView view, PodPreflight preflight, TimeSpan maxWait)
 {
-    /// <summary>Returns null if the pod passes, or if no pod is about to start.</summary>
+    /// <summary>Returns null if the pod passes, or if the manifest needs no other pods.</summary>
     public async Task<PodCheck?> CheckAsync(ValkeyDesired desired, ValkeyLive live, CancellationToken cancellationToken)
     {
         var record = live.Record;
@@ -25,7 +26,8 @@ internal sealed class PodChecker(DomainServices services, KubernetesView view, P
         }
 
         var isNew = record is null || (record.IsDeleted && live.Slots.All(member => member.Claim is null));
-        var rendering = new ValkeyRendering(desired, isNew ? desired.CreateRecord() : record! with { Spec = desired.Spec });
+        var nextRecord = isNew ? desired.CreateRecord() : record! with { Spec = desired.Spec };
+        var rendering = new ValkeyRendering(desired, nextRecord);
         if (
             record is null
             && await new RecordStore(services.Kubernetes).IsNamespaceMissingAsync(rendering.RenderRecord(), cancellationToken)
@@ -40,7 +42,7 @@ internal sealed class PodChecker(DomainServices services, KubernetesView view, P
         var isForeign = live.Objects.ContainsKey(new(ObjectType.Secret)) ? false : await queries.HasForeignSecretAsync(cancellationToken);
         if (isForeign is null)
         {
-            return PodCheck.CreateUnchecked($"cannot read Secret {live.Names.Secret}", PodDoubt.NoResponse);
+            return PodCheck.CreatePending($"cannot read Secret {live.Names.Secret}");
         }
 
         if (isForeign.Value)
@@ -49,11 +51,6 @@ internal sealed class PodChecker(DomainServices services, KubernetesView view, P
             return new(new(ReconcileBlockers.ForeignObjects, reason, "Move your password to a Secret with another name"), null);
         }
 
-        // The check ignores missing objects that are named after the StatefulSet. With this name, that is the cluster's ConfigMap.
-        var set = rendering.RenderStatefulSet(index: 0, existing: null);
-        var current = view.StatefulSets.Find(set.Namespace(), set.Name());
-        set.Metadata.Name = live.Names.Settings;
-
         // The API server accepts a pod whose Secret does not exist.
         if (
             desired.Spec.PasswordSecret is not null
@@ -61,16 +58,15 @@ internal sealed class PodChecker(DomainServices services, KubernetesView view, P
         )
         {
             return error is null
-                ? PodCheck.CreateUnchecked("cannot read its password", PodDoubt.NoResponse)
+                ? PodCheck.CreatePending("cannot read its password")
                 : new(ValkeyBlockers.CreatePasswordBlocker(error), null);
         }
 
-        return await dryRun.CheckAsync(set, current, cancellationToken, maxWait);
+        var next = ValkeyReplacements.DescribePod(desired, nextRecord, index: 0);
+        var current = view.StatefulSets.Find(desired.Cluster.Namespace, next.Set.Metadata.Name);
+        return await preflight.CheckManifestAsync(next, current, cancellationToken, maxWait);
     }
 
     private static bool StartsPods(PlanningContext context) =>
-        context.Record.IsDeleted
-        || context.Live.Members.Any(context.NeedsRestart)
-        || context.Desired.Spec.Size > context.Record.Size
-        || context.Record.ChangesPods(context.Desired.Spec);
+        context.Record.IsDeleted || context.Desired.Spec.Size > context.Record.Size || context.Record.ChangesPods(context.Desired.Spec);
 }

@@ -1,7 +1,6 @@
 using GitOpsOperator.Domains.Valkey.Live;
 using GitOpsOperator.Domains.Valkey.Steps;
 using GitOpsOperator.Reconcile.Deciding;
-using GitOpsOperator.Reconcile.Writing;
 using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Domains.Valkey.Steps.ValkeyStep>;
 
 namespace GitOpsOperator.Domains.Valkey.Planning;
@@ -13,9 +12,8 @@ internal static class PodStartChecks
         (TemplateGuard.FindFailure(context) is { } failure ? context.WaitFor(failure) : null)
         ?? ProtectOnlyCopy(context, member)
         ?? FindRejection(context)
-        ?? (member.IsDown ? null : WaitForDryRun(context))
         ?? (context.Live.MayBePrimary(member) ? DataChecks.Check(context, context.Accepted) : null)
-        ?? (member == context.Live.Primary ? ProtectService(context) : null)
+        ?? (member == context.Live.Primary ? WaitForAcceptance(context) : null)
         ?? DataChecks.FitFilesIntoMemory(context, member)
         ?? new Act(new RestartMember(member.Index));
 
@@ -29,7 +27,7 @@ internal static class PodStartChecks
         };
 
     public static Decision<ValkeyStep>? WaitForDryRun(PlanningContext context) =>
-        context.Live.PodCheck is { Warning: { } doubt, Doubt: PodDoubt.NoResponse } ? new Progress($"a result, because {doubt}") : null;
+        context.Live.PodCheck is { Warning: { } doubt, IsPending: true } ? new Progress($"a result, because {doubt}") : null;
 
     private static Decision<ValkeyStep>? ProtectOnlyCopy(PlanningContext context, MemberLive member)
     {
@@ -45,23 +43,9 @@ internal static class PodStartChecks
             : null;
     }
 
-    /// <summary>If a serving primary restarts and its new pod is not created, no other member takes over.</summary>
-    private static Decision<ValkeyStep>? ProtectService(PlanningContext context)
-    {
-        if (context.IsNew || context.Live.Primary is not { IsDown: false, Pod: { } pod })
-        {
-            return null;
-        }
-
-        var template = context.Record.ComputeTemplateHash();
-        return context.Live.PodCheck switch
-        {
-            _ when context.Accepted != context.Desired.Spec => AcceptanceRules.Decide(context),
-            { Doubt: PodDoubt.NoPermission } when context.Live.IsEstimate => null,
-            { Warning: { } doubt } => context.RequireApproval(
-                new("restart unchecked", $"{pod.Uid} {template}", $"the primary may not return from its restart, because {doubt}")
-            ),
-            _ => null,
-        };
-    }
+    /// <summary>A manifest that is not accepted yet may withdraw the restart of a serving primary.</summary>
+    private static Decision<ValkeyStep>? WaitForAcceptance(PlanningContext context) =>
+        context is { IsNew: false, Live.Primary.IsDown: false } && context.Accepted != context.Desired.Spec
+            ? AcceptanceRules.Decide(context)
+            : null;
 }

@@ -3,7 +3,7 @@ using GitOpsOperator.Domains.Valkey.Spec;
 using GitOpsOperator.Domains.Valkey.Steps;
 using GitOpsOperator.Reconcile.Members;
 using GitOpsOperator.Reconcile.Plans;
-using GitOpsOperator.Reconcile.Writing;
+using GitOpsOperator.Reconcile.Restarts;
 
 namespace GitOpsOperator.Domains.Valkey.Planning;
 
@@ -25,11 +25,6 @@ internal static class ValkeyForecast
         );
         ImmutableArray<string> assumptions =
             summary.Add + summary.Restart > 0 ? ["each new pod fits the quotas and nodes, starts and synchronizes"] : [];
-        if (desired.Spec.Size == 1 && summary.Restart > 0)
-        {
-            assumptions = assumptions.Add("the pod passes a dry run before its restart. Otherwise, that restart needs an approval");
-        }
-
         if (steps.Any(step => step is GrowClaim))
         {
             assumptions = assumptions.Add("the storage driver expands the mounted volumes");
@@ -59,6 +54,7 @@ internal static class ValkeyForecast
         )
         {
             Noun = "member",
+            Trace = forecast.Trace,
             Warnings = [.. PodCheck.ListWarnings(start.PodCheck), .. ListWarnings(desired, start, steps)],
         };
     }

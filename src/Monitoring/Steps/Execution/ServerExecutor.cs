@@ -21,8 +21,6 @@ public sealed class ServerExecutor(
     private readonly VolumeSync _volumes = new(client, view, leadership);
     private readonly RecentRefusals _refusals = new(time);
 
-    internal ConfigurationChecks Checks { get; } = new();
-
     public async Task<StepOutcome> ExecuteAsync(
         ServerComparison context,
         ServerRendering rendering,
@@ -48,8 +46,7 @@ public sealed class ServerExecutor(
                 time,
                 generation
             );
-            return await Checks.CheckBeforeStepAsync(step, execution, cancellationToken)
-                ?? await step.ExecuteAsync(execution, cancellationToken);
+            return await step.ExecuteAsync(execution, cancellationToken);
         }
         catch (Exception exception) when (TransientWriteError.IsRetryable(exception) || exception is ServerCallException)
         {

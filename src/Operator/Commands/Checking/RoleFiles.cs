@@ -14,7 +14,7 @@ internal sealed record RbacPermission(string Group, string Resource, string Verb
     /// <summary>The RBAC file that grants the permission.</summary>
     public string File { get; init; } = "";
 
-    public bool IsClusterScoped => Resource is "nodes" or "namespaces";
+    public bool IsClusterScoped => Resource is "nodes" or "namespaces" or "persistentvolumes" or "storageclasses";
 
     /// <summary>The resource name with its API group, in the format that kubectl uses.</summary>
     public string FullResource => Group.Length > 0 ? $"{Resource}.{Group}" : Resource;

@@ -3,7 +3,7 @@ using GitOpsOperator.Domains.Alertmanager.Migration;
 using GitOpsOperator.Domains.Alertmanager.Planning;
 using GitOpsOperator.Domains.Alertmanager.Rendering;
 using GitOpsOperator.Domains.Alertmanager.Steps;
-using GitOpsOperator.Reconcile.Checking;
+using GitOpsOperator.Monitoring.Steps;
 using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Reconcile.References;
 using static GitOpsOperator.Domains.Alertmanager.Tests.AlertmanagerScene;
@@ -152,20 +152,25 @@ public sealed class TakeoverTests
     }
 
     [Theory]
-    [InlineData(1, true, true, true)]
-    [InlineData(2, true, false, false)]
-    [InlineData(1, false, false, true)]
-    [InlineData(1, false, true, false)]
-    public async Task Only_replica_is_replaced_after_a_check_with_its_new_image(int replicas, bool isTakeover, bool hasTool, bool isChecked)
+    [InlineData(1, true, true)]
+    [InlineData(2, true, false)]
+    [InlineData(1, false, true)]
+    [InlineData(2, false, false)]
+    public async Task Only_replica_is_replaced_after_a_check_with_its_new_image(int replicas, bool isTakeover, bool isChecked)
     {
         var spec = $"replicas: {replicas}\n" + "storage: {volumeClaimTemplate: {spec: {resources: {requests: {storage: 1Gi}}}}}";
         var desired = Desired($"{spec}\nversion: v0.27.0");
         var live = await (isTakeover ? CreateForeignAsync(desired, OtherOperatorState.Released) : ReachedAsync(Desired(spec)));
-        live = live with { Rendered = (await RenderAsync(desired)) with { Validation = new ToolResult.Valid("amtool", hasTool) } };
+        live = live with { Rendered = await RenderAsync(desired) };
 
-        var assumptions = AlertmanagerForecast.ForecastPlan(desired, live).Assumptions;
+        var replacements =
+            from entry in AlertmanagerForecast.ForecastPlan(desired, live).Trace
+            let context = new AlertmanagerComparison(desired, (AlertmanagerLive)entry.Before, AlertmanagerHashes.Rendered)
+            select new ServerReplacements(context, new AlertmanagerObjects(context, output: null!), view: null).Find(
+                (ServerStep)entry.Step
+            );
 
-        Assert.Equal(isChecked, assumptions.Any(line => line.Contains("temporary pod", StringComparison.Ordinal)));
+        Assert.Equal(isChecked, replacements.Any(replacement => replacement is { IsLastServing: true, Test: not null }));
     }
 
     private static AlertmanagerLive WithReceivers(AlertmanagerLive live, params string[] names) =>

@@ -22,6 +22,7 @@ internal sealed partial class SimulatedDay
         "joins-keep-failing",
         "member-cannot-start",
         "member-without-node",
+        "replacement-cannot-start",
         "restore-failed",
         "seed-does-not-start",
         "snapshot-cannot-start",

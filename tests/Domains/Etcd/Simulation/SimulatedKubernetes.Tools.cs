@@ -20,6 +20,10 @@ internal sealed partial class SimulatedKubernetes
         {
             Remove(pod);
         }
+        else if (pod.Name().EndsWith("-check", StringComparison.Ordinal))
+        {
+            RunTrial(pod);
+        }
         else if (AreToolsHung && pod.Status?.Phase != "Running")
         {
             var running = new V1ContainerStatus
@@ -37,6 +41,21 @@ internal sealed partial class SimulatedKubernetes
                 .FirstOrDefault(words => words is not null);
             Put(pod, new V1PodStatus { Phase = error is null ? "Succeeded" : "Failed", Message = error });
         }
+    }
+
+    private void RunTrial(V1Pod pod)
+    {
+        if (pod.Status?.Phase == "Succeeded" || IsHeldUp(pod))
+        {
+            return;
+        }
+
+        var exits = pod.Spec.Containers.Select(container => new V1ContainerStatus
+        {
+            Name = container.Name,
+            State = new() { Terminated = new() },
+        });
+        Put(pod, new V1PodStatus { Phase = "Succeeded", ContainerStatuses = [.. exits] });
     }
 
     /// <summary>The operator creates a restore pod before its PVC, and Kubernetes does not start the pod until the PVC exists.</summary>

@@ -113,15 +113,29 @@ public sealed class ResultingStateTests : IDisposable
     }
 
     [Fact]
-    public void Forbidden_dry_run_is_reported_as_not_checked()
+    public void Policy_that_rejects_every_dry_run_stops_the_plan_and_the_restart_at_the_same_approval()
     {
         Run("{}");
         Day.Refused = "-dry-run";
 
         Run("{resources: {requests: {cpu: 200m}}}");
 
-        Assert.Contains("not checked", Assert.Single(Plan.Warnings), StringComparison.Ordinal);
-        Assert.True(Day.HasConverged, Day.Transcript);
+        Assert.NotNull(Plan.Stop?.Approval);
+        Assert.Equal(("write-refused", Plan.Stop.Approval), (Day.Report!.Blocker?.Rule, Day.Report.Blocker?.Approval));
+    }
+
+    [Theory]
+    [Tier(Tier.Test)]
+    [InlineData(1, true)]
+    [InlineData(3, false)]
+    public void Plan_promises_a_trial_only_for_the_last_serving_pod(int size, bool hasTrial)
+    {
+        Run($"{{size: {size}}}");
+
+        _cluster.Commit(new("{resources: {requests: {cpu: 200m}}}"));
+
+        Assert.Contains(Plan.Assumptions, line => line.Contains("has passed a dry run", StringComparison.Ordinal));
+        Assert.Equal(hasTrial, Plan.Assumptions.Any(line => line.Contains("trial pod", StringComparison.Ordinal)));
     }
 
     [Fact]

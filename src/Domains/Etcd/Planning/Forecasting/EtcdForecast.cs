@@ -5,8 +5,8 @@ using GitOpsOperator.Domains.Etcd.Steps;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Reconcile.Reporting;
+using GitOpsOperator.Reconcile.Restarts;
 using GitOpsOperator.Reconcile.Steps;
-using GitOpsOperator.Reconcile.Writing;
 
 namespace GitOpsOperator.Domains.Etcd.Planning;
 
@@ -58,6 +58,7 @@ public static class EtcdForecast
         )
         {
             Noun = "member",
+            Trace = forecast.Trace,
 
             // The plan counts minor steps, such as a certificate replacement, but does not list them. Warn if one causes an outage.
             Warnings =

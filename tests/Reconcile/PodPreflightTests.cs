@@ -1,25 +1,33 @@
 using System.Net;
 using System.Net.Http.Json;
-using GitOpsOperator.Reconcile.Writing;
-using GitOpsOperator.TestKit.Drift;
+using GitOpsOperator.Reconcile.Restarts;
 using k8s;
 using k8s.Models;
 using Microsoft.Extensions.Time.Testing;
 
 namespace GitOpsOperator.Reconcile.Tests;
 
-public sealed class PodDryRunTests
+public sealed class PodPreflightTests
 {
     private const string ExceededQuota = "pods \"a\" is forbidden: exceeded quota: small";
     private const string MissingPermission = "pods is forbidden: User \"ci\" cannot create resource \"pods\"";
 
     [Theory]
-    [InlineData(HttpStatusCode.Forbidden, ExceededQuota, PodDoubt.MayFail)]
-    [InlineData(HttpStatusCode.Forbidden, "admission webhook \"own\" denied the request", PodDoubt.MayFail)]
-    [InlineData(HttpStatusCode.Forbidden, MissingPermission, PodDoubt.NoPermission)]
-    [InlineData(HttpStatusCode.InternalServerError, "failed calling webhook", PodDoubt.NoResponse)]
-    public async Task Dry_run_without_a_verdict_never_passes(HttpStatusCode status, string message, PodDoubt doubt) =>
-        Assert.Equal(doubt, (await CheckAsync(status, message, CreateSet()))?.Doubt);
+    [InlineData(HttpStatusCode.Forbidden, ExceededQuota, false)]
+    [InlineData(HttpStatusCode.Forbidden, "admission webhook \"own\" denied the request", false)]
+    [InlineData(HttpStatusCode.Forbidden, MissingPermission, false)]
+    [InlineData(HttpStatusCode.InternalServerError, "failed calling webhook", true)]
+    public async Task Dry_run_without_a_verdict_never_passes(HttpStatusCode status, string message, bool isPending)
+    {
+        var check = await CheckAsync(status, message, CreateSet());
+
+        Assert.Equal((null, isPending), (check!.Rejection, check.IsPending));
+        Assert.Contains(message, check.Warning, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Limit_that_also_rejects_the_current_pod_refuses_the_manifest() =>
+        Assert.Equal("write-refused", (await CheckAsync(HttpStatusCode.Forbidden, "maximum memory usage", CreateSet()))?.Rejection?.Rule);
 
     [Theory]
     [InlineData("volumes: [{configMap: {name: exporter}}]")]
@@ -33,8 +41,7 @@ public sealed class PodDryRunTests
 
         var check = await CheckAsync(HttpStatusCode.Forbidden, MissingPermission, set);
 
-        Assert.Equal(PodDoubt.MayFail, check?.Doubt);
-        Assert.Matches("ConfigMap exporter.*not checked", check?.Warning);
+        Assert.Matches("not checked.*missing ConfigMap exporter", check?.Warning);
     }
 
     [Fact]
@@ -43,38 +50,37 @@ public sealed class PodDryRunTests
         var set = CreateSet();
         set.Spec.Template.Spec = KubernetesYaml.Deserialize<V1PodSpec>("volumes: [{configMap: {name: exporter}}]");
 
-        Assert.Equal(PodDoubt.NoResponse, (await CheckAsync(HttpStatusCode.InternalServerError, "failed calling webhook", set))?.Doubt);
+        Assert.True((await CheckAsync(HttpStatusCode.InternalServerError, "failed calling webhook", set))?.IsPending);
     }
 
     [Fact]
     public async Task Slow_webhook_delays_one_call_and_its_verdict_holds_until_it_becomes_slower()
     {
         var (token, time, delay) = (TestContext.Current.CancellationToken, new FakeTimeProvider(), TimeSpan.FromSeconds(30));
-        await using var edits = await HandEdits.StartAsync(new("default"), token);
         using var webhook = new SlowResponse();
         using var client = new Kubernetes(new() { Host = "http://127.0.0.1" }, webhook);
-        var dryRun = new PodDryRun(client, edits.View, time);
-        Task<PodCheck?> RunAsync(TimeSpan? maxWait = null) => dryRun.CheckAsync(CreateSet(), current: null, token, maxWait);
+        var preflight = new PodPreflight(client, time);
+        Task<PodCheck?> RunAsync(TimeSpan? maxWait = null) =>
+            preflight.CheckManifestAsync(new(CreateSet(), _ => false), current: null, token, maxWait);
 
         var first = RunAsync();
         time.Advance(delay / 2);
-        Assert.Equal(PodDoubt.NoResponse, (await first)?.Doubt);
-        Assert.Equal(PodDoubt.NoResponse, (await RunAsync())?.Doubt);
+        Assert.True((await first)?.IsPending);
+        Assert.True((await RunAsync())?.IsPending);
         webhook.Responses.Release();
         Assert.Null(await RunAsync(delay));
 
         time.Advance(delay);
         Assert.Null(await RunAsync(TimeSpan.Zero));
         time.Advance(delay);
-        Assert.Equal(PodDoubt.NoResponse, (await RunAsync())?.Doubt);
+        Assert.True((await RunAsync())?.IsPending);
     }
 
     private static async Task<PodCheck?> CheckAsync(HttpStatusCode status, string message, V1StatefulSet next)
     {
         var token = TestContext.Current.CancellationToken;
-        await using var edits = await HandEdits.StartAsync(new("default"), token);
         using var client = new Kubernetes(new() { Host = "http://127.0.0.1" }, new FixedResponse(status, message));
-        return await new PodDryRun(client, edits.View, TimeProvider.System).CheckAsync(next, CreateSet(), token);
+        return await new PodPreflight(client, TimeProvider.System).CheckManifestAsync(new(next, _ => false), CreateSet(), token);
     }
 
     private static V1StatefulSet CreateSet() =>
@@ -94,6 +100,10 @@ public sealed class PodDryRunTests
     private sealed class FixedResponse(HttpStatusCode status, string message) : DelegatingHandler
     {
         protected override Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken) =>
-            Task.FromResult(new HttpResponseMessage(status) { Content = JsonContent.Create(new { message }) });
+            Task.FromResult(
+                request.Method == HttpMethod.Get
+                    ? new(HttpStatusCode.NotFound) { Content = JsonContent.Create(new { details = new { name = "exporter" } }) }
+                    : new HttpResponseMessage(status) { Content = JsonContent.Create(new { message }) }
+            );
     }
 }

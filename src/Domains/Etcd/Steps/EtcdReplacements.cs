@@ -1,0 +1,64 @@
+using GitOpsOperator.Domains.Etcd.Live;
+using GitOpsOperator.Domains.Etcd.Rendering;
+using GitOpsOperator.Reconcile.Restarts;
+
+namespace GitOpsOperator.Domains.Etcd.Steps;
+
+/// <summary>
+/// Identifies the steps that must pass the restart gate. The announcement of a restart passes it too, because an announced member gets the
+/// new template as soon as it stops for any reason.
+/// </summary>
+internal sealed class EtcdReplacements(EtcdDesired desired, EtcdLive live)
+{
+    public PodReplacement? Find(EtcdStep step) =>
+        step switch
+        {
+            EtcdStep.UpdateMember update => FindForRestart(update.Index, update.IsRepair),
+            EtcdStep.WriteRecord { Record.Intent: EtcdIntent.Update intent } when live.Record?.Intent is not EtcdIntent.Update =>
+                FindForRestart(intent.Index, intent.IsRepair),
+
+            // The restore pod has already run with the new image on a suitable node.
+            EtcdStep.WriteRecord { Purpose: RecordPurpose.Restore }
+                when live.Voters.FirstOrDefault(MemberHealth.IsHealthyVoter) is { } voter => Describe(
+                desired.CreateTarget(desired.Source, live),
+                voter.Index,
+                isLastServing: false
+            ),
+            _ => null,
+        };
+
+    public static NewPod DescribePod(EtcdTarget target, int index)
+    {
+        var names = new EtcdNames(target.Cluster);
+        return new(
+            EtcdRendering.RenderStatefulSet(target, index, voter: true),
+            IsGenerated: name => name == names.GetBootName(index) || name == names.GetMemberSecretName(index)
+        );
+    }
+
+    private PodReplacement? FindForRestart(int index, bool isRepair)
+    {
+        var member = live.Members.FirstOrDefault(candidate => candidate.Index == index);
+        var isWorking = member is { Pod.Terminating: false } and ({ Pod.Ready: true } or { Endpoint: EndpointLive.Reachable });
+        if (!isWorking)
+        {
+            return null;
+        }
+
+        // Two voters both belong to the quorum.
+        var target = new MemberTarget(desired.GetEffectiveTarget(live), live, index, RenderCache.For(desired).Hashes);
+        return Describe(isRepair ? target.Repaired : target.Accepted, index, live.Voters.Count() + live.ForeignVoters.Length <= 2);
+    }
+
+    private PodReplacement Describe(EtcdTarget target, int index, bool isLastServing) =>
+        new(
+            live.Cluster,
+            new EtcdNames(live.Cluster).GetPodName(index),
+            DescribePod(target, index),
+            RenderCache.For(desired).Hashes.Desired(target, 0),
+            desired.Approvals
+        )
+        {
+            IsLastServing = isLastServing,
+        };
+}

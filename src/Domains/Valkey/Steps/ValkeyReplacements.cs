@@ -1,0 +1,50 @@
+using GitOpsOperator.Domains.Valkey.Live;
+using GitOpsOperator.Domains.Valkey.Rendering;
+using GitOpsOperator.Domains.Valkey.Spec;
+using GitOpsOperator.Reconcile.Approvals;
+using GitOpsOperator.Reconcile.Restarts;
+
+namespace GitOpsOperator.Domains.Valkey.Steps;
+
+/// <summary>Identifies the steps that must pass the restart gate.</summary>
+internal static class ValkeyReplacements
+{
+    public static PodReplacement? Find(ValkeyDesired desired, ValkeyLive live, ValkeyStep step) =>
+        step is RestartMember(var index) && live.Record!.Operation is not Operation.Bootstrap && IsWorking(live.Slots[index])
+            ? Describe(desired, live, live.Record, live.Slots[index])
+            : null;
+
+    public static NewPod DescribePod(ValkeyDesired desired, ValkeyRecord record, int index)
+    {
+        var names = new ValkeyNames(desired.Cluster);
+        return new(
+            new ValkeyRendering(desired, record).RenderStatefulSet(index, existing: null),
+            IsGenerated: name => name == names.Settings || name == names.Secret
+        );
+    }
+
+    /// <summary>A server in an unready pod still serves its established connections.</summary>
+    private static bool IsWorking(MemberLive member) => member is { IsDown: false, Pod.HasNeverStarted: false };
+
+    private static PodReplacement Describe(ValkeyDesired desired, ValkeyLive live, ValkeyRecord record, MemberLive member)
+    {
+        var template = record.ComputeTemplateHash();
+        ImmutableArray<string> approvals = [.. desired.Document.Approvals, .. desired.Source.Approvals];
+        var replacement = new PodReplacement(
+            live.Cluster,
+            live.Names.GetPod(member.Index),
+            DescribePod(desired, record, member.Index),
+            template,
+            approvals
+        )
+        {
+            IsLastServing = member.Index == record.Primary || live.IsLastLink(member),
+            VersionCommand = ["valkey-server", "--version"],
+        };
+
+        // Earlier releases asked for this digest, which applies to one pod.
+        var effect = new DataEffect("restart unchecked", $"{member.Pod!.Uid} {template}", Loss: "");
+        var alias = ApprovalDigest.Compute(live.Cluster, [record.Uid], [effect], usedApprovals: 0);
+        return approvals.Contains(alias) ? replacement with { Approvals = [replacement.Approval] } : replacement;
+    }
+}

@@ -1,0 +1,59 @@
+using System.Net;
+using GitOpsOperator.Drift.Owners;
+using GitOpsOperator.Reconcile.Deciding;
+using GitOpsOperator.Reconcile.Writing;
+using k8s;
+using k8s.Autorest;
+using k8s.Models;
+
+namespace GitOpsOperator.Reconcile.Restarts;
+
+/// <summary>
+/// Validates a pod with a server-side dry run. Pod Security and LimitRanges apply only to pods, and older API servers do not validate the
+/// pod spec of a StatefulSet.
+/// </summary>
+internal sealed class PodDryRun(IKubernetes client)
+{
+    /// <summary>Returns null if the API server accepts the pod.</summary>
+    public async Task<PodProblem?> CheckAsync(V1Pod pod)
+    {
+        try
+        {
+            await client.CoreV1.CreateNamespacedPodAsync(pod, pod.Namespace(), dryRun: "All", fieldManager: ObjectLabels.FieldManager);
+            return null;
+        }
+        catch (HttpOperationException response)
+        {
+            return Classify(new("create the pod in a dry run", response));
+        }
+        catch (Exception error) when (error is HttpRequestException or OperationCanceledException)
+        {
+            return PodProblem.FromFailedRequest("the new pod", error);
+        }
+    }
+
+    private static PodProblem Classify(KubernetesCallException error)
+    {
+        // Quotas are checked last, and still count the pod that the new pod replaces.
+        if (error.Message.Contains("exceeded quota", StringComparison.Ordinal))
+        {
+            return new(PodVerdict.Skipped, $"the new pod was not checked against the quota, which counts the old pod too: {error.Message}")
+            {
+                IsSettledByTrial = true,
+            };
+        }
+
+        // A policy may reject every pod that this account creates, and still admit the pods of a controller. OpenShift also chooses a
+        // pod's security context constraints by account.
+        var dependsOnAccount =
+            RefusedWrite.IsDeniedByAdmission(error) || error.Message.Contains("security context constraint", StringComparison.Ordinal);
+        var isRejection = error.StatusCode is HttpStatusCode.Forbidden or HttpStatusCode.UnprocessableEntity || dependsOnAccount;
+        if (!isRejection || PodProblem.IsMissingPermission(error))
+        {
+            return PodProblem.FromFailedRequest("the new pod", error);
+        }
+
+        const string Fix = "Correct the manifest, or provide the object or exemption that the message names";
+        return new(dependsOnAccount ? PodVerdict.MayFail : PodVerdict.Fails, error.Message, Fix) { Rule = ReconcileBlockers.WriteRefused };
+    }
+}

@@ -1,0 +1,51 @@
+using System.Net;
+using System.Text.RegularExpressions;
+using GitOpsOperator.Reconcile.Deciding;
+using GitOpsOperator.Reconcile.Writing;
+
+namespace GitOpsOperator.Reconcile.Restarts;
+
+/// <summary>The result of a check that did not pass.</summary>
+internal sealed partial record PodProblem(PodVerdict Verdict, string Reason, string Fix = "")
+{
+    public const string RequestFix = "Make sure that the API server and its admission webhooks respond";
+
+    public BlockerRule Rule { get; init; } = ReconcileBlockers.ReplacementCannotStart;
+
+    /// <summary>True for a skipped check whose question a trial pod answers.</summary>
+    public bool IsSettledByTrial { get; init; }
+
+    public bool IsFromTrial { get; init; }
+
+    public Blocker ToBlocker() => new(Rule, Reason, $"{Fix}. The operator retries automatically");
+
+    /// <summary>Describes a check whose request failed. The failure says nothing about the pod.</summary>
+    public static PodProblem FromFailedRequest(string subject, Exception error) =>
+        new(
+            IsMissingPermission(error) ? PodVerdict.Skipped : PodVerdict.Pending,
+            $"{subject} was not checked: {error.Message.TrimEnd('.')}",
+            RequestFix
+        );
+
+    public static bool IsMissingPermission(Exception error) =>
+        error is KubernetesCallException { StatusCode: HttpStatusCode.Forbidden } && RbacDenial().IsMatch(error.Message);
+
+    [GeneratedRegex(" cannot [a-z]+ resource ")]
+    private static partial Regex RbacDenial();
+}
+
+/// <summary>Ordered from the most to the least severe.</summary>
+internal enum PodVerdict
+{
+    /// <summary>The pod cannot start. No approval overrides this verdict.</summary>
+    Fails,
+
+    /// <summary>The check failed for a reason that may not apply to the real pod.</summary>
+    MayFail,
+
+    /// <summary>The check has no result yet.</summary>
+    Pending,
+
+    /// <summary>The check cannot run in this installation. The operator reports that, and proceeds.</summary>
+    Skipped,
+}

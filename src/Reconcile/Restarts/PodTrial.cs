@@ -1,0 +1,196 @@
+using System.Net;
+using GitOpsOperator.Drift.Cache;
+using GitOpsOperator.Drift.Owners;
+using GitOpsOperator.Reconcile.Approvals;
+using GitOpsOperator.Reconcile.Modules;
+using GitOpsOperator.Reconcile.Writing;
+using k8s;
+using k8s.Autorest;
+using k8s.Models;
+
+namespace GitOpsOperator.Reconcile.Restarts;
+
+/// <summary>
+/// Creates and deletes the trial pods of one cluster. A trial first runs on the current pod's node, where the volume is known to work. The
+/// pod itself stores the result, so a restart of the operator loses no progress.
+/// </summary>
+internal sealed class PodTrial(DomainServices services, KubernetesView view, OwnedObjects objects)
+{
+    /// <summary>Marks a trial on any suitable node. The value is the reason why the volume was not considered, or is empty.</summary>
+    private const string MovedAnnotation = "gitops-operator.dev/trial-on-any-node";
+
+    private readonly PodRefusals _mountErrors = new(services.Kubernetes, services.Time, "FailedMount");
+    private (string Uid, long FirstSeenAt)? _lastPod;
+
+    /// <summary>Advances the trial without waiting for the pod. Returns null if the trial has passed.</summary>
+    /// <param name="startsAgain">Whether to discard an existing result.</param>
+    public async Task<PodProblem?> AdvanceAsync(
+        PodReplacement replacement,
+        V1Pod? current,
+        bool startsAgain,
+        CancellationToken cancellationToken
+    )
+    {
+        var key = new ObjectKey(replacement.Cluster.Namespace, TrialPod.GetName(replacement));
+        var pod = await OwnedObjects.FindAsync(objects.Kinds.Pods, key, cancellationToken);
+        if (
+            pod is null
+            || startsAgain
+            || HasExpired(pod)
+            || pod.GetAnnotation(ObjectLabels.SpecHashAnnotation) != Identify(replacement, current)
+        )
+        {
+            await DeleteAsync(pod, cancellationToken);
+            var nodes = new NodeChoice(current?.Spec.NodeName is { } node ? [TrialPlacement.SelectNode(node)] : []);
+            return await CreateAsync(replacement, current, nodes with { IsCurrentNode = nodes.Selectors.Count > 0 }, cancellationToken);
+        }
+
+        if (_lastPod?.Uid != pod.Uid())
+        {
+            _lastPod = (pod.Uid(), services.Time.GetTimestamp());
+        }
+
+        var mustMove = TrialResult.FindSchedulingError(pod) is not null && pod.GetAnnotation(MovedAnnotation) is null;
+        if (mustMove && await FindNodesForVolumesAsync(current, cancellationToken) is { } otherNodes)
+        {
+            await DeleteAsync(pod, cancellationToken);
+            var problem = await CreateAsync(replacement, current, otherNodes, cancellationToken);
+            return problem.Verdict == PodVerdict.MayFail
+                ? problem with
+                {
+                    Reason = PodPreflight.Summarize([TrialResult.Read(pod, replacement)!, problem]),
+                }
+                : problem;
+        }
+
+        return await ReadResultAsync(pod, replacement, cancellationToken);
+    }
+
+    public async Task DeleteAllAsync(ClusterKey cluster, CancellationToken cancellationToken)
+    {
+        var name = $"{cluster}";
+        foreach (var pod in view.Pods.Objects.Values.Where(pod => pod.GetAnnotation(TrialPod.ClusterAnnotation) == name))
+        {
+            await DeleteAsync(pod, cancellationToken);
+        }
+    }
+
+    private static string Identify(PodReplacement replacement, V1Pod? current) =>
+        ContentDigest.Compute([replacement.SpecHash, $"{replacement.Test?.FilesDigest}", $"{current?.Uid()}", $"{current?.Spec.NodeName}"]);
+
+    /// <summary>The pod's creation time comes from another clock.</summary>
+    private bool HasExpired(V1Pod pod) =>
+        _lastPod is var (uid, firstSeenAt) && uid == pod.Uid() && services.Time.GetElapsedTime(firstSeenAt) > TrialPod.Lifetime;
+
+    private async Task<PodProblem?> ReadResultAsync(V1Pod pod, PodReplacement replacement, CancellationToken cancellationToken)
+    {
+        var problem = TrialResult.Read(pod, replacement);
+        if (problem is null)
+        {
+            return pod.GetAnnotation(MovedAnnotation) is { Length: > 0 } omission ? new(PodVerdict.Skipped, omission) : null;
+        }
+
+        // The kubelet reports a volume that it cannot mount only in an Event.
+        return
+            problem.Verdict == PodVerdict.Pending
+            && await _mountErrors.ReadAsync(pod.Namespace(), pod.Uid(), cancellationToken) is { } error
+            ? problem with
+            {
+                Reason = $"{problem.Reason}: {error}",
+            }
+            : problem;
+    }
+
+    private async Task<PodProblem> CreateAsync(
+        PodReplacement replacement,
+        V1Pod? current,
+        NodeChoice nodes,
+        CancellationToken cancellationToken
+    )
+    {
+        var pod = Render(replacement, current, nodes);
+        TrialPlacement.RequestIncrease(pod.Spec, replacement.Next.Set.Spec.Template.Spec, nodes.IsCurrentNode ? current?.Spec : null);
+        var refusal = await TryApplyAsync(pod, cancellationToken);
+
+        // A LimitRange may forbid the reduced resources. The template's own resources have passed the dry run.
+        if (refusal is null || await TryApplyAsync(Render(replacement, current, nodes), cancellationToken) is null)
+        {
+            return TrialResult.DescribePending(pod);
+        }
+
+        return new(PodVerdict.MayFail, $"cannot create a trial pod: {refusal}", "Adjust the quota or policy that the message names");
+    }
+
+    private static V1Pod Render(PodReplacement replacement, V1Pod? current, NodeChoice nodes)
+    {
+        var pod = TrialPod.Render(replacement, current);
+        pod.SetAnnotation(ObjectLabels.SpecHashAnnotation, Identify(replacement, current));
+        pod.SetAnnotation(MovedAnnotation, nodes.IsCurrentNode ? null : nodes.Omission);
+        TrialPlacement.IgnoreCurrentPod(pod.Spec, replacement.PodName);
+        nodes.Selectors.ForEach(selector => TrialPlacement.RestrictToNodes(pod.Spec, selector));
+        return pod;
+    }
+
+    /// <summary>Returns the API server's reason for rejecting the pod, or null if the pod was created.</summary>
+    private async Task<string?> TryApplyAsync(V1Pod pod, CancellationToken cancellationToken)
+    {
+        try
+        {
+            await objects.ApplyAsync(objects.Kinds.Pods, pod, cancellationToken);
+            return null;
+        }
+        catch (KubernetesCallException error)
+            when (!PodProblem.IsMissingPermission(error) && RefusedWrite.FindBlocker(error, pod.Namespace()) is not null)
+        {
+            return error.Message;
+        }
+    }
+
+    /// <summary>Returns the nodes that can reach the pod's volumes, or null if a PVC has no PersistentVolume that states them.</summary>
+    private async Task<NodeChoice?> FindNodesForVolumesAsync(V1Pod? current, CancellationToken cancellationToken)
+    {
+        var selectors = new List<V1NodeSelector>();
+        foreach (var name in (current?.Spec.Volumes ?? []).Select(volume => volume.PersistentVolumeClaim?.ClaimName).OfType<string>())
+        {
+            var claim = await OwnedObjects.FindAsync(objects.Kinds.Claims, new(current.Namespace(), name), cancellationToken);
+            if (string.IsNullOrEmpty(claim?.Spec.VolumeName))
+            {
+                return null;
+            }
+
+            try
+            {
+                var volume = await services.Kubernetes.CoreV1.ReadPersistentVolumeAsync(
+                    claim.Spec.VolumeName,
+                    cancellationToken: cancellationToken
+                );
+                if (volume.Spec.NodeAffinity?.Required is { } selector)
+                {
+                    selectors.Add(selector);
+                }
+            }
+            catch (HttpOperationException response)
+            {
+                return response.Response.StatusCode switch
+                {
+                    HttpStatusCode.NotFound => null,
+                    HttpStatusCode.Forbidden => new(
+                        [],
+                        $"the nodes of PVC {name} were not checked: missing permission to get PersistentVolumes"
+                    ),
+                    _ => throw new KubernetesCallException($"read the volume of PVC {name}", response),
+                };
+            }
+        }
+
+        return new(selectors);
+    }
+
+    /// <summary>A trial has no state, so its successor need not wait for the kubelet.</summary>
+    private Task DeleteAsync(V1Pod? pod, CancellationToken cancellationToken) =>
+        pod is null
+            ? Task.CompletedTask
+            : objects.DeleteAsync(objects.Kinds.Pods, ObjectKey.From(pod), services.Owner, pod.Uid(), cancellationToken, force: true);
+
+    private sealed record NodeChoice(List<V1NodeSelector> Selectors, string Omission = "", bool IsCurrentNode = false);
+}

@@ -1,0 +1,208 @@
+using GitOpsOperator.Drift.Cache;
+using GitOpsOperator.Reconcile.Deciding;
+using GitOpsOperator.Reconcile.Modules;
+using GitOpsOperator.Reconcile.Reporting;
+using GitOpsOperator.Reconcile.Writing;
+
+namespace GitOpsOperator.Reconcile.Restarts;
+
+/// <summary>Keeps the working pods of one cluster running until their replacements have passed all checks.</summary>
+internal sealed class RestartGate
+{
+    /// <summary>Slower checks continue in the background, because a hanging webhook must not delay a failover.</summary>
+    private static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(1);
+
+    /// <summary>How long a check may be pending, for example during an image pull, before the cluster counts as blocked.</summary>
+    private static readonly TimeSpan PendingLimit = TimeSpan.FromMinutes(2);
+
+    /// <summary>Other steps can run between two gated steps, so a trial is kept for this long after a missed resync.</summary>
+    private static readonly TimeSpan IdleLimit = TimeSpan.FromMinutes(1);
+
+    private static readonly PodProblem SlowResponse = new(
+        PodVerdict.Pending,
+        "the API server has not responded yet",
+        PodProblem.RequestFix
+    );
+
+    private readonly DomainServices _services;
+    private readonly PodPreflight _preflight;
+    private readonly OwnedObjects _objects;
+    private readonly PodTrial _trial;
+    private readonly Action<ClusterEvent> _report;
+    private Attempt? _attempt;
+    private Task<List<PodProblem>>? _checks;
+    private long _lastUsedAt;
+
+    /// <summary>Initially true, because an earlier process may have left a trial pod.</summary>
+    private bool _mayHaveTrial = true;
+    private volatile bool _isRetryRequested;
+
+    public RestartGate(DomainServices services, KubernetesView view, PodPreflight preflight, Action<ClusterEvent> report)
+    {
+        (_services, _preflight, _report) = (services, preflight, report);
+        _objects = new(services.Kubernetes, view, services.Leadership, services.Time);
+        _trial = new(services, view, _objects);
+        _lastUsedAt = services.Time.GetTimestamp();
+    }
+
+    /// <summary>Repeats a failed trial, whose result also depends on registries and files that the operator does not watch.</summary>
+    public void RequestRetry() => _isRetryRequested = _attempt?.Failure is not null;
+
+    /// <summary>Returns null if the step may run, or otherwise the decision that replaces it.</summary>
+    public async Task<Decision<TStep>?> CheckAsync<TStep>(PodReplacement replacement, CancellationToken cancellationToken)
+    {
+        var attempt = FindOrStartAttempt(replacement);
+        var problems = await WaitForChecksAsync(replacement, cancellationToken);
+
+        // Even an approved restart waits for the response, which may be a rejection.
+        var obstacle = problems is null ? SlowResponse : FindObstacle(replacement, problems);
+        if (obstacle is null)
+        {
+            ReportUnchecked(replacement, problems!);
+            _attempt = null;
+            return null;
+        }
+
+        UpdateFailure(attempt, obstacle);
+        return attempt.Failure is { } failure
+            ? new Decision<TStep>.Blocked(CreateBlocker(replacement, failure))
+            : new Decision<TStep>.Progress($"the checks before restarting {replacement.PodName} ({obstacle.Reason})");
+    }
+
+    /// <summary>Deletes the trial pods of a change that has finished or was withdrawn.</summary>
+    public async Task CleanUpAsync(ClusterKey cluster, bool hasConverged, CancellationToken cancellationToken)
+    {
+        if (!_mayHaveTrial || _checks is { IsCompleted: false } || !(hasConverged || IsIdle))
+        {
+            return;
+        }
+
+        (_attempt, _checks, _mayHaveTrial) = (null, null, false);
+        try
+        {
+            await _trial.DeleteAllAsync(cluster, cancellationToken);
+        }
+        catch (Exception error) when (ExpectedErrors.Includes(error))
+        {
+            _report(new(cluster, ClusterEventKind.Warning, "TrialPodNotDeleted", $"cannot delete a trial pod: {error.Message}"));
+        }
+    }
+
+    public static PodProblem? FindObstacle(PodReplacement replacement, IEnumerable<PodProblem> problems)
+    {
+        var mildestObstacle = replacement.IsApproved ? PodVerdict.Fails : PodVerdict.Pending;
+        return problems.Where(problem => problem.Verdict <= mildestObstacle).MinBy(problem => problem.Verdict);
+    }
+
+    public static Blocker CreateBlocker(PodReplacement replacement, PodProblem problem)
+    {
+        var blocker = problem.ToBlocker() with { Reason = $"{replacement.PodName} was not restarted: {problem.Reason}" };
+        if (problem.Verdict == PodVerdict.Fails || replacement.IsApproved)
+        {
+            return blocker;
+        }
+
+        var approval = new BlockerFix.Approve(replacement.Approval);
+        return blocker with
+        {
+            Remediation = $"{blocker.Remediation}. If you know that the new pod can start, skip the check with the annotation {approval}",
+            Approval = replacement.Approval,
+        };
+    }
+
+    private bool IsIdle => _services.Time.GetElapsedTime(_lastUsedAt) > IdleLimit + _services.Timing.Resync;
+
+    private Attempt FindOrStartAttempt(PodReplacement replacement)
+    {
+        var subject =
+            $"{replacement.PodName} {replacement.SpecHash} {replacement.Test?.FilesDigest} {replacement.IsLastServing} {replacement.IsApproved}";
+        if (_attempt?.Subject != subject || IsIdle)
+        {
+            _attempt = new(subject) { PendingSince = _services.Time.GetTimestamp() };
+            _checks = null;
+        }
+
+        _lastUsedAt = _services.Time.GetTimestamp();
+        _mayHaveTrial = true;
+        return _attempt;
+    }
+
+    /// <summary>A repeated check keeps its previous failure in the status until it has a new result.</summary>
+    private void UpdateFailure(Attempt attempt, PodProblem obstacle)
+    {
+        var isOverdue = _services.Time.GetElapsedTime(attempt.PendingSince) > PendingLimit;
+        if (obstacle.Verdict != PodVerdict.Pending)
+        {
+            (attempt.Failure, attempt.PendingSince) = (obstacle, _lastUsedAt);
+        }
+        else if (obstacle.IsFromTrial && attempt.Failure is { IsFromTrial: false })
+        {
+            (attempt.Failure, attempt.PendingSince) = (null, _lastUsedAt);
+        }
+        else if (isOverdue && (obstacle != SlowResponse || attempt.Failure is null))
+        {
+            attempt.Failure = obstacle;
+        }
+    }
+
+    /// <summary>Returns null while the checks are running.</summary>
+    private async Task<List<PodProblem>?> WaitForChecksAsync(PodReplacement replacement, CancellationToken cancellationToken)
+    {
+        var checks = _checks ??= RunChecksAsync(replacement, cancellationToken);
+        await ((Task)checks)
+            .WaitAsync(MaxWait, _services.Time, cancellationToken)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
+        if (!checks.IsCompleted)
+        {
+            return null;
+        }
+
+        _checks = null;
+        return await checks;
+    }
+
+    private async Task<List<PodProblem>> RunChecksAsync(PodReplacement replacement, CancellationToken cancellationToken)
+    {
+        var current = await OwnedObjects.FindAsync(
+            _objects.Kinds.Pods,
+            new(replacement.Cluster.Namespace, replacement.PodName),
+            cancellationToken
+        );
+        var problems = await _preflight.ListProblemsAsync(replacement.Next, current);
+        if (!replacement.IsLastServing || replacement.IsApproved || FindObstacle(replacement, problems) is not null)
+        {
+            return problems;
+        }
+
+        var startsAgain = _isRetryRequested;
+        _isRetryRequested = false;
+        try
+        {
+            return await _trial.AdvanceAsync(replacement, current, startsAgain, cancellationToken) is { } problem
+                ? [.. problems, problem with { IsFromTrial = true }]
+                : problems.FindAll(skipped => !skipped.IsSettledByTrial);
+        }
+        catch (Exception error) when (ExpectedErrors.Includes(error))
+        {
+            return [.. problems, PodProblem.FromFailedRequest("the start of the new pod", error)];
+        }
+    }
+
+    private void ReportUnchecked(PodReplacement replacement, List<PodProblem> problems)
+    {
+        if (problems.Count > 0)
+        {
+            var text = $"the restart of {replacement.PodName} proceeds, although {PodPreflight.Summarize(problems)}";
+            _report(new(replacement.Cluster, ClusterEventKind.Warning, "RestartNotChecked", text));
+        }
+    }
+
+    private sealed class Attempt(string subject)
+    {
+        public string Subject => subject;
+
+        public long PendingSince { get; set; }
+
+        public PodProblem? Failure { get; set; }
+    }
+}

@@ -1,0 +1,143 @@
+using GitOpsOperator.Drift.Owners;
+using GitOpsOperator.Reconcile.Members;
+using GitOpsOperator.Reconcile.Pods;
+using k8s;
+using k8s.Models;
+
+namespace GitOpsOperator.Reconcile.Restarts;
+
+/// <summary>Renders a pod that needs the images, objects and node of a replacement, but has no data and starts no server.</summary>
+internal static class TrialPod
+{
+    public const string ClusterAnnotation = OwnPrefix + "trial-for";
+
+    /// <summary>
+    /// The command of all containers except the server. An image may lack a shell, and its own program may have side effects. The runtime
+    /// looks for a command only after it has pulled the image and prepared the container.
+    /// </summary>
+    public const string AbsentCommand = "/gitops-operator-trial-runs-nothing";
+
+    public const string TestPrefix = "configuration-check-";
+
+    public static readonly TimeSpan Lifetime = TimeSpan.FromMinutes(5);
+
+    private const string OwnPrefix = "gitops-operator.dev/";
+
+    public static string GetName(PodReplacement replacement) => $"{replacement.Next.Set.Name()}-check";
+
+    /// <summary>Renders the pod with the server as its first container. The resources and the placement are still the template's.</summary>
+    public static V1Pod Render(PodReplacement replacement, V1Pod? current)
+    {
+        var pod = NewPod.Render(replacement.Next.Set);
+        var spec = pod.Spec;
+        var server = PodContainers.FindMain(pod) ?? spec.Containers[0];
+        var sidecars = spec.Containers.Concat(spec.InitContainers ?? []).Where(container => container != server);
+        var tests = replacement.Test?.Commands ?? [];
+
+        pod.Metadata = RenderMetadata(replacement, pod, current);
+        spec.Volumes = [.. spec.Volumes.Where(volume => IsMounted(volume, replacement))];
+        spec.Containers =
+        [
+            RenderServer(server, replacement, spec),
+            .. sidecars.Select(sidecar => RenderContainer(sidecar.Name, sidecar, [AbsentCommand], spec)),
+            .. tests.Select((command, index) => RenderContainer($"{TestPrefix}{index}", server, command, spec)),
+        ];
+        spec.InitContainers = null;
+        spec.RestartPolicy = "Never";
+        spec.ActiveDeadlineSeconds = (long)(2 * Lifetime.TotalSeconds);
+        spec.TerminationGracePeriodSeconds = 1;
+        spec.Hostname = null;
+        spec.Subdomain = null;
+
+        // Nothing sets this condition, so the pod gets no traffic even if a Service selects the user's labels.
+        spec.ReadinessGates = [new() { ConditionType = OwnPrefix + "never-ready" }];
+
+        // With a higher priority, the trial could preempt the pod that it protects.
+        spec.PriorityClassName = null;
+        return pod;
+    }
+
+    /// <summary>
+    /// Admission policies may require the user's labels. The pod omits the labels by which Services and anti-affinity rules find the
+    /// servers. The current pod owns it, so Kubernetes deletes both together.
+    /// </summary>
+    private static V1ObjectMeta RenderMetadata(PodReplacement replacement, V1Pod template, V1Pod? current)
+    {
+        var set = replacement.Next.Set;
+        var selectors = PodPlacement.ListAntiAffinityTerms((current ?? template).Spec).Select(term => term.LabelSelector);
+        string[] serverLabels =
+        [
+            ObjectLabels.Application,
+            ObjectLabels.Instance,
+            .. selectors.Append(set.Spec.Selector).SelectMany(ListKeys),
+        ];
+        return new()
+        {
+            Name = GetName(replacement),
+            NamespaceProperty = set.Namespace(),
+            Labels = new Dictionary<string, string>(OmitKeys(template.Labels(), serverLabels))
+            {
+                [ObjectLabels.Owner] = set.GetLabel(ObjectLabels.Owner),
+
+                // The operator watches only pods with this label.
+                [ObjectLabels.Member] = "trial",
+            },
+            Annotations = new Dictionary<string, string>(OmitKeys(template.Annotations(), ["prometheus.io/scrape"]))
+            {
+                [ClusterAnnotation] = $"{replacement.Cluster}",
+            },
+            OwnerReferences = current is null ? null : [RenderOwner(current)],
+        };
+
+        static IEnumerable<string> ListKeys(V1LabelSelector? selector) =>
+            [.. selector?.MatchLabels?.Keys ?? [], .. (selector?.MatchExpressions ?? []).Select(expression => expression.Key)];
+        static IEnumerable<KeyValuePair<string, string>> OmitKeys(IDictionary<string, string>? entries, string[] keys) =>
+            entries?.Where(entry => !keys.Contains(entry.Key) && !entry.Key.StartsWith(OwnPrefix, StringComparison.Ordinal)) ?? [];
+    }
+
+    private static V1OwnerReference RenderOwner(V1Pod pod) =>
+        new()
+        {
+            ApiVersion = "v1",
+            Kind = V1Pod.KubeKind,
+            Name = pod.Name(),
+            Uid = pod.Uid(),
+        };
+
+    /// <summary>The operator's own files may not exist before the template changes, and only a configuration test reads them.</summary>
+    private static bool IsMounted(V1Volume volume, PodReplacement replacement)
+    {
+        var isGenerated = PodReference.List(volume).Any(reference => replacement.Next.IsGenerated(reference.Name));
+        return volume is { PersistentVolumeClaim: null, Ephemeral: null } && (replacement.Test is not null || !isGenerated);
+    }
+
+    /// <summary>The servers reject an unknown flag before they print their version. A script could ignore the flag, and serve.</summary>
+    private static V1Container RenderServer(V1Container server, PodReplacement replacement, V1PodSpec pod)
+    {
+        var startsProgramDirectly =
+            server.Command is null or [] || (server.Command is [var program] && Path.GetFileName(program) == server.Name);
+        if (!startsProgramDirectly)
+        {
+            return RenderContainer(server.Name, server, [.. replacement.VersionCommand ?? [AbsentCommand]], pod);
+        }
+
+        var container = RenderContainer(server.Name, server, server.Command, pod);
+        container.Args = [.. server.Args ?? [], "--version"];
+        return container;
+    }
+
+    private static V1Container RenderContainer(string name, V1Container original, IList<string>? command, V1PodSpec pod) =>
+        new()
+        {
+            Name = name,
+            Image = original.Image,
+            ImagePullPolicy = original.ImagePullPolicy,
+            Command = command,
+            Env = original.Env,
+            EnvFrom = original.EnvFrom,
+            Resources = original.Resources,
+            SecurityContext = original.SecurityContext,
+            TerminationMessagePolicy = "FallbackToLogsOnError",
+            VolumeMounts = [.. (original.VolumeMounts ?? []).Where(mount => pod.Volumes.Any(volume => volume.Name == mount.Name))],
+        };
+}
