@@ -1,4 +1,4 @@
-using GitOpsOperator.Domains.Alertmanager.Checking;
+using GitOpsOperator.Domains.Alertmanager.Cli;
 using GitOpsOperator.Domains.Alertmanager.Preview;
 using GitOpsOperator.Domains.Alertmanager.Spec;
 using GitOpsOperator.Reconcile.Checking;
@@ -24,7 +24,7 @@ public sealed class AlertmanagerModule : IDomainModule
 
     public ImmutableArray<DomainTool> Tools => [new("amtool", _options.Amtool)];
 
-    public IDocumentCheck Check { get; } = new NotificationCheck();
+    public IDocumentCheck Check { get; } = new NotificationCheck(new AlertmanagerOptions().Amtool);
 
     public IDocumentExplainer Explainer { get; } = new RouteExplainer(new AlertmanagerOptions().Amtool);
 

@@ -25,7 +25,7 @@ public sealed class PrometheusModule : IDomainModule
 
     public IDocumentExplainer Explainer { get; } = new SelectionExplainer();
 
-    public IDocumentCheck Check { get; } = new ExpressionCheck();
+    public IDocumentCheck Check { get; } = new PrometheusCheck();
 
     public DocumentTemplate Template =>
         new("prometheus", "main", () => DocumentTemplate.ReadResource(typeof(PrometheusModule), "prometheus-example.yaml"), Schema: null);

@@ -116,7 +116,7 @@ internal static class ValidateCommand
         var summary = new ValidationSummary(state, manifests.Files, findings, kinds);
         string[] notChecked =
         [
-            .. results.Select(result => result.SkippedChecks).OfType<string>(),
+            .. results.SelectMany(result => result.SkippedChecks),
             .. summary.ListNotChecked(),
             .. from document in state.Documents
             where document.AwaitsSpec

@@ -19,5 +19,5 @@ public interface IDocumentCheck
     );
 }
 
-/// <param name="SkippedChecks">A sentence that names the skipped checks, the reason and the fix. Null if no check was skipped.</param>
-public sealed record DocumentCheckResult(ImmutableArray<Finding> Findings, string? SkippedChecks);
+/// <param name="SkippedChecks">A line for each skipped check, with the reason and the fix.</param>
+public sealed record DocumentCheckResult(ImmutableArray<Finding> Findings, ImmutableArray<string> SkippedChecks);

@@ -25,6 +25,9 @@ public sealed partial class SpecReader(
     /// <summary>Returns a hint for an unknown field that belongs to another kind, or null.</summary>
     public Func<string, string?>? FindFieldHint { get; init; }
 
+    /// <summary>Returns the fix for a string field that has another type. Null if quoting the value is the fix.</summary>
+    public Func<string, string?>? FindTextHint { get; init; }
+
     /// <summary>The project and release that define the fields, for kinds of other projects.</summary>
     public string? Schema { get; init; }
 
@@ -241,7 +244,7 @@ public sealed partial class SpecReader(
 
     private bool ValidateText(YamlScalar scalar, string path, Func<string, bool> isAllowed, string advice)
     {
-        var text = findings.ReadText(scalar, path, "to specify a string, put the value in quotes");
+        var text = findings.ReadText(scalar, path, FindTextHint?.Invoke(path) ?? "to specify a string, put the value in quotes");
         if (text is null || isAllowed(text))
         {
             return text is not null;

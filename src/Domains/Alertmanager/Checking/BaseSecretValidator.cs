@@ -11,6 +11,21 @@ internal static class BaseSecretValidator
 {
     private static readonly ReadingLimits Limits = new();
 
+    /// <summary>The markers of values that SOPS, Flux and the Vault plugin of Argo CD replace before they apply a Secret.</summary>
+    private static readonly string[] ReplacedMarkers = ["ENC[", "${", "<path:"];
+
+    /// <summary>Returns the server's base configuration, or null if the files do not determine it.</summary>
+    public static string? FindConfiguration(AlertmanagerDocument server, IEnumerable<SourceFile> files)
+    {
+        if (files.SelectMany(ReadSecrets).Where(secret => IsBaseOf(secret, server)).ToList() is not [var baseSecret])
+        {
+            return null;
+        }
+
+        var text = ReadEntries(baseSecret).FirstOrDefault(entry => entry.Key == ConfigurationFiles.ConfigurationKey).Value?.Text;
+        return text is null || ReplacedMarkers.Any(marker => text.Contains(marker, StringComparison.Ordinal)) ? null : text;
+    }
+
     public static IEnumerable<Finding> Check(IReadOnlyCollection<AlertmanagerDocument> servers, IEnumerable<SourceFile> files) =>
         from secret in servers.Count == 0 ? [] : files.SelectMany(ReadSecrets)
         from server in servers
@@ -55,7 +70,7 @@ internal static class BaseSecretValidator
             return [];
         }
 
-        // The operator reports a base configuration that it cannot parse when it reads the Secret from the cluster.
+        // A syntax error is reported when the whole configuration is built.
         var configuration = YamlDocument.Read(text.Location.Path, new(text.Text, 1), Limits, _ => false);
         if (configuration is not { IsComplete: true, Root: YamlMapping root })
         {

@@ -59,7 +59,7 @@ internal static class MonitorRules
                 + (classes.Length == 0 ? "" : $". Available classes: {string.Join(", ", classes)}");
         }
 
-        foreach (var error in FindNestedErrors("", monitor.Spec, input.Version))
+        foreach (var error in FindNestedErrors("", monitor.Spec, input.Version).Concat(FindTimeoutErrors(input.Spec, monitor.Spec)))
         {
             yield return error;
         }
@@ -82,6 +82,28 @@ internal static class MonitorRules
         foreach (var error in monitor.Spec["azureSDConfigs"].Items.Select(azure => FindAzureError(azure, input.Version)).OfType<string>())
         {
             yield return $"azureSDConfigs: {error}";
+        }
+    }
+
+    /// <summary>A job without an interval inherits the server's interval, which its timeout must not exceed.</summary>
+    private static IEnumerable<string> FindTimeoutErrors(SpecNode server, SpecNode monitor)
+    {
+        var serverInterval = server["scrapeInterval"].Text;
+        if (!PrometheusDuration.TryParse(serverInterval, out var interval))
+        {
+            yield break;
+        }
+
+        var list = monitor["endpoints"].Exists ? "endpoints" : "podMetricsEndpoints";
+        foreach (var (path, job) in monitor[list].Items.Select((endpoint, index) => ($"{list}[{index}].", endpoint)).Append(("", monitor)))
+        {
+            var inheritsInterval = job["interval"].NonEmptyText is null && job["scrapeInterval"].NonEmptyText is null;
+            var jobTimeout = job["scrapeTimeout"].Text;
+            if (inheritsInterval && PrometheusDuration.TryParse(jobTimeout, out var timeout) && timeout > interval)
+            {
+                yield return $"{path}scrapeTimeout: {jobTimeout} is longer than the server's scrapeInterval of {serverInterval}. "
+                    + "Reduce the timeout, or set a longer interval in this resource";
+            }
         }
     }
 

@@ -1,4 +1,3 @@
-using System.CommandLine;
 using GitOpsOperator.Domains.Prometheus.Checking;
 using GitOpsOperator.Domains.Prometheus.Configuration;
 using GitOpsOperator.Domains.Prometheus.Spec;
@@ -12,20 +11,11 @@ namespace GitOpsOperator.Domains.Prometheus.Cli;
 /// Checks the expressions and templates of each PrometheusRule with promtool, as part of the <c>validate PATH</c> command. A rule is
 /// checked against the version of every Prometheus that selects the rule.
 /// </summary>
-internal sealed class ExpressionCheck : IDocumentCheck
+internal static class ExpressionCheck
 {
-    private readonly Option<string> _promtool = new("--promtool")
-    {
-        Description = "Directory of promtool binaries (VERSION/promtool) for validating rule expressions and templates",
-        DefaultValueFactory = _ => new PrometheusOptions().Promtool,
-    };
-
-    public ImmutableArray<Option> Options => [_promtool];
-
-    public async Task<DocumentCheckResult> CheckAsync(
+    public static async Task<DocumentCheckResult> CheckAsync(
         DesiredState state,
-        IReadOnlyCollection<SourceFile> files,
-        ParseResult parsed,
+        PromtoolCheck promtool,
         CancellationToken cancellationToken
     )
     {
@@ -33,7 +23,6 @@ internal sealed class ExpressionCheck : IDocumentCheck
             .Resources.OfType<MonitoringDocument>()
             .Where(resource => resource.Kind == MonitoringKind.PrometheusRule.Name)
             .ToArray();
-        using var promtool = new PromtoolCheck(parsed.GetRequiredValue(_promtool));
         var servers = state.Documents.OfType<PrometheusDocument>().Select(document => document.Prometheus).ToArray();
         var batches = rules
             .SelectMany(rule => ListTargetVersions(rule, servers).Select(server => (Rule: rule, Server: server)))
@@ -62,7 +51,7 @@ internal sealed class ExpressionCheck : IDocumentCheck
         var uncheckedNote =
             $"The expressions in {Plural.Format(uncheckedCount, "PrometheusRule")} were not validated. To validate them, set "
             + "--promtool to a directory that contains VERSION/promtool for your Prometheus version.";
-        return new(findings.DrainToImmutable(), uncheckedCount == 0 ? null : uncheckedNote);
+        return new(findings.DrainToImmutable(), uncheckedCount == 0 ? [] : [uncheckedNote]);
     }
 
     internal static Finding CreateFinding(MonitoringDocument document, string error)

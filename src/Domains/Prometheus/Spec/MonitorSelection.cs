@@ -58,7 +58,7 @@ public static class MonitorSelection
     /// monitor could send the service account token to any target. As in prometheus-operator, other kinds are not checked (see
     /// ArbitraryFSAccessThroughSMsConfig at https://prometheus-operator.dev/docs/api-reference/api/).
     /// </summary>
-    private static string? FindFileAccessError(MonitoringDocument prometheus, MonitoringDocument candidate)
+    internal static string? FindFileAccessError(MonitoringDocument prometheus, MonitoringDocument candidate)
     {
         if (prometheus.Spec["arbitraryFSAccessThroughSMs"]["deny"].Boolean != true || candidate.Kind != MonitoringKind.ServiceMonitor.Name)
         {

@@ -154,6 +154,7 @@ public sealed class MonitoringKind : DocumentKind
         var parsedSpec = new SpecReader(spec.Findings, MonitoringFieldTable.Table, _unsupported.FindAdvice, unknownFieldSeverity)
         {
             Schema = UpstreamKinds.Release,
+            FindTextHint = PortNameValidator.FindNameHint,
             FindFieldHint = this == PrometheusAgent ? AgentValidator.GetServerOnlyFieldError : null,
         }.Read(spec.Mapping, $"{Name}Spec");
         if (Name == PrometheusRule.Name)

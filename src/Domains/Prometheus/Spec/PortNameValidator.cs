@@ -10,21 +10,23 @@ namespace GitOpsOperator.Domains.Prometheus.Spec;
 internal static class PortNameValidator
 {
     private const string Unquote = "Remove the quotes to select the container port with this number";
+    private const string ServicePortFix =
+        "Use the name of the port in the Service, or replace this field with targetPort and the unquoted number of the container port";
+    private const string PodPortFix = "Use the name of the container port, or replace this field with portNumber and the unquoted number";
+
+    /// <summary>Returns the fix for a number in a field that accepts only a port name. Null for other fields.</summary>
+    public static string? FindNameHint(string path) =>
+        path.Split('[', ']') switch
+        {
+            ["spec.endpoints", _, ".port"] => ServicePortFix,
+            ["spec.podMetricsEndpoints", _, ".port"] => PodPortFix,
+            _ => null,
+        };
 
     public static void Check(Fields spec)
     {
-        Check(
-            spec.Findings,
-            spec.Mapping["endpoints"],
-            "spec.endpoints",
-            "Use the name of the port in the Service, or replace this field with targetPort and the unquoted number of the container port"
-        );
-        Check(
-            spec.Findings,
-            spec.Mapping["podMetricsEndpoints"],
-            "spec.podMetricsEndpoints",
-            "Use the name of the container port, or replace this field with portNumber and the unquoted number"
-        );
+        Check(spec.Findings, spec.Mapping["endpoints"], "spec.endpoints", ServicePortFix);
+        Check(spec.Findings, spec.Mapping["podMetricsEndpoints"], "spec.podMetricsEndpoints", PodPortFix);
         Check(
             spec.Findings,
             (spec.Mapping["alerting"] as YamlMapping)?["alertmanagers"],

@@ -1,0 +1,96 @@
+using System.CommandLine;
+using GitOpsOperator.Domains.Alertmanager.Assembling;
+using GitOpsOperator.Domains.Alertmanager.Checking;
+using GitOpsOperator.Domains.Alertmanager.Spec;
+using GitOpsOperator.Monitoring.Reporting;
+using GitOpsOperator.Reconcile.Modules;
+
+namespace GitOpsOperator.Domains.Alertmanager.Cli;
+
+/// <summary>
+/// The Alertmanager checks of <c>validate</c>. Each server's configuration is built as in the operator. The command also checks base
+/// configurations in Git, and reports invalid templates as errors (see <see cref="TemplateValidator"/>).
+/// </summary>
+internal sealed class NotificationCheck(string defaultAmtool) : IDocumentCheck
+{
+    private readonly Option<string> _amtool = new("--amtool")
+    {
+        Description = "Directory of amtool binaries (VERSION/amtool) for validating Alertmanager configurations",
+        DefaultValueFactory = _ => defaultAmtool,
+    };
+
+    public ImmutableArray<Option> Options => [_amtool];
+
+    public async Task<DocumentCheckResult> CheckAsync(
+        DesiredState state,
+        IReadOnlyCollection<SourceFile> files,
+        ParseResult parsed,
+        CancellationToken cancellationToken
+    )
+    {
+        var servers = state.Documents.OfType<AlertmanagerDocument>().ToList();
+        var findings = state
+            .Findings.Where(IsInvalidTemplate)
+            .Concat(BaseSecretValidator.Check(servers, files))
+            .Select(finding => IsInvalidTemplate(finding) ? finding with { Severity = FindingSeverity.Error } : finding)
+            .ToList();
+        var skippedChecks = new List<string>();
+        using var amtool = new AmtoolCheck(parsed.GetRequiredValue(_amtool));
+        foreach (var server in servers.Where(server => !server.AwaitsSpec))
+        {
+            var result = await CheckServerAsync(server, files, amtool, cancellationToken);
+            findings.AddRange(result.Findings);
+            skippedChecks.AddRange(result.SkippedChecks);
+        }
+
+        return new([.. findings], [.. skippedChecks]);
+    }
+
+    private async Task<DocumentCheckResult> CheckServerAsync(
+        AlertmanagerDocument server,
+        IReadOnlyCollection<SourceFile> files,
+        AmtoolCheck amtool,
+        CancellationToken cancellationToken
+    )
+    {
+        if (FindMissingInput(server) is { } reason)
+        {
+            return new([], [$"Not checked: the configuration of {server.Key}, because {reason}."]);
+        }
+
+        var objects = new AssumedObjects(server, BaseSecretValidator.FindConfiguration(server, files));
+
+        // Certificates are not part of the configuration, and placeholders would fail their checks.
+        var withoutCertificates = server with
+        {
+            Spec = server.Spec.With(new() { ["web"] = null, ["clusterTLS"] = null }),
+        };
+        var assembly = new ConfigurationAssembly(amtool, objects, TimeProvider.System);
+        var resources = server
+            .Configs.Where(config => config.Name != server.BaseConfig && server.MaySelect(config))
+            .ToDictionary(config => $"{AlertmanagerConfigKind.KindName} {config.Name}", ClusterDocument (config) => config);
+        var rendering = new RenderingFindings(
+            server,
+            await assembly.RenderAsync(withoutCertificates, live: null, cancellationToken),
+            resources
+        );
+        return new(
+            [.. rendering.ListErrors(AlertmanagerValidationRules.RefusedByAlertmanager)],
+            [.. rendering.ListNotChecked(_amtool.Name)]
+        );
+    }
+
+    private static string? FindMissingInput(AlertmanagerDocument server)
+    {
+        if (server.BaseConfig is { } baseName && !server.Configs.Any(config => config.Name == baseName))
+        {
+            return "the AlertmanagerConfig in spec.alertmanagerConfiguration is not among the valid manifests";
+        }
+
+        // A variable can appear in a field of any type, so no placeholder is always valid.
+        var reloader = server.Spec["containers"].Items.FirstOrDefault(container => container["name"].Text == "config-reloader");
+        return reloader["env"].Items.Any(variable => variable["valueFrom"].Exists) ? "its variables come from Kubernetes" : null;
+    }
+
+    private static bool IsInvalidTemplate(Finding finding) => finding.Rule == AlertmanagerValidationRules.TemplateSyntax.Id;
+}

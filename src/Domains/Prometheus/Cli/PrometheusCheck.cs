@@ -1,0 +1,71 @@
+using System.CommandLine;
+using GitOpsOperator.Domains.Prometheus.Assembling;
+using GitOpsOperator.Domains.Prometheus.Checking;
+using GitOpsOperator.Domains.Prometheus.Spec;
+using GitOpsOperator.Monitoring.Reporting;
+using GitOpsOperator.Reconcile.Modules;
+
+namespace GitOpsOperator.Domains.Prometheus.Cli;
+
+/// <summary>The Prometheus checks of <c>validate</c>. Each server's files are built as in the operator, without reading Secrets.</summary>
+internal sealed class PrometheusCheck : IDocumentCheck
+{
+    private readonly Option<string> _promtool = new("--promtool")
+    {
+        Description = "Directory of promtool binaries (VERSION/promtool) for validating rules and configurations",
+        DefaultValueFactory = _ => new PrometheusOptions().Promtool,
+    };
+
+    public ImmutableArray<Option> Options => [_promtool];
+
+    public async Task<DocumentCheckResult> CheckAsync(
+        DesiredState state,
+        IReadOnlyCollection<SourceFile> files,
+        ParseResult parsed,
+        CancellationToken cancellationToken
+    )
+    {
+        using var promtool = new PromtoolCheck(parsed.GetRequiredValue(_promtool));
+
+        // This check locates an error at its expression, and also covers rules that no server in Git selects.
+        var (findings, skippedChecks) = await ExpressionCheck.CheckAsync(state, promtool, cancellationToken);
+        var invalidRules = findings.Select(finding => finding.Subject).ToHashSet();
+        var assembly = new PrometheusAssembly(promtool, referenced: null);
+        foreach (var server in state.Documents.OfType<PrometheusDocument>().Where(server => !server.AwaitsSpec))
+        {
+            var result = await CheckServerAsync(server, assembly, cancellationToken);
+            findings = findings.AddRange(result.Findings.Where(finding => !invalidRules.Contains(finding.Subject)));
+            skippedChecks = skippedChecks.AddRange(result.SkippedChecks);
+        }
+
+        return new(findings, skippedChecks);
+    }
+
+    private async Task<DocumentCheckResult> CheckServerAsync(
+        PrometheusDocument server,
+        PrometheusAssembly assembly,
+        CancellationToken cancellationToken
+    )
+    {
+        var rule = PrometheusValidationRules.RefusedByPrometheus;
+        var warnings = new List<Finding>();
+        var resources = new Dictionary<string, ClusterDocument>();
+        foreach (var resource in server.Objects.Where(resource => MonitorSelection.MaySelect(server.Prometheus, resource)))
+        {
+            var name = $"{resource.Kind} {resource.Key.Namespace}/{resource.Key.Name}";
+            if (MonitorSelection.FindFileAccessError(server.Prometheus, resource) is { } error)
+            {
+                var message = $"{server.Key} does not select {name}: {error}";
+                warnings.Add(new(FindingSeverity.Warning, resource.Location, "spec", message, rule.Id, resource.Key));
+            }
+            else
+            {
+                resources[name] = resource;
+            }
+        }
+
+        var shards = (int)Math.Clamp(server.Prometheus.Spec["shards"].WholeNumber ?? 1, 1, 1000);
+        var rendering = new RenderingFindings(server, await assembly.RenderAsync(server, shards, cancellationToken), resources);
+        return new([.. rendering.ListErrors(rule), .. warnings], [.. rendering.ListNotChecked(_promtool.Name)]);
+    }
+}
