@@ -13,6 +13,8 @@ namespace GitOpsOperator.Monitoring.Migration;
 /// <summary>Reads an installed release from the API server, without changing anything.</summary>
 internal sealed class LiveRelease(IKubernetes client, ReleaseName release)
 {
+    private const int MaxAttempts = 6;
+
     private static readonly (string Group, string Version, string Plural, string Kind)[] Resources =
     [
         (ReleaseObject.MonitoringGroup, "v1", "prometheuses", ReleaseObject.Prometheus),
@@ -32,13 +34,7 @@ internal sealed class LiveRelease(IKubernetes client, ReleaseName release)
         {
             try
             {
-                var list = await client.CustomObjects.ListClusterCustomObjectAsync<JsonElement>(
-                    group,
-                    version,
-                    plural,
-                    labelSelector: group == ReleaseObject.MonitoringGroup ? null : $"release={release.Name}",
-                    cancellationToken: cancellationToken
-                );
+                var list = await ListWithRetriesAsync(group, version, plural, cancellationToken);
                 var items = new SpecNode(list)["items"].Items;
                 objects.AddRange(items.Select(item => new ReleaseObject($"{group}/{version}", kind, item["metadata"], item["spec"])));
             }
@@ -48,14 +44,39 @@ internal sealed class LiveRelease(IKubernetes client, ReleaseName release)
             }
             catch (HttpOperationException exception)
             {
+                var isForbidden = exception.Response.StatusCode == HttpStatusCode.Forbidden;
+                var advice = isForbidden ? "Use an account that has this permission" : "Try again";
                 throw new CommandException(
                     $"{new KubernetesCallException($"list {plural} in all namespaces", exception).Message}. "
-                        + "Use an account that has this permission, or convert the output of helm get manifest"
+                        + $"{advice}, or convert the output of helm get manifest"
                 );
             }
         }
 
         return objects.ToImmutable();
+    }
+
+    /// <summary>The API server responds with 429 while it initializes the storage of a custom resource.</summary>
+    private async Task<JsonElement> ListWithRetriesAsync(string group, string version, string plural, CancellationToken cancellationToken)
+    {
+        for (var attempt = 1; ; attempt++)
+        {
+            try
+            {
+                return await client.CustomObjects.ListClusterCustomObjectAsync<JsonElement>(
+                    group,
+                    version,
+                    plural,
+                    labelSelector: group == ReleaseObject.MonitoringGroup ? null : $"release={release.Name}",
+                    cancellationToken: cancellationToken
+                );
+            }
+            catch (HttpOperationException exception)
+                when (exception.Response.StatusCode == HttpStatusCode.TooManyRequests && attempt < MaxAttempts)
+            {
+                await Task.Delay(TimeSpan.FromMilliseconds(100 << attempt), TimeProvider.System, cancellationToken);
+            }
+        }
     }
 
     /// <summary>Returns the same text as <c>helm get manifest</c>, or null if Helm's record is missing or cannot be read.</summary>

@@ -46,12 +46,13 @@ internal sealed partial class ReconcileRequests(
         var repositories = FindRepositories(request.Target, cluster, repositoryNames);
         if (repositories.IsEmpty)
         {
+            var knownNames = state.Clusters.All.Select(report => report.Cluster.ToString()).ToList();
             return new(
                 request.Value,
                 [],
                 cluster is null
                     ? $"unknown repository '{request.Target}'. Configured repositories: {string.Join(", ", repositoryNames)}"
-                    : $"no repository defines {cluster}"
+                    : $"no repository defines {cluster}. {ClusterNameHint.Describe(cluster.Value, knownNames)}"
             );
         }
 

@@ -98,7 +98,7 @@ public sealed class DirectObservationTests
         var (code, text) = await RunAsync(host, "diff", "--config", WriteConfiguration(world, world.RepositoryUrl));
 
         Assert.True(code == 4, text);
-        Assert.Contains("etcd/stock: the change in Git was refused [foreign-objects]", text, StringComparison.Ordinal);
+        Assert.Contains("etcd/stock: the latest change was refused [foreign-objects]", text, StringComparison.Ordinal);
     }
 
     private static async Task<IHost> StartAsync(OperatorWorld world, int clusters)

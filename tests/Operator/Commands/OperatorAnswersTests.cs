@@ -153,7 +153,7 @@ public sealed class OperatorAnswersTests
 
         var compared = await QueryAsync(running, new() { IsDiff = true });
 
-        Assert.StartsWith($"etcd/team-000: the change in Git was refused [{rule}]", Assert.Single(compared.ListProblems(Verdict.Blocked)));
+        Assert.StartsWith($"etcd/team-000: the latest change was refused [{rule}]", Assert.Single(compared.ListProblems(Verdict.Blocked)));
         Assert.Contains($"[{rule}]", Print(compared, "json"), StringComparison.Ordinal);
         Assert.Equal(ExitCode.Blocked, ExitCodes.From(compared.Verdict));
     }

@@ -171,7 +171,7 @@ public sealed partial class OperatorCommandsTests(ITestOutputHelper output)
         await WaitForOutputAsync("0123456789", @"^etcd/orders: the operator has not read commit 0123456789 yet\n");
 
         Assert.Equal(
-            (2, "Unknown cluster etcd/shop/orders. Known clusters: etcd/orders\n"),
+            (2, "Unknown cluster etcd/shop/orders. Clusters with this name in other namespaces: etcd/orders\n"),
             await RunAsync(world, host, "wait", "etcd/orders", "-n", "shop")
         );
 

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using GitOpsOperator.Operator.Outputs.Reports;
+using GitOpsOperator.Operator.State;
 using GitOpsOperator.Reconcile.Commands;
 
 namespace GitOpsOperator.Operator.Commands.Running;
@@ -70,9 +71,7 @@ internal sealed record ClusterSelection(ClusterKey? Cluster, string? Namespace)
     private static string DescribeUnknownCluster(ClusterKey selectedKey, OperatorStatusDto status)
     {
         var reports = status.Clusters ?? [];
-        var firstNames = string.Join(", ", reports.Take(5).Select(cluster => cluster.Cluster));
-        var remainder = reports.Count > 5 ? $" and {reports.Count - 5} more" : "";
-        var hint = reports.Count == 0 ? "The operator reports no clusters" : $"Known clusters: {firstNames}{remainder}";
+        var hint = ClusterNameHint.Describe(selectedKey, [.. reports.Select(report => report.Cluster)]);
         var syncProblems = string.Concat(
             (status.Repositories ?? [])
                 .Where(repository => repository.Error is not null || repository.Polled is null)

@@ -18,7 +18,7 @@ internal sealed record Problem(Verdict Verdict, string Text)
     {
         var detail = blocker is null ? $": {activity}" : $" [{blocker.Rule}]: {blocker.Reason}. {blocker.Remediation}";
         return isRefused || Verdicts.NeedsCommit(blocker)
-            ? new(Verdict.Blocked, $"{cluster}: the change in Git was refused{detail}")
+            ? new(Verdict.Blocked, $"{cluster}: the latest change was refused{detail}")
             : new(Verdict.Waiting, $"{cluster}: not yet in sync with Git{detail}");
     }
 

@@ -1,0 +1,23 @@
+namespace GitOpsOperator.Operator.State;
+
+/// <summary>Helps a user who has named an unknown cluster, usually because <c>KIND/NAME</c> means the default namespace.</summary>
+internal static class ClusterNameHint
+{
+    private const int MaxNames = 5;
+
+    public static string Describe(ClusterKey unknown, IReadOnlyCollection<string?> knownNames)
+    {
+        var matches = knownNames
+            .Where(name => ClusterKey.TryParse(name, out var key) && (key.Domain, key.Name) == (unknown.Domain, unknown.Name))
+            .ToList();
+        if (matches.Count > 0)
+        {
+            return $"Clusters with this name in other namespaces: {FormatNames(matches)}";
+        }
+
+        return knownNames.Count == 0 ? "The operator reports no clusters" : $"Known clusters: {FormatNames(knownNames)}";
+    }
+
+    private static string FormatNames(IReadOnlyCollection<string?> names) =>
+        string.Join(", ", names.Take(MaxNames)) + (names.Count > MaxNames ? $" and {names.Count - MaxNames} more" : "");
+}
