@@ -41,6 +41,7 @@ public abstract class ServerDomain<TDesired, TLive, TContext>(
     private readonly ConcurrentDictionary<ClusterKey, (string Name, string Uid)> _restartingPods = [];
 
     private readonly SpecFollower _specs = new(services.Kubernetes, kind);
+    private readonly UnknownFieldGuard _unknownFields = new(kind);
     private readonly UpstreamStatusWriter _statuses = new(services, kind);
     private ArgoAnnotator? _annotator;
     private ServerExecutor? _executor;
@@ -50,9 +51,9 @@ public abstract class ServerDomain<TDesired, TLive, TContext>(
     public override ImmutableArray<Func<CancellationToken, Task>> BackgroundTasks => [Annotator.RunAsync];
 
     /// <summary>The Kubernetes resources that manifests can select, such as monitors.</summary>
-    protected ClusterObjects Selectable { get; } = new(services.Cache, selectable, view.NotifyAll);
+    protected ClusterObjects Selectable { get; } = new(services.Cache, selectable, view.NotifyAll, services.Proposed);
 
-    protected ReferencedObjects Referenced { get; } = new(services.Kubernetes, services.Time);
+    protected ReferencedObjects Referenced { get; } = new(services.Kubernetes, services.Time) { Proposed = services.Proposed };
 
     protected abstract ServerObserver<TLive> Observer { get; }
 
@@ -116,10 +117,13 @@ public abstract class ServerDomain<TDesired, TLive, TContext>(
             Reviewed = source.Reviewed,
         };
 
-    protected sealed override async Task<TDesired> CompleteDesiredAsync(TDesired desired, CancellationToken cancellationToken) =>
-        desired.Source.AwaitsSpec
-            ? (TDesired)await _specs.ResolveSpecAsync(desired, () => ReadStoredManifest(desired.Cluster)?.Spec, cancellationToken)
-            : desired;
+    protected sealed override async Task<TDesired> CompleteDesiredAsync(TDesired desired, CancellationToken cancellationToken)
+    {
+        var resolved = desired.Source.AwaitsSpec ? await _specs.ResolveSpecAsync(desired, ReadAccepted, cancellationToken) : desired;
+        return (TDesired)_unknownFields.ChooseSpec(resolved, ReadAccepted);
+
+        FollowedDocument? ReadAccepted() => ReadStoredManifest(desired.Cluster);
+    }
 
     protected sealed override Task ExportStatusAsync(
         TDesired desired,
@@ -202,7 +206,11 @@ public abstract class ServerDomain<TDesired, TLive, TContext>(
             return null;
         }
 
-        var document = RestoreManifest(cluster, accepted) with { Policy = source.Policy };
+        var document = RestoreManifest(cluster, accepted) with
+        {
+            Policy = source.Policy,
+            UnknownFields = [.. accepted.UnknownFields ?? []],
+        };
 
         // The operator writes no state to Kubernetes for a paused cluster, so only the cluster's status in Git records the pause. If the
         // status cannot be read, assume that the cluster is paused.

@@ -8,6 +8,7 @@ using GitOpsOperator.Monitoring.Migration;
 using GitOpsOperator.Reconcile.Commands;
 using GitOpsOperator.Reconcile.Modules;
 using GitOpsOperator.Reconcile.Preview;
+using GitOpsOperator.Reconcile.References;
 
 namespace GitOpsOperator.Operator;
 
@@ -33,8 +34,7 @@ internal static class Modules
     public static (ICheckoutReader<RuleChange> Rules, ICheckoutReader<RouteChange> Routes) CreateCheckoutReaders() =>
         (PrometheusModule.CreateCheckoutReader(), AlertmanagerModule.CreateCheckoutReader());
 
-    /// <inheritdoc cref="ChartOutput.AddRenderedSpec"/>
-    public static Func<ClusterDocument, DesiredState> ReadChartOutput(SourceFile file) => new ChartOutput(AllKinds, file).AddRenderedSpec;
+    public static IChartOutput ReadChartOutput(SourceFile file) => new ChartOutput(AllKinds, file);
 
     public static ImmutableArray<DocumentKind> ListKinds(ImmutableArray<IDomainModule> modules) =>
         [.. modules.SelectMany(module => module.Kinds)];

@@ -30,6 +30,37 @@ internal static partial class HelmOutput
     public static ImmutableArray<ReleaseObject> Parse(string path, string text) =>
         [.. DocumentSplitter.Split(text).SelectMany(part => ParseDocument(path, part))];
 
+    /// <summary>Returns only the locations of errors, because their messages could quote a Secret.</summary>
+    public static ParsedObjects ParseKinds(string path, string text, IReadOnlyCollection<string> kinds)
+    {
+        var objects = new List<SpecNode>();
+        var unreadable = new List<SourceLocation>();
+        var documents = DocumentSplitter
+            .Split(text)
+            .Select(part => YamlDocument.Read(path, part, new(), root => IsOtherKind(root["kind"])));
+        foreach (var document in documents.Where(document => !document.IsForeign))
+        {
+            if (document.Findings.HasErrors)
+            {
+                unreadable.Add(document.Findings.ListFindings(null, 1).First().Location);
+            }
+            else
+            {
+                objects.AddRange(ListItems(document).Where(item => kinds.Contains(item["kind"].Text)));
+            }
+        }
+
+        return new([.. objects], [.. unreadable]);
+
+        bool IsOtherKind(YamlNode? node) => node is YamlScalar { Text: not "List" } kind && !kinds.Contains(kind.Text);
+    }
+
+    private static IEnumerable<SpecNode> ListItems(YamlDocument document)
+    {
+        var root = document.Root is YamlMapping mapping ? SpecNode.Parse(ToJson(mapping)!.ToJsonString()) : new SpecNode();
+        return root["kind"].Text == "List" ? root["items"].Items : [root];
+    }
+
     private static ReleaseObject[] ParseDocument(string path, DocumentSplitter.Part part)
     {
         var document = YamlDocument.Read(path, part, new(), root => root["kind"] is YamlScalar kind && !IsNeededOrList(kind.Text));
@@ -38,11 +69,9 @@ internal static partial class HelmOutput
             return [];
         }
 
-        var root = document.Root is YamlMapping mapping ? SpecNode.Parse(ToJson(mapping)!.ToJsonString()) : new SpecNode();
-
         ReleaseObject[] objects =
         [
-            .. (root["kind"].Text == "List" ? root["items"].Items : [root])
+            .. ListItems(document)
                 .Select(item => new ReleaseObject(item["apiVersion"].Text ?? "", item["kind"].Text ?? "", item["metadata"], item["spec"]))
                 .Where(item => ReleaseObject.IsNeeded(item.Kind)),
         ];
@@ -107,4 +136,6 @@ internal static partial class HelmOutput
 
     [GeneratedRegex(@"^# Source: (\S+)/templates/(?:prometheus/prometheus|alertmanager/alertmanager)\.yaml", RegexOptions.Multiline)]
     private static partial Regex ServerSourceRegex();
+
+    internal sealed record ParsedObjects(ImmutableArray<SpecNode> Objects, ImmutableArray<SourceLocation> Unreadable);
 }

@@ -18,6 +18,8 @@ internal sealed record ReleaseObject(string ApiVersion, string Kind, SpecNode Me
 
     public string Namespace => Metadata["namespace"].NonEmptyText ?? "default";
 
+    public string? SpecJson => Spec.Exists ? Spec.ToString() : null;
+
     /// <summary>The name of the Helm release. Argo CD overwrites the standard instance label, so the chart's own label is used.</summary>
     public string? Release => GetLabel("release");
 

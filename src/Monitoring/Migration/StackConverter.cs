@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Text;
+using GitOpsOperator.Monitoring.Upstream;
 using GitOpsOperator.Reconcile.Commands;
 
 namespace GitOpsOperator.Monitoring.Migration;
@@ -120,7 +121,7 @@ public sealed class StackConverter(ImmutableArray<DocumentKind> kinds, ISilenceA
             var state = new DocumentReader(kinds).Read([new(path, "", Encoding.UTF8.GetBytes(text))]);
             if (state.Documents is [{ AwaitsSpec: true } manifest])
             {
-                state = new ChartOutput(kinds, [server]).AddRenderedSpec(manifest);
+                state = ObjectSpec.Read(kinds.First(kind => kind.Name == server.Kind), manifest, server.SpecJson).ToDesiredState();
             }
 
             return new(new(path, text), state);

@@ -1,6 +1,8 @@
 using System.Text.Json.Nodes;
 using GitOpsOperator.Drift.Cache;
+using GitOpsOperator.Monitoring.Spec;
 using GitOpsOperator.Reconcile.References;
+using GitOpsOperator.Specs.Kubernetes;
 
 namespace GitOpsOperator.Monitoring.Upstream;
 
@@ -14,6 +16,15 @@ public sealed record ObjectSpec(ClusterDocument? Manifest, ImmutableArray<Findin
     {
         var spec = JsonNode.Parse(specJson ?? "{}") as JsonObject ?? [];
         spec.Remove("paused");
+        return Validate(kind, manifest, spec);
+    }
+
+    /// <summary>Reads a spec that the operator has stored. It keeps <c>paused: false</c>, which is part of the spec's hash.</summary>
+    public static ObjectSpec ReadStored(DocumentKind kind, ClusterDocument manifest, string specJson) =>
+        Validate(kind, manifest, JsonNode.Parse(specJson) as JsonObject ?? []);
+
+    private static ObjectSpec Validate(DocumentKind kind, ClusterDocument manifest, JsonObject spec)
+    {
         if (manifest.IsSuspended)
         {
             spec["paused"] = true;
@@ -32,6 +43,29 @@ public sealed record ObjectSpec(ClusterDocument? Manifest, ImmutableArray<Findin
             [.. state.Findings.Select(finding => finding with { Location = manifest.Location, Subject = manifest.Key })]
         );
     }
+
+    /// <summary>Works like <see cref="Read"/>, and also warns if prometheus-operator would reconcile the object too.</summary>
+    public static ObjectSpec ReadFollowed(DocumentKind kind, ClusterDocument manifest, string? specJson)
+    {
+        var spec = Read(kind, manifest, specJson);
+        if (SpecNode.Parse(specJson ?? "{}")["paused"].Boolean == true)
+        {
+            return spec;
+        }
+
+        var warning = new Finding(
+            FindingSeverity.Warning,
+            manifest.Location,
+            "spec.paused",
+            $"the chart's {kind.Name} {manifest.Key.Namespace}/{manifest.Key.Name} is not paused. If prometheus-operator runs, it "
+                + "also manages the server and can restart all pods. Pass stack-values.yaml to Helm, or set paused: true in the object",
+            ServerValidationRules.ConflictingSettings.Id,
+            manifest.Key
+        );
+        return new(spec.Manifest, [warning, .. spec.Findings]);
+    }
+
+    public DesiredState ToDesiredState() => new(Manifest is null ? [] : [Manifest], Findings);
 
     public IEnumerable<string> DescribeFindings(FindingSeverity severity) =>
         from finding in Findings

@@ -3,6 +3,7 @@ using System.Runtime.CompilerServices;
 using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Monitoring.Live;
 using GitOpsOperator.Reconcile.Deciding;
+using GitOpsOperator.Reconcile.References;
 using GitOpsOperator.Reconcile.Writing;
 using k8s;
 using k8s.Autorest;
@@ -18,11 +19,11 @@ internal sealed class SpecFollower(IKubernetes client, DocumentKind kind)
 {
     private readonly ConditionalWeakTable<ServersDesired, Result> _results = [];
 
-    /// <param name="readAcceptedSpec">Returns the JSON of the spec that the operator last stored, or null.</param>
+    /// <param name="readAccepted">Returns the manifest that the operator last stored, or null.</param>
     /// <exception cref="MissingSpecException">Neither the object nor the stored spec is usable.</exception>
     public async Task<ServersDesired> ResolveSpecAsync(
         ServersDesired declared,
-        Func<string?> readAcceptedSpec,
+        Func<FollowedDocument?> readAccepted,
         CancellationToken cancellationToken
     )
     {
@@ -33,10 +34,10 @@ internal sealed class SpecFollower(IKubernetes client, DocumentKind kind)
             return cacheEntry.Desired;
         }
 
-        var spec = resource is null ? null : ObjectSpec.Read(kind, declared.Source, resource.Spec?.ToJsonString());
+        var spec = resource is null ? null : ObjectSpec.ReadFollowed(kind, declared.Source, resource.Spec?.ToJsonString());
         var desired = spec?.Manifest is { } manifest
             ? declared.WithManifest(manifest)
-            : UseAcceptedSpec(declared, readAcceptedSpec(), error ?? spec!.DescribeFindings(FindingSeverity.Error).First());
+            : UseAcceptedSpec(declared, readAccepted(), error ?? spec!.DescribeFindings(FindingSeverity.Error).First());
 
         // A review of the manifest in Git says nothing about later changes of the object.
         desired = desired with
@@ -52,7 +53,7 @@ internal sealed class SpecFollower(IKubernetes client, DocumentKind kind)
         return desired;
     }
 
-    private ServersDesired UseAcceptedSpec(ServersDesired declared, string? acceptedSpec, string error)
+    private ServersDesired UseAcceptedSpec(ServersDesired declared, FollowedDocument? accepted, string error)
     {
         var rejection = new Blocker(
             ReconcileBlockers.DocumentUnusable,
@@ -62,15 +63,7 @@ internal sealed class SpecFollower(IKubernetes client, DocumentKind kind)
         {
             RefusesDocument = true,
         };
-        if (acceptedSpec is null || ObjectSpec.Read(kind, declared.Source, acceptedSpec).Manifest is not { } manifest)
-        {
-            throw new MissingSpecException(rejection);
-        }
-
-        return declared.WithManifest(manifest) with
-        {
-            SpecRejection = rejection,
-        };
+        return AcceptedSpec.Restore(kind, declared, accepted, rejection);
     }
 
     private async Task<(CustomObject? Item, string? Error)> ReadObjectAsync(ServersDesired declared, CancellationToken cancellationToken)

@@ -7,6 +7,7 @@ using GitOpsOperator.Operator.Repositories;
 using GitOpsOperator.Reconcile.Commands;
 using GitOpsOperator.Reconcile.Modules;
 using GitOpsOperator.Reconcile.Plans;
+using GitOpsOperator.Reconcile.References;
 
 namespace GitOpsOperator.Operator.Commands;
 
@@ -19,10 +20,10 @@ internal sealed class LiveClusterSession : IAsyncDisposable
     private readonly ILoggerFactory _loggers = OperatorLogging.Create(LogLevel.Warning);
     private readonly ServiceProvider _services;
 
-    private LiveClusterSession(OperatorConfiguration configuration)
+    private LiveClusterSession(OperatorConfiguration configuration, ProposedObjects? proposed)
     {
         configuration.StateDirectory = _scratch.Path;
-        _services = OperatorServices.BuildForReading(configuration, _loggers);
+        _services = OperatorServices.BuildForReading(configuration, _loggers, proposed);
     }
 
     public IServiceProvider Services => _services;
@@ -43,7 +44,8 @@ internal sealed class LiveClusterSession : IAsyncDisposable
     public static async Task<LiveClusterSession> BeginAsync(
         OperatorConfiguration configuration,
         Terminal terminal,
-        CancellationToken cancellationToken
+        CancellationToken cancellationToken,
+        ProposedObjects? proposed = null
     )
     {
         using var client = await ApiServerProbe.ConnectAsync(configuration, terminal, cancellationToken);
@@ -51,7 +53,7 @@ internal sealed class LiveClusterSession : IAsyncDisposable
             configuration.Namespaces,
             cancellationToken
         );
-        var session = new LiveClusterSession(configuration);
+        var session = new LiveClusterSession(configuration, proposed);
         try
         {
             await session._services.GetRequiredService<BackgroundWork>().StartWatchesAsync(KubernetesAccess.Timeout, cancellationToken);

@@ -4,7 +4,6 @@ using GitOpsOperator.Operator.Admission;
 using GitOpsOperator.Operator.Clusters;
 using GitOpsOperator.Operator.Commands.Running;
 using GitOpsOperator.Operator.Outputs.Answers;
-using GitOpsOperator.Operator.Repositories;
 using GitOpsOperator.Reconcile.Commands;
 using GitOpsOperator.Reconcile.Modules;
 using GitOpsOperator.Reconcile.Plans;
@@ -17,9 +16,6 @@ namespace GitOpsOperator.Operator.Commands;
 /// <param name="loss">The failure to simulate before planning, or null to plan without a simulated failure.</param>
 internal sealed class LiveResults(LiveClusterSession session, CommandResult result, Loss? loss)
 {
-    /// <summary>The location of the local folder that contains the manifests. Null if the location is unknown.</summary>
-    public FolderLocation? Location { get; init; }
-
     public async Task AddRepositoriesAsync(OperatorShards shards, CancellationToken cancellationToken)
     {
         var (documents, findings) = await session.ReadRepositoriesAsync(cancellationToken);
@@ -43,7 +39,6 @@ internal sealed class LiveResults(LiveClusterSession session, CommandResult resu
     {
         var reportsByCluster = reports.DistinctBy(report => report.Cluster).ToDictionary(report => report.Cluster);
         var entries = documents.OrderBy(entry => entry.Cluster).ToList();
-        var definedClusters = entries.Select(entry => entry.Cluster).ToHashSet();
         foreach (var (document, source) in entries)
         {
             try
@@ -65,18 +60,6 @@ internal sealed class LiveResults(LiveClusterSession session, CommandResult resu
         async Task AddPlanAsync(ClusterDocument document, DocumentSource source)
         {
             var domain = session.Domains[document.Key.Domain];
-            var origins = domain.KnownOrigins.Where(origin =>
-                !source.IsDraft || origin.Key == document.Key || IsInFile(origin.Value, document)
-            );
-            if (RenamedClusters.FindReplacedCluster(document, definedClusters, origins.ToDictionary()) is { } former)
-            {
-                source = source with { Note = RenamedClusters.DescribeRename(document.Key, former) };
-                if (source.IsDraft && reportsByCluster.GetValueOrDefault(former)?.Phase != ClusterPhase.Orphaned)
-                {
-                    result.AddUnmanaged(former);
-                }
-            }
-
             var report = reportsByCluster.GetValueOrDefault(document.Key);
             IEnumerable<PlanView> plans = loss is { } simulatedLoss
                 ? await domain.PlanAfterLossAsync(simulatedLoss, document, source, cancellationToken)
@@ -107,15 +90,6 @@ internal sealed class LiveResults(LiveClusterSession session, CommandResult resu
         // The operator accepts a manifest before it restarts the pods. The restarts may still be stuck or waiting for a maintenance window.
         return drifts.Any(entry => entry.IsOpen) || (plan.Summary.Restart == 0 && plan.Stop is null);
     }
-
-    /// <summary>
-    /// Returns true if a cluster was created from the file that contains a local manifest. Other folders and repositories can have files
-    /// with the same name, so the repository and the full path must both match.
-    /// </summary>
-    private bool IsInFile(ClusterOrigin origin, ClusterDocument document) =>
-        Location is { } location
-        && origin.Path == location.ToRepositoryPath(document.Entry.Path)
-        && new RepositoryScopes(location.Repositories.Select(repository => repository.Scope)).Find(origin) is not null;
 
     private async Task AddDriftAsync(ClusterDocument document, DocumentSource source, CancellationToken cancellationToken)
     {

@@ -60,7 +60,7 @@ internal static class PlanCommand
         var verbose = command.AddOption<bool>("--verbose", "Include the details of the fault analysis in the text output");
         var chartOutput = command.AddOption<string?>(
             "--chart-output",
-            "Output of helm template, or - for standard input. Servers that follow a chart are planned with the specs in this file"
+            "Output of helm template, or - for standard input. The plan uses the objects in this file instead of the live ones"
         );
         var render = command.AddOption(new RenderOption());
         command.AddColor();

@@ -9,6 +9,7 @@ using GitOpsOperator.Reconcile.Connecting;
 using GitOpsOperator.Reconcile.Loop;
 using GitOpsOperator.Reconcile.Modules;
 using GitOpsOperator.Reconcile.Recording;
+using GitOpsOperator.Reconcile.References;
 using GitOpsOperator.Reconcile.Reporting;
 using GitOpsOperator.Sync.Forges;
 using k8s.Models;
@@ -86,6 +87,7 @@ internal static class ClusterServices
             StepLimiter = new(StepConcurrencyLimiter.DefaultLimit, provider.GetRequiredService<TimeProvider>()),
             Notify = provider.GetRequiredService<EventWriter>().Write,
             Connections = provider.GetService<PodConnections>(),
+            Proposed = provider.GetService<ProposedObjects>() ?? ProposedObjects.None,
             Recorder = provider.GetService<PassRecorder>(),
             Namespace = configuration.OperatorNamespace,
             SecretsDenied = configuration.SecretsDenied,

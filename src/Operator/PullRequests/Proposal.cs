@@ -58,4 +58,7 @@ internal sealed record ProposedChange(
 {
     /// <summary>The manifest before the merge, or null if the target branch has no valid manifest for the cluster.</summary>
     public ClusterDocument? PreviousDocument { get; init; }
+
+    /// <summary>The file that defined or included a valid manifest that the merge removes. Null for other changes.</summary>
+    public string? RemovedEntryPath { get; init; }
 }

@@ -15,7 +15,10 @@ internal static class ProposedChanges
         // validation error.
         var removals = paths
             .Where(entry => !newKeys.Contains(entry.Key) && after.IsRemovedFromGit(entry.Key))
-            .Select(entry => new ProposedChange(entry.Key, entry.Value, DocumentChange.Removed, [], null));
+            .Select(entry => new ProposedChange(entry.Key, entry.Value, DocumentChange.Removed, [], null)
+            {
+                RemovedEntryPath = oldManifests.GetValueOrDefault(entry.Key)?.Entry.Path,
+            });
         return [.. changes.OfType<ProposedChange>().Concat(removals).OrderBy(change => change.Cluster)];
     }
 

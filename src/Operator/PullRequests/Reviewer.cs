@@ -34,11 +34,9 @@ internal sealed partial class Reviewer(
             reviews.Add(await ReviewClusterAsync(proposal, change, useLiveState, cancellationToken));
         }
 
-        var refusal = FindBulkRefusal(proposal);
+        var outcome = RevisionEvaluation.Evaluate(CreateInput(proposal) with { Conflicts = conflicts });
+        var refusal = outcome.BulkRefusal;
         var rollout = await waves.ForecastRolloutAsync(proposal, useLiveState, cancellationToken);
-        var conflictErrors = proposal
-            .Changes.Where(change => conflicts.ContainsKey(change.Cluster))
-            .Select(change => RepositoryValidationRules.CreateOwnershipConflict(change.Document!, conflicts[change.Cluster]));
         return new()
         {
             Head = proposal.Head,
@@ -47,8 +45,8 @@ internal sealed partial class Reviewer(
             Findings =
             [
                 .. proposal.Findings,
-                .. conflictErrors,
-                .. FindRenames(proposal),
+                .. outcome.ConflictErrors,
+                .. outcome.RenameWarnings,
                 .. refusal is null
                     ? Array.Empty<Finding>()
                     : [new(FindingSeverity.Warning, new(proposal.Changes[0].Path, 1, 1), "", $"{refusal}", BulkChangeLimit.Rule.Id)],
@@ -82,34 +80,22 @@ internal sealed partial class Reviewer(
         ];
     }
 
-    /// <summary>
-    /// Checks whether the merge would change more clusters than one commit may change. Returns the reason for rejecting the merge, or null
-    /// if the merge is within the limit.
-    /// </summary>
-    private BulkRefusal? FindBulkRefusal(Proposal proposal) =>
-        limit.Check(
-            waves.HasWaves ? [] : [.. ListSpecChanges(proposal).Select(change => change.Document!)],
-            [.. proposal.Changes.Where(change => change.Change == DocumentChange.Removed).Select(change => change.Cluster)],
-            proposal.Approvals
-        );
-
-    private static IEnumerable<ProposedChange> ListSpecChanges(Proposal proposal) =>
-        proposal.Changes.Where(change =>
-            change is { Change: DocumentChange.Changed, Document.IsSuspended: false }
-            && change.Fields.Any(field => ClusterDocument.IsDesiredField(field.Path))
-        );
-
-    /// <summary>
-    /// Warns if a cluster replaces another cluster in the same file. The change looks like a rename, but it creates a new, empty cluster.
-    /// </summary>
-    private static IEnumerable<Finding> FindRenames(Proposal proposal) =>
-        from addition in proposal.Changes
-        where addition.Change == DocumentChange.Added
-        let removal = proposal.Changes.FirstOrDefault(change =>
-            change.Change == DocumentChange.Removed && change.Cluster.Domain == addition.Cluster.Domain && change.Path == addition.Path
-        )
-        where removal is not null
-        select RenamedClusters.CreateWarning(addition.Document!, removal.Cluster);
+    /// <summary>A proposal holds only the changed and removed clusters. The other clusters do not affect the outcome.</summary>
+    private RevisionInput CreateInput(Proposal proposal)
+    {
+        var existing = proposal.Changes.Where(change => change.Change != DocumentChange.Added).ToDictionary(change => change.Cluster);
+        var previousManifests = proposal.Changes.Select(change => change.PreviousDocument).OfType<ClusterDocument>();
+        return new([.. proposal.Changes.Select(change => change.Document).OfType<ClusterDocument>()], Findings: [])
+        {
+            Approvals = proposal.Approvals,
+            PreviousManifests = previousManifests.ToDictionary(manifest => manifest.Key),
+            ManagedPaths = existing.Values.ToDictionary(change => change.Cluster, string? (change) => change.Path),
+            EntryPaths = existing.Values.ToDictionary(change => change.Cluster, change => change.RemovedEntryPath ?? change.Path),
+            ChangesExistingCluster = manifest => existing.ContainsKey(manifest.Key),
+            Limit = limit,
+            UsesWaves = waves.HasWaves,
+        };
+    }
 
     private async Task<ClusterReview> ReviewClusterAsync(
         Proposal proposal,

@@ -6,26 +6,17 @@ namespace GitOpsOperator.Operator.Repositories;
 
 internal sealed class MissingManifestCheck(RepositoryScope scope, GitMirror mirror, ClusterSupervisor clusters)
 {
-    /// <param name="definedKeys">The clusters that the revision defines, including clusters with invalid manifests.</param>
-    public IEnumerable<Finding> FindRenamed(ImmutableArray<SourcedDocument> desired, HashSet<ClusterKey> definedKeys)
-    {
-        var origins = clusters.ListRunning(scope.Name).ToDictionary();
-        return from document in desired
-            let formerKey = RenamedClusters.FindReplacedCluster(document.Document, definedKeys, origins)
-            where formerKey is not null
-            select RenamedClusters.CreateWarning(document.Document, formerKey.Value);
-    }
-
     /// <param name="managedPaths">The repository's clusters, each with its file, or null if the file is unknown.</param>
     public IEnumerable<Finding> FindLost(
         string revision,
         RevisionFiles.Read files,
         RevisionDocuments manifests,
         IReadOnlyDictionary<ClusterKey, string?> managedPaths,
-        RepositoryDocuments documents,
-        ImmutableArray<Finding> findings
+        RepositoryDocuments documents
     )
     {
+        var findings = manifests.Findings;
+
         // An orphan has no manifest that could be lost, regardless of what its former file contains now.
         ImmutableArray<ClusterDocument> validManifests = [.. manifests.Documents.Select(document => document.Document)];
         var paths = clusters

@@ -15,15 +15,12 @@ internal sealed record RevisionDocuments(ImmutableArray<SourcedDocument> Documen
     /// <summary>The revision that was read, or null if the caller does not need it.</summary>
     public string? Revision { get; init; }
 
-    public RevisionDocuments WithoutConflicts(IReadOnlyDictionary<ClusterKey, string> conflicts) =>
-        new(
-            Documents.RemoveAll(document => conflicts.ContainsKey(document.Cluster)),
-            Findings.AddRange(
-                Documents
-                    .Where(document => conflicts.ContainsKey(document.Cluster))
-                    .Select(document => RepositoryValidationRules.CreateOwnershipConflict(document.Document, conflicts[document.Cluster]))
-            )
-        );
+    /// <param name="runningClusters">The existing clusters of the repository.</param>
+    public RevisionInput CreateInput(IEnumerable<KeyValuePair<ClusterKey, ClusterOrigin>> runningClusters) =>
+        new([.. Documents.Select(manifest => manifest.Document)], Findings)
+        {
+            EntryPaths = runningClusters.ToDictionary(cluster => cluster.Key, cluster => cluster.Value.Path),
+        };
 }
 
 /// <summary>

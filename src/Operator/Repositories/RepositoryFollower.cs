@@ -168,8 +168,11 @@ internal sealed partial class RepositoryFollower(
             throw new IOException(((RevisionFiles.Unusable)files).Message);
         }
 
-        var manifests = ExcludeForeignClusters(documents.ParseManifests(revision, content));
-        return manifests with { Revision = revision, Findings = manifests.Findings.AddRange(rendering.GetWarnings(revision, meter: null)) };
+        var manifests = documents.ParseManifests(revision, content);
+        var conflicts = clusters.Owners.FindOwnedByOthers(manifests.Documents.Select(manifest => manifest.Cluster), Name);
+        var outcome = RevisionEvaluation.Evaluate(manifests.CreateInput(clusters.ListRunning(Name)) with { Conflicts = conflicts });
+        var findings = manifests.Findings.AddRange(outcome.ConflictErrors).AddRange(rendering.GetWarnings(revision, meter: null));
+        return new(outcome.SelectForPlans(manifests.Documents), findings) { Revision = revision };
     }
 
     /// <returns>The sync error, or null if the poll succeeded.</returns>
@@ -215,9 +218,6 @@ internal sealed partial class RepositoryFollower(
             LogStatusUnread(Name, error);
         }
     }
-
-    private RevisionDocuments ExcludeForeignClusters(RevisionDocuments manifests) =>
-        manifests.WithoutConflicts(clusters.Owners.FindOwnedByOthers(manifests.Documents.Select(document => document.Cluster), Name));
 
     /// <returns>
     /// The updated snapshot, and an error if the whole revision is unusable. The error is null if the revision was applied.

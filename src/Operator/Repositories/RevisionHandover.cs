@@ -28,7 +28,6 @@ internal sealed class RevisionHandover(
 )
 {
     private readonly MissingManifestCheck _missingCheck = new(scope, mirror, clusters);
-    private readonly BulkChangeCheck _bulkCheck = new(limit, clusters);
     private readonly AdmittedDocuments _baseline = new(scope.Name, records);
 
     private Dictionary<ClusterKey, OwnershipConflict> _conflicts = [];
@@ -55,19 +54,32 @@ internal sealed class RevisionHandover(
         CancellationToken cancellationToken
     )
     {
-        var assignments = ClassifyClusters(revision, files, manifests, documents);
+        var baseline = await _baseline.ReadAsync(
+            commit =>
+                commit == revision && previousMode is null
+                    ? manifests.Documents.ToDictionary(document => document.Cluster)
+                    : documents.ReadManifests(commit, previousMode),
+            cancellationToken
+        );
+        var owners = clusters.Owners;
+        var conflicts = FindConflicts(owners, manifests);
+        var input = CreateInput(revision, files, manifests, documents) with
+        {
+            Conflicts = conflicts.ToDictionary(entry => entry.Key, entry => entry.Value.Describe(entry.Key, scope.Name)),
+            PreviousManifests = baseline,
+
+            // Waves detect only differences between commits, so they do not cover a change of the render mode.
+            UsesWaves = previousMode is null && !rollout.Waves.IsEmpty,
+        };
+        var outcome = RevisionEvaluation.Evaluate(input);
+        var assignments = CreateAssignments(input, outcome, owners, conflicts);
 
         // Only existing clusters take part in a rollout, so exclude invalid manifests of new clusters, monitors and rules.
         ImmutableArray<ClusterKey> invalidKeys = [.. assignments.Blockers.Keys.Where(assignments.WasAccepted)];
         ReportUnusedPatterns(assignments, manifests);
-        var validManifests = await EnforceBulkChangeLimitAsync(
-            assignments,
-            revision,
-            manifests,
-            documents,
-            previousMode,
-            cancellationToken
-        );
+        HoldBulkChange(assignments, input, outcome);
+        var validManifests = outcome.SelectAccepted(manifests.Documents);
+        await UpdateBaselineAsync(revision, validManifests, outcome, cancellationToken);
 
         // No request may fail after the decision. The rollout would otherwise treat a cluster's old report as the result of the change.
         var holds = await rollout.DecideAsync(
@@ -93,34 +105,45 @@ internal sealed class RevisionHandover(
         return assignments.Findings.RemoveAll(finding => finding.Subject is { } subject && clusters.BelongsToAnotherShard(subject));
     }
 
-    private Assignments ClassifyClusters(
-        string revision,
-        RevisionFiles.Read files,
-        RevisionDocuments manifests,
-        RepositoryDocuments documents
-    )
-    {
-        var owners = clusters.Owners;
-        var conflicts = manifests
+    private Dictionary<ClusterKey, OwnershipConflict> FindConflicts(ClusterOwners owners, RevisionDocuments manifests) =>
+        manifests
             .Documents.Select(document => (document.Cluster, Reason: FindConflict(owners, document.Cluster)))
             .Where(entry => entry.Reason is not null)
             .ToDictionary(entry => entry.Cluster, entry => entry.Reason!);
-        var reasons = conflicts.ToDictionary(entry => entry.Key, entry => entry.Value.Describe(entry.Key, scope.Name));
-        var (desired, findings) = manifests.WithoutConflicts(reasons);
-        var managedPaths = clusters.ListByRepository(scope.Name);
-        findings = findings.AddRange(_missingCheck.FindLost(revision, files, manifests, managedPaths, documents, findings));
 
-        // An unreadable file may contain the manifest of any cluster, so the operator keeps managing all clusters while such a file exists.
-        // A symlink or submodule has this effect only on clusters that were defined at or below its path. Errors have already been reported
-        // for those clusters.
-        var allFilesReadable = !findings.Any(finding => finding.Severity == FindingSeverity.Error && finding.Subject is null);
-        var definedKeys = desired.Select(document => document.Cluster).ToHashSet();
-        var runningKeys = clusters.ListRunning(scope.Name).Select(entry => entry.Key).ToHashSet();
-        var assignments = new Assignments(owners, desired, conflicts, managedPaths, definedKeys, runningKeys, allFilesReadable)
+    private RevisionInput CreateInput(string revision, RevisionFiles.Read files, RevisionDocuments manifests, RepositoryDocuments documents)
+    {
+        var managedPaths = clusters.ListByRepository(scope.Name);
+
+        // The status branch shows whether a cluster already received its manifest before the restart. Such a manifest is not a new
+        // change. If a safety rule refused the manifest, the cluster's last accepted manifest may still be an older one.
+        var assignedKeys = manifests
+            .Documents.Where(manifest => manifest.Source.RecordedStatus?.Revision == manifest.Source.Commit)
+            .Select(manifest => manifest.Cluster)
+            .ToHashSet();
+        return manifests.CreateInput(clusters.ListRunning(scope.Name)) with
         {
-            Findings = findings,
+            Findings = manifests.Findings.AddRange(_missingCheck.FindLost(revision, files, manifests, managedPaths, documents)),
+            ManagedPaths = managedPaths,
+            ChangesExistingCluster = manifest => !assignedKeys.Contains(manifest.Key) && clusters.IsChange(manifest),
+            Limit = limit,
         };
-        assignments.Blockers = KeptClusters.FromFindings(findings, assignments.WasAccepted);
+    }
+
+    private Assignments CreateAssignments(
+        RevisionInput input,
+        RevisionOutcome outcome,
+        ClusterOwners owners,
+        Dictionary<ClusterKey, OwnershipConflict> conflicts
+    )
+    {
+        var definedKeys = input.Manifests.Select(manifest => manifest.Key).Except(conflicts.Keys).ToHashSet();
+        var allFilesReadable = RevisionEvaluation.AreAllFilesReadable(input);
+        var assignments = new Assignments(owners, conflicts, input.ManagedPaths, definedKeys, [.. input.EntryPaths.Keys], allFilesReadable)
+        {
+            Findings = [.. input.Findings, .. outcome.ConflictErrors, .. outcome.BulkErrors, .. outcome.RenameWarnings],
+        };
+        assignments.Blockers = KeptClusters.FromFindings(input.Findings, assignments.WasAccepted);
         var unblockedKeys = assignments.Blockers.Keys.Where(key => definedKeys.Contains(key) || FindConflict(owners, key) is not null);
         foreach (var cluster in unblockedKeys.ToList())
         {
@@ -145,64 +168,40 @@ internal sealed class RevisionHandover(
         }
     }
 
-    /// <returns>The manifests that are valid and within the limit.</returns>
-    private async Task<ImmutableArray<SourcedDocument>> EnforceBulkChangeLimitAsync(
-        Assignments assignments,
-        string revision,
-        RevisionDocuments manifests,
-        RepositoryDocuments documents,
-        RenderMode? previousMode,
-        CancellationToken cancellationToken
-    )
+    private void HoldBulkChange(Assignments assignments, RevisionInput input, RevisionOutcome outcome)
     {
-        var baseline = await _baseline.ReadAsync(
-            commit =>
-                commit == revision && previousMode is null
-                    ? manifests.Documents.ToDictionary(document => document.Cluster)
-                    : documents.ReadManifests(commit, previousMode),
-            cancellationToken
-        );
-        var removedClusters = assignments.AllFilesReadable
-            ? BulkChangeCheck.FindRemovedClusters(
-                baseline,
-                assignments.ManagedPaths,
-                [.. assignments.DefinedKeys, .. assignments.Blockers.Keys, .. assignments.Conflicts.Keys]
-            )
-            : [];
-        var bulkErrors = _bulkCheck.FindErrors(
-            assignments.Desired,
-            baseline,
-            removedClusters,
-            manifests,
-            usesWaves: previousMode is null && !rollout.Waves.IsEmpty
-        );
-        assignments.Findings = assignments
-            .Findings.AddRange(bulkErrors)
-            .AddRange(_missingCheck.FindRenamed(assignments.Desired, [.. assignments.DefinedKeys, .. assignments.Blockers.Keys]));
-
         // With waves, a cluster may run a manifest that is older than the admitted one.
-        var uneditedKeys = bulkErrors.IsEmpty || !rollout.Waves.IsEmpty ? [] : _bulkCheck.FindUnedited(assignments.Desired, baseline);
-        foreach (var (cluster, blocker) in KeptClusters.FromFindings(bulkErrors, assignments.WasAccepted))
+        var uneditedManifests = outcome.BulkErrors.IsEmpty || !rollout.Waves.IsEmpty ? [] : input.Manifests.Where(IsUnedited);
+        var uneditedKeys = uneditedManifests.Select(manifest => manifest.Key).ToHashSet();
+        foreach (var (cluster, blocker) in KeptClusters.FromFindings(outcome.BulkErrors, assignments.WasAccepted))
         {
             assignments.Blockers[cluster] = blocker with { SupersedesManifest = !uneditedKeys.Contains(cluster) };
         }
 
-        var validManifests = assignments.Desired.RemoveAll(document => assignments.Blockers.ContainsKey(document.Cluster));
-        if (bulkErrors.IsEmpty)
+        // A revision that changes only selected resources withdraws no change.
+        bool IsUnedited(ClusterDocument manifest)
         {
-            await _baseline.SetBaselineAsync(
-                revision,
-                validManifests.Select(document => document.Document),
-                removedClusters.Keys,
-                cancellationToken
-            );
+            var previous = clusters.FindLastManifest(manifest.Key) ?? input.PreviousManifests.GetValueOrDefault(manifest.Key);
+            return previous is not null
+                && ManifestDigest.FromDocument(manifest).EqualsExceptForResources(ManifestDigest.FromDocument(previous));
         }
-        else
+    }
+
+    private async Task UpdateBaselineAsync(
+        string revision,
+        ImmutableArray<SourcedDocument> validManifests,
+        RevisionOutcome outcome,
+        CancellationToken cancellationToken
+    )
+    {
+        if (outcome.BulkRefusal is not null)
         {
             _baseline.DropPendingWrite();
+            return;
         }
 
-        return validManifests;
+        var manifests = validManifests.Select(manifest => manifest.Document);
+        await _baseline.SetBaselineAsync(revision, manifests, outcome.RemovedKeys, cancellationToken);
     }
 
     private void AssignManifests(
@@ -302,7 +301,6 @@ internal sealed class RevisionHandover(
     /// <summary>The outcome for each cluster, which the stages of <see cref="ApplyAsync"/> refine.</summary>
     private sealed record Assignments(
         ClusterOwners Owners,
-        ImmutableArray<SourcedDocument> Desired,
         Dictionary<ClusterKey, OwnershipConflict> Conflicts,
         IReadOnlyDictionary<ClusterKey, string?> ManagedPaths,
         HashSet<ClusterKey> DefinedKeys,

@@ -8,6 +8,6 @@ public interface IDesired
     /// <summary>The last commit that changed the manifest.</summary>
     string Commit { get; }
 
-    /// <summary>The reason why the newest spec from Kubernetes is not used. Null if it is used, or if the spec comes from Git.</summary>
+    /// <summary>The reason why the last accepted spec is used instead of the newest spec. Null if the newest spec is used.</summary>
     Blocker? SpecRejection => null;
 }

@@ -3,6 +3,7 @@ using GitOpsOperator.Drift.Owners;
 using GitOpsOperator.Reconcile.Connecting;
 using GitOpsOperator.Reconcile.Loop;
 using GitOpsOperator.Reconcile.Recording;
+using GitOpsOperator.Reconcile.References;
 using GitOpsOperator.Reconcile.Reporting;
 using GitOpsOperator.Reconcile.Writing;
 using k8s;
@@ -49,6 +50,9 @@ public sealed record DomainServices(
     /// The reason why this process cannot read Secrets, as a sentence without a period. Null if the process has permission to read Secrets.
     /// </summary>
     public string? SecretsDenied { get; init; }
+
+    /// <summary>The objects that <c>plan --chart-output</c> assumes to be applied.</summary>
+    public ProposedObjects Proposed { get; init; } = ProposedObjects.None;
 
     /// <summary>Records each reconcile pass in a file. Null if recording is off.</summary>
     public PassRecorder? Recorder { get; init; }

@@ -63,7 +63,10 @@ public sealed record PlanForecast(
     {
         var isIdle = Steps.IsEmpty && Verdict is PlanVerdict.NothingToDo or PlanVerdict.ReportOnly;
         var warning = $"a newer commit has not been applied yet: {hold.Reason}. {hold.Remediation}";
-        return isIdle ? this with { Verdict = PlanVerdict.Waits, Stop = hold } : WithWarning(warning);
+
+        // Steps for selected resources must not hide that the spec needs an approval.
+        var endsAtApproval = hold.Kind == ReconcileBlockers.NeedsApproval && Verdict == PlanVerdict.Changes;
+        return isIdle || endsAtApproval ? this with { Verdict = PlanVerdict.Waits, Stop = hold } : WithWarning(warning);
     }
 
     /// <summary>Returns the plan of a cluster that will not apply its current manifest.</summary>

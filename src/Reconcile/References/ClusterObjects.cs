@@ -29,6 +29,7 @@ public sealed class ClusterObjects : ISelectableObjects
 
     private readonly CachedKind<V1Namespace>? _namespaces;
     private readonly ImmutableArray<CachedKind<CustomObject>> _kinds;
+    private readonly ImmutableArray<(string Kind, CustomObject Item)> _proposedItems;
     private readonly CachedKinds _allKinds;
     private readonly CachedKinds _onlyNamespaces;
     private (long Count, SelectableObjects Objects)? _snapshot;
@@ -37,7 +38,12 @@ public sealed class ClusterObjects : ISelectableObjects
     /// The kinds to watch, with the plural names that API URLs use. If the list is empty, only namespaces are watched.
     /// </param>
     /// <param name="onChanged">Called from any thread when a watched object changes.</param>
-    public ClusterObjects(KubernetesCache cache, ImmutableArray<(DocumentKind Kind, string Plural)> kinds, Action onChanged)
+    public ClusterObjects(
+        KubernetesCache cache,
+        ImmutableArray<(DocumentKind Kind, string Plural)> kinds,
+        Action onChanged,
+        ProposedObjects? proposed = null
+    )
     {
         WatchesObjects = !kinds.IsEmpty;
         _reader = new(kinds.Select(kind => kind.Kind), Limits);
@@ -54,6 +60,12 @@ public sealed class ClusterObjects : ISelectableObjects
                     item => NotifyUnlessStatusOnly(kind.Kind.Name, item)
                 )
             ),
+        ];
+        _proposedItems =
+        [
+            .. from item in proposed?.Resources ?? []
+            join kind in kinds.Select(entry => entry.Kind) on item.Kind equals kind.Name
+            select (kind.Name, CacheObject(kind, item)),
         ];
         ICachedKind[] namespaces = _namespaces is null ? [] : [_namespaces];
         _allKinds = cache.GroupKinds([.. namespaces, .. _kinds]);
@@ -128,7 +140,7 @@ public sealed class ClusterObjects : ISelectableObjects
 
     private SelectableObjects ReadSnapshot()
     {
-        var objects = Items.ToDictionary(entry => GetFile(entry.Item).Path);
+        var objects = _proposedItems.UnionBy(Items, GetKey).ToDictionary(entry => GetFile(entry.Item).Path);
         var state = _reader.Read([.. objects.Values.Select(entry => GetFile(entry.Item))]);
 
         // The reader cannot identify an object that exceeds a limit, so the subject of each finding is derived from its path.

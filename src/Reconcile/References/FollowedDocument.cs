@@ -26,6 +26,11 @@ public sealed record FollowedDocument(
     /// </summary>
     public const string Entry = "document.json";
 
+    /// <summary>The manifest's unknown fields, which <see cref="Spec"/> omits. Null if none were recorded.</summary>
+    [JsonPropertyName("UnknownFields")]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<string>? UnknownFields { get; init; }
+
     public static FollowedDocument Create(string kind, ClusterDocument document, SpecNode spec, string commit) =>
         new(
             kind,
@@ -36,7 +41,10 @@ public sealed record FollowedDocument(
             new(document.Annotations),
             spec.ToString(),
             commit
-        );
+        )
+        {
+            UnknownFields = document.UnknownFields.IsEmpty ? null : document.UnknownFields.ToArray(),
+        };
 
     /// <summary>
     /// Reads the manifest from a Secret. Returns null if the Secret does not belong to the cluster. Also returns null if an older operator

@@ -44,8 +44,15 @@ public sealed class ReferencedObjects(IKubernetes client, TimeProvider time) : I
         (long ReadAt, IReadOnlyDictionary<string, string> Entries)
     > _cache = [];
 
+    public ProposedObjects Proposed { get; init; } = ProposedObjects.None;
+
     public async Task<IReadOnlyDictionary<string, string>?> ReadAsync(ReferencedObject reference, CancellationToken cancellationToken)
     {
+        if (Proposed.Contents.TryGetValue(reference, out var proposedEntries))
+        {
+            return proposedEntries;
+        }
+
         var key = (Impersonation.Account, reference);
         if (_cache.TryGetValue(key, out var cached) && IsFresh(cached.ReadAt))
         {

@@ -82,7 +82,7 @@ public sealed class FolderAdmissionTests : IDisposable
             new RepositoryScopes(configuration.Repositories.Select(repository => repository.Scope)),
             new Dictionary<ClusterKey, ClusterOrigin> { [Assert.Single(folder.Documents).Cluster] = new(origin ?? urlOfA, "a/orders.yaml") }
         );
-        return admission.FindOwnershipConflicts(folder, known) is [var error]
+        return admission.Evaluate(folder, known, []).ConflictErrors is [var error]
             ? error.Message
             : string.Concat(admission.ListNotChecked(folder, limit: 1));
     }

@@ -61,6 +61,11 @@ public sealed class AlertmanagerConfigKind : DocumentKind
             spec.Mapping,
             type
         );
+        if (this == InCluster)
+        {
+            RejectUnknownRouteFields(spec);
+        }
+
         new AlertmanagerConfigValidator(spec.Findings).Check(spec.Mapping);
         new RoutingValidator(spec.Findings).Check(spec.Mapping, spec.Path);
         TemplateValidator.CheckReceivers(spec.Findings, spec.Mapping["receivers"], spec.GetPath("receivers"));
@@ -85,4 +90,16 @@ public sealed class AlertmanagerConfigKind : DocumentKind
         ClusterDocument document,
         IReadOnlyCollection<ClusterDocument> manifests
     ) => SelectedConfigValidator.Check((AlertmanagerConfigDocument)document, manifests);
+
+    /// <summary>The CRD has no schema for child routes, so the API server stores misspelled keys in them.</summary>
+    private static void RejectUnknownRouteFields(Fields spec)
+    {
+        foreach (
+            var path in spec.Findings.UnknownFields.Where(path => path.StartsWith("spec.route.routes[", StringComparison.Ordinal)).ToList()
+        )
+        {
+            const string Message = "unknown field in a child route. Correct or remove the key";
+            spec.Findings.AddError(spec.GetLocation("route"), path, Message, DocumentRules.UnknownField);
+        }
+    }
 }

@@ -14,27 +14,20 @@ namespace GitOpsOperator.Operator.Commands;
 /// <param name="origins">The repository URL and file path that are recorded on each running cluster.</param>
 internal sealed class FolderAdmission(RepositoryScopes scopes, IReadOnlyDictionary<ClusterKey, ClusterOrigin> origins)
 {
-    /// <summary>Returns an error for each manifest whose cluster is still defined by another repository.</summary>
     /// <param name="reports">The running operator's cluster reports. Empty if the operator does not respond.</param>
-    public ImmutableArray<Finding> FindOwnershipConflicts(FolderDocuments folder, IEnumerable<ClusterReportDto> reports)
-    {
-        if (folder.Location is not { IsGuessed: false } location)
-        {
-            return [];
-        }
-
-        var definedClusters = reports.Where(IsDefined).Select(cluster => (cluster.Cluster, cluster.Repository)).ToHashSet();
-        return
-        [
-            .. from entry in folder.Documents
-            let owner = FindOwner(entry.Cluster)
-            where owner is not null && definedClusters.Contains((entry.Cluster.ToString(), owner))
-            // Do not report a conflict if the owner is another configuration entry for this Git repository. When the user commits the
-            // folder, that commit could also remove the owner's manifest and so resolve the conflict.
-            where !location.Repositories.Any(repository => repository.Name == owner)
-            select RepositoryValidationRules.CreateOwnershipConflict(entry.Document, ClusterOwners.DescribeOwner(entry.Cluster, owner)),
-        ];
-    }
+    /// <param name="knownOrigins">The origins of all existing clusters, including clusters that have no pods.</param>
+    public RevisionOutcome Evaluate(
+        FolderDocuments folder,
+        IEnumerable<ClusterReportDto> reports,
+        IEnumerable<KeyValuePair<ClusterKey, ClusterOrigin>> knownOrigins
+    ) =>
+        RevisionEvaluation.Evaluate(
+            folder.Revision with
+            {
+                Conflicts = FindConflicts(folder, reports),
+                EntryPaths = knownOrigins.ToDictionary(cluster => cluster.Key, cluster => FindLocalPath(folder, cluster.Value) ?? ""),
+            }
+        );
 
     /// <param name="limit">The maximum number of clusters that one commit may change, or 0 for no limit.</param>
     public IEnumerable<string> ListNotChecked(FolderDocuments folder, int limit)
@@ -62,6 +55,39 @@ internal sealed class FolderAdmission(RepositoryScopes scopes, IReadOnlyDictiona
         };
         var clusters = string.Join(", ", uncheckedEntries.Select(entry => entry.Cluster));
         yield return $"Not checked: whether this repository may manage {clusters}. {reason}.";
+    }
+
+    /// <summary>Returns the clusters that another repository still defines, each with the reason and the fix.</summary>
+    private Dictionary<ClusterKey, string> FindConflicts(FolderDocuments folder, IEnumerable<ClusterReportDto> reports)
+    {
+        if (folder.Location is not { IsGuessed: false } location)
+        {
+            return [];
+        }
+
+        // If the owner is another configuration entry for this Git repository, the same commit could remove the owner's manifest.
+        var definedElsewhere = reports
+            .Where(report => IsDefined(report) && !location.Repositories.Any(repository => repository.Name == report.Repository))
+            .Select(report => (report.Cluster, report.Repository))
+            .ToHashSet();
+        return folder
+            .Documents.Select(entry => entry.Cluster)
+            .Distinct()
+            .Where(cluster => FindOwner(cluster) is { } owner && definedElsewhere.Contains((cluster.ToString(), owner)))
+            .ToDictionary(cluster => cluster, cluster => ClusterOwners.DescribeOwner(cluster, FindOwner(cluster)!));
+    }
+
+    /// <summary>Other folders and repositories can have files with the same name, so the repository and the full path must match.</summary>
+    private static string? FindLocalPath(FolderDocuments folder, ClusterOrigin origin)
+    {
+        if (folder.Location is not { } location)
+        {
+            return null;
+        }
+
+        var localScopes = new RepositoryScopes(location.Repositories.Select(repository => repository.Scope));
+        var localPaths = folder.Documents.Select(entry => entry.Document.Entry.Path);
+        return localScopes.Find(origin) is null ? null : localPaths.FirstOrDefault(path => location.ToRepositoryPath(path) == origin.Path);
     }
 
     private static bool IsDefined(ClusterReportDto cluster) =>

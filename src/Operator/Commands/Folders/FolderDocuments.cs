@@ -2,6 +2,7 @@ using GitOpsOperator.Operator.Admission;
 using GitOpsOperator.Operator.Clusters;
 using GitOpsOperator.Operator.Configuration;
 using GitOpsOperator.Operator.Outputs.Reports;
+using GitOpsOperator.Operator.Repositories;
 using GitOpsOperator.Reconcile.Modules;
 using GitOpsOperator.Reconcile.Reporting;
 using GitOpsOperator.Sync.Rendering;
@@ -9,12 +10,10 @@ using GitOpsOperator.Sync.Rendering;
 namespace GitOpsOperator.Operator.Commands;
 
 /// <summary>The manifests in a local folder, as the operator would read them after a commit.</summary>
-internal sealed record FolderDocuments(
-    ImmutableArray<SourcedDocument> Documents,
-    ImmutableArray<Finding> Findings,
-    ImmutableArray<ClusterKey> RemovedClusters
-)
+internal sealed record FolderDocuments(ImmutableArray<SourcedDocument> Documents, ImmutableArray<Finding> Findings, RevisionInput Revision)
 {
+    public ImmutableArray<ClusterKey> RemovedClusters => RevisionEvaluation.Evaluate(Revision).RemovedKeys;
+
     /// <summary>The folder's location in a configured repository, or null if the folder is not in a configured repository.</summary>
     public FolderLocation? Location { get; init; }
 
@@ -39,7 +38,7 @@ internal sealed record FolderDocuments(
         return new(
             [.. state.Documents.Select(document => new SourcedDocument(document, GetSource(document)))],
             [.. state.Findings, .. pathWarnings, .. IgnoredManifests.FindDisabled(trackedFiles.Files, configuration.Modules)],
-            location is null ? [] : [.. FindRemovedClusters(location, state, reports)]
+            new(state.Documents, state.Findings) { ManagedPaths = ListManagedPaths(location, reports) }
         )
         {
             Location = location,
@@ -102,14 +101,17 @@ internal sealed record FolderDocuments(
         return location;
     }
 
-    private static IEnumerable<ClusterKey> FindRemovedClusters(
-        FolderLocation location,
-        DesiredState state,
-        IEnumerable<ClusterReportDto> reports
-    ) =>
-        from cluster in reports
-        where cluster.Revision is not null && cluster.Phase != nameof(ClusterPhase.Orphaned) && location.Contains(cluster)
-        let key = ClusterKey.TryParse(cluster.Cluster, out var parsed) ? parsed : (ClusterKey?)null
-        where key is not null && state.IsRemovedFromGit(key.Value)
-        select key.Value;
+    private static Dictionary<ClusterKey, string?> ListManagedPaths(FolderLocation? location, IEnumerable<ClusterReportDto> reports)
+    {
+        var paths = new Dictionary<ClusterKey, string?>();
+        foreach (var report in reports.Where(report => report.Revision is not null && report.Phase != nameof(ClusterPhase.Orphaned)))
+        {
+            if (location is not null && location.Contains(report) && ClusterKey.TryParse(report.Cluster, out var key))
+            {
+                paths[key] = report.Path;
+            }
+        }
+
+        return paths;
+    }
 }

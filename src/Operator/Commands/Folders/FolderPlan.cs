@@ -5,19 +5,15 @@ using GitOpsOperator.Operator.Configuration;
 using GitOpsOperator.Operator.Outputs.Reports;
 using GitOpsOperator.Reconcile.Commands;
 using GitOpsOperator.Reconcile.Plans;
+using GitOpsOperator.Reconcile.References;
+using GitOpsOperator.Reconcile.Reporting;
 using GitOpsOperator.Sync.Rendering;
 
 namespace GitOpsOperator.Operator.Commands;
 
 /// <summary>Implements <c>plan PATH</c>, which shows the effect of committing a local folder.</summary>
 /// <param name="loss">The failure to simulate before planning, or null to plan without a simulated failure.</param>
-internal sealed class FolderPlan(
-    LocalFolder local,
-    CommandResult result,
-    Loss? loss,
-    Terminal terminal,
-    Func<ClusterDocument, DesiredState>? addChartSpec
-)
+internal sealed class FolderPlan(LocalFolder local, CommandResult result, Loss? loss, Terminal terminal, IChartOutput? chart)
 {
     /// <summary>Plans each manifest in the folder, using the settings of the operator that manages its cluster.</summary>
     public async Task AddAsync(PlanningOptions options, ParseResult parsed, CancellationToken cancellationToken)
@@ -52,17 +48,21 @@ internal sealed class FolderPlan(
 
     private FolderDocuments ApplyChartOutput(FolderDocuments folder)
     {
-        if (addChartSpec is null)
+        if (chart is null)
         {
             return folder;
         }
 
-        result.NotChecked.Add(
-            folder.Documents.Any(entry => entry.Document.AwaitsSpec)
-                ? "Not checked: the chart's changes to monitors, rules and Secrets. The plan uses their current versions in Kubernetes."
-                : "Not checked: the chart's output, because no manifest in the folder follows a chart."
+        result.NotChecked.Add("Not checked: objects that the upgrade deletes. The plan assumes that they remain in Kubernetes.");
+        result.NotChecked.AddRange(
+            chart.Unreadable.Select(location => $"Not checked: the unreadable object at {location}. The plan uses its live version.")
         );
-        var chartStates = folder.Documents.Select(entry => (entry.Source, State: addChartSpec(entry.Document))).ToList();
+        if (!folder.Documents.Any(entry => entry.Document.AwaitsSpec))
+        {
+            result.NotChecked.Add("Not checked: the chart's servers, because no manifest in the folder follows a chart.");
+        }
+
+        var chartStates = folder.Documents.Select(entry => (entry.Source, State: chart.AddRenderedSpec(entry.Document))).ToList();
         return folder with
         {
             Documents =
@@ -81,7 +81,6 @@ internal sealed class FolderPlan(
         CancellationToken cancellationToken
     )
     {
-        folder.RemovedClusters.ToList().ForEach(result.AddUnmanaged);
         if (folder.Location is null && configuration.Repositories.Any(repository => repository.MaintenanceWindows.Count > 0))
         {
             result.NotChecked.Add("Not checked: maintenance windows. The folder is not in a clone of a configured repository.");
@@ -90,21 +89,23 @@ internal sealed class FolderPlan(
         // Plan only the local folder, without the configured repositories.
         var scopes = new RepositoryScopes(configuration.Repositories.Select(repository => repository.Scope));
         configuration.Repositories = [];
-        await using var session = await LiveClusterSession.BeginAsync(configuration, terminal, cancellationToken);
+        await using var session = await LiveClusterSession.BeginAsync(configuration, terminal, cancellationToken, chart?.Objects);
         var origins = session.Domains.Values.SelectMany(domain => domain.ManagedClusters).ToDictionary();
         var admission = new FolderAdmission(scopes, origins);
-        var conflicts = admission.FindOwnershipConflicts(folder, status?.Clusters ?? []);
+        var outcome = admission.Evaluate(folder, status?.Clusters ?? [], session.Domains.Values.SelectMany(domain => domain.KnownOrigins));
+        var orphanKeys = (status?.Reports ?? []).Where(report => report.Phase == ClusterPhase.Orphaned).Select(report => report.Cluster);
+        var replacedKeys = outcome.Renames.Select(rename => rename.Former).Except(orphanKeys);
+        outcome.RemovedKeys.Union(replacedKeys).ToList().ForEach(result.AddUnmanaged);
         var hasOtherClusters = origins.Keys.Except(folder.Documents.Select(entry => entry.Cluster)).Any();
         if (status is null && folder.Location is not null && hasOtherClusters)
         {
             result.NotChecked.Add("Not checked: whether manifests were removed from the folder. The operator does not respond.");
         }
 
-        folder = folder with { Documents = folder.Documents.RemoveAll(entry => conflicts.Any(error => error.Subject == entry.Cluster)) };
-        result.Findings.AddRange(conflicts);
+        folder = folder with { Documents = outcome.SelectForPlans(folder.Documents) };
+        result.Findings.AddRange(outcome.ConflictErrors);
         result.NotChecked.AddRange(admission.ListNotChecked(folder, configuration.Limits.ClustersChangedAtOnce));
-        var live = new LiveResults(session, result, loss) { Location = folder.Location };
-        await live.AddAsync(folder.Documents, status?.Reports ?? [], cancellationToken);
+        await new LiveResults(session, result, loss).AddAsync(folder.Documents, status?.Reports ?? [], cancellationToken);
     }
 
     /// <summary>Only the running operator knows whether it has kept an earlier render mode for a repository.</summary>

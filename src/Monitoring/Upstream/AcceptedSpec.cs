@@ -1,0 +1,21 @@
+using GitOpsOperator.Monitoring.Live;
+using GitOpsOperator.Reconcile.Deciding;
+using GitOpsOperator.Reconcile.References;
+
+namespace GitOpsOperator.Monitoring.Upstream;
+
+internal static class AcceptedSpec
+{
+    /// <summary>Replaces a rejected spec with the stored one. The selected resources still come from the newest revision.</summary>
+    /// <exception cref="MissingSpecException">The stored spec is missing or violates the repository's policy.</exception>
+    public static ServersDesired Restore(DocumentKind kind, ServersDesired desired, FollowedDocument? accepted, Blocker rejection)
+    {
+        if (accepted is not null && ObjectSpec.ReadStored(kind, desired.Source, accepted.Spec).Manifest is { } manifest)
+        {
+            var restored = manifest with { UnknownFields = [.. accepted.UnknownFields ?? []] };
+            return desired.WithManifest(restored) with { SpecRejection = rejection };
+        }
+
+        throw new MissingSpecException(rejection);
+    }
+}

@@ -1,0 +1,92 @@
+using System.Runtime.CompilerServices;
+using GitOpsOperator.Monitoring.Live;
+using GitOpsOperator.Reconcile.Approvals;
+using GitOpsOperator.Reconcile.Deciding;
+using GitOpsOperator.Reconcile.References;
+using GitOpsOperator.Specs.Kubernetes;
+using GitOpsOperator.Specs.Yaml;
+
+namespace GitOpsOperator.Monitoring.Upstream;
+
+/// <summary>
+/// Requires an approval for a spec that adds an unknown field and also removes a setting, which is the effect of a misspelled key. An
+/// unknown field alone may come from a newer prometheus-operator. The comparison uses the spec that is stored in Kubernetes, so a restarted
+/// operator, a plan and a review get the same result.
+/// </summary>
+public sealed class UnknownFieldGuard(DocumentKind kind)
+{
+    private const int MaxListedFields = 5;
+
+    /// <summary>The reconcile loop recognizes an unchanged desired state by its reference.</summary>
+    private readonly ConditionalWeakTable<ServersDesired, ServersDesired> _heldStates = [];
+
+    /// <summary>Returns the desired state, with the last accepted spec if the new spec needs an approval.</summary>
+    /// <param name="readAccepted">Returns the manifest that the operator last stored, or null for a new server.</param>
+    public ServersDesired ChooseSpec(ServersDesired desired, Func<FollowedDocument?> readAccepted)
+    {
+        if (desired.Source.UnknownFields.IsEmpty || desired.Paused)
+        {
+            return desired;
+        }
+
+        return readAccepted() is { } accepted && FindBlocker(desired, accepted) is { } blocker
+            ? _heldStates.GetValue(desired, _ => AcceptedSpec.Restore(kind, desired, accepted, blocker))
+            : desired;
+    }
+
+    private static Blocker? FindBlocker(ServersDesired desired, FollowedDocument accepted)
+    {
+        var manifest = desired.Source;
+        var addedFields = manifest.UnknownFields.Except(accepted.UnknownFields ?? []).Order(StringComparer.Ordinal).ToList();
+        var removedFields = FindRemoved("spec", accepted.ParsedSpec, desired.Spec, manifest).Order(StringComparer.Ordinal).ToList();
+        var digest = ContentDigest.Compute([$"{desired.Cluster}", "unknown", .. addedFields, "removed", .. removedFields]);
+        if (addedFields.Count == 0 || removedFields.Count == 0 || manifest.Approvals.Contains(digest))
+        {
+            return null;
+        }
+
+        // The same change may need another approval for a data loss, so the advice keeps the existing digests.
+        var approvals = DisplayText.Shorten(string.Join(' ', manifest.Approvals.Prepend(digest)), int.MaxValue);
+        return new(
+            ReconcileBlockers.NeedsApproval,
+            $"a key may be misspelled: the change removes {FormatFields(removedFields)} and adds the unknown {FormatFields(addedFields)}. "
+                + "The server keeps its last accepted spec",
+            "Correct the key or its indentation. If the removal is intended, set the annotation "
+                + $"{ClusterDocument.ApprovalAnnotation}: \"{approvals}\" in the manifest at {manifest.Location}"
+        )
+        {
+            Approval = digest,
+            RefusesDocument = true,
+        };
+    }
+
+    private static IEnumerable<string> FindRemoved(string path, SpecNode before, SpecNode after, ClusterDocument manifest)
+    {
+        if (!before.Exists || before == after || ClusterDocument.IsSuspendField(path))
+        {
+            return [];
+        }
+
+        // Specs include defaults, so a removed field can still have a value.
+        var isResetToDefault = after.ScalarText is not null && !manifest.Fields.ContainsKey(path);
+        if (!after.Exists || isResetToDefault)
+        {
+            return [path];
+        }
+
+        var inFields = before.Fields.SelectMany(entry =>
+            FindRemoved($"{path}.{DisplayText.Shorten(entry.Key)}", entry.Value, after[entry.Key], manifest)
+        );
+        var inItems = before.Items.SelectMany(
+            (item, index) =>
+                after.Items.Contains(item) ? [] : FindRemoved($"{path}[{index}]", item, after.Items.ElementAtOrDefault(index), manifest)
+        );
+        return inFields.Concat(inItems);
+    }
+
+    private static string FormatFields(List<string> paths)
+    {
+        var remainder = paths.Count > MaxListedFields ? $" and {paths.Count - MaxListedFields} more" : "";
+        return string.Join(", ", paths.Take(MaxListedFields)) + remainder;
+    }
+}
