@@ -25,6 +25,11 @@ rules:
     resources: [networkpolicies]
     verbs: [get, list, watch]
 
+  # A ControllerRevision shows whether a pod was created from an edited template.
+  - apiGroups: [apps]
+    resources: [controllerrevisions]
+    verbs: [get]
+
   # Events show why a member has no pod. The Node shows whether an unresponsive member's node still exists.
   - apiGroups: [""]
     resources: [events]

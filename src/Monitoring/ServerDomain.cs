@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Drift.Comparison;
 using GitOpsOperator.Drift.Ledger;
@@ -14,6 +13,7 @@ using GitOpsOperator.Monitoring.Reporting;
 using GitOpsOperator.Monitoring.Steps;
 using GitOpsOperator.Monitoring.Upstream;
 using GitOpsOperator.Reconcile.Deciding;
+using GitOpsOperator.Reconcile.Drifts;
 using GitOpsOperator.Reconcile.Health;
 using GitOpsOperator.Reconcile.Modules;
 using GitOpsOperator.Reconcile.References;
@@ -37,9 +37,6 @@ public abstract class ServerDomain<TDesired, TLive, TContext>(
     where TLive : ServersLive
     where TContext : ServerComparison
 {
-    /// <summary>The pod that each cluster is restarting. Its deletion is not drift.</summary>
-    private readonly ConcurrentDictionary<ClusterKey, (string Name, string Uid)> _restartingPods = [];
-
     private readonly SpecFollower _specs = new(services.Kubernetes, kind);
     private readonly UpstreamStatusWriter _statuses = new(services, kind);
     private ArgoAnnotator? _annotator;
@@ -104,7 +101,7 @@ public abstract class ServerDomain<TDesired, TLive, TContext>(
 
     protected abstract ServerRendering CreateRendering(TContext context);
 
-    protected abstract ServerDrift CreateDriftDetection(TContext context);
+    protected abstract ServerStateDrift CreateDriftDetection(TContext context);
 
     /// <summary>
     /// Keeps the previous version of each selected resource whose manifest is now invalid. A mistake in one file must not stop scraping or
@@ -149,31 +146,10 @@ public abstract class ServerDomain<TDesired, TLive, TContext>(
         var context = Compare(desired, live);
         live = live with
         {
-            Drifts = ExcludeOwnRestart(live, CreateDriftDetection(context).Detect(Services.StartedAt)),
+            Drifts = CreateDriftDetection(context).Detect(await DriftDetector.DetectAsync(ListExpectedObjects(context), cancellationToken)),
             PodCheck = Executor.Checks.FindFailure(context) ?? await CheckPodAsync(context, cancellationToken),
         };
         return live with { Shards = live.WithRestarts(desired, Services.Restarts) };
-    }
-
-    private ImmutableArray<DriftFact> ExcludeOwnRestart(TLive live, ImmutableArray<DriftFact> facts)
-    {
-        if (!_restartingPods.TryGetValue(live.Cluster, out var pod))
-        {
-            return facts;
-        }
-
-        var deletion = facts.FirstOrDefault(fact => fact is { Path: "", IsDrift: true } && fact.Target == $"Pod/{pod.Name}");
-        if (deletion is not null)
-        {
-            return facts.Replace(deletion, DriftFact.CreateNotChecked(deletion.Target, "", "the replica is restarting"));
-        }
-
-        if (!live.Shards.Any(shard => shard.Replicas.Any(replica => replica.PodUid == pod.Uid)))
-        {
-            _restartingPods.TryRemove(live.Cluster, out _);
-        }
-
-        return facts;
     }
 
     /// <summary>The first shard represents all shards, because their templates differ only in the shard number.</summary>
@@ -215,6 +191,11 @@ public abstract class ServerDomain<TDesired, TLive, TContext>(
     protected sealed override Finding? FindViolation(DocumentPolicy policy, TDesired accepted, TLive live, ServerStep step) =>
         ValidateStoredManifest(policy, accepted, live) is { } violations ? ServerPolicy.FindViolation(violations, step) : null;
 
+    protected sealed override ExpectedObjects ListExpectedObjects(TDesired desired, TLive live) =>
+        ListExpectedObjects(Compare(desired, live));
+
+    private ExpectedObjects ListExpectedObjects(TContext context) => new ServerExpectedObjects(context, CreateRendering(context)).List();
+
     protected sealed override ImmutableArray<DriftFact> GetDrifts(TLive live) => live.Drifts;
 
     protected sealed override TLive WithDrifts(TLive live, ImmutableArray<DriftFact> drifts) => live with { Drifts = drifts };
@@ -247,11 +228,6 @@ public abstract class ServerDomain<TDesired, TLive, TContext>(
         CancellationToken cancellationToken
     )
     {
-        if (step is ServerStep.Restart restart)
-        {
-            _restartingPods[live.Cluster] = (live.GetPodName(restart.Shard, restart.Ordinal), restart.PodUid);
-        }
-
         if (ServerAdmission.EndsRollout(live, step))
         {
             Services.Admission.ReleaseSlot(desired.Cluster);

@@ -1,6 +1,9 @@
+using System.Collections.Immutable;
 using GitOpsOperator.Drift.Cache;
+using GitOpsOperator.Drift.Comparison;
 using GitOpsOperator.Drift.Owners;
 using GitOpsOperator.Monitoring.Access;
+using GitOpsOperator.Reconcile.Drifts;
 using GitOpsOperator.Reconcile.Writing;
 using GitOpsOperator.Sandbox.Controllers.StatefulSets;
 using GitOpsOperator.TestKit;
@@ -16,6 +19,8 @@ namespace GitOpsOperator.Monitoring.Tests;
 /// </summary>
 internal sealed class ObservedCluster(HandEdits api, string namespaceName, CancellationToken cancellationToken) : IAsyncDisposable
 {
+    private readonly DriftDetector _detector = api.CreateDetector();
+
     public static ServerCertificates NoCertificates { get; } = new((_, _, _) => Task.FromResult<string?>(null));
 
     public KubernetesView View => api.View;
@@ -170,9 +175,14 @@ internal sealed class ObservedCluster(HandEdits api, string namespaceName, Cance
         await View.Secrets!.WaitAsync(secret, found => found is null, cancellationToken);
     }
 
+    public Task<ImmutableArray<DriftFact>> CompareAsync(ServerComparison context, ServerRendering rendering) =>
+        _detector.DetectAsync(new ServerExpectedObjects(context, rendering).List(), cancellationToken);
+
     public Task RevertAsync(ServerComparison context, ServerRendering rendering, string target) =>
         api.Objects.RevertAsync(
-            rendering.RenderRevertTarget(context, target, generation: null)!,
+            new ServerExpectedObjects(context, rendering) { IsRevert = true }
+                .List()
+                .Render(View, target)!,
             context.Live.Drifts,
             context.Desired.Owner,
             cancellationToken

@@ -32,7 +32,8 @@ internal sealed class ServerDriftMatrix(ObservedCluster cluster, Func<Task<(Serv
         foreach (var item in (await ListEditableAsync()).OrderBy(item => ($"{item["kind"]}" == "StatefulSet", $"{item["kind"]}" == "Pod")))
         {
             await cluster.Raw.DeleteAsync(RawObjects.FormatTarget(item));
-            Assert.Contains(RawObjects.FormatTarget(item), await ListDriftedAsync());
+            var isDrift = $"{item["kind"]}" != "Pod";
+            Assert.Equal(isDrift, (await ListDriftedAsync()).Contains(RawObjects.FormatTarget(item)));
         }
     }
 

@@ -11,6 +11,16 @@ public sealed class ClusterStatusTests
 {
     private static readonly ClusterKey Cluster = new("test", "default", "orders");
 
+    [Fact]
+    public void Drift_is_unknown_unless_the_cluster_was_observed()
+    {
+        var observed = Report(ClusterPhase.Converged, isHealthy: true);
+
+        Assert.Equal(0, observed.CountDrift());
+        Assert.Null(ClusterReport.CreateUnobserved(Cluster, revision: null).CountDrift());
+        Assert.Null(observed.WithFailure(new IOException("connection refused")).CountDrift());
+    }
+
     /// <summary>If a change was in progress, the member may be down because the previous operator process restarted it.</summary>
     [Theory]
     [InlineData(ClusterPhase.Converged, true)]

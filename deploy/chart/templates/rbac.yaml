@@ -64,6 +64,12 @@ rules:
     resources: [statefulsets]
     verbs: [get, create, patch, delete]
 
+  # The operator reads the template from which a pod was created, to distinguish manual edits from the changes of admission webhooks.
+  # Without this rule, the drift of such a pod can be reported as not checked.
+  - apiGroups: [apps]
+    resources: [controllerrevisions]
+    verbs: [get]
+
   # The operator labels the pods of voting members, so that clients can find them. It creates and deletes temporary pods for tasks such as
   # snapshots. During an update, it deletes a member's pod directly if the pod is not running or the cluster has fewer than three members.
   - apiGroups: [""]

@@ -128,8 +128,7 @@ public sealed class AlertmanagerDomain : ServerDomain<AlertmanagerDesired, Alert
 
     protected override ServerRendering CreateRendering(AlertmanagerComparison context) => new AlertmanagerObjects(context, Output);
 
-    protected override ServerDrift CreateDriftDetection(AlertmanagerComparison context) =>
-        new AlertmanagerDrift(context, CreateRendering(context), View);
+    protected override ServerStateDrift CreateDriftDetection(AlertmanagerComparison context) => new AlertmanagerDrift(context);
 
     protected override (Decision<ServerStep> Decision, string Rule) Decide(AlertmanagerDesired desired, AlertmanagerLive live) =>
         AlertmanagerPlanner.Decide(desired.WithLiveState(live), live);

@@ -4,6 +4,7 @@ using GitOpsOperator.Domains.Etcd.Rendering;
 using GitOpsOperator.Domains.Etcd.Steps;
 using GitOpsOperator.Drift.Comparison;
 using GitOpsOperator.Reconcile.Commands;
+using GitOpsOperator.Reconcile.Drifts;
 using GitOpsOperator.Reconcile.Writing;
 using k8s.Models;
 
@@ -29,7 +30,7 @@ public sealed partial class EtcdDomain
     private async Task<EtcdLive> AddManifestFactsAsync(EtcdDesired desired, EtcdLive live, CancellationToken cancellationToken)
     {
         // The drift detection reads requested restarts, and finds further pods to restart.
-        live = WithRestarts(desired, WithDrifts(desired, WithRestarts(desired, live)));
+        live = WithRestarts(desired, await AddDriftsAsync(desired, WithRestarts(desired, live), cancellationToken));
         live = await MarkMissingNamespaceAsync(desired, live, cancellationToken);
         return live with { PodCheck = await CheckPodAsync(desired, live, cancellationToken) };
     }
@@ -130,10 +131,15 @@ public sealed partial class EtcdDomain
         return EtcdModel.MayBeElecting(laterState) ? AssumeStable(laterState) : laterState;
     }
 
-    private EtcdLive WithDrifts(EtcdDesired desired, EtcdLive live) =>
+    protected override ExpectedObjects ListExpectedObjects(EtcdDesired desired, EtcdLive live) =>
+        EtcdDrift.CanCompare(live)
+            ? new EtcdExpectedObjects(desired.GetEffectiveTarget(live), live, RenderCache.For(desired).Hashes).List()
+            : new(live.Cluster, []);
+
+    private async Task<EtcdLive> AddDriftsAsync(EtcdDesired desired, EtcdLive live, CancellationToken cancellationToken) =>
         live with
         {
-            Drifts = _driftDetection.DetectDrift(desired, live),
+            Drifts = await _driftDetection.DetectAsync(desired, live, cancellationToken),
             KeptElsewhere = _observer.FindSnapshotInOtherCluster(live, Services.Owner, desired.Spec.Restore),
         };
 }

@@ -24,7 +24,7 @@ public sealed partial class EtcdDomain : ClusterDomain<EtcdDesired, EtcdLive, Et
     private readonly EtcdEndpoints _endpoints;
     private readonly EtcdObserver _observer;
     private readonly EtcdExecutor _executor;
-    private readonly EtcdDriftDetection _driftDetection;
+    private readonly EtcdDrift _driftDetection;
     private readonly EtcdRecordStore _records;
     private readonly FaultChecks _faultChecks;
     private readonly NodeStates _nodes;
@@ -91,7 +91,7 @@ public sealed partial class EtcdDomain : ClusterDomain<EtcdDesired, EtcdLive, Et
         _endpoints = endpoints;
         _observer = observer;
         _executor = executor;
-        _driftDetection = new(view, services.StartedAt);
+        _driftDetection = new(view, DriftDetector);
         _records = new(services.Kubernetes, "");
         _faultChecks = new(services.Time);
         _nodes = new(services.Kubernetes, canReadNodes: !services.Cache.IsNamespaced);

@@ -173,8 +173,7 @@ public sealed class PrometheusDomain : ServerDomain<PrometheusDesired, Prometheu
     protected override ServerRendering CreateRendering(PrometheusComparison context) =>
         new PrometheusObjects(context.Desired, context.Live, Output);
 
-    protected override ServerDrift CreateDriftDetection(PrometheusComparison context) =>
-        new PrometheusDrift(context, CreateRendering(context), View);
+    protected override ServerStateDrift CreateDriftDetection(PrometheusComparison context) => new PrometheusDrift(context);
 
     protected override (Decision<ServerStep> Decision, string Rule) Decide(PrometheusDesired desired, PrometheusLive live) =>
         PrometheusPlanner.Decide(desired.AdjustTo(live), live, PrometheusHashes.Rendered);

@@ -4,12 +4,14 @@ using GitOpsOperator.Domains.Valkey.Execution;
 using GitOpsOperator.Domains.Valkey.Live;
 using GitOpsOperator.Domains.Valkey.Observing;
 using GitOpsOperator.Domains.Valkey.Planning;
+using GitOpsOperator.Domains.Valkey.Rendering;
 using GitOpsOperator.Domains.Valkey.Spec;
 using GitOpsOperator.Domains.Valkey.Steps;
 using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Drift.Comparison;
 using GitOpsOperator.Drift.Ledger;
 using GitOpsOperator.Reconcile.Deciding;
+using GitOpsOperator.Reconcile.Drifts;
 using GitOpsOperator.Reconcile.Modules;
 using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Reconcile.Reporting;
@@ -29,6 +31,7 @@ internal sealed class ValkeyDomain : ClusterDomain<ValkeyDesired, ValkeyLive, Va
     private readonly ValkeyObserver _observer;
     private readonly ValkeyOptions _options;
     private readonly ConcurrentDictionary<ClusterKey, StepHistory> _histories = new();
+    private readonly ConcurrentDictionary<ClusterKey, RoleMemory> _roles = new();
 
     public ValkeyDomain(DomainServices services, ValkeyOptions options)
         : base(
@@ -103,7 +106,8 @@ internal sealed class ValkeyDomain : ClusterDomain<ValkeyDesired, ValkeyLive, Va
             PasswordError = error,
             Drifts =
             [
-                .. new ValkeyDrift(desired, live, record, View).Detect(Services.StartedAt),
+                .. await DriftDetector.DetectAsync(ListExpectedObjects(desired, live), cancellationToken),
+                .. new ValkeyStateDrift(desired, live, record, _roles.GetOrAdd(live.Cluster, _ => new())).Detect(),
                 .. PasswordDrift.Detect(live, record, password),
             ],
         };
@@ -199,6 +203,11 @@ internal sealed class ValkeyDomain : ClusterDomain<ValkeyDesired, ValkeyLive, Va
     protected override ClusterReport Report(ValkeyDesired desired, ValkeyLive live, Decision<ValkeyStep> decision, string? note) =>
         ValkeyReport.Create(desired, live, decision, note);
 
+    protected override ExpectedObjects ListExpectedObjects(ValkeyDesired desired, ValkeyLive live) =>
+        live is { Obstacle: null, Record: { } record } && !desired.Deletes(record)
+            ? new ValkeyExpectedObjects(desired, live, record).List()
+            : new(live.Cluster, []);
+
     protected override ImmutableArray<DriftFact> GetDrifts(ValkeyLive live) => live.Drifts;
 
     protected override ValkeyLive WithDrifts(ValkeyLive live, ImmutableArray<DriftFact> drifts) => live with { Drifts = drifts };
@@ -209,7 +218,7 @@ internal sealed class ValkeyDomain : ClusterDomain<ValkeyDesired, ValkeyLive, Va
         return
         [
             .. from entry in entries
-            let mode = ValkeyDrift.IsAlwaysCorrected(entry.Fact) ? DriftMode.Correct : desired.Mode
+            let mode = ValkeyStateDrift.IsAlwaysCorrected(entry.Fact) ? DriftMode.Correct : desired.Mode
             select ClusterReport.ExplainDrift([entry], mode, pause)[0],
         ];
     }
@@ -231,6 +240,7 @@ internal sealed class ValkeyDomain : ClusterDomain<ValkeyDesired, ValkeyLive, Va
     protected override void ResetCluster(ClusterKey cluster)
     {
         _observer.Forget(cluster);
+        _roles.TryRemove(cluster, out _);
         _histories.TryRemove(cluster, out _);
     }
 

@@ -36,7 +36,7 @@ public sealed class AdmissionChanges
 
     /// <summary>Reads the annotation. An annotation that another field manager wrote is ignored, because it could hide drift.</summary>
     public static AdmissionChanges Read(IKubernetesObject<V1ObjectMeta> live) =>
-        live.GetAnnotation(ObjectLabels.AdmissionChangesAnnotation) is { } text && new FieldOwners(live.Metadata).IsOwned(AnnotationPath)
+        live.GetAnnotation(ObjectLabels.AdmissionChangesAnnotation) is { } text && RestoredObject.IsFromOperator(live, AnnotationPath)
             ? new(Parse(text))
             : new(new Dictionary<string, string>());
 

@@ -14,9 +14,12 @@ public sealed class FieldOwners
 {
     private readonly ImmutableArray<(FieldActor Actor, JsonElement Fields)> _entries;
 
-    public FieldOwners(V1ObjectMeta metadata) =>
+    public FieldOwners(V1ObjectMeta metadata)
+        : this(metadata.ManagedFields ?? []) { }
+
+    public FieldOwners(IEnumerable<V1ManagedFieldsEntry> managers) =>
         _entries = [
-            .. from entry in metadata.ManagedFields ?? []
+            .. from entry in managers
             where entry.Subresource != "status" && entry.FieldsV1 is JsonElement { ValueKind: JsonValueKind.Object }
             let changedAt = (DateTimeOffset?)entry.Time?.ToUniversalTime()
             select (new FieldActor(entry.Manager ?? "", entry.Operation ?? "", changedAt), (JsonElement)entry.FieldsV1),
@@ -58,6 +61,9 @@ public sealed class FieldOwners
 
         return [.. results.DistinctBy(field => field.Item1.ToString())];
     }
+
+    internal static bool Owns(V1ManagedFieldsEntry entry, FieldPath path) =>
+        entry.FieldsV1 is JsonElement { ValueKind: JsonValueKind.Object } fields && Owns(fields, path.Segments, 0);
 
     /// <param name="atomicOnly">
     /// True to count only atomic ownership of the field or one of its ancestors. An atomic field has no child fields in
@@ -123,7 +129,7 @@ public sealed class FieldOwners
         }
     }
 
-    private static (FieldPath Path, JsonNode? Git, JsonNode? Live) ResolveChild(string key, FieldPath path, JsonNode? git, JsonNode? live)
+    internal static (FieldPath Path, JsonNode? Git, JsonNode? Live) ResolveChild(string key, FieldPath path, JsonNode? git, JsonNode? live)
     {
         if (key is ['f', ':', .. var name])
         {

@@ -1,6 +1,5 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using GitOpsOperator.Drift.Owners;
 using k8s;
 using k8s.Models;
 
@@ -19,9 +18,7 @@ public static class LastApplied
     public static T Revert<T>(T rendered, T live)
         where T : IKubernetesObject<V1ObjectMeta>
     {
-        var applyEntry = live.Metadata.ManagedFields?.FirstOrDefault(entry =>
-            entry is { Manager: ObjectLabels.FieldManager, Operation: "Apply", Subresource: null or "" }
-        );
+        var applyEntry = RestoredObject.ListManagers(rendered, live).FirstOrDefault(RestoredObject.IsOwnApply);
         var git = ObjectDrift.ToJson(rendered);
         var liveJson = ObjectDrift.ToJson(live);
         if (

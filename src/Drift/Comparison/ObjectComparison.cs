@@ -118,7 +118,10 @@ public sealed class ObjectComparison
         foreach (var (name, value) in live.Where(pair => !git.ContainsKey(pair.Key)))
         {
             var isAddedSelectorLabel = IsSelector(path.Field) && value is JsonValue;
-            var isForeignAddition = isForeign && !FieldValues.IsDefault(path.WithField(name), value);
+
+            // The API server adds a kind and a status to each PVC template.
+            var isGenerated = path.Field == "volumeClaimTemplates" && Identity.Contains(name);
+            var isForeignAddition = isForeign && !isGenerated && !FieldValues.IsDefault(path.WithField(name), value);
             if (isAddedSelectorLabel || isForeignAddition)
             {
                 _differences.Add(new(path.WithField(name), null, value));

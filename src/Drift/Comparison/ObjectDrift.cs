@@ -1,6 +1,5 @@
 using System.Collections.Frozen;
 using System.Text.Json.Nodes;
-using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Drift.Owners;
 using k8s;
 using k8s.Models;
@@ -69,7 +68,7 @@ public static class ObjectDrift
     /// Returns true if this operator's field manager owns the spec hash annotation. The check is needed because any client can write the
     /// annotation.
     /// </summary>
-    public static bool IsHashOwned(V1ObjectMeta live) => new FieldOwners(live).IsOwned(HashPath);
+    public static bool IsHashOwned(IKubernetesObject<V1ObjectMeta> live) => RestoredObject.IsFromOperator(live, HashPath);
 
     /// <param name="sameDesired">
     /// True if the manifest is the same as when the operator last applied the object. In that case, differences that an operator upgrade
@@ -79,7 +78,7 @@ public static class ObjectDrift
     public static ImmutableArray<DriftFact> Compare<T>(T rendered, T live, bool sameDesired = false)
         where T : IKubernetesObject<V1ObjectMeta>
     {
-        var owners = new FieldOwners(live.Metadata);
+        var owners = new FieldOwners(RestoredObject.ListManagers(rendered, live));
         var admission = AdmissionChanges.Read(live);
         if (!owners.HasOtherManagers && admission.IsEmpty && TypedComparison.IsSame(rendered, live))
         {
@@ -132,15 +131,16 @@ public static class ObjectDrift
     )
         where T : IKubernetesObject<V1ObjectMeta>
     {
-        var owners = new FieldOwners(live.Metadata);
+        var owners = new FieldOwners(RestoredObject.ListManagers(rendered, live));
         var admission = AdmissionChanges.Read(live);
         var target = $"{rendered.Kind}/{rendered.Metadata.Name}";
         var hasOtherHash = live.GetAnnotation(ObjectLabels.SpecHashAnnotation) != rendered.GetAnnotation(ObjectLabels.SpecHashAnnotation);
-        bool HasOtherTemplate() => owners.IsOwned(TemplateHashPath) && GetTemplateHash(git) != GetTemplateHash(liveJson);
-        bool? isOutdated = owners.IsOwned(HashPath) ? hasOtherHash || HasOtherTemplate() : null;
+        bool HasOtherTemplate() =>
+            RestoredObject.IsFromOperator(live, TemplateHashPath) && GetTemplateHash(git) != GetTemplateHash(liveJson);
+        bool? isOutdated = IsHashOwned(live) ? hasOtherHash || HasOtherTemplate() : null;
         return ObjectComparison
             .Compare(git, liveJson, owners.HasOtherManagers ? owners.IsForeignAtomic : null)
-            .Where(difference => !IsDeferred(difference, owners))
+            .Where(difference => !IsDeferred(difference, live))
             .Select(difference => (difference, DescribeDifference(difference)));
 
         DriftFact DescribeDifference(FieldDifference difference) =>
@@ -149,28 +149,10 @@ public static class ObjectDrift
                 : Classify(target, rendered.Kind, difference, owners, isOutdated);
     }
 
-    /// <param name="whenMissing">The action to report if the object does not exist.</param>
-    public static ImmutableArray<DriftFact> DetectDrift<T>(
-        T rendered,
-        CachedKind<T> cache,
-        string whenMissing,
-        Func<T, bool>? sameDesired = null
-    )
-        where T : class, IKubernetesObject<V1ObjectMeta> =>
-        DetectDrift(rendered, cache.Find(rendered.Metadata.NamespaceProperty, rendered.Metadata.Name), whenMissing, sameDesired);
-
-    /// <summary>Compares a rendered object with the live object, which is null if it does not exist.</summary>
-    /// <param name="whenMissing">The action to report if the object does not exist.</param>
-    public static ImmutableArray<DriftFact> DetectDrift<T>(T rendered, T? live, string whenMissing, Func<T, bool>? sameDesired = null)
-        where T : class, IKubernetesObject<V1ObjectMeta> =>
-        live is not null
-            ? Compare(rendered, live, sameDesired?.Invoke(live) == true)
-            : [DescribeMissing($"{rendered.Kind}/{rendered.Metadata.Name}", whenMissing)];
-
     /// <summary>
-    /// Returns the pod that a StatefulSet is expected to create, with labels but no spec. <see cref="PodDrift"/> compares the spec.
+    /// Returns the pod that a workload is expected to create, with labels but no spec. <see cref="PodDrift"/> compares the spec.
     /// </summary>
-    public static V1Pod CreateExpectedPod(V1StatefulSet set, string name) =>
+    public static V1Pod CreateExpectedPod(IKubernetesObject<V1ObjectMeta> workload, string name) =>
         new()
         {
             ApiVersion = "v1",
@@ -178,8 +160,8 @@ public static class ObjectDrift
             Metadata = new V1ObjectMeta
             {
                 Name = name,
-                NamespaceProperty = set.Metadata.NamespaceProperty,
-                Labels = set.Spec.Template.Metadata.Labels,
+                NamespaceProperty = workload.Metadata.NamespaceProperty,
+                Labels = PodRevision.FindTemplate(workload)!.Metadata.Labels,
             },
         };
 
@@ -253,18 +235,22 @@ public static class ObjectDrift
     private static bool CanRevertAlone(FieldPath path) =>
         path.Segments.All(segment => segment.Item is null) && path.Segments is not [{ Name: "spec" }, { Name: "template" }, ..];
 
-    private static bool IsDeferred(FieldDifference difference, FieldOwners owners) =>
-        DeferredAnnotations.Contains(difference.Path.ToString()) && owners.IsOwned(difference.Path);
+    private static bool IsDeferred(FieldDifference difference, IKubernetesObject<V1ObjectMeta> live) =>
+        DeferredAnnotations.Contains(difference.Path.ToString()) && RestoredObject.IsFromOperator(live, difference.Path);
 
     /// <summary>
     /// Returns the spec hash annotation of the pod template. If only pod annotations have changed, this hash can differ even though the
     /// object's own hash is the same.
     /// </summary>
-    private static string? GetTemplateHash(JsonObject item) =>
-        item["spec"]?["template"]?["metadata"]?["annotations"]?[ObjectLabels.SpecHashAnnotation]?.ToString();
+    private static string? GetTemplateHash(JsonObject item) => GetHash(item["spec"]?["template"]);
+
+    private static string? GetHash(JsonNode? item) => item?["metadata"]?["annotations"]?[ObjectLabels.SpecHashAnnotation]?.ToString();
+
+    internal static bool HaveSameHashes(JsonObject git, JsonObject live) =>
+        GetHash(git) is { } hash && hash == GetHash(live) && GetTemplateHash(git) == GetTemplateHash(live);
 
     private static FieldPath GetAnnotationPath(string key, FieldPath? parent = null) =>
         (parent ?? FieldPath.Root).WithField("metadata").WithField("annotations").WithField(key);
 
-    internal static JsonObject ToJson<T>(T item) => JsonNode.Parse(KubernetesJson.Serialize(item))!.AsObject();
+    internal static JsonObject ToJson(object item) => JsonNode.Parse(KubernetesJson.Serialize(item))!.AsObject();
 }

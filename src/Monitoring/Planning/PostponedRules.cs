@@ -36,9 +36,7 @@ internal static class PostponedRules
     }
 
     private static Decision<ServerStep>? RecreateSet(ServerComparison context) =>
-        context.Live.Shards.Any(shard => SetRules.IsLost(context, shard))
-            ? SetRules.BeginRollout(context) ?? SetRules.CreateMissingShards(context)
-            : null;
+        context.Live.Shards.Any(context.IsLost) ? SetRules.BeginRollout(context) ?? SetRules.CreateMissingShards(context) : null;
 
     /// <summary>
     /// Finishes an upgrade that a newer commit has interrupted. The replicas on the old version may be unable to load the published files,

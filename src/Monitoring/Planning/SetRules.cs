@@ -73,7 +73,7 @@ internal static class SetRules
         // A shard must not start with a rejected configuration. If an existing shard has lost its configuration, restore its last known
         // good configuration first.
         var preferredFiles = context.FilePlan.Preferred ?? context.FilePlan.Desired!;
-        var hasConfirmedFiles = HasConfirmedFiles(context, live);
+        var hasConfirmedFiles = context.HasConfirmedFiles(live);
         var prefersConfirmedFiles = context.FilePlan.IsRejected || live.Set is not null;
         var files = prefersConfirmedFiles && hasConfirmedFiles ? context.Live.Confirmed! : preferredFiles;
         if (context.FilePlan.IsRejected && files == preferredFiles)
@@ -94,18 +94,12 @@ internal static class SetRules
         return new Act(context.Pods.CreateApplyStep(shard, Math.Max(context.Desired.Replicas, existingCount), isNew: true));
     }
 
-    /// <summary>Returns true if a desired shard has existed before, but has no workload now.</summary>
-    public static bool IsLost(ServerComparison context, ShardLive shard) =>
-        shard.Set is null && shard.Index < context.Desired.Shards && (!shard.Replicas.IsEmpty || HasConfirmedFiles(context, shard));
-
-    private static bool HasConfirmedFiles(ServerComparison context, ShardLive shard) => shard.Index < context.Live.Confirmed?.ShardCount;
-
     /// <summary>
     /// Returns true if a lost workload cannot be recreated before the other shards have the desired version. Until then, the files are
     /// rendered for the old version. Prometheus 3.11, for example, would find no retention in these files, and would delete data.
     /// </summary>
     public static bool WaitsForVersion(ServerComparison context, ShardLive shard) =>
-        IsLost(context, shard)
+        context.IsLost(shard)
         && context.Pods.Active.Any(other => other.Set!.Version != context.Pods.DesiredVersion && !context.Pods.IsTemplateAsDesired(other));
 
     /// <summary>

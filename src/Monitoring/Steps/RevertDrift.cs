@@ -25,7 +25,8 @@ public abstract partial record ServerStep
         public override async Task<StepOutcome> ExecuteAsync(ServerExecution execution, CancellationToken cancellationToken)
         {
             var generation = HasEditedFiles(execution.Live) ? execution.Generation : null;
-            if (execution.Rendering.RenderRevertTarget(execution.Context, Target, generation) is not { } rendered)
+            var expected = new ServerExpectedObjects(execution.Context, execution.Rendering) { Generation = generation, IsRevert = true };
+            if (expected.List().Render(execution.Objects.View, Target) is not { } rendered)
             {
                 return new StepOutcome.NotYet($"{Target} no longer exists");
             }

@@ -68,7 +68,7 @@ public sealed record ReportedCluster(string Repository, ForgeLinks? Links, Clust
             Path = firstError.Location.Path,
             Desired = "unknown (manifest was refused)",
             Phase = ClusterPhase.Refused,
-            Summary = "not observed yet",
+            Summary = ClusterReport.UnobservedSummary,
             Blocker = new(
                 new(firstError.Rule),
                 firstError.Field.Length == 0 ? firstError.Message : $"{firstError.Field}: {firstError.Message}",

@@ -1,5 +1,6 @@
 using GitOpsOperator.Drift.Ledger;
 using GitOpsOperator.Reconcile.Deciding;
+using GitOpsOperator.Reconcile.Drifts;
 using GitOpsOperator.Reconcile.Plans;
 
 namespace GitOpsOperator.Reconcile.Modules;
@@ -54,6 +55,9 @@ public abstract partial class ClusterDomain<TDesired, TLive, TStep>
         TLive live,
         CancellationToken cancellationToken
     ) => Task.FromResult(ImmutableArray<PlanForecast>.Empty);
+
+    /// <summary>Lists the objects that the cluster should have now. The list is empty if the cluster cannot be compared.</summary>
+    protected internal virtual ExpectedObjects ListExpectedObjects(TDesired desired, TLive live) => new(desired.Cluster, []);
 
     public async Task<ImmutableArray<DriftEntry>> FindDriftsAsync(
         ClusterDocument document,

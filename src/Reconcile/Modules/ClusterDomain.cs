@@ -2,6 +2,7 @@ using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Drift.Comparison;
 using GitOpsOperator.Drift.Ledger;
 using GitOpsOperator.Reconcile.Deciding;
+using GitOpsOperator.Reconcile.Drifts;
 using GitOpsOperator.Reconcile.Loop;
 using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Reconcile.Reporting;
@@ -90,6 +91,8 @@ public abstract partial class ClusterDomain<TDesired, TLive, TStep>(DomainServic
 
     /// <summary>The cached Kubernetes objects of all clusters of this workload type.</summary>
     protected internal KubernetesView View { get; } = view;
+
+    protected DriftDetector DriftDetector { get; } = new(services.Kubernetes, view, services.Time, services.StartedAt);
 
     protected internal DomainServices Services { get; } = services;
 

@@ -26,6 +26,7 @@ internal sealed partial class ClusterLoop<TDesired, TLive, TStep> : IClusterCont
     private readonly StepRunner<TDesired, TLive, TStep> _runner;
     private readonly PassReporter<TDesired, TLive, TStep> _reporter;
     private readonly PassExplainer<TDesired, TLive, TStep> _explainer;
+    private readonly ExternalChanges<TDesired, TLive, TStep> _externalChanges;
     private readonly ChangeSignal _requests = new();
     private readonly PassSchedule _schedule;
     private volatile PassTarget<TDesired>? _target;
@@ -46,6 +47,7 @@ internal sealed partial class ClusterLoop<TDesired, TLive, TStep> : IClusterCont
         _runner = new(domain, cluster, _drifts);
         _reporter = new(domain, cluster, _status, _drifts, _services.Loggers.CreateLogger(domain.GetType()));
         _explainer = new(domain);
+        _externalChanges = new(domain, cluster, _status.AddEvent);
         _schedule = new(
             _services.Timing,
             _services.Time,
@@ -160,6 +162,7 @@ internal sealed partial class ClusterLoop<TDesired, TLive, TStep> : IClusterCont
             }
 
             var admittedPass = _admission.Admit(decidedPass);
+            await _externalChanges.HandleAsync(admittedPass, cancellationToken);
             try
             {
                 executedPass = await _runner.ExecuteAsync(admittedPass, cancellationToken);

@@ -60,4 +60,7 @@ public enum ClusterEventKind
 
     /// <summary>A health check that had failed passes again.</summary>
     HealthRecovered,
+
+    /// <summary>A pod was evicted or deleted, and the operator did not cause the deletion.</summary>
+    PodDeleted,
 }

@@ -245,6 +245,8 @@ public sealed record ClusterReport
             ],
         };
 
+    public const string UnobservedSummary = "not observed yet";
+
     /// <summary>Creates the report of a cluster that has not had a successful reconcile pass yet.</summary>
     public static ClusterReport CreateUnobserved(ClusterKey cluster, string? revision) =>
         new()
@@ -253,7 +255,7 @@ public sealed record ClusterReport
             Revision = revision,
             Desired = "as defined in the manifest",
             Phase = ClusterPhase.Blocked,
-            Summary = "not observed yet",
+            Summary = UnobservedSummary,
             Conditions = [new("Ready", null, "NotSeen", "The operator has not been able to observe the cluster yet")],
         };
 
@@ -334,11 +336,25 @@ public sealed record ClusterReport
             ),
         ];
 
+    /// <summary>Returns the drift entries. If the cluster was not observed, an additional entry states that nothing was compared.</summary>
+    public ImmutableArray<DriftEntry> ListDriftResults()
+    {
+        var hasFailed = Blocker?.Rule == ReconcileBlockers.PassFailed.Id;
+        if (Summary != UnobservedSummary && !hasFailed)
+        {
+            return Drifts;
+        }
+
+        var reason = hasFailed ? "the last reconcile failed" : "the cluster has not been observed yet";
+        var fact = DriftFact.CreateNotChecked(DriftFact.AllTargets, "", reason);
+        return Drifts.Add(new(fact, DateTimeOffset.UnixEpoch, ResolvedAt: null, fact.Action, When: null));
+    }
+
     /// <summary>Returns the number of open drift entries, or null if none is known and a comparison did not run.</summary>
     public int? CountDrift()
     {
         var count = Drifts.Count(entry => entry.IsOpen);
-        return count == 0 && Drifts.Any(entry => entry.Fact.IsNotChecked) ? null : count;
+        return count == 0 && ListDriftResults().Any(entry => entry.Fact.IsNotChecked) ? null : count;
     }
 
     /// <param name="pauseReason">The reason why all changes to the cluster are paused, or null if they are not paused.</param>

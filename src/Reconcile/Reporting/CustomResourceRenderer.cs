@@ -117,7 +117,7 @@ public static class CustomResourceRenderer
     private static IEnumerable<Condition> ListConditions(ClusterReport report)
     {
         var drifts = report.Drifts.Where(entry => entry.IsOpen).ToList();
-        if (drifts.Count == 0 && report.Drifts.FirstOrDefault(entry => entry.Fact.IsNotChecked) is { Fact: var uncheckedFact })
+        if (drifts.Count == 0 && report.ListDriftResults().FirstOrDefault(entry => entry.Fact.IsNotChecked) is { Fact: var uncheckedFact })
         {
             return report.Conditions.Append(new("Drifted", null, "NotChecked", $"{uncheckedFact.Location}: {uncheckedFact.Action}"));
         }

@@ -22,6 +22,8 @@ public sealed partial class OwnedObjects(IKubernetes client, KubernetesView view
 
     public WritableKinds Kinds { get; } = new(client, view);
 
+    public KubernetesView View => view;
+
     /// <summary>
     /// Applies an object with server-side apply and takes over conflicting fields from other field managers. The update of an existing
     /// object is conditional on the resource version that this method read. Changes that admission makes are recorded on the object.
@@ -43,7 +45,7 @@ public sealed partial class OwnedObjects(IKubernetes client, KubernetesView view
 
         async Task<T> ReadAndApplyAsync()
         {
-            var existing = await FindOwnedAsync(kind, key, desired.GetLabel(ObjectLabels.Owner), cancellationToken);
+            var existing = await ReadAndReclaimAsync(kind, desired, cancellationToken);
             desired.Metadata.ResourceVersion = existing?.Metadata.ResourceVersion;
             var payload = existing is null ? desired : AdmissionChanges.KeepImmutable(desired, existing);
             return await SendWriteAsync(

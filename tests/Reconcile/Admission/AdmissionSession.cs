@@ -64,7 +64,8 @@ internal sealed class AdmissionSession : IAsyncDisposable
         ObjectDrift.Compare(rendered, await ReadAsync(rendered.Metadata.Name), sameDesired);
 
     /// <summary>Compares an object with the watch cache, as a reconcile pass does.</summary>
-    public string[] Observe(V1StatefulSet rendered) => Describe(ObjectDrift.DetectDrift(rendered, _view.StatefulSets, "recreated"));
+    public string[] Observe(V1StatefulSet rendered) =>
+        Describe(ObjectDrift.Compare(rendered, _view.StatefulSets.Find("default", rendered.Name())!));
 
     public async Task RevertAsync(V1StatefulSet rendered, bool sameDesired = false) =>
         await Objects.RevertAsync(rendered, await CompareAsync(rendered, sameDesired), Owner, Token);

@@ -13,6 +13,9 @@ public sealed class InProcessAdmissionTests(InProcessAdmission api) : AdmissionT
 [Tier(Tier.Long)]
 public sealed class RealAdmissionTests(RealAdmission api) : AdmissionTests(api), IClassFixture<RealAdmission>
 {
+    [Fact]
+    public Task Object_whose_field_managers_were_cleared_follows_Git() => AssertSurvivesClearedManagersAsync("mirror-cleared");
+
     /// <summary>This case needs an API server that merges the applied object into the live object before the webhook runs.</summary>
     [Fact]
     public Task Manual_value_for_a_removed_field_is_reverted_once() =>
@@ -20,7 +23,7 @@ public sealed class RealAdmissionTests(RealAdmission api) : AdmissionTests(api),
 }
 
 /// <summary>Tests objects that a mutating webhook changes while the operator writes them. See <see cref="MutatingPolicy"/>.</summary>
-public abstract class AdmissionTests(AdmittingApi api)
+public abstract partial class AdmissionTests(AdmittingApi api)
 {
     protected const string User = $"{Pod}.securityContext.runAsUser";
 

@@ -2,6 +2,7 @@ using System.Text.Json.Nodes;
 using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Drift.Comparison;
 using GitOpsOperator.Drift.Owners;
+using GitOpsOperator.Reconcile.Drifts;
 using GitOpsOperator.Reconcile.Writing;
 using GitOpsOperator.Sandbox.Api;
 using k8s;
@@ -37,6 +38,8 @@ public sealed class HandEdits : IAsyncDisposable
     public KubernetesView View { get; }
 
     public OwnedObjects Objects { get; }
+
+    public DriftDetector CreateDetector() => new(Client, View, TimeProvider.System);
 
     public IKubernetes Client => _connection.Client;
 

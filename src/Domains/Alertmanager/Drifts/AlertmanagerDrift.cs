@@ -1,10 +1,8 @@
-using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Monitoring.Drifts;
 
 namespace GitOpsOperator.Domains.Alertmanager.Drifts;
 
-internal sealed class AlertmanagerDrift(ServerComparison context, ServerRendering rendering, KubernetesView view)
-    : ServerDrift(context, rendering, view)
+internal sealed class AlertmanagerDrift(ServerComparison context) : ServerStateDrift(context)
 {
     protected override string ProcessTarget => "alertmanager/members";
 

@@ -1,7 +1,6 @@
 using GitOpsOperator.Domains.Alertmanager.Configuration;
 using GitOpsOperator.Domains.Alertmanager.Live;
 using GitOpsOperator.Domains.Alertmanager.Rendering;
-using k8s;
 using k8s.Models;
 
 namespace GitOpsOperator.Domains.Alertmanager.Steps;
@@ -31,8 +30,6 @@ internal sealed class AlertmanagerObjects(AlertmanagerComparison context, Proces
             cancellationToken
         );
 
-    protected override IKubernetesObject<V1ObjectMeta>? RenderOriginalFiles(string target, string? generation) =>
-        target == $"Secret/{context.Names.GetSecretName(0)}" && context.Files.Published is { } published
-            ? AlertmanagerRendering.RenderConfigSecret(Desired, published)
-            : null;
+    public override V1Secret? RenderPublished(ShardLive shard, string? generation) =>
+        shard.Index == 0 && context.Files.Published is { } published ? AlertmanagerRendering.RenderConfigSecret(Desired, published) : null;
 }

@@ -67,7 +67,7 @@ internal static class CertificateDrift
         from key in suspectKeys
         let owners = new FieldOwners(secret.Metadata)
         let path = FieldPath.Root.WithField("data").WithField(key)
-        where !owners.IsOwned(path)
+        where !RestoredObject.IsFromOperator(secret, path)
         select new DriftFact(
             $"Secret/{secret.Name()}",
             $"{path}",

@@ -63,13 +63,13 @@ internal sealed class DriftMemory
         return facts.Select(fact => isPending && fact.IsDrift ? fact with { Class = DriftClass.Intent } : fact);
     }
 
-    /// <summary>Adds the variables that were removed from a boot ConfigMap after the running etcd process had loaded them.</summary>
-    public IEnumerable<DriftFact> AddLoadedSettings(int index, V1Pod? pod, ImmutableArray<DriftFact> bootFacts)
+    /// <summary>Returns the variables that were removed from a boot ConfigMap after the running etcd process had loaded them.</summary>
+    public IEnumerable<DriftFact> TrackLoadedSettings(int index, V1Pod? pod, ImmutableArray<DriftFact> bootFacts)
     {
         var container = pod?.Status?.ContainerStatuses?.FirstOrDefault(status => status.Name == "etcd");
         if (pod is null || container?.State?.Running?.StartedAt is not { } startedAt)
         {
-            return bootFacts;
+            return [];
         }
 
         if (!_loaded.TryGetValue(index, out var loaded) || loaded.ContainerStart != startedAt)
@@ -79,15 +79,13 @@ internal sealed class DriftMemory
         }
 
         var removed = loaded.Additions.ExceptBy(bootFacts.Select(fact => fact.Path), fact => fact.Path);
-        return bootFacts.Concat(
-            removed.Select(fact =>
-                fact with
-                {
-                    IsAddition = false,
-                    PodToRestart = pod.Name(),
-                    Action = $"pod {pod.Name()} still runs with the edit. The operator restarts the pod",
-                }
-            )
+        return removed.Select(fact =>
+            fact with
+            {
+                IsAddition = false,
+                PodToRestart = pod.Name(),
+                Action = $"pod {pod.Name()} still runs with the edit. The operator restarts the pod",
+            }
         );
     }
 }

@@ -20,7 +20,7 @@ internal static class VoterBudget
         // An eviction would destroy the data of a member whose PVC was deleted, so allow no eviction until that member is replaced.
         if (live.Members.Any(member => member.Entry is not { IsLearner: true } && VolumeHealth.IsEndangered(member)))
         {
-            return Math.Max(1, Math.Max(live.Voters.Count(), live.Members.Count(RevertedObject.IsVoter)));
+            return Math.Max(1, Math.Max(live.Voters.Count(), live.Members.Count(HasVoterLabel)));
         }
 
         var labeledVoters = live.Members.Where(member => member.StatefulSet is { VoterRole: true }).ToArray();
@@ -31,6 +31,9 @@ internal static class VoterBudget
         var currentSize = Math.Max(labeledVoters.Length, live.Voters.Count());
         return Quorum.GetMajority(Math.Max(ignoresDesiredSize ? 1 : effective.Spec.Size, currentSize));
     }
+
+    /// <summary>Checks both the pod template and the pod, because the label may have been removed from one of them.</summary>
+    public static bool HasVoterLabel(MemberLive member) => member.StatefulSet is { VoterRole: true } || member.Pod is { VoterRole: true };
 
     private static bool IsGrowthStalled(EtcdLive live) =>
         live.Record?.Intent is EtcdIntent.Add { Index: var index }

@@ -1,39 +1,43 @@
 using GitOpsOperator.Domains.Prometheus.Live;
 using GitOpsOperator.Domains.Prometheus.Rendering;
 using GitOpsOperator.Domains.Prometheus.Steps;
-using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Drift.Comparison;
 using GitOpsOperator.Monitoring.Drifts;
-using k8s.Models;
 
 namespace GitOpsOperator.Domains.Prometheus.Drifts;
 
-/// <summary>Adds the job Secrets, the rule ConfigMaps and the version of each process to the drift detection.</summary>
-internal sealed class PrometheusDrift(PrometheusComparison context, ServerRendering rendering, KubernetesView view)
-    : ServerDrift(context, rendering, view)
+/// <summary>Compares the loaded files and the version of each Prometheus process.</summary>
+internal sealed class PrometheusDrift(PrometheusComparison context) : ServerStateDrift(context)
 {
     private readonly PrometheusComparison _context = context;
 
     protected override string ProcessTarget => "prometheus/replicas";
 
-    protected override IEnumerable<MountedFiles> ListFiles()
+    protected override (string? Published, string Loaded) DescribeUnloaded(ShardLive shard, ReplicaLive replica)
     {
-        var live = _context.Live;
-        var names = _context.Names;
-        var requiredCount = Math.Min(live.Confirmed!.Rules.Length, live.Rendered.Files!.Rules.Length);
-        var ruleMaps = live.RuleDigests.Select(
-            (digest, index) => new MountedFiles(V1ConfigMap.KubeKind, names.GetRuleMap(index), digest, index < requiredCount)
-        );
-        return [.. live.Shards.SelectMany(ListJobSecrets), .. base.ListFiles(), .. ruleMaps];
+        var process = replica.GetProcess()!;
+        var published = shard.GetConfigurationMark();
+        if (published is null || process.ConfigurationMark != published)
+        {
+            return (published, process.ConfigurationMark ?? "a configuration that the operator did not write");
+        }
 
-        IEnumerable<MountedFiles> ListJobSecrets(ShardLive shard) =>
-            shard.AdditionalFiles.Select(
-                (jobs, index) => new MountedFiles(V1Secret.KubeKind, names.GetJobSecret(shard.Index, index), jobs.Digest)
-            );
+        return DescribeMarks("rules", [.. _context.Live.RuleMarks], process.RuleMarks)
+            ?? DescribeMarks("scrape jobs", [.. shard.ListJobMarks()], process.JobMarks)
+            ?? (published, "the last reload failed");
     }
 
-    protected override (string? Published, string Loaded) DescribeUnloaded(ShardLive shard, ReplicaLive replica) =>
-        (shard.GetConfigurationMark(), replica.GetProcess()!.ConfigurationMark ?? "a configuration that the operator did not write");
+    /// <summary>Returns the markers that only one side has, or null if both sides have the same markers.</summary>
+    private static (string Published, string Loaded)? DescribeMarks(
+        string files,
+        ImmutableSortedSet<string> published,
+        ImmutableSortedSet<string> loaded
+    )
+    {
+        return published.SetEquals(loaded) ? null : (Format(published.Except(loaded)), Format(loaded.Except(published)));
+
+        string Format(IEnumerable<string> marks) => $"{files}: {string.Join(", ", marks.DefaultIfEmpty("absent"))}";
+    }
 
     protected override IEnumerable<DriftFact> CompareProcess(ShardLive shard, ReplicaLive replica)
     {

@@ -34,7 +34,7 @@ public sealed class PrometheusModel(PrometheusDesired desired, PrometheusHashes 
     }
 
     public override PrometheusLive WithNextGeneration(ServersLive live, string target) =>
-        RevertedObject.WithGeneration((PrometheusLive)live, target, NextGeneration);
+        WrittenFiles.WithGeneration((PrometheusLive)live, target, NextGeneration);
 
     protected override PrometheusProcess SimulateStatus(ServersLive live, ShardLive shard, ReplicaLive replica) =>
         new(

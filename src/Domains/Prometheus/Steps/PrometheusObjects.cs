@@ -2,7 +2,6 @@ using GitOpsOperator.Domains.Prometheus.Checking;
 using GitOpsOperator.Domains.Prometheus.Configuration;
 using GitOpsOperator.Domains.Prometheus.Live;
 using GitOpsOperator.Domains.Prometheus.Rendering;
-using k8s;
 using k8s.Models;
 
 namespace GitOpsOperator.Domains.Prometheus.Steps;
@@ -17,8 +16,29 @@ internal sealed class PrometheusObjects(PrometheusDesired desired, PrometheusLiv
     public override IEnumerable<V1Secret> RenderStateSecrets(ServersLive live, Func<string, V1Secret?> findSecret) =>
         ChunkedSecret.SplitEntry(PrometheusRendering.RenderConfirmed(desired, (PrometheusLive)live), ConfirmedFiles.FilesKey, findSecret);
 
-    protected override IKubernetesObject<V1ObjectMeta>? RenderOriginalFiles(string target, string? generation) =>
-        RevertedObject.Render(desired, live, target, generation);
+    public override V1Secret? RenderPublished(ShardLive shard, string? generation) =>
+        WrittenFiles.RenderConfiguration(desired, live, shard, generation);
+
+    public override IEnumerable<MountedFiles> ListMountedFiles(IEnumerable<MountedFiles> configurations) =>
+        [
+            .. from shard in live.Shards
+            from jobs in shard.AdditionalFiles.Index()
+            select new MountedFiles(
+                V1Secret.KubeKind,
+                desired.Names.GetJobSecret(shard.Index, jobs.Index),
+                jobs.Item.Digest,
+                generation => WrittenFiles.RenderJobs(desired, live, shard, jobs.Index, generation)
+            ),
+            .. configurations,
+            .. from digest in live.RuleDigests.Index()
+            select new MountedFiles(
+                V1ConfigMap.KubeKind,
+                desired.Names.GetRuleMap(digest.Index),
+                digest.Item,
+                generation => WrittenFiles.RenderRules(desired, live, digest.Index, generation),
+                IsRequired: digest.Index < Math.Min(live.Confirmed!.Rules.Length, live.Rendered.Files!.Rules.Length)
+            ),
+        ];
 
     public override IEnumerable<string[]> ListCheckCommands(ServerFiles files, int shard)
     {

@@ -4,7 +4,6 @@ using GitOpsOperator.Domains.Valkey.Live;
 using GitOpsOperator.Domains.Valkey.Rendering;
 using GitOpsOperator.Domains.Valkey.Steps;
 using GitOpsOperator.Drift.Cache;
-using GitOpsOperator.Drift.Comparison;
 using GitOpsOperator.Reconcile.Members;
 using GitOpsOperator.Reconcile.Modules;
 using GitOpsOperator.Reconcile.Steps;
@@ -154,10 +153,12 @@ internal sealed class StepExecution(DomainServices services, KubernetesView view
             _objects.DeleteAsync(kind, GetKey(id.GetName(live.Names)), desired.Owner, id.Find(view, live.Names)?.Uid(), cancellationToken);
     }
 
+    /// <summary>A revert keeps the current route, because only a dedicated step may send clients to another member.</summary>
     private IKubernetesObject<V1ObjectMeta> RenderTarget(string target) =>
-        live.Members.FirstOrDefault(member => target == $"Pod/{live.Names.GetPod(member.Index)}") is { Index: var index }
-            ? ObjectDrift.CreateExpectedPod(Rendering.RenderStatefulSet(index, existing: null), live.Names.GetPod(index))
-            : Render(ObjectId.List(_record!.Size).Single(id => id.GetTarget(live.Names) == target), live.Routed);
+        new ValkeyExpectedObjects(desired, live, _record!) { Routed = live.Routed }
+            .List()
+            .Render(view, target)
+        ?? throw new IOException($"{target} no longer exists");
 
     private IKubernetesObject<V1ObjectMeta> Render(ObjectId id, int? routed) => Rendering.Render(id, routed, id.Find(view, live.Names));
 

@@ -28,6 +28,12 @@ public abstract class ServerComparison
 
     public TakeoverComparison Takeover => field ??= new(this);
 
+    /// <summary>Returns true if a desired shard has existed before, but has no workload now.</summary>
+    public bool IsLost(ShardLive shard) =>
+        shard.Set is null && shard.Index < Desired.Shards && (!shard.Replicas.IsEmpty || HasConfirmedFiles(shard));
+
+    public bool HasConfirmedFiles(ShardLive shard) => shard.Index < Live.Confirmed?.ShardCount;
+
     /// <summary>The blocker to report while prometheus-operator still manages the cluster, otherwise null.</summary>
     public Blocker? OtherOperatorBlocker => UpstreamSets.FindBlocker(Live);
 

@@ -1,7 +1,5 @@
-using GitOpsOperator.Drift.Comparison;
 using GitOpsOperator.Monitoring.Live;
 using GitOpsOperator.Monitoring.Rendering;
-using k8s;
 using k8s.Models;
 
 namespace GitOpsOperator.Monitoring.Steps;
@@ -24,32 +22,12 @@ public abstract class ServerRendering
     /// <param name="findSecret">A function that returns the current Secret with a given name, or null if it does not exist.</param>
     public abstract IEnumerable<V1Secret> RenderStateSecrets(ServersLive live, Func<string, V1Secret?> findSecret);
 
-    /// <summary>Renders the desired version of a drifted object. Returns null if the object no longer exists.</summary>
-    /// <param name="target">The object's kind and name, as they appear in the drift report.</param>
-    /// <param name="generation">The new generation for rewritten files, or null if the files were not edited.</param>
-    public IKubernetesObject<V1ObjectMeta>? RenderRevertTarget(ServerComparison context, string target, string? generation)
-    {
-        var live = context.Live;
-        return target.Split('/') switch
-        {
-            ["Service", var name] when name == live.Names.GoverningService => GoverningService,
-            ["PodDisruptionBudget", var name] when FindShard(shard => live.Names.GetBudgetName(shard.Index) == name) is { } match =>
-                RenderBudget(match.Index),
-            ["StatefulSet", var name] when FindShard(shard => live.Names.GetShardName(shard.Index) == name) is { } match => RenderSet(
-                match
-            ),
-            [NodeSet.Kind, _] when FindShard(shard => shard.Set is not null) is { } match => NodeSet.ToDaemonSet(RenderSet(match)),
-            ["Pod", var name] when FindShard(shard => HasPod(shard, name)) is { } match => ObjectDrift.CreateExpectedPod(
-                RenderSet(match),
-                name
-            ),
-            _ => RenderOriginalFiles(target, generation),
-        };
+    /// <summary>Renders a shard's configuration Secret as the operator wrote it. Returns null if that content is unknown.</summary>
+    /// <param name="generation">The new generation for rewritten files, or null to keep the current generation.</param>
+    public abstract V1Secret? RenderPublished(ShardLive shard, string? generation);
 
-        ShardLive? FindShard(Func<ShardLive, bool> matches) => live.Shards.FirstOrDefault(matches);
-        bool HasPod(ShardLive shard, string name) => shard.Replicas.Any(replica => live.GetPodName(shard.Index, replica.Ordinal) == name);
-        V1StatefulSet RenderSet(ShardLive shard) => RenderStatefulSet(shard.Index, context.Pods.GetReplicaCount(shard));
-    }
+    /// <summary>Returns the shards' configuration Secrets together with all other generated files that the pods mount.</summary>
+    public virtual IEnumerable<MountedFiles> ListMountedFiles(IEnumerable<MountedFiles> configurations) => configurations;
 
     public abstract Task PublishAsync(ServerExecution execution, ServerStep.Publish step, CancellationToken cancellationToken);
 
@@ -57,7 +35,4 @@ public abstract class ServerRendering
     public abstract IEnumerable<string[]> ListCheckCommands(ServerFiles files, int shard);
 
     public abstract string MaskSecrets(string message, int shard);
-
-    /// <summary>Renders a drifted Secret or ConfigMap as the operator wrote it. Returns null if the original content is unknown.</summary>
-    protected abstract IKubernetesObject<V1ObjectMeta>? RenderOriginalFiles(string target, string? generation);
 }

@@ -69,7 +69,7 @@ internal sealed class CommandRoutes(
             (HttpContext context, string domain, string @namespace, string name) =>
                 IsVisible(ViewerFilter.GetViewer(context), new(domain, @namespace, name))
                 && state.Clusters.Find(new(domain, @namespace, name)) is var (_, report)
-                    ? ToJsonResult(RenderDrift(report.Cluster, report.Drifts, report.Phase == ClusterPhase.Converged))
+                    ? ToJsonResult(RenderDrift(report.Cluster, report.ListDriftResults(), report.Phase == ClusterPhase.Converged))
                     : NotFound
         );
     }

@@ -139,7 +139,7 @@ public sealed class ObservationTests : IAsyncLifetime
         );
         var live = await (await observer.ObserveAsync(desired, Token)).SeenByAsync(desired);
         var context = new AlertmanagerComparison(desired.WithLiveState(live), live, AlertmanagerHashes.Rendered);
-        var drifts = new AlertmanagerDrift(context, Objects(context), _cluster.View).Detect();
+        var drifts = new AlertmanagerDrift(context).Detect(await _cluster.CompareAsync(context, Objects(context)));
         return new(context.Desired, live with { Drifts = drifts }, AlertmanagerHashes.Rendered);
     }
 

@@ -55,9 +55,9 @@ public sealed class AdmissionDefaultsTests
         await api.View.StatefulSets.WaitAsync(ObjectKey.From(set), item => item?.Spec.Replicas == 2, Token);
         await Eventually.TrueAsync(() => api.View.Pods.Objects.Count > 0, "the pod", Token);
 
-        var differences = new EtcdDriftDetection(api.View)
-            .DetectDrift(desired, live)
-            .Where(fact => fact.Target is "StatefulSet/orders-0" or "Pod/orders-0-0");
+        var differences = (await new EtcdDrift(api.View, api.CreateDetector()).DetectAsync(desired, live, Token)).Where(fact =>
+            fact.Target is "StatefulSet/orders-0" or "Pod/orders-0-0"
+        );
         Assert.Equal(["Drift spec.replicas"], differences.Select(fact => $"{fact.Class} {fact.Path}"));
     }
 

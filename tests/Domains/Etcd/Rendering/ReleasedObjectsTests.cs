@@ -8,6 +8,7 @@ using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Drift.Comparison;
 using GitOpsOperator.Drift.Owners;
 using GitOpsOperator.Reconcile.Deciding;
+using GitOpsOperator.Reconcile.Drifts;
 using GitOpsOperator.Reconcile.Loop;
 using GitOpsOperator.Reconcile.Tests;
 using GitOpsOperator.Reconcile.Writing;
@@ -45,7 +46,8 @@ public sealed class ReleasedObjectsTests
         Assert.Equal(released.GetAnnotation(ObjectLabels.DesiredHashAnnotation), member.StatefulSet.DesiredHash);
         Assert.NotEqual(EtcdRendering.HashStatefulSet(desired.GetEffectiveTarget(live), Index), member.StatefulSet.SpecHash);
         Assert.Equal("converged", EtcdPlanner.Decide(desired, live, EtcdHashes.Rendered).Rule);
-        var reverted = (V1StatefulSet)RevertedObject.Render(desired.GetEffectiveTarget(live), live, "StatefulSet/orders-1", Index, null)!;
+        var expected = new EtcdExpectedObjects(desired.GetEffectiveTarget(live), live, EtcdHashes.Rendered).List().Items;
+        var reverted = (V1StatefulSet)expected.OfType<ExpectedObject>().Single(item => item.Name == "orders-1").Render(released)!;
         Assert.Equal(KubernetesJson.Serialize(released.Spec.Template.Spec), KubernetesJson.Serialize(reverted.Spec.Template.Spec));
     }
 
@@ -135,7 +137,7 @@ public sealed class ReleasedObjectsTests
                 Spec = new() { Containers = [new() { Name = "etcd", Image = desired.Spec.Image }] },
             }
         );
-        Assert.DoesNotContain(Differences(), fact => fact.Target != "etcd/members");
+        Assert.DoesNotContain(await DetectAsync(), fact => fact.Target != "etcd/members");
 
         await Protector(api).ProtectAllAsync(Token);
 
@@ -145,7 +147,7 @@ public sealed class ReleasedObjectsTests
         await api.Objects.ProtectPodAsync(pod, Owner, Token);
 
         await Task.WhenAll(checks.Select(check => check()));
-        Assert.DoesNotContain(Differences(), fact => fact.Target != "etcd/members");
+        Assert.DoesNotContain(await DetectAsync(), fact => fact.Target != "etcd/members");
 
         V1ObjectMeta LabeledAsMember(string name) =>
             new()
@@ -156,15 +158,16 @@ public sealed class ReleasedObjectsTests
             };
 
         // The API server has the objects of only one member, and the fixture has a different cluster token than the model.
-        ImmutableArray<DriftFact> Differences() =>
-            new EtcdDriftDetection(api.View).DetectDrift(
+        Task<ImmutableArray<DriftFact>> DetectAsync() =>
+            new EtcdDrift(api.View, api.CreateDetector()).DetectAsync(
                 desired,
                 live with
                 {
                     Members = [live.Members[Index]],
                     Membership = null,
                     Record = live.Record! with { Incarnation = "incarnation" },
-                }
+                },
+                Token
             );
 
         async Task AddAsync<T>(WritableKind<T> kind, T item)

@@ -2,6 +2,7 @@ using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Domains.Etcd.Rendering;
 using GitOpsOperator.Domains.Etcd.Tests.Planning;
 using GitOpsOperator.Drift.Cache;
+using GitOpsOperator.Reconcile.Caching;
 using GitOpsOperator.TestKit.Drift;
 using k8s.Models;
 
@@ -14,7 +15,7 @@ public sealed class RenderCacheTests
     [Fact]
     public void Comparison_runs_again_only_if_an_input_changes()
     {
-        var cache = new RenderCache(new());
+        var cache = new ResultCache();
         var live = new object();
 
         Assert.True(Runs(Target(), live));
@@ -27,17 +28,7 @@ public sealed class RenderCacheTests
         bool Runs(EtcdTarget target, object inputs)
         {
             var hasRun = false;
-            cache.Compare(
-                "StatefulSet",
-                0,
-                target,
-                inputs,
-                () =>
-                {
-                    hasRun = true;
-                    return [];
-                }
-            );
+            cache.GetOrCompute("StatefulSet", (new TargetValues(target), inputs), () => hasRun = true);
             return hasRun;
         }
 
@@ -57,16 +48,15 @@ public sealed class RenderCacheTests
         var set = EtcdRendering.RenderStatefulSet(desired.GetEffectiveTarget(live), 0, voter: true);
         await using var api = await HandEdits.StartAsync(desired.Owner, Token);
         await api.Objects.ApplyAsync(api.Objects.Kinds.StatefulSets, set, Token);
-        Assert.Empty(ListDriftedPaths());
+        Assert.Empty(await ListDriftedPathsAsync());
 
         await api.PatchAsync(set, new V1Patch("""{"spec": {"replicas": 2}}""", V1Patch.PatchType.MergePatch), Token);
         await api.View.StatefulSets.WaitAsync(ObjectKey.From(set), item => item?.Spec.Replicas == 2, Token);
 
-        Assert.Equal(["spec.replicas"], ListDriftedPaths());
+        Assert.Equal(["spec.replicas"], await ListDriftedPathsAsync());
 
-        IEnumerable<string> ListDriftedPaths() =>
-            new EtcdDriftDetection(api.View)
-                .DetectDrift(desired, live)
+        async Task<IEnumerable<string>> ListDriftedPathsAsync() =>
+            (await new EtcdDrift(api.View, api.CreateDetector()).DetectAsync(desired, live, Token))
                 .Where(fact => fact.Target == "StatefulSet/orders-0")
                 .Select(fact => fact.Path);
     }

@@ -351,6 +351,18 @@ internal sealed partial class SimulatedKubernetes
                 new V1StatefulSetStatus { ObservedGeneration = set.Metadata.Generation, UpdateRevision = TemplateRevision.Of(set) }
             );
             Store.Put(Kinds.StatefulSet, stored);
+            var name = TemplateRevision.Of(set);
+            var revision = new V1ControllerRevision
+            {
+                Metadata = new()
+                {
+                    Name = name,
+                    NamespaceProperty = Namespace,
+                    Uid = name,
+                },
+                Data = new { spec = new { template = set.Spec.Template } },
+            };
+            Store.Put(Kinds.Find("apps", "v1", "controllerrevisions")!, Node(revision.Initialize()));
         }
     }
 

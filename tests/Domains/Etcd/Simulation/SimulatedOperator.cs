@@ -31,7 +31,7 @@ internal sealed class SimulatedOperator : IDisposable
     private readonly EtcdEndpoints _etcdEndpoints;
     private readonly EtcdObserver _observer;
     private readonly EtcdExecutor _executor;
-    private readonly EtcdDriftDetection _detection;
+    private readonly EtcdDrift _detection;
     private readonly TimeProvider _time;
     private readonly Flaw _flaw;
     private int _looks;
@@ -71,7 +71,7 @@ internal sealed class SimulatedOperator : IDisposable
             time
         );
         _executor = new(client, view, _etcdEndpoints, new() { Writer = name, Freshness = flaw.MaxAge }, time);
-        _detection = new(view);
+        _detection = new(view, new(client, view, time));
     }
 
     public IReadOnlyList<ILaggingKind> Watches => _view.Watches;
@@ -90,7 +90,7 @@ internal sealed class SimulatedOperator : IDisposable
             var live = _flaw.See(HistoryChoice.MaskDiscarded(desired, seen));
             if (++_looks % LooksPerComparison == 0)
             {
-                live = live with { Drifts = _detection.DetectDrift(desired, live) };
+                live = live with { Drifts = await _detection.DetectAsync(desired, live, CancellationToken.None) };
             }
 
             var decision = _flaw.Decide(live, EtcdPlanner.Decide(desired, live, EtcdHashes.Rendered, _flaw.Gate).Decision);

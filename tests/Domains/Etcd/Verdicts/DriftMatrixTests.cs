@@ -49,7 +49,7 @@ public sealed class DriftMatrixTests
             run.RecreatePods(members);
         }
 
-        run.AssertReported(targets, mayBeUnchecked: state is "no quorum" or "rollout");
+        run.AssertReported(targets, mayBeUnchecked: state is "no quorum" or "rollout" || operation == "Delete Pod");
         run.AssertRecovers(mayBeBlocked: state is "no quorum" or "rollout" && operation == "Delete PersistentVolumeClaim");
     }
 

@@ -177,6 +177,23 @@ public sealed class DriftReportTests
     }
 
     [Fact]
+    public void Deleted_pod_is_an_event_and_not_drift()
+    {
+        using var cluster = new ClusterScenario("converged");
+        var day = cluster.Day;
+        day.IsPredictable = false;
+        cluster.AfterEachSecond = () => Assert.DoesNotContain(day.Report!.Drifts, entry => entry.Fact.IsDrift);
+        cluster.Run(new("{resources: {requests: {cpu: 200m}}}"));
+        Assert.DoesNotContain(day.Report!.History, entry => entry.Reason == "PodDeleted");
+
+        day.Kubernetes.Delete(Kinds.Pod, "orders-1-0");
+        cluster.Pass(seconds: 40);
+
+        var deletion = Assert.Single(day.Report.History, entry => entry.Reason == "PodDeleted");
+        Assert.Contains("orders-1-0", deletion.Text, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void Surplus_PVC_is_reported_and_kept()
     {
         using var cluster = new ClusterScenario("new");

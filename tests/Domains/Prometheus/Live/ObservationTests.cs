@@ -111,6 +111,22 @@ public sealed class ObservationTests : IAsyncLifetime
         Assert.Equal((hasLoaded ? live.Confirmed!.Shards[1].Digest : null, hasLoaded), (process.ConfigurationDigest, process.HasSettled));
     }
 
+    [Fact]
+    public async Task PVC_of_a_removed_replica_is_listed_but_is_not_drift()
+    {
+        var desired = Desired("storage: {volumeClaimTemplate: {metadata: {name: data}, spec: {resources: {requests: {storage: 1Gi}}}}}");
+        var live = await RunningAsync(desired);
+        var shard = live.Shards[0];
+        live = live with { Shards = [shard with { Claims = shard.Claims.Add(shard.Claims[0] with { Ordinal = 2 }) }] };
+        var context = new PrometheusComparison(desired.AdjustTo(live), live, Hashes);
+
+        var facts = await _cluster.CompareAsync(context, Objects(context.Desired, live));
+
+        var unused = Assert.Single(facts, fact => fact.Target.StartsWith("PersistentVolumeClaim/", StringComparison.Ordinal));
+        Assert.False(unused.IsDrift);
+        Assert.EndsWith("delete pvc data-prometheus-main-2", unused.Action, StringComparison.Ordinal);
+    }
+
     private static PrometheusDesired Scraping(string spec) => Desired($"serviceMonitorSelector: {{}}\n{spec}");
 
     private static IEnumerable<string> ListDrifted(PrometheusLive live) =>
@@ -126,7 +142,10 @@ public sealed class ObservationTests : IAsyncLifetime
         var observer = new ServerObserver<PrometheusLive>(_cluster.Client, _cluster.View, Codec, replicas, TimeProvider.System);
         var live = await (await observer.ObserveAsync(desired, Token)).SeenByAsync(desired);
         var context = new PrometheusComparison(desired.AdjustTo(live), live, Hashes);
-        return live with { Drifts = new PrometheusDrift(context, Objects(context.Desired, live), _cluster.View).Detect() };
+        return live with
+        {
+            Drifts = new PrometheusDrift(context).Detect(await _cluster.CompareAsync(context, Objects(context.Desired, live))),
+        };
     }
 
     private ServerDriftMatrix CreateMatrix() =>

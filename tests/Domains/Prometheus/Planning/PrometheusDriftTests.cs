@@ -1,3 +1,4 @@
+using GitOpsOperator.Domains.Prometheus.Drifts;
 using GitOpsOperator.Domains.Prometheus.Live;
 using GitOpsOperator.Domains.Prometheus.Planning;
 using GitOpsOperator.Domains.Prometheus.Rendering;
@@ -30,6 +31,28 @@ public sealed class PrometheusDriftTests
 
         Assert.Equal(new ServerStep.RevertDrift("StatefulSet/prometheus-main"), Assert.Single(steps));
         Assert.Empty(end.Drifts);
+    }
+
+    [Theory]
+    [InlineData("rules: edited")]
+    [InlineData("scrape jobs: edited")]
+    [InlineData("the last reload failed")]
+    public async Task Replica_with_other_files_shows_the_part_that_differs(string loaded)
+    {
+        var live = await RunningAsync(Desired());
+        var replica = live.Shards[0].Replicas[0];
+        var process = loaded switch
+        {
+            "rules: edited" => replica.GetProcess()! with { RuleMarks = ["edited"] },
+            "scrape jobs: edited" => replica.GetProcess()! with { JobMarks = ["edited"] },
+            _ => replica.GetProcess()! with { ReloadSucceeded = false },
+        };
+        live = live with { Shards = [live.Shards[0] with { Replicas = [replica with { Server = process }] }] };
+
+        var fact = Assert.Single(new PrometheusDrift(new(Desired().AdjustTo(live), live, Hashes)).Detect([]));
+
+        Assert.Equal(loaded, fact.Live);
+        Assert.NotEqual(fact.Git, fact.Live);
     }
 
     [Fact]

@@ -82,7 +82,7 @@ public sealed class DriftTests
     }
 
     [Fact]
-    public async Task Removed_member_and_deleted_pod_are_reported_without_an_actor_and_repaired()
+    public async Task Removed_member_and_deleted_pod_are_reported_and_repaired()
     {
         var cancellationToken = TestContext.Current.CancellationToken;
         await using var run = await EtcdRun.StartAsync(Binaries.Etcd(Binaries.Newer), cancellationToken);
@@ -97,7 +97,12 @@ public sealed class DriftTests
             cancellationToken
         );
         await run.KubectlAsync(["delete", "pod", $"{followers[0]}-0", "--wait=false"], cancellationToken);
-        await run.FileUntilAsync(Report, "the pod", text => IsWithoutActor(Entry(text, $"Pod/{followers[0]}-0", "")), cancellationToken);
+        await run.FileUntilAsync(
+            EtcdRun.StatusPath,
+            "the event",
+            text => text.Contains("PodDeleted", StringComparison.Ordinal),
+            cancellationToken
+        );
         await run.KubectlAsync(["patch", "pod", $"{followers[0]}-0", "--type=merge", "--patch", Finalizers()], cancellationToken);
         await run.UntilAsync("the pod back", now => now is { Phase: "Converged", HealthyVoters: 3 }, cancellationToken);
         Assert.Equal(

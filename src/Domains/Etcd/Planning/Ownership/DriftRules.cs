@@ -23,7 +23,7 @@ internal static class DriftRules
         }
 
         var owner = context.Live.Members.FirstOrDefault(member => BelongsToMember(context.Names, member.Index, target));
-        return new(new EtcdStep.RevertDrift(target, owner?.Index, context.MinAvailable));
+        return new(new EtcdStep.RevertDrift(target, owner?.Index));
     }
 
     private static bool BelongsToMember(EtcdNames names, int index, string target) =>

@@ -11,7 +11,7 @@ public abstract partial record EtcdStep
     /// </summary>
     /// <param name="Target">The object's kind and name, as in <see cref="GitOpsOperator.Drift.Comparison.DriftFact.Target"/>.</param>
     /// <param name="Index">The index of the member that the object belongs to. Null for a shared object.</param>
-    public sealed record RevertDrift(string Target, int? Index, int? MinAvailable) : EtcdStep, IRevertStep
+    public sealed record RevertDrift(string Target, int? Index) : EtcdStep, IRevertStep
     {
         public override StepDescription Describe(EtcdLive before) =>
             new()
@@ -28,7 +28,8 @@ public abstract partial record EtcdStep
 
         internal override async Task<StepOutcome> ExecuteAsync(EtcdExecution execution, CancellationToken cancellationToken)
         {
-            if (RevertedObject.Render(execution.Accepted, execution.Live, Target, Index, MinAvailable) is not { } rendered)
+            var expected = new EtcdExpectedObjects(execution.Accepted, execution.Live, EtcdHashes.Rendered).List();
+            if (expected.Render(execution.Objects.View, Target) is not { } rendered)
             {
                 return new StepOutcome.NotYet($"{Target} is no longer part of the cluster");
             }

@@ -1,45 +1,11 @@
 using GitOpsOperator.Domains.Prometheus.Live;
-using GitOpsOperator.Drift.Comparison;
-using k8s;
 using k8s.Models;
 
 namespace GitOpsOperator.Domains.Prometheus.Rendering;
 
-/// <summary>Renders the state to which a drifted Secret or ConfigMap is reverted. This class has no side effects.</summary>
-internal static class RevertedObject
+/// <summary>Renders the Secrets and ConfigMaps that the operator has published, optionally with a new generation marker.</summary>
+internal static class WrittenFiles
 {
-    /// <summary>
-    /// Returns the object as the operator originally wrote it. Returns null if the object no longer exists or its original content is
-    /// unknown.
-    /// </summary>
-    /// <param name="target">The kind and name, in the format of <see cref="DriftFact.Target"/>.</param>
-    /// <param name="generation">The new generation marker for rewritten files, or null to keep the current marker.</param>
-    public static IKubernetesObject<V1ObjectMeta>? Render(
-        PrometheusDesired desired,
-        PrometheusLive live,
-        string target,
-        string? generation = null
-    )
-    {
-        var names = desired.Names;
-        if (live.Shards.FirstOrDefault(shard => target == $"Secret/{names.GetSecretName(shard.Index)}") is { } owner)
-        {
-            return RenderConfiguration(desired, live, owner, generation);
-        }
-
-        var jobSecrets = live.Shards.SelectMany(shard => shard.AdditionalFiles.Select((_, index) => (Shard: shard, Index: index)));
-        var jobSecret = jobSecrets.FirstOrDefault(entry => target == $"Secret/{names.GetJobSecret(entry.Shard.Index, entry.Index)}");
-        if (jobSecret.Shard is not null)
-        {
-            return RenderJobs(desired, live, jobSecret.Shard, jobSecret.Index, generation);
-        }
-
-        var ruleMapIndex = Enumerable
-            .Range(0, live.RuleDigests.Length)
-            .FirstOrDefault(index => target == $"ConfigMap/{names.GetRuleMap(index)}", -1);
-        return ruleMapIndex < 0 ? null : RenderRules(desired, live, ruleMapIndex, generation);
-    }
-
     /// <summary>
     /// Returns a shard's configuration Secret as the operator wrote it, or null if the Secret is missing or its content is unknown.
     /// </summary>

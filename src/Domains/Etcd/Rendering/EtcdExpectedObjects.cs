@@ -1,0 +1,165 @@
+using GitOpsOperator.Domains.Etcd.Live;
+using GitOpsOperator.Drift.Comparison;
+using GitOpsOperator.Drift.Owners;
+using GitOpsOperator.Reconcile.Drifts;
+using GitOpsOperator.Reconcile.Members;
+using k8s.Models;
+
+namespace GitOpsOperator.Domains.Etcd.Rendering;
+
+/// <summary>Lists the objects of a running etcd cluster. Each member is rendered from the manifest that applies to that member.</summary>
+internal sealed class EtcdExpectedObjects(EtcdTarget accepted, EtcdLive live, EtcdHashes hashes)
+{
+    private readonly EtcdNames _names = new(live.Cluster);
+    private readonly EtcdRecord _record = live.Record!;
+
+    /// <summary>Affects only how differences are reported, so a revert does not need it.</summary>
+    public DriftMemory Memory { get; init; } = new();
+
+    public bool IsImportUnrequested { get; init; }
+
+    public ExpectedObjects List() =>
+        new(
+            live.Cluster,
+            [.. ListShared(), .. live.Members.SelectMany(ListMember), new MemberClaims($"data-{live.Cluster.Name}-", accepted.Owner)]
+        );
+
+    /// <summary>Returns the reason why a member is not compared, or null if it should be running.</summary>
+    public string? FindSkipReason(MemberLive member)
+    {
+        // Without a member list, a joining or leaving member may be a voter that quorum depends on.
+        var isRoleKnown = live.Membership is not null || _record.Intent is EtcdIntent.Bootstrap;
+        var isMoving = isRoleKnown && EtcdStateDrift.IsJoiningOrLeaving(_record.Intent, member);
+        var isDiscarded = _record.Discarded?.Members.Any(volume => volume.BelongsTo(member)) == true;
+        var shouldRun = !isMoving && !isDiscarded && MemberExpectation.ShouldRun(new(accepted, live, member.Index, hashes), member);
+        return shouldRun ? null : "the member is joining, leaving or stopping";
+    }
+
+    /// <summary>Returns whether a member was stopped on purpose, and has at most a PVC left.</summary>
+    public bool IsAbsent(MemberLive member) => member is { StatefulSet: null, Boot: null, Pod: null } && FindSkipReason(member) is not null;
+
+    /// <summary>The record does not distinguish a cluster that is still starting from one whose objects were deleted.</summary>
+    public static DriftFact MarkMissingAsUnchecked(DriftFact fact) =>
+        fact is { Class: DriftClass.Drift, Path: "", Live: null }
+            ? DriftFact.CreateNotChecked(fact.Target, "", "the object was either deleted or has not been created yet")
+            : fact;
+
+    private IEnumerable<ExpectedObject> ListShared()
+    {
+        var inputs = new TargetValues(accepted);
+        yield return new(V1Service.KubeKind, _names.PeerService, _ => EtcdRendering.RenderPeerService(accepted)) { Inputs = inputs };
+        yield return new(V1Service.KubeKind, _names.ClientService, _ => EtcdRendering.RenderClientService(accepted)) { Inputs = inputs };
+        if (VoterBudget.ComputeMinAvailable(accepted, live, hashes) is { } minimum)
+        {
+            yield return new(
+                V1PodDisruptionBudget.KubeKind,
+                _names.DisruptionBudget,
+                _ => EtcdRendering.RenderDisruptionBudget(accepted, minimum)
+            )
+            {
+                Inputs = (inputs, minimum),
+            };
+        }
+
+        yield return new(V1NetworkPolicy.KubeKind, _names.NetworkPolicy, _ => EtcdRendering.RenderNetworkPolicy(accepted))
+        {
+            Inputs = inputs,
+            SkipReason = IsImportUnrequested ? "Git does not request the current import" : null,
+        };
+    }
+
+    private IEnumerable<Expectation> ListMember(MemberLive member)
+    {
+        var current = new MemberTarget(accepted, live, member.Index, hashes).Current;
+        var claim = ExpectClaim(member, current);
+        if (IsAbsent(member))
+        {
+            // Without hibernation, the PVC belongs to a removed member, and may have the size from an earlier manifest.
+            return _record.Hibernates ? [claim] : [];
+        }
+
+        var set = ExpectStatefulSet(member, current);
+        var skipReason = FindSkipReason(member);
+        Expectation[] objects = [set, ExpectBoot(member), claim, ExpectPod(member, set)];
+        return objects.Select(item => item with { SkipReason = skipReason ?? item.SkipReason });
+    }
+
+    private ExpectedObject ExpectStatefulSet(MemberLive member, EtcdTarget current)
+    {
+        var isVoter = VoterBudget.HasVoterLabel(member);
+        return new(
+            V1StatefulSet.KubeKind,
+            _names.GetMemberName(member.Index),
+            set => PlacementHint.CopyFromLive(EtcdRendering.RenderStatefulSet(current, member.Index, isVoter), (V1StatefulSet)set)
+        )
+        {
+            Inputs = (new TargetValues(current), isVoter),
+            IsSameManifest = null,
+            WhenMissing = "recreated without data loss",
+            SkipReason = IsRecreatedForExpansion(member) ? "it is being recreated for a larger volume" : null,
+            Interpret = fact => Interpret(member, fact),
+        };
+    }
+
+    /// <summary>A joining member's ConfigMap lists the peers until the member has started. The operator then seals it.</summary>
+    private ExpectedObject ExpectBoot(MemberLive member) =>
+        new(
+            V1ConfigMap.KubeKind,
+            _names.GetBootName(member.Index),
+            _ => EtcdRendering.RenderSealedBoot(accepted, member.Index, _record.Incarnation)
+        )
+        {
+            Inputs = (new TargetValues(accepted), _record.Incarnation),
+            HasInitialForm = true,
+            WhenMissing = "recreated and sealed",
+            Interpret = fact => Interpret(member, fact),
+        };
+
+    /// <summary>During a change of the size, a PVC may have the size of either its StatefulSet or the accepted manifest.</summary>
+    private ExpectedClaim ExpectClaim(MemberLive member, EtcdTarget current)
+    {
+        var exceedsTemplate = (current.Spec.Storage as MemberStorage.Persistent)?.Size < member.Claim?.Size;
+        return new(_names.GetClaimName(member.Index), exceedsTemplate ? (accepted.Spec.Storage as MemberStorage.Persistent)?.Size : null);
+    }
+
+    private ExpectedPod ExpectPod(MemberLive member, ExpectedObject set) =>
+        new(_names.GetPodName(member.Index), set)
+        {
+            IsBeingReplaced = member.Pod is { Terminating: true } || EtcdStateDrift.IsRestarting(_record.Intent, member),
+            ReportsDeletedClaims = false,
+            Interpret = fact =>
+                fact.Path.Contains(ObjectLabels.Role, StringComparison.Ordinal)
+                    ? InterpretRoleLabel(member, fact)
+                    : Interpret(member, fact),
+        };
+
+    /// <summary>A dedicated planner rule restores the role label, after checking that the member can serve clients.</summary>
+    private DriftFact InterpretRoleLabel(MemberLive member, DriftFact fact) =>
+        Memory.AwaitsRole(member.Index)
+            ? DriftFact.CreateNotChecked(fact.Target, fact.Path, "the label was either removed or has not been added yet")
+            : fact with
+            {
+                Reverts = false,
+                Action = "the label is restored once the member can serve clients",
+            };
+
+    private DriftFact Interpret(MemberLive member, DriftFact fact)
+    {
+        if (live.Membership is null && !MemberExpectation.CanHoldData(member))
+        {
+            // A user may be restoring the volume. Scaling the member up would make Kubernetes create an empty PVC in its place.
+            const string Withheld = "not reverted until the member's volume or the quorum is restored";
+            return fact.Reverts ? fact with { Reverts = false, Action = Withheld } : fact;
+        }
+
+        var mayBeStarting = live.Membership is null ? !Memory.HasServed : Memory.IsResuming;
+        return mayBeStarting ? MarkMissingAsUnchecked(fact) : fact;
+    }
+
+    /// <summary>Returns whether the operator has deleted the member's StatefulSet in order to change its immutable PVC template.</summary>
+    private bool IsRecreatedForExpansion(MemberLive member) =>
+        member is { StatefulSet: null or { Terminating: true }, Pod.Terminating: false }
+        && _record.Waiting is { } waiting
+        && waiting.Indexes.Contains(member.Index)
+        && accepted.PreviousSpec.Storage != accepted.Spec.Storage;
+}

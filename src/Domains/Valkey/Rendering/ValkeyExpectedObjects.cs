@@ -1,0 +1,59 @@
+using GitOpsOperator.Domains.Valkey.Live;
+using GitOpsOperator.Drift.Comparison;
+using GitOpsOperator.Reconcile.Drifts;
+using GitOpsOperator.Reconcile.Members;
+
+namespace GitOpsOperator.Domains.Valkey.Rendering;
+
+/// <summary>Lists the objects of a cluster according to its accepted manifest.</summary>
+internal sealed class ValkeyExpectedObjects(ValkeyDesired desired, ValkeyLive live, ValkeyRecord record)
+{
+    /// <summary>The member that the client Service selects. During an operation, the Service changes separately from the record.</summary>
+    public int? Routed { get; init; } = record.Operation is null ? record.Primary : live.Routed;
+
+    public ExpectedObjects List() =>
+        new(
+            live.Cluster,
+            [
+                .. ObjectId.List(record.Size).Select(ExpectObject),
+                .. live.Members.Select(ExpectPod),
+                .. live.Members.Select(ExpectClaim),
+                new MemberClaims($"data-valkey-{live.Cluster.Name}-", desired.Owner),
+            ]
+        );
+
+    private ExpectedObject ExpectObject(ObjectId id) =>
+        new(id.Kind, id.GetName(live.Names), existing => new ValkeyRendering(desired, record).Render(id, Routed, existing))
+        {
+            Inputs = (desired, record, Routed),
+            IsSameManifest = null,
+            WhenMissing = id.Type == ObjectType.Secret ? "not recreated, because the passwords would change" : "recreated",
+            Interpret = fact => Interpret(id, fact),
+        };
+
+    private DriftFact? Interpret(ObjectId id, DriftFact fact)
+    {
+        if (fact.Path.Length == 0)
+        {
+            return record.IsApplied ? fact : DriftFact.CreateNotChecked(fact.Target, "", "it is being created");
+        }
+
+        // The passwords are random, and the hash annotation depends on them.
+        return id.Type != ObjectType.Secret || fact.Path.StartsWith("metadata.labels", StringComparison.Ordinal) ? fact : null;
+    }
+
+    private ExpectedPod ExpectPod(MemberLive member) =>
+        new(live.Names.GetPod(member.Index), ExpectObject(ObjectId.ForMember(member.Index))) { MayRestart = record.Size > 1 };
+
+    private ExpectedClaim ExpectClaim(MemberLive member)
+    {
+        var name = live.Names.GetClaim(member.Index);
+        if (desired.Spec.Storage is not MemberStorage.Persistent storage)
+        {
+            return new(name, Size: null);
+        }
+
+        var isSizeInUse = record.Spec.Storage == storage || live.Members.Any(other => other.Claim?.Capacity <= storage.Size);
+        return new(name, isSizeInUse && member.Claim?.KeepsRequestAbove(storage.Size) == true ? storage.Size : null);
+    }
+}

@@ -1,0 +1,50 @@
+using GitOpsOperator.Drift.Owners;
+using k8s;
+using k8s.Models;
+
+namespace GitOpsOperator.Drift.Comparison;
+
+/// <summary>Relates a pod to the revisions of its workload.</summary>
+/// <param name="Workload">The live StatefulSet or DaemonSet.</param>
+public sealed record PodRevision(IKubernetesObject<V1ObjectMeta> Workload, V1Pod Pod)
+{
+    private string? Label => Pod.GetLabel("controller-revision-hash");
+
+    /// <summary>The name of the ControllerRevision with the pod's template. Null if the pod has no revision label.</summary>
+    public string? Name => Workload is V1DaemonSet && Label is not null ? $"{Workload.Name()}-{Label}" : Label;
+
+    public V1PodTemplateSpec LiveTemplate => FindTemplate(Workload)!;
+
+    /// <summary>Whether the pod comes from the live template. False until the controller has reported that template's revision.</summary>
+    public bool IsCurrent =>
+        Workload switch
+        {
+            V1StatefulSet { Status: { } status } => status.ObservedGeneration == Workload.Generation() && status.UpdateRevision == Label,
+            V1DaemonSet { Status: { } status } => status.ObservedGeneration == Workload.Generation() && HasCurrentGeneration(status),
+            _ => false,
+        };
+
+    /// <summary>Whether the operator has applied a new template since the pod was created.</summary>
+    public bool AwaitsRollout
+    {
+        get
+        {
+            var hasSpecHash = Pod.GetAnnotation(ObjectLabels.SpecHashAnnotation) is not null;
+            var key = hasSpecHash ? ObjectLabels.SpecHashAnnotation : ObjectLabels.DesiredHashAnnotation;
+            return Pod.GetAnnotation(key) is { } hash && LiveTemplate.Metadata.Annotations?.Contains(new(key, hash)) != true;
+        }
+    }
+
+    /// <summary>Returns null if the workload is missing, or if the cache holds only its metadata.</summary>
+    public static V1PodTemplateSpec? FindTemplate(IKubernetesObject<V1ObjectMeta>? workload) =>
+        (workload as V1StatefulSet)?.Spec?.Template ?? (workload as V1DaemonSet)?.Spec?.Template;
+
+    private bool HasCurrentGeneration(V1DaemonSetStatus status) =>
+        (status.UpdatedNumberScheduled ?? 0) >= status.CurrentNumberScheduled
+        || Pod.GetLabel("pod-template-generation") == Workload.GetAnnotation("deprecated.daemonset.template.generation");
+}
+
+/// <summary>The template from which a pod was created.</summary>
+/// <param name="Spec">Null if the template is unknown.</param>
+/// <param name="Error">The reason why the template could not be read. Null if it is known, or if no attempt was made.</param>
+public readonly record struct SourceTemplate(V1PodSpec? Spec, string? Error = null);

@@ -1,0 +1,99 @@
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using GitOpsOperator.Drift.Owners;
+using k8s;
+using k8s.Models;
+
+namespace GitOpsOperator.Drift.Comparison;
+
+/// <summary>
+/// Reconstructs the field managers of an object that was restored without them. Kubernetes assigns every field of such an object to the
+/// backup tool, including the defaults. The fields would then look like manual edits, and server-side apply could never remove one.
+/// </summary>
+public static class RestoredObject
+{
+    private static readonly FieldPath OwnerLabel = FieldPath.Root.WithField("metadata").WithField("labels").WithField(ObjectLabels.Owner);
+
+    /// <summary>Returns whether the operator has yet to take back the fields of an object.</summary>
+    public static bool NeedsOwner(IKubernetesObject<V1ObjectMeta> live) => IsUntracked(live) || FindRestorer(live) is not null;
+
+    /// <summary>Once the field managers of a stored object are cleared, Kubernetes records none until the next server-side apply.</summary>
+    public static bool IsUntracked(IKubernetesObject<V1ObjectMeta> live) =>
+        IsAppliedKind(live) && live.Metadata is { Uid: not null, ManagedFields: null or [] };
+
+    /// <summary>Returns whether the operator wrote a field that it declares, either to this object or to its backed-up original.</summary>
+    public static bool IsFromOperator(IKubernetesObject<V1ObjectMeta> live, FieldPath path) =>
+        new FieldOwners(live.Metadata).IsOwned(path)
+        || IsUntracked(live)
+        || (FindRestorer(live) is { } restorer && FieldOwners.Owns(restorer, path));
+
+    /// <summary>Returns the field managers as they were before the backup. Those of any other object are returned unchanged.</summary>
+    public static IList<V1ManagedFieldsEntry> ListManagers(IKubernetesObject<V1ObjectMeta> rendered, IKubernetesObject<V1ObjectMeta> live)
+    {
+        var entries = live.Metadata.ManagedFields ?? [];
+        if (FindRestorer(live) is not { } restorer)
+        {
+            return entries;
+        }
+
+        var (ownFields, addedFields) = new RestoredFields(rendered, live).Split((JsonElement)restorer.FieldsV1);
+        var ownEntry = entries.FirstOrDefault(IsOwnApply);
+        if (ownEntry?.FieldsV1 is JsonElement appliedFields)
+        {
+            AddFields(ownFields, appliedFields);
+        }
+
+        // The time of the operator's last write is unknown. With the time of the restore, older pods would count as outdated.
+        var managers = entries.Where(entry => entry != restorer && entry != ownEntry).ToList();
+        managers.Add(CreateEntry(ObjectLabels.FieldManager, "Apply", ownEntry?.Time ?? DateTime.UnixEpoch, ownFields));
+        if (addedFields.Count > 0)
+        {
+            managers.Add(CreateEntry(restorer.Manager, restorer.Operation, restorer.Time, addedFields));
+        }
+
+        return managers;
+
+        V1ManagedFieldsEntry CreateEntry(string manager, string operation, DateTime? time, JsonObject fields) =>
+            new()
+            {
+                Manager = manager,
+                Operation = operation,
+                Time = time,
+                ApiVersion = restorer.ApiVersion,
+                FieldsType = restorer.FieldsType,
+                FieldsV1 = JsonSerializer.SerializeToElement(fields),
+            };
+    }
+
+    internal static bool IsOwnApply(V1ManagedFieldsEntry entry) =>
+        entry is { Manager: ObjectLabels.FieldManager, Operation: "Apply", Subresource: null or "" };
+
+    /// <summary>
+    /// Finds the manager that wrote the owner label before the operator did. An update takes a field away from its previous manager, so an
+    /// updater shares the label with the operator only if it came first.
+    /// </summary>
+    private static V1ManagedFieldsEntry? FindRestorer(IKubernetesObject<V1ObjectMeta> live)
+    {
+        if (!IsAppliedKind(live) || live.Metadata.ManagedFields is not { } entries)
+        {
+            return null;
+        }
+
+        var writer = entries.FirstOrDefault(entry => entry.Manager != ObjectLabels.FieldManager && FieldOwners.Owns(entry, OwnerLabel));
+        var ownEntry = entries.FirstOrDefault(IsOwnApply);
+        var cameFirst = ownEntry is null || (writer is { Operation: "Update" } && FieldOwners.Owns(ownEntry, OwnerLabel));
+        return cameFirst ? writer : null;
+    }
+
+    /// <summary>Pods and PVCs get the owner label from the controllers that create them.</summary>
+    private static bool IsAppliedKind(IKubernetesObject<V1ObjectMeta> live) =>
+        live is V1StatefulSet or V1DaemonSet or V1Service or V1ConfigMap or V1Secret or V1PodDisruptionBudget or V1NetworkPolicy;
+
+    private static void AddFields(JsonNode fieldSet, JsonElement additions)
+    {
+        foreach (var field in additions.EnumerateObject())
+        {
+            AddFields(fieldSet[field.Name] ??= new JsonObject(), field.Value);
+        }
+    }
+}

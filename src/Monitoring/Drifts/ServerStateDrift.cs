@@ -1,0 +1,88 @@
+using GitOpsOperator.Drift.Comparison;
+using GitOpsOperator.Monitoring.Live;
+using GitOpsOperator.Monitoring.Steps;
+
+namespace GitOpsOperator.Monitoring.Drifts;
+
+/// <summary>Compares the published configuration of a Prometheus or Alertmanager with the status of each process.</summary>
+public abstract class ServerStateDrift(ServerComparison context)
+{
+    /// <summary>The target of the drift entries that describe a process, such as <c>prometheus/replicas</c>.</summary>
+    protected abstract string ProcessTarget { get; }
+
+    private bool IsRollingOut => context.Live.PublishedDigest != context.Live.Confirmed!.Digest;
+
+    /// <summary>Returns all differences of the cluster.</summary>
+    /// <param name="objectFacts">The differences in the cluster's <see cref="ServerExpectedObjects"/>.</param>
+    public ImmutableArray<DriftFact> Detect(ImmutableArray<DriftFact> objectFacts)
+    {
+        if (ServerExpectedObjects.FindSkipReason(context) is { } reason)
+        {
+            return [DriftFact.CreateNotChecked(DriftFact.AllTargets, "", reason)];
+        }
+
+        return
+        [
+            .. FindDesiredChange(),
+            .. objectFacts,
+            .. context.Pods.RunningShards.SelectMany(shard => shard.Replicas.SelectMany(replica => CompareReplica(shard, replica))),
+        ];
+
+        IEnumerable<DriftFact> CompareReplica(ShardLive shard, ReplicaLive replica) =>
+            replica.Server is null or { IsAssumed: true }
+                ? [CreateNotCheckedFact(shard, replica, "cannot query the replica")]
+                : CompareProcess(shard, replica);
+    }
+
+    /// <summary>Returns the identifiers of the published configuration and of the configuration that a replica runs instead.</summary>
+    protected abstract (string? Published, string Loaded) DescribeUnloaded(ShardLive shard, ReplicaLive replica);
+
+    /// <summary>
+    /// Reports a replica that does not run the published configuration. The check is skipped during a configuration rollout, because the
+    /// plan already shows those replicas.
+    /// </summary>
+    protected virtual IEnumerable<DriftFact> CompareProcess(ShardLive shard, ReplicaLive replica)
+    {
+        if (IsRollingOut || !replica.Server!.Ready)
+        {
+            var reason = IsRollingOut ? "a new configuration is being loaded" : "the replica is not ready";
+            return [CreateNotCheckedFact(shard, replica, reason)];
+        }
+
+        if (context.Processes.RunsPublished(shard, replica))
+        {
+            return [];
+        }
+
+        if (context.Live.Rejected is not null)
+        {
+            return [CreateNotCheckedFact(shard, replica, "a rejected configuration is being rolled back")];
+        }
+
+        var (published, loaded) = DescribeUnloaded(shard, replica);
+        var path = $"{context.GetPodName(shard, replica)}.configuration";
+        return [CreateProcessFact(path, published, loaded, "reloaded with the published configuration")];
+    }
+
+    protected DriftFact CreateProcessFact(string path, string? desired, string actual, string action) =>
+        new(ProcessTarget, path, DriftClass.Domain, desired, actual, null, Reverts: false, action);
+
+    private DriftFact CreateNotCheckedFact(ShardLive shard, ReplicaLive replica, string reason) =>
+        DriftFact.CreateNotChecked(ProcessTarget, context.GetPodName(shard, replica), reason);
+
+    private IEnumerable<DriftFact> FindDesiredChange()
+    {
+        var target = $"{context.Desired.Kind}/{context.Desired.Cluster.Name}";
+        var confirmedDigest = context.Live.Confirmed!.Digest;
+        var desired = context.FilePlan.Desired!.Digest;
+        if (confirmedDigest != desired)
+        {
+            return [CreateIntentFact("configuration", desired, confirmedDigest)];
+        }
+
+        return context.Pods.IsRolledOut ? [] : [CreateIntentFact("spec", context.Pods.DesiredHash, context.Live.ReachedHash)];
+
+        DriftFact CreateIntentFact(string path, string desiredValue, string? actual) =>
+            new(target, path, DriftClass.Intent, desiredValue, actual, null, Reverts: false, "applied according to the plan");
+    }
+}
