@@ -2,6 +2,7 @@ using System.Text.Json.Nodes;
 using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Drift.Comparison;
 using GitOpsOperator.Drift.Owners;
+using GitOpsOperator.Reconcile.Drifts;
 using GitOpsOperator.Reconcile.Writing;
 using GitOpsOperator.Sandbox.Api;
 using k8s;
@@ -39,6 +40,8 @@ public sealed class HandEdits : IAsyncDisposable
     public OwnedObjects Objects { get; }
 
     public KubernetesClientConfiguration Configuration => _server.ClientConfiguration();
+
+    public DriftDetector CreateDetector() => new(Client, View, TimeProvider.System);
 
     public IKubernetes Client => _connection.Client;
 
