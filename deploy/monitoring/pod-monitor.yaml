@@ -17,10 +17,16 @@ apiVersion: monitoring.coreos.com/v1
 kind: PodMonitor
 metadata:
   name: gitops-operator-etcd
+  labels:
+    gitops-operator.dev/targets: optional
+    app.kubernetes.io/name: gitops-operator
+    app.kubernetes.io/part-of: gitops-operator
 spec:
   namespaceSelector:
     any: true
   selector:
+    matchLabels:
+      app.kubernetes.io/name: etcd
     matchExpressions:
       - {key: gitops-operator.dev/member, operator: Exists}
   podMetricsEndpoints:

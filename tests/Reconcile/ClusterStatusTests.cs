@@ -55,6 +55,49 @@ public sealed class ClusterStatusTests
         }
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Failure_that_a_server_has_forgotten_is_unknown_until_a_success(bool restartsOperator)
+    {
+        List<ClusterEvent> events = [];
+        var status = new ClusterStatus(Cluster, events.Add, () => { }, new FakeTimeProvider());
+        var idle = new HealthResult(HealthCheck.Scrapes, []) { Unproven = ["job", "unrelated"], HasSuccess = false };
+        status.Publish(Report(FailingJob("job")));
+
+        status.Publish(Report(idle));
+        Assert.Equal(ProblemState.Unresolved, Assert.Single(status.Report!.Health[0].Blocking).State);
+        if (restartsOperator)
+        {
+            var stored = status.Report with { Health = [] };
+            status = new(Cluster, events.Add, () => { }, new FakeTimeProvider());
+            status.Restore(stored);
+        }
+
+        status.Publish(Report(idle));
+        Assert.Null(status.Report!.Conditions[0].Status);
+        Assert.Single(events);
+
+        status.Publish(Report(idle with { Unproven = ["unrelated"], HasSuccess = true }));
+        Assert.True(status.Report.Conditions[0].Status);
+        Assert.Equal(["ScrapesFailing", "ScrapesRecovered"], events.Select(change => change.Reason));
+    }
+
+    [Fact]
+    public void Failure_that_awaits_a_success_hides_only_its_own_repetition()
+    {
+        List<ClusterEvent> events = [];
+        var status = new ClusterStatus(Cluster, events.Add, () => { }, new FakeTimeProvider());
+        var idle = new HealthResult(HealthCheck.Scrapes, []) { Unproven = ["job"] };
+
+        foreach (var result in new[] { FailingJob("job"), idle, FailingJob("job"), idle, FailingJob("other") })
+        {
+            status.Publish(Report(result));
+        }
+
+        Assert.Equal(["job", "other"], events.Select(change => change.Text));
+    }
+
     /// <summary>Otherwise, the comment on a merged pull request would report the postponed commit as done.</summary>
     [Fact]
     public void Drift_in_report_mode_does_not_hide_a_postponed_commit()
@@ -75,6 +118,16 @@ public sealed class ClusterStatusTests
         var report = Report(ClusterPhase.Progressing, isHealthy: true).WithPendingCommit(new(new("wave-not-begun"), "not done", "Wait"));
 
         Assert.Contains(report.Conditions, condition => condition is { Type: "UpToDate", Status: false, Reason: "WaveNotBegun" });
+    }
+
+    private static HealthResult FailingJob(string job) =>
+        new(HealthCheck.Scrapes, [new(job, "ScrapesFailing", job) { State = ProblemState.Confirmed }]);
+
+    private static ClusterReport Report(HealthResult result)
+    {
+        var problem = result.Confirmed.FirstOrDefault();
+        Condition condition = new(result.Check.Type, problem is null, problem?.Reason ?? "Healthy", problem?.Text ?? "");
+        return Report(ClusterPhase.Converged, isHealthy: true) with { Conditions = [condition], Health = [result] };
     }
 
     private static ClusterReport Report(ClusterPhase phase, bool isHealthy) =>

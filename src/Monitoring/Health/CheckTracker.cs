@@ -33,9 +33,13 @@ internal sealed class CheckTracker(HealthCheck check)
         var problems = MergeProblems(TrackProblems(sample, now, loadedAt).Concat(TrackDeliveries(sample, now, hasReloaded)));
         _sampledAt = now;
         var awaitsEvidence = sample.AwaitsEvidence && now - loadedAt < MaxEvidenceWait;
-        var result = new HealthResult(check, problems) { Working = sample.Working, IsSettling = awaitsEvidence };
-        _hasVerdict |= !result.IsPending || result.Confirmed.Any();
-        _lastResult = result with { HasVerdict = _hasVerdict, IsSettling = awaitsEvidence || now - loadedAt < settleTime };
+        var result = AddEvidence(new(check, problems) { IsSettling = awaitsEvidence }, sample);
+
+        // A process that has just started has no problems only because it has not discovered its work yet.
+        var isRecentlyLoaded = now - loadedAt < settleTime;
+        var isUndecided = result.IsPending || (isRecentlyLoaded && !sample.Unproven.IsEmpty);
+        _hasVerdict |= !isUndecided || result.Confirmed.Any();
+        _lastResult = result with { HasVerdict = _hasVerdict, IsSettling = awaitsEvidence || isRecentlyLoaded };
         return _lastResult;
     }
 
@@ -46,6 +50,19 @@ internal sealed class CheckTracker(HealthCheck check)
                 .Select(group => group.MaxBy(problem => problem.State)!)
                 .OrderBy(problem => problem.Key, StringComparer.Ordinal),
         ];
+
+    private HealthResult AddEvidence(HealthResult result, CheckSample sample)
+    {
+        var unusedDestinations = sample.Deliveries.Where(counters => !_deliveries[counters.Id].HasEverSucceeded);
+        var unproven = sample.Unproven.Union(sample.Undecided).Union(unusedDestinations.Select(counters => counters.Problem.Key));
+        var hasDelivered = sample.Deliveries.Any(counters => !unproven.Contains(counters.Problem.Key));
+        return result with
+        {
+            Working = sample.Working,
+            Unproven = unproven,
+            HasSuccess = unproven.IsEmpty || hasDelivered || !sample.Working.IsEmpty,
+        };
+    }
 
     private IEnumerable<HealthProblem> TrackProblems(CheckSample sample, TimeSpan now, TimeSpan loadedAt)
     {

@@ -43,7 +43,7 @@ public sealed class ClusterHealth
     public IEnumerable<string> ExplainProblems() =>
         from result in Results
         from problem in result.Problems
-        where problem.State is ProblemState.Suspected or ProblemState.Confirmed
+        where problem is { State: ProblemState.Suspected or ProblemState.Confirmed, IsExpected: false }
         let certainty = problem.State == ProblemState.Suspected ? " (not confirmed yet)" : ""
         select $"! {problem.Text}{certainty}{(problem.Cause is { } cause ? $": {cause}" : "")}";
 
@@ -54,7 +54,9 @@ public sealed class ClusterHealth
         var groups = _groups.ConvertAll(group => group.Select(replica => replica.FindHealth(check)).OfType<HealthResult>().ToList());
         var results = groups.SelectMany(group => group).ToList();
         var observed = groups.ConvertAll(group => group.FindAll(result => result.IsObserved));
-        var problems = check.IsAdvisory ? FindCommonProblems(observed) : results.SelectMany(result => result.Problems);
+        var problems = check.IsAdvisory
+            ? FindCommonProblems(observed.ConvertAll(PreferDecided))
+            : results.SelectMany(result => result.Problems);
         var canQueryAll = _groups.TrueForAll(group => group.Count > 0 && group.TrueForAll(CanBeQueried));
         var undecidedGroups = observed.FindAll(group => !group.Exists(result => result.HasVerdict));
         return new(check, CheckTracker.MergeProblems(problems))
@@ -63,8 +65,14 @@ public sealed class ClusterHealth
             HasVerdict = undecidedGroups.Count == 0,
             IsSettling = results.Exists(result => result.IsSettling) || undecidedGroups.Exists(group => group.Count > 0),
             Working = [.. results.SelectMany(result => result.Working)],
+            Unproven = results.Select(result => result.Unproven).DefaultIfEmpty([]).Aggregate((common, keys) => common.Intersect(keys)),
+            HasSuccess = results.Exists(result => result.HasSuccess),
         };
     }
+
+    /// <summary>A replica that has just restarted cannot contradict the problems of its peers.</summary>
+    private static List<HealthResult> PreferDecided(List<HealthResult> group) =>
+        group.Exists(result => result.HasVerdict) ? group.FindAll(result => result.HasVerdict) : group;
 
     private static bool CanBeQueried(ReplicaLive replica) => ProcessComparison.IsServing(replica) && !replica.Server!.IsAssumed;
 

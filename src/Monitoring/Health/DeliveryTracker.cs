@@ -24,9 +24,13 @@ internal sealed class DeliveryTracker(TimeSpan grace)
     /// <summary>The state of the destination's problem, or null if the destination works.</summary>
     public ProblemState? State { get; private set; }
 
+    /// <summary>False until the counters show a success. The counters of a new process show neither a success nor a failure.</summary>
+    public bool HasEverSucceeded { get; private set; }
+
     /// <summary>The first totals do not show when the failures occurred, so they count only if no attempt has succeeded.</summary>
     public void Initialize(DeliveryCounters totals, TimeSpan now)
     {
+        HasEverSucceeded = totals.Attempts > totals.Failures;
         if (totals.Failures + totals.Lost == 0)
         {
             return;
@@ -55,6 +59,7 @@ internal sealed class DeliveryTracker(TimeSpan grace)
 
         var succeeds = increase.Attempts > increase.Failures;
         var isExpired = now >= _expiresAt;
+        HasEverSucceeded |= succeeds;
         _hasSucceeded |= succeeds;
         _defersSuccess &= !hasReloaded;
         var isCertainSuccess = succeeds && !_defersSuccess;

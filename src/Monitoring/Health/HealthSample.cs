@@ -42,6 +42,9 @@ public sealed record CheckSample(HealthCheck Check)
     /// <inheritdoc cref="HealthResult.Working"/>
     public ImmutableHashSet<string> Working { get; init; } = [];
 
+    /// <summary>The keys of the configured items that show no success, such as a job whose targets have not been discovered.</summary>
+    public ImmutableHashSet<string> Unproven { get; init; } = [];
+
     public ImmutableArray<DeliveryCounters> Deliveries { get; init; } = [];
 
     /// <summary>The problem to report if all destinations fail, or null to report each destination's own problem.</summary>

@@ -27,6 +27,9 @@ public sealed record SelectedObject(string Name, string Location, bool IsInclude
     /// </summary>
     public string? Error { get; init; }
 
+    /// <summary>True if a monitor's labels declare that it may have no targets.</summary>
+    public bool HasOptionalTargets { get; init; }
+
     /// <summary>Describes how an invalid resource was handled, or null if the resource is valid.</summary>
     public SkippedResource? Skipped => Error is null ? null : SkippedResource.Create(Location, Name, Error, keepsLastKnownGood: IsIncluded);
 }

@@ -150,7 +150,11 @@ public abstract class ResourceLedger(ClusterKey server, IncompleteResources inco
         public SelectedObject ToSelectedObject()
         {
             var reason = IsIncluded && Error is not null ? $"using the last known good version: {Error}" : Error;
-            return new(Candidate.Name, Candidate.Location, IsIncluded, reason ?? SelectionReason) { Error = Error };
+            return new(Candidate.Name, Candidate.Location, IsIncluded, reason ?? SelectionReason)
+            {
+                Error = Error,
+                HasOptionalTargets = Candidate.HasOptionalTargets,
+            };
         }
     }
 }

@@ -26,12 +26,14 @@ internal static class HealthRegressions
         }
 
         var baseline = new HealthBaseline(digests);
+        var scope = new ChangeScope(member, before, desired);
         var changesServer = before is not null && !ManifestDigest.FromDocument(before).HasSameOwnFields(member.Desired!);
         var results = report!.Health.Where(result => !baseline.WasUnknown(result.Check)).ToList();
         var problems = (
             from result in results
             from problem in result.Problems
             where !baseline.MayHaveFailed(result.Check, problem) && IsRelevant(result.Check, problem)
+            where scope.CanCause(result.Check, problem)
             orderby problem.State descending
             select (result.Check, Problem: problem)
         ).ToList();
@@ -96,7 +98,8 @@ internal static class HealthRegressions
         {
             if (results.Find(result => result.Check == check) is { } result)
             {
-                return result.FindUnreportedLoss(changesServer && baseline.HadMoreWork(result));
+                var unreported = result.FindUnreportedLoss(changesServer && baseline.HadMoreWork(result));
+                return unreported is not null && scope.ChangesWork ? unreported : null;
             }
 
             var newUnknownFields = desired.UnknownFields.Except(before?.UnknownFields ?? []);

@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using System.Text.RegularExpressions;
 using GitOpsOperator.Reconcile.Approvals;
 
 namespace GitOpsOperator.Operator.Rollouts;
@@ -7,7 +8,7 @@ namespace GitOpsOperator.Operator.Rollouts;
 /// The digests of a manifest's desired state, as a whole and for each field. Suspending or resuming a cluster changes neither. A list or a
 /// selected resource counts as one field, because inserting an item changes the path of every later item.
 /// </summary>
-internal sealed class ManifestDigest
+internal sealed partial class ManifestDigest
 {
     /// <summary>The maximum number of edits that one commit adds to the rollout record for one cluster.</summary>
     private const int MaxEdits = 200;
@@ -48,6 +49,8 @@ internal sealed class ManifestDigest
             .GroupBy(entry => GetFieldName(entry.Key))
             .ToDictionary(group => ContentDigest.Compute([group.Key]), group => ComputeDigest(group)[..8]);
 
+    private string SpecWithoutWording => field ??= ComputeDigest(DesiredFields.Where(entry => !AlertWordingRegex().IsMatch(entry.Key)));
+
     private HashSet<string> Lists =>
         field ??= [
             .. from entry in DesiredFields let name = GetFieldName(entry.Key) where name != entry.Key select ContentDigest.Compute([name]),
@@ -75,6 +78,15 @@ internal sealed class ManifestDigest
 
     public bool HasSameOwnFields(ManifestDigest other) => OwnFields.SequenceEqual(other.OwnFields);
 
+    public bool HasSameResource(string name, ManifestDigest other)
+    {
+        var key = ContentDigest.Compute([name]);
+        return Values.GetValueOrDefault(key) == other.Values.GetValueOrDefault(key);
+    }
+
+    /// <summary>Returns whether two manifests have the same spec and resources, apart from the annotations of alerts.</summary>
+    public bool EqualsExceptForWording(ManifestDigest other) => SpecWithoutWording == other.SpecWithoutWording;
+
     public bool UndoesEdit(FieldEdit edit) => edit.Replaces is { } value && HasEdit(new(edit.Field, value));
 
     public bool HasApprovalMissingFrom(ManifestDigest other) => _document.Approvals.Except(other._document.Approvals).Any();
@@ -100,6 +112,10 @@ internal sealed class ManifestDigest
 
     private static string ComputeDigest(IEnumerable<KeyValuePair<string, string>> fields) =>
         ContentDigest.Compute(fields.SelectMany(entry => new[] { entry.Key, entry.Value }));
+
+    /// <summary>Matches the annotations of alerts. Alertmanager can reject other names than these, and the alert with them.</summary>
+    [GeneratedRegex(@"^PrometheusRule \S+ spec\.groups.*\]\.annotations(\.[A-Za-z_][A-Za-z0-9_]*)?$", RegexOptions.CultureInvariant)]
+    private static partial Regex AlertWordingRegex();
 
     /// <summary>The paths of a selected resource have the form <c>KIND NAMESPACE/NAME PATH</c>.</summary>
     private static bool IsInResource(string path) => char.IsUpper(path[0]);

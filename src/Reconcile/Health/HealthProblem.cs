@@ -9,7 +9,7 @@ public enum ProblemState
     /// <summary>The problem has not lasted long enough to be reported.</summary>
     Suspected,
 
-    /// <summary>The last delivery failed, but no attempt is recent. The problem is not reported, but it still stops a rollout.</summary>
+    /// <summary>The last attempt failed, but no attempt is recent. The problem is not reported, but it still stops a rollout.</summary>
     Unresolved,
 
     Confirmed,
@@ -21,6 +21,8 @@ public enum ProblemState
 /// <param name="Text">A description that is safe to publish. It contains no counters, URLs or label values, and no trailing period.</param>
 public sealed record HealthProblem(string Key, string Reason, string Text)
 {
+    public const string NoAlertmanagerReason = "NoAlertmanager";
+
     public ProblemState State { get; init; } = ProblemState.Suspected;
 
     /// <summary>The key of a broader problem that includes this one, such as a receiver's integration, or null.</summary>
@@ -28,6 +30,15 @@ public sealed record HealthProblem(string Key, string Reason, string Text)
 
     /// <summary>The selected resource that has the problem, as <c>KIND NAMESPACE/NAME</c>. Null for other problems.</summary>
     public string? Resource { get; init; }
+
+    /// <summary>The AlertmanagerConfig that defines a failing receiver, in the format of <see cref="Resource"/>. Null if unknown.</summary>
+    public string? ReceiverConfig { get; init; }
+
+    /// <summary>The entry that must leave <see cref="HealthResult.Unproven"/> to end the problem, if that is not the key.</summary>
+    public string? ProofKey { get; init; }
+
+    /// <summary>True if the resource declares that the problem is normal. It is not reported, but it can still stop a rollout.</summary>
+    public bool IsExpected { get; init; }
 
     /// <summary>The likely cause, which only <c>explain</c> shows. Null if it is unknown.</summary>
     public string? Cause { get; init; }

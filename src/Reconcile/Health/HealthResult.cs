@@ -16,13 +16,20 @@ public sealed record HealthResult(HealthCheck Check, ImmutableArray<HealthProble
     /// <summary>The monitors, jobs, PrometheusRules or remote write queues that work on at least one replica.</summary>
     public ImmutableHashSet<string> Working { get; init; } = [];
 
+    /// <summary>The keys of the configured jobs, rules or destinations for which no replica shows a success.</summary>
+    public ImmutableHashSet<string> Unproven { get; init; } = [];
+
+    /// <summary>False if the check has items, and none of them shows a success.</summary>
+    public bool HasSuccess { get; init; } = true;
+
     /// <summary>Each kind of monitor has its own selector, so it can disappear alone. The other checks have one kind of work.</summary>
     public int KindsOfWork => Working.DistinctBy(key => Check == HealthCheck.Targets ? key.Split(' ')[0] : "").Count();
 
     /// <summary>True if a plan has assumed the end of the wait for this result.</summary>
     private bool IsAssumed { get; init; }
 
-    public IEnumerable<HealthProblem> Confirmed => Problems.Where(problem => problem.State == ProblemState.Confirmed);
+    public IEnumerable<HealthProblem> Confirmed =>
+        Problems.Where(problem => problem is { State: ProblemState.Confirmed, IsExpected: false });
 
     /// <summary>The problems that stop a rollout if its change has introduced them.</summary>
     public IEnumerable<HealthProblem> Blocking => Problems.Where(problem => problem.State >= ProblemState.Unresolved);
@@ -61,6 +68,8 @@ public sealed record HealthResult(HealthCheck Check, ImmutableArray<HealthProble
         other is not null
         && (Check, IsObserved, HasVerdict, IsSettling) == (other.Check, other.IsObserved, other.HasVerdict, other.IsSettling)
         && Problems.SequenceEqual(other.Problems)
+        && HasSuccess == other.HasSuccess
+        && Unproven.SetEquals(other.Unproven)
         && Working.SetEquals(other.Working);
 
     public override int GetHashCode() => HashCode.Combine(Check, Problems.Length);

@@ -6,7 +6,6 @@ namespace GitOpsOperator.Reconcile.Reporting;
 internal sealed class ClusterStatus(ClusterKey cluster, Action<ClusterEvent> notify, Action onChanged, TimeProvider time)
 {
     private readonly ClusterHistory _history = new(notify, time);
-    private readonly HealthEvents _health = new();
 
     /// <summary>
     /// The members that the operator has deliberately stopped during the current change. These members are not reported as lost.
@@ -20,6 +19,8 @@ internal sealed class ClusterStatus(ClusterKey cluster, Action<ClusterEvent> not
 
     /// <summary>The last report. Null before the first reconcile pass.</summary>
     public ClusterReport? Report => _report;
+
+    private HealthFailures Health => field ??= new(_history.Add);
 
     /// <summary>
     /// The last report from this operator process or a previous process. If no reconcile pass succeeds, new reports are based on this
@@ -39,7 +40,7 @@ internal sealed class ClusterStatus(ClusterKey cluster, Action<ClusterEvent> not
         }
 
         _history.Restore(storedReport.History);
-        _health.Restore(storedReport);
+        Health.Restore(storedReport);
 
         // Drop the old validation findings, because this process validates the manifests again.
         _storedReport = storedReport with
@@ -84,7 +85,7 @@ internal sealed class ClusterStatus(ClusterKey cluster, Action<ClusterEvent> not
     public void Publish(ClusterReport report)
     {
         var before = _report ?? _storedReport;
-        report = ReportTimes.CarryOver(report, before, _disrupted, time.GetUtcNow());
+        report = ReportTimes.CarryOver(Health.Update(report), before, _disrupted, time.GetUtcNow());
         if (report.LastIncident is { } incident && incident != before?.LastIncident)
         {
             _history.Add(CreateEvent(incident));
@@ -95,7 +96,6 @@ internal sealed class ClusterStatus(ClusterKey cluster, Action<ClusterEvent> not
             _history.Add(new(cluster, ClusterEventKind.DataAtRisk, risk.Type, risk.Message));
         }
 
-        _health.Update(report).ForEach(_history.Add);
         _report = report with { History = _history.Entries };
         onChanged();
     }

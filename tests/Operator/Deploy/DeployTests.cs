@@ -336,6 +336,8 @@ public sealed partial class DeployTests : IDisposable
             monitors.Split("\n---\n"),
             text => text.Contains("name: gitops-operator-etcd\n", StringComparison.Ordinal)
         );
+        var application = member.Spec.Template.Metadata.Labels["app.kubernetes.io/name"];
+        Assert.Contains($"matchLabels:\n      app.kubernetes.io/name: {application}\n", ofMembers, StringComparison.Ordinal);
         Assert.Contains($"- port: {port.Name}\n", ofMembers, StringComparison.Ordinal);
     }
 

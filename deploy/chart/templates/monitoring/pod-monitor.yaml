@@ -26,6 +26,7 @@ metadata:
   name: {{ $.Values.fullnameOverride }}-etcd
   namespace: {{ $.Release.Namespace }}
   labels:
+    gitops-operator.dev/targets: optional
     app.kubernetes.io/name: gitops-operator
     app.kubernetes.io/part-of: gitops-operator
     {{- with $.Values.monitoring.labels }}
@@ -35,6 +36,8 @@ spec:
   namespaceSelector:
     any: true
   selector:
+    matchLabels:
+      app.kubernetes.io/name: etcd
     matchExpressions:
       - {key: gitops-operator.dev/member, operator: Exists}
   podMetricsEndpoints:

@@ -67,11 +67,13 @@ public sealed class AlertmanagerProbe(AlertmanagerEndpoints endpoints) : IHealth
     {
         const string Reason = "NotificationsFailing";
         var integrationText = $"integration {HealthText.Quote(integration)}";
+        var config = receiver.Split('/', 3) is [var namespaceName, var name, _] ? $"AlertmanagerConfig {namespaceName}/{name}" : null;
         return receiver.Length == 0
             ? new(integration, Reason, $"notifications through {integrationText} fail")
             : new($"{integration}/{receiver}", Reason, $"notifications to receiver {HealthText.Quote(receiver)} fail ({integrationText})")
             {
                 ParentKey = integration,
+                ReceiverConfig = config,
             };
     }
 }

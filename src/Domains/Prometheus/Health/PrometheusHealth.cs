@@ -30,6 +30,7 @@ public sealed class PrometheusHealth(PrometheusEndpoints endpoints, bool isAgent
     {
         live = await _observer.ObserveAsync(live, cancellationToken);
         var causes = await _diagnoses.FindCausesAsync(desired, live, cancellationToken);
+        var optionalMonitors = live.Rendered.Selection.Where(item => item.HasOptionalTargets).Select(item => item.Name).ToHashSet();
         var rules = MapRuleFiles(live);
         return live with
         {
@@ -49,8 +50,16 @@ public sealed class PrometheusHealth(PrometheusEndpoints endpoints, bool isAgent
                 ? AnnotateRules(result)
                 : result with
                 {
-                    Problems = [.. result.Problems.Select(problem => problem with { Cause = causes.GetValueOrDefault(problem.Key) })],
+                    Problems = [.. result.Problems.Select(AnnotateMonitor)],
                 };
+
+        // Only a problem of missing targets has a monitor as its key.
+        HealthProblem AnnotateMonitor(HealthProblem problem) =>
+            problem with
+            {
+                Cause = causes.GetValueOrDefault(problem.Key),
+                IsExpected = optionalMonitors.Contains(problem.Key),
+            };
 
         HealthResult AnnotateRules(HealthResult result)
         {

@@ -22,21 +22,21 @@ public sealed class PrometheusProbe(PrometheusEndpoints endpoints, bool isAgent)
 
     /// <summary>Both ways of losing all alerts share one key, so that replacing one with the other is not a new problem.</summary>
     private const string AllAlerts = "all";
+    private const string SomeAlerts = "some";
 
     private static readonly HealthProblem NoAlertmanager = new(
         AllAlerts,
-        "NoAlertmanager",
+        HealthProblem.NoAlertmanagerReason,
         "Prometheus has no active Alertmanager and drops all alerts"
     );
 
-    private static readonly HealthProblem AllSendsFail = new(
-        AllAlerts,
-        "SendsFailing",
-        "Prometheus cannot send alerts to any Alertmanager"
-    );
+    private static readonly HealthProblem AllSendsFail = new(AllAlerts, "SendsFailing", "Prometheus cannot send alerts to any Alertmanager")
+    {
+        ProofKey = SomeAlerts,
+    };
 
     private static readonly HealthProblem SomeSendsFail = new(
-        "some",
+        SomeAlerts,
         "SomeSendsFailing",
         "Prometheus cannot send alerts to some Alertmanagers"
     )
@@ -86,7 +86,7 @@ public sealed class PrometheusProbe(PrometheusEndpoints endpoints, bool isAgent)
         [
             isAgent ? null : SampleRules(work),
             SampleTargets(work, metrics),
-            ScrapeSampler.Sample(scrapes, metrics[LoadedAt]),
+            ScrapeSampler.Sample(work.Jobs, scrapes, metrics[LoadedAt]),
             RemoteWriteSampler.Sample(metrics),
         ];
         ImmutableArray<CheckSample> checks = [.. samples.OfType<CheckSample>()];

@@ -42,6 +42,7 @@ internal static class RemoteWriteSampler
                 )),
             ],
             Working = [.. from queue in queues where queue[NewestSent] > 0 select queue.Url],
+            Unproven = [.. from queue in queues where queue[NewestSent] == 0 select queue.Url],
             AwaitsEvidence = metrics[NewestStored] > 0 && queues.Exists(queue => queue[NewestSent] + queue[Failed] + queue[Retried] == 0),
         };
     }

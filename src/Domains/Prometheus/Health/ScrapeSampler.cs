@@ -12,7 +12,7 @@ namespace GitOpsOperator.Domains.Prometheus.Health;
 internal static class ScrapeSampler
 {
     /// <param name="scrapes">The active targets, or null if they are unknown.</param>
-    public static CheckSample Sample(List<TargetScrape>? scrapes, double? loadedAt)
+    public static CheckSample Sample(IEnumerable<string> configuredJobs, List<TargetScrape>? scrapes, double? loadedAt)
     {
         var jobs = (scrapes ?? []).ToLookup(scrape => scrape.Job);
         return new(HealthCheck.Scrapes)
@@ -20,11 +20,15 @@ internal static class ScrapeSampler
             IsObserved = scrapes is not null,
             Problems = [.. jobs.Select(FindProblem).OfType<HealthProblem>()],
             Working = [.. from job in jobs where job.Any(scrape => scrape.Health == "up") select job.Key],
+            Unproven = [.. configuredJobs.Union(jobs.Select(job => job.Key)).Where(job => !IsHalfUp([.. jobs[job]]))],
 
             // A target keeps its health across a reload, so only a later scrape tests the new settings.
             AwaitsEvidence = jobs.Any(job => job.All(scrape => scrape.StartedAt < loadedAt)),
         };
     }
+
+    private static bool IsHalfUp(List<TargetScrape> scrapes) =>
+        scrapes.Count > 0 && 2 * scrapes.Count(scrape => scrape.Health == "up") >= scrapes.Count;
 
     private static HealthProblem? FindProblem(IGrouping<string, TargetScrape> job)
     {
@@ -38,6 +42,7 @@ internal static class ScrapeSampler
         return new(key, "ScrapesFailing", $"{share} targets of job {HealthText.Quote(job.Key)} are down")
         {
             ParentKey = job.Key,
+            ProofKey = job.Key,
             Resource = RenderingWithValues.FindMonitor(job.Key),
         };
     }

@@ -92,6 +92,17 @@ public sealed class NotificationHealthTests : IAsyncDisposable
         Assert.Null(await StateAsync(30));
     }
 
+    [Theory]
+    [InlineData("shop/routes/team", "AlertmanagerConfig shop/routes")]
+    [InlineData("team", null)]
+    public async Task Problem_names_the_AlertmanagerConfig_of_its_receiver(string receiver, string? config)
+    {
+        _active.Receiver = _standby.Receiver = receiver;
+        await FailBothAsync();
+
+        Assert.Equal(config, Assert.Single((await ObserveAsync(0)).Results[0].Problems).ReceiverConfig);
+    }
+
     [Fact]
     public async Task Recreated_cluster_does_not_inherit_a_failure()
     {

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using GitOpsOperator.Domains.Prometheus.Health;
 using GitOpsOperator.Domains.Prometheus.Live;
 using GitOpsOperator.Monitoring.Access;
 using GitOpsOperator.Monitoring.Health;
@@ -161,6 +162,21 @@ public sealed class HealthObserverTests
                 Deliveries = [new("a", Problem, first, first), new("b", Problem, second, second)],
                 TotalFailure = Total,
             };
+    }
+
+    [Fact]
+    public async Task Job_of_a_new_process_is_unproven_until_its_targets_are_up()
+    {
+        Assert.False((await SampleAsync(0, ScrapeSampler.Sample(["job"], [], loadedAt: 1))).HasVerdict);
+        Assert.Equal(["job"], (await SampleAsync(300, ScrapeSampler.Sample(["job"], [new("job", "unknown", 0)], loadedAt: 1))).Unproven);
+        Assert.Empty((await SampleAsync(30, ScrapeSampler.Sample(["job"], [new("job", "up", 2)], loadedAt: 1))).Unproven);
+    }
+
+    [Fact]
+    public async Task Destination_of_a_new_process_is_unproven_until_a_delivery()
+    {
+        Assert.True(await SampleAsync(0, Sent(0, 0)) is { Unproven.Count: 1, HasSuccess: false });
+        Assert.True(await SampleAsync(30, Sent(1, 0)) is { Unproven.Count: 0, HasSuccess: true });
     }
 
     private static CheckSample Sent(int attempts, int failures, int lost = 0, bool isShared = false) =>

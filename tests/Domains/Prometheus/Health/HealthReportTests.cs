@@ -1,9 +1,12 @@
+using GitOpsOperator.Domains.Prometheus.Health;
 using GitOpsOperator.Domains.Prometheus.Live;
+using GitOpsOperator.Domains.Prometheus.Live.Access;
 using GitOpsOperator.Domains.Prometheus.Planning;
 using GitOpsOperator.Domains.Prometheus.Reporting;
 using GitOpsOperator.Monitoring.Health;
 using GitOpsOperator.Reconcile.Health;
 using GitOpsOperator.Reconcile.Reporting;
+using GitOpsOperator.TestKit;
 using static GitOpsOperator.Domains.Prometheus.Tests.Health.HealthScene;
 using static GitOpsOperator.Domains.Prometheus.Tests.Planning.PrometheusScene;
 
@@ -80,6 +83,42 @@ public sealed class HealthReportTests
 
         Assert.Equal(status, Find(report, HealthCheck.Targets.Type).Status);
         Assert.Equal(("Converged", false), (report.PhaseText, Find(report, "Degraded").Status));
+    }
+
+    [Fact]
+    public async Task Restarted_replica_does_not_clear_the_problem_of_its_peer()
+    {
+        var live = (await RunningAsync(Desired()))
+            .WithHealth(0, 0, Failing(HealthCheck.Scrapes))
+            .WithHealth(0, 1, new(HealthCheck.Scrapes, []) { HasVerdict = false });
+
+        Assert.False(Find(Report(Desired(), live), HealthCheck.Scrapes.Type).Status);
+    }
+
+    [Theory]
+    [InlineData("gitops-operator-etcd", true)]
+    [InlineData("gitops-operator", false)]
+    public async Task Only_the_etcd_monitor_of_the_operator_may_have_no_targets(string monitor, bool passes)
+    {
+        const string Server = """
+            apiVersion: monitoring.coreos.com/v1
+            kind: Prometheus
+            metadata: {name: main, namespace: monitoring}
+            spec: {podMonitorSelector: {}, podMonitorNamespaceSelector: {}}
+            """;
+        var cancellationToken = TestContext.Current.CancellationToken;
+        var monitors = await File.ReadAllTextAsync(Checkout.File("deploy", "monitoring", "pod-monitor.yaml"), cancellationToken);
+        var desired = Of(("main.yaml", Server), ("monitors.yaml", monitors));
+        var live = (await RunningAsync(desired)).With(0, 0, replica => replica with { Address = null }) with { Confirmed = null };
+        var name = live.Rendered.Selection.Single(item => item.Name.EndsWith($"/{monitor}", StringComparison.Ordinal)).Name;
+        live = live.WithHealth(0, 0, Failing(HealthCheck.Targets, key: name));
+        using var endpoints = new PrometheusEndpoints(TimeProvider.System);
+
+        live = await new PrometheusHealth(endpoints, isAgent: false, TimeProvider.System).ObserveAsync(desired, live, cancellationToken);
+
+        var health = new ClusterHealth(desired, live, [HealthCheck.Targets]);
+        Assert.Equal((passes, !passes), (Assert.Single(health.Conditions).Status, health.ExplainProblems().Any()));
+        Assert.Single(health.Results[0].Blocking);
     }
 
     [Fact]

@@ -1,0 +1,51 @@
+using GitOpsOperator.Reconcile.Health;
+
+namespace GitOpsOperator.Operator.Rollouts;
+
+/// <summary>Decides which health problems a change can cause. A change whose edits are unknown can cause any problem.</summary>
+internal sealed class ChangeScope
+{
+    private const string BaseConfigField = "spec.alertmanagerConfiguration.name";
+
+    private readonly ManifestDigest _desired;
+    private readonly bool _hasBaseConfig;
+
+    /// <summary>The other manifests that the cluster has had during the rollout. Empty if they are unknown.</summary>
+    private readonly List<ManifestDigest> _earlier;
+
+    /// <param name="before">The cluster's manifest in the base revision, or null if it has none.</param>
+    public ChangeScope(RolloutMember member, ClusterDocument? before, ClusterDocument desired)
+    {
+        _desired = ManifestDigest.FromDocument(desired);
+        _hasBaseConfig = desired.Fields.ContainsKey(BaseConfigField);
+
+        // The report of a cluster that is behind describes edits that the newest revision may have reverted.
+        var running = member.IsBehind ? member.Running.Value : _desired;
+        ManifestDigest?[] manifests =
+            before is null || running is null ? [] : [ManifestDigest.FromDocument(before), member.Settled, running];
+        _earlier = [.. manifests.OfType<ManifestDigest>().Where(manifest => manifest.Spec != _desired.Spec)];
+    }
+
+    /// <summary>True if the change can alter the server's load, its series, or the alerts and notifications that it sends.</summary>
+    public bool ChangesWork => Differs(_desired.EqualsExceptForWording);
+
+    public bool CanCause(HealthCheck check, HealthProblem problem)
+    {
+        var resource = problem.Resource ?? problem.ReceiverConfig;
+        var editsResource = resource is not null && Differs(manifest => _desired.HasSameResource(resource, manifest));
+        return editsResource || Differs(_desired.HasSameOwnFields) || (DependsOnOtherResources(check, problem) && ChangesWork);
+    }
+
+    /// <summary>
+    /// The series of any monitor or rule can break another rule, or make a destination reject its requests. A scrape job depends only on
+    /// its monitor. A receiver gets alerts only from the routes of its own AlertmanagerConfig, unless that is the base configuration.
+    /// </summary>
+    private bool DependsOnOtherResources(HealthCheck check, HealthProblem problem)
+    {
+        var isOfScrapeJob = check == HealthCheck.Targets || check == HealthCheck.Scrapes;
+        var isOfIsolatedReceiver = problem.ReceiverConfig is not null && !_hasBaseConfig;
+        return !isOfScrapeJob && !isOfIsolatedReceiver && problem.Reason != HealthProblem.NoAlertmanagerReason;
+    }
+
+    private bool Differs(Predicate<ManifestDigest> isSame) => _earlier.Count == 0 || !_earlier.TrueForAll(isSame);
+}
