@@ -20,12 +20,17 @@ internal sealed class ValidatedMerge(
 {
     private static readonly string SizeLimit = $"the Secret size limit of {ConfigurationSize.MaxBytes >> 10} KiB";
 
+    private string BaseSource =>
+        document.Spec["alertmanagerConfiguration"]["name"].NonEmptyText is { } name
+            ? $"AlertmanagerConfig {document.Key.Namespace}/{name} with spec.alertmanagerConfiguration"
+            : $"Secret {document.Key.Namespace}/{document.BaseSecret}, key {ConfigurationFiles.ConfigurationKey}";
+
     /// <exception cref="InvalidDataException">The base configuration cannot be used.</exception>
     public async Task<ConfigurationFiles> MergeOrRejectConfigsAsync()
     {
         if (await ValidateAsync([]) is { } error)
         {
-            throw new InvalidDataException($"amtool rejected the base configuration: {error}");
+            throw new InvalidDataException($"amtool rejected the base configuration: {BaseSource}: {error}");
         }
 
         ConfigurationFiles? files = null;
@@ -83,7 +88,8 @@ internal sealed class ValidatedMerge(
         if (invalid.Count == 0 || areAllLost)
         {
             throw new InvalidDataException(
-                $"the base configuration is valid, but amtool rejected it after the AlertmanagerConfigs were merged in: {mergeError}"
+                $"the base configuration ({BaseSource}) is valid, but amtool rejected it after the AlertmanagerConfigs were merged in: "
+                    + mergeError
             );
         }
 

@@ -44,7 +44,8 @@ internal sealed record ValidatedRendering(RenderingWithValues Rendering, ToolRes
             var hasNewRejections = ledger.RejectAll(monitorErrors);
             if (!hasNewRejections)
             {
-                return new(rendering, validation);
+                var locator = new ErrorLocator(promtool, input, ledger);
+                return new(rendering, await locator.AddSourceAsync(validation, rendering.Result.Configuration, cancellationToken));
             }
         }
     }

@@ -4,7 +4,7 @@ namespace GitOpsOperator.Domains.Prometheus.Checking;
 
 internal static partial class PromtoolError
 {
-    public static string RemovePosition(string error) => RulePositionRegex().Replace(error, "");
+    public static string RemovePosition(string error) => ConfigurationPositionRegex().Replace(RulePositionRegex().Replace(error, ""), "");
 
     /// <summary>
     /// Returns the group name and zero-based index of the rule that the message identifies, or null if the message identifies no rule.
@@ -17,6 +17,10 @@ internal static partial class PromtoolError
     /// <summary>Matches a position in the rendered rule file. That position does not correspond to the user's manifest.</summary>
     [GeneratedRegex("""the file: (?:[0-9]+:[0-9]+: )*(?=group ")""", RegexOptions.CultureInvariant)]
     private static partial Regex RulePositionRegex();
+
+    /// <summary>Matches the name and the line numbers of the rendered configuration, which users never see.</summary>
+    [GeneratedRegex("parsing YAML file the file: (?:yaml: unmarshal errors: )?|(?<=unmarshal errors: .*)line [0-9]+: ")]
+    private static partial Regex ConfigurationPositionRegex();
 
     [GeneratedRegex("""^group "((?:[^"\\]|\\.)*)", rule ([0-9]{1,9}),""", RegexOptions.CultureInvariant)]
     private static partial Regex RuleNameRegex();

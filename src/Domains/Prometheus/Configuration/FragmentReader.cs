@@ -21,18 +21,22 @@ internal static class FragmentReader
                 null => [],
                 ConfigSequence list when list.All(item => item is ConfigMapping) => [.. list.Cast<ConfigMapping>()],
                 ConfigScalar { IsText: false, Text: "" or "~" or "null" } => [],
-                _ => RejectFragment(context, $"{field} must be a list of mappings"),
+                _ => RejectFragment(context, field, "must be a list of mappings"),
             };
         }
         catch (InvalidDataException exception)
         {
-            return RejectFragment(context, $"{field} {exception.Message}");
+            return RejectFragment(context, field, exception.Message);
         }
     }
 
-    private static ConfigMapping[] RejectFragment(RenderingContext context, string message)
+    public static string DescribeSecret(RenderingInput input, string field) =>
+        $"Secret {input.Namespace}/{input.Spec[field]["name"].Text}, key {input.Spec[field]["key"].Text}";
+
+    private static ConfigMapping[] RejectFragment(RenderingContext context, string field, string message)
     {
-        context.Refuse(message);
+        var source = context.Spec[field].Exists ? DescribeSecret(context.Input, field) : field;
+        context.Refuse($"{source} {message}");
         return [];
     }
 }

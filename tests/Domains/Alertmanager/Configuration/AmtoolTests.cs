@@ -217,7 +217,7 @@ public sealed class AmtoolTests
         );
 
         Assert.Null(rendered.Files);
-        Assert.Contains("undefined receiver \"nobody\"", rendered.Refusal, StringComparison.Ordinal);
+        Assert.Matches("Secret monitoring/alertmanager-main, key alertmanager.yaml: .*undefined receiver \"nobody\"", rendered.Refusal);
     }
 
     [Fact]
