@@ -36,6 +36,9 @@ public sealed record ShardLive(int Index)
 
     /// <summary>The hash of the shard's PodDisruptionBudget, or null if the shard has no budget.</summary>
     public string? DisruptionBudgetHash { get; init; }
+
+    /// <summary>Returns true if a replica's PVC exists and has never had a volume.</summary>
+    public bool HasUnboundClaim(int ordinal) => Claims.Any(claim => claim.Ordinal == ordinal && claim.Capacity is null);
 }
 
 /// <param name="Digest">The digest that the operator recorded when it wrote the Secret.</param>

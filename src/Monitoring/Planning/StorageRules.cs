@@ -16,7 +16,7 @@ internal static class StorageRules
     public static Refused? RefuseStorageChange(ServerComparison context)
     {
         var desired = context.Pods.Claim;
-        foreach (var shard in context.Pods.Active.Where(shard => shard.Set!.Claim is not null))
+        foreach (var shard in context.Pods.Active.Where(shard => shard.Set!.Claim is not null && !RevertsUnusedClaims(context, shard)))
         {
             var liveClaim = shard.Set!.Claim!;
             if (liveClaim.Name != desired?.Name || liveClaim.Kind != desired.Kind)
@@ -38,6 +38,13 @@ internal static class StorageRules
 
         return null;
     }
+
+    /// <summary>Returns true if the manifest withdraws PVCs before any replica has received a volume.</summary>
+    private static bool RevertsUnusedClaims(ServerComparison context, ShardLive shard) =>
+        context.Pods.Claim is null
+        && !shard.Replicas.IsEmpty
+        && shard.Claims.All(claim => claim.Capacity is null)
+        && shard.Replicas.All(replica => replica.DataInPod || (replica.HasNeverStarted && shard.HasUnboundClaim(replica.Ordinal)));
 
     public static Progress? WaitForSetDeletion(ServerComparison context) =>
         context.Pods.RunningShards.FirstOrDefault(shard => shard.Set!.Terminating) is { } terminatingShard

@@ -69,9 +69,25 @@ public sealed class ServerReport(ServerComparison context)
         var confirmedShards = context.Pods.ActiveShards.Where(index =>
             context.Desired.Replicas > 0 && index < context.Live.Confirmed?.ShardCount
         );
-        var isAnyShardDown = confirmedShards.Any(index => context.Live.FindShard(index)?.Replicas.Any(ProcessComparison.IsReady) != true);
-        return Condition.ReportOutage(Conditions.First(condition => condition.Type == "Ready"), shouldServe: isAnyShardDown);
+        var cause = confirmedShards
+            .Select(context.Live.FindShard)
+            .Where(shard => shard?.Replicas.Any(ProcessComparison.IsReady) != true)
+            .Select(DescribeOutage)
+            .FirstOrDefault();
+        var ready = Conditions.First(condition => condition.Type == "Ready");
+        return Condition.ReportOutage(ready with { Message = $"{ready.Message}: {cause}" }, shouldServe: cause is not null);
     }
+
+    /// <summary>The blocker may concern a later commit, so the condition itself must name the cause.</summary>
+    private string DescribeOutage(ShardLive? shard) =>
+        shard switch
+        {
+            { Set.PodRefusal: { } refusal } => refusal,
+            { Replicas: [var replica, ..] } => $"{context.GetPodName(shard, replica)}: {CreateMember(shard, replica).Detail}",
+            { Set: null } or null => "the workload does not exist",
+            { Set.Replicas: 0 } => "the workload is scaled to zero",
+            _ => "Kubernetes has not created a pod. Check the workload's events",
+        };
 
     private Condition IncludeHealth(Condition condition) =>
         condition is { Type: "Degraded", Status: not true } ? Health.Degraded ?? condition : condition;

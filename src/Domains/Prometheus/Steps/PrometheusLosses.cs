@@ -91,10 +91,32 @@ internal static class PrometheusLosses
         }
 
         var retention =
-            Live.Retention.FromArguments(shard.Set?.Arguments ?? [])
+            FindTemplateRetention(context, shard)
             ?? FindRecordedHistory(context, shard)?.Retention
             ?? (HasUnknownHistory(shard) ? Live.Retention.Unknown : null);
         return retention is null || !MayHaveData(shard) ? [] : [(context.Names.GetShardName(shard.Index), retention, null)];
+    }
+
+    /// <summary>Returns the retention in the template's flags, unless it is an increase with which no replica has served.</summary>
+    private static Retention? FindTemplateRetention(PrometheusComparison context, ShardLive shard)
+    {
+        var retention = Live.Retention.FromArguments(shard.Set?.Arguments ?? []);
+        var recorded = context.Live.KeptHistory?.Retention;
+        if (retention is null || recorded is null || shard.Set!.IsUpstream || !recorded.IsShorterThan(retention))
+        {
+            return retention;
+        }
+
+        // The operator records the retention when all replicas serve. One of several replicas can serve long before that, so its pod
+        // must show a failure. Otherwise, an eviction would remove the need for an approval.
+        var isOnlyReplica = context.Live.Shards.Sum(other => other.Set?.Replicas) == 1;
+        var mayLackEvictedPod = !isOnlyReplica && shard.Set.PodRefusal is null && shard.Replicas.Length < shard.Set.Replicas;
+        return !mayLackEvictedPod && shard.Replicas.All(replica => HasNotServed(replica) || RunsRecorded(replica)) ? null : retention;
+
+        bool HasNotServed(ReplicaLive replica) =>
+            isOnlyReplica ? replica.HasNeverStarted || replica.CannotStart : replica.HasNeverStarted && replica.CannotStart;
+
+        bool RunsRecorded(ReplicaLive replica) => Live.Retention.FromArguments(replica.Arguments) == recorded;
     }
 
     /// <summary>A takeover needs no approval for a replica that is merely unreachable, because it waits for that replica.</summary>
@@ -210,12 +232,12 @@ internal static class PrometheusLosses
         }
     }
 
-    /// <summary>Returns false for a replica without a volume whose pod has never started, or has already been removed.</summary>
+    /// <summary>Returns false for a replica without a bound volume whose pod has never started, was refused or was removed.</summary>
     private static bool MayHaveData(ShardLive shard, int ordinal)
     {
         var pod = shard.Replicas.FirstOrDefault(replica => replica.Ordinal == ordinal);
-        var mayHaveStarted = pod is null ? ordinal < shard.Set!.Replicas : !pod.HasNeverStarted;
-        return shard.Set!.Claim is not null || mayHaveStarted;
+        var mayHaveStarted = pod is null ? ordinal < shard.Set!.Replicas && shard.Set.PodRefusal is null : !pod.HasNeverStarted;
+        return (shard.Set!.Claim is not null && !shard.HasUnboundClaim(ordinal)) || mayHaveStarted;
     }
 
     private static IEnumerable<DataEffect> FindDowngradeLosses(PrometheusComparison context)
