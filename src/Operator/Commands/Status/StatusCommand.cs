@@ -119,7 +119,7 @@ internal sealed class StatusCommand(ClusterSelection selection, Terminal termina
             foreach (var report in status.Reports.Where(report => selection.Contains(report.Cluster)))
             {
                 var lastReport = lastReports.GetValueOrDefault(report.Cluster);
-                var change = ReportChange.Describe(lastReport, report);
+                var change = ReportChange.Find(lastReport, report).Text;
                 if (lastReport?.PhaseText != report.PhaseText || change is not null)
                 {
                     var phase = ColoredText.FormatPhase(report, terminal.Colors);

@@ -19,6 +19,7 @@ internal sealed partial class StatusBranchWriter
     private readonly ILogger _logger;
     private readonly ClusterDebouncer _debouncer;
     private ImmutableSortedDictionary<string, string> _writtenFiles = ImmutableSortedDictionary<string, string>.Empty;
+    private string? _writtenSyncError;
     private readonly Dictionary<ClusterKey, ClusterReport> _writtenReports = [];
     private readonly TimeProvider _time;
     private readonly SemaphoreSlim _slots;
@@ -133,12 +134,13 @@ internal sealed partial class StatusBranchWriter
         _tree.Update(_debouncer.TakeBatch().Clusters, firstSeen);
         var files = _tree.GetFiles(repository.Report);
         var changedReports = ReferenceEquals(files, _writtenFiles) ? [] : ListChangedReports(files);
+        var hasNewSyncError = repository.Report.Error is { } error && error != _writtenSyncError;
         var commit = new StatusCommit
         {
             Files = files,
             SourceCommit = revision.Revision,
             Time = _time.GetUtcNow(),
-            Subject = StatusFiles.FormatSubject(changedReports, _writtenReports.GetValueOrDefault),
+            Subject = StatusSubject.Format(changedReports, _writtenReports.GetValueOrDefault, hasNewSyncError),
             OwnedFolders = ["status", "drift"],
         };
         if (!await TryPushAsync(commit, cancellationToken))
@@ -147,6 +149,7 @@ internal sealed partial class StatusBranchWriter
         }
 
         _writtenFiles = files;
+        _writtenSyncError = repository.Report.Error;
         foreach (var report in changedReports)
         {
             _writtenReports[report.Cluster] = report;
@@ -172,7 +175,7 @@ internal sealed partial class StatusBranchWriter
             Files = ImmutableSortedDictionary<string, string>.Empty.Add(StatusFiles.SummaryPath, StatusFiles.WithBanner(summary, error)),
             SourceCommit = null,
             Time = _time.GetUtcNow(),
-            Subject = "status: cannot sync the repository",
+            Subject = StatusSubject.SyncFailure,
         };
         await TryPushAsync(commit, cancellationToken);
     }

@@ -97,21 +97,6 @@ public static class StatusFiles
         return cluster.Name.Split('-', 2) is [var domain, var name] ? new(domain, cluster.Namespace, name) : null;
     }
 
-    /// <param name="findPrevious">Returns the last written report of a cluster, or null if no report was written.</param>
-    public static string FormatSubject(IReadOnlyCollection<ClusterReport> reports, Func<ClusterKey, ClusterReport?> findPrevious) =>
-        reports.Count switch
-        {
-            0 => "status: repository",
-            1 => FormatClusterSubject(reports.First(), findPrevious),
-            _ => $"status: {reports.Count} clusters, {reports.Count(report => report.Phase == ClusterPhase.Converged)} converged",
-        };
-
-    private static string FormatClusterSubject(ClusterReport report, Func<ClusterKey, ClusterReport?> findPrevious)
-    {
-        var subject = $"status({report.Cluster}): {report.Summary}{DriftFiles.FormatSubjectSuffix(report)}";
-        return ReportChange.Describe(findPrevious(report.Cluster), report) is { } change ? $"{subject}; {change}" : subject;
-    }
-
     /// <param name="skipErrors">The skipped resources, such as invalid monitors, each with its cluster and validation error.</param>
     public static string RenderSummary(
         IReadOnlyCollection<string> rows,

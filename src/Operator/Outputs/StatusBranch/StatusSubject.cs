@@ -1,0 +1,46 @@
+using GitOpsOperator.Operator.Admission;
+using GitOpsOperator.Reconcile.Reporting;
+
+namespace GitOpsOperator.Operator.Outputs.StatusBranch;
+
+/// <summary>Names the most important event of a status commit.</summary>
+internal static class StatusSubject
+{
+    public const string SyncFailure = "status: cannot sync the repository";
+
+    /// <param name="reports">The reports that the commit changes.</param>
+    /// <param name="findPrevious">Returns the last written report of a cluster, or null if no report was written.</param>
+    public static string Format(
+        IReadOnlyCollection<ClusterReport> reports,
+        Func<ClusterKey, ClusterReport?> findPrevious,
+        bool hasNewSyncError
+    )
+    {
+        if (reports.Count == 0)
+        {
+            return hasNewSyncError ? SyncFailure : "status: repository";
+        }
+
+        var (report, change) = reports
+            .Order(ReportOrder.BySeverity)
+            .Select(candidate => (Report: candidate, Change: FindChange(findPrevious(candidate.Cluster), candidate)))
+            .MaxBy(entry => entry.Change.Importance);
+        if (hasNewSyncError && change.Importance < ChangeImportance.Failure)
+        {
+            return SyncFailure;
+        }
+
+        // A long subject is truncated, so a problem precedes the summary.
+        var summary = report.Summary + DriftFiles.FormatSubjectSuffix(report);
+        string?[] parts = change.Importance >= ChangeImportance.Warning ? [change.Text, summary] : [summary, change.Text];
+        var others = reports.Count > 1 ? $" (and {Plural.Format(reports.Count - 1, "other cluster")})" : "";
+        return $"status({report.Cluster}): {string.Join("; ", parts.OfType<string>())}{others}";
+    }
+
+    private static ReportChange FindChange(ClusterReport? before, ClusterReport report)
+    {
+        var change = ReportChange.Find(before, report);
+        var waitsForWave = change.Importance == ChangeImportance.Blocker && report.Blocker!.Kind == AdmissionBlockers.WaveNotStarted;
+        return waitsForWave ? change with { Importance = ChangeImportance.None } : change;
+    }
+}
