@@ -42,7 +42,7 @@ internal sealed class BulkChangeLimit(int limit)
             $"{DescribeCounts(changedManifests.Count, removedClusters.Count)} at the same time, "
                 + $"which exceeds the limit of {limit} (limits.clustersChangedAtOnce)",
             "The operator does not apply these changes without an approval. To approve them, "
-                + $"add the annotation {ClusterDocument.ApprovalAnnotation}: \"{digest}\" to any manifest in the repository. "
+                + $"{ApprovalAdvice.DescribeForRepository(digest)}. "
                 + "The approval is valid only for these exact changes"
         );
     }

@@ -1,4 +1,5 @@
 using GitOpsOperator.Operator.Admission;
+using GitOpsOperator.Reconcile.Approvals;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Reconcile.Reporting;
@@ -149,8 +150,7 @@ internal sealed record RolloutHold(Blocker Blocker, bool NeedsPerson)
     private static string FormatApprovals(List<MissingEvidence> missing) =>
         string.Join(',', missing.Select(evidence => evidence.Approval).Distinct());
 
-    private static string DescribeApproval(List<MissingEvidence> missing) =>
-        $"add the annotation {ClusterDocument.ApprovalAnnotation}: \"{FormatApprovals(missing)}\" to any manifest in the repository";
+    private static string DescribeApproval(List<MissingEvidence> missing) => ApprovalAdvice.DescribeForRepository(FormatApprovals(missing));
 
     private static string DescribeShortcut(List<MissingEvidence> missing) =>
         $"To apply the change to the failed clusters now, {DescribeApproval(missing)}";

@@ -43,8 +43,7 @@ public static class ApprovalRules
         return new(
             ReconcileBlockers.NeedsApproval,
             $"this change cannot be undone: {losses}{staleApprovalNote}",
-            $"To approve the change, add the annotation {ClusterDocument.ApprovalAnnotation}: "
-                + $"\"{digest}\" to the manifest in {document.Location.Path}"
+            "To approve the change, " + ApprovalAdvice.Describe(digest, document, $"the manifest in {document.Location.Path}")
         )
         {
             Approval = digest,

@@ -17,6 +17,6 @@ public static class HealthApproval
     /// <summary>Returns the instructions for ending a check's failure and for giving the approval, without a trailing period.</summary>
     public static string Describe(ClusterDocument document, HealthCheck? check = null) =>
         (check?.RecoveryHint is { } hint ? $"{hint}. " : "")
-        + $"If the problem is expected, add the annotation {ClusterDocument.ApprovalAnnotation}: \"{Compute(document)}\" "
-        + $"to the manifest of {document.Key}";
+        + "If the problem is expected, "
+        + ApprovalAdvice.Describe(Compute(document), document, $"the manifest of {document.Key}");
 }

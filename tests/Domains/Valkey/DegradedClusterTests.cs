@@ -26,6 +26,22 @@ public sealed class DegradedClusterTests
         Assert.Null(Simulate(Desire("version: 9.1.1"), live).Stop);
     }
 
+    [Theory]
+    [InlineData("ephemeral: true", 1, false)]
+    [InlineData("ephemeral: true", 3, true)]
+    [InlineData("size: 2Gi", 1, true)]
+    public void Advice_deletes_a_pod_only_if_its_data_survives(string storage, int size, bool deletes)
+    {
+        var desired = Desire($"size: {size}", $"storage: {{{storage}}}");
+        var live = Crash(Converge(desired), size - 1);
+        var member = live.Slots[size - 1];
+        PodLive[] pods = [member.Pod! with { IsRunning = true }, member.Pod with { MemoryLimit = "1000", TemplateMemoryLimit = "2000" }];
+
+        var blockers = pods.Select(pod => new PlanningContext(desired, live).WaitFor(member with { Pod = pod }).Blocker!);
+
+        Assert.All(blockers, blocker => Assert.Equal(deletes, blocker.Remediation.Contains("delete", StringComparison.Ordinal)));
+    }
+
     [Fact]
     public void Upgrade_can_be_reverted_until_the_handover()
     {

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using GitOpsOperator.Domains.Alertmanager.Live;
 using GitOpsOperator.Monitoring.Access;
+using GitOpsOperator.Reconcile.Approvals;
 using GitOpsOperator.Reconcile.Steps;
 using GitOpsOperator.Reconcile.Writing;
 
@@ -64,7 +65,7 @@ public static partial class AlertmanagerStep
             {
                 var approval = AlertmanagerLosses.ComputeSilenceApproval((AlertmanagerComparison)execution.Context);
                 return new StepOutcome.NotYet(
-                    $"{error.Message}. To discard the silences, add the annotation {ClusterDocument.ApprovalAnnotation}: \"{approval}\""
+                    $"{error.Message}. To discard the silences, {ApprovalAdvice.Describe(approval, execution.Context.Desired.Source)}"
                 );
             }
         }

@@ -1,5 +1,6 @@
 using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Domains.Etcd.Steps;
+using GitOpsOperator.Reconcile.Approvals;
 using GitOpsOperator.Reconcile.Deciding;
 using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Domains.Etcd.Steps.EtcdStep>;
 
@@ -47,9 +48,15 @@ internal static class CommonDecisions
     public static Progress AwaitRecreation(EtcdPlanningContext context, MemberLive member) =>
         new($"StatefulSet {context.GetName(member.Index)} to be deleted so that it can be recreated");
 
+    /// <summary>Returns whether a healthy quorum holds the data, so that advice may discard the data of an unhealthy member.</summary>
+    public static bool HasOtherCopies(EtcdPlanningContext context) => context.Live.Membership is not null && context.HasHealthyQuorum;
+
     /// <summary>Returns the instruction for adding an approval to the cluster's manifest, as part of a sentence.</summary>
     public static Remedy DescribeApproval(EtcdPlanningContext context, string digest, params ImmutableArray<string> members) =>
-        $"add the annotation {new BlockerFix.Approve(digest) { Members = members }} to the manifest in {context.Desired.Source.Path}";
+        DescribeApproval(context, new BlockerFix.Approve(digest) { Members = members });
+
+    public static Remedy DescribeApproval(EtcdPlanningContext context, BlockerFix approval) =>
+        ApprovalAdvice.Describe(approval, context.Desired.Approvals, $"the manifest in {context.Desired.Source.Path}");
 
     /// <summary>Deletes a member's PVC and waits for the deletion. Returns null once the PVC is gone.</summary>
     public static Decision<EtcdStep>? DeleteClaim(EtcdPlanningContext context, int index, ClaimLive? claim) =>

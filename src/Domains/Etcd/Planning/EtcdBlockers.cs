@@ -53,7 +53,8 @@ internal static class EtcdBlockers
     /// </summary>
     /// <remarks>
     /// Allow the operator to reach port 2379 on the pod (check network policies and routes). If labels in the manifest are the cause,
-    /// correct them. The operator then restarts the member. If the member has actually failed, delete its pod.
+    /// correct them. The operator then restarts the member. If the member has actually failed, delete its pod only if the message
+    /// suggests it.
     /// </remarks>
     public static readonly BlockerRule MemberOutOfReach = new("member-out-of-reach");
 
@@ -325,8 +326,8 @@ internal static class EtcdBlockers
 
     /// <summary>A member failed to restart with the new version or options.</summary>
     /// <remarks>
-    /// Check the log line in the message, and revert or correct the version or fields. The operator then restarts the member. If the
-    /// operator rejects the revert, delete the member's StatefulSet and PVC so that a new member replaces the failed member.
+    /// Check the log line in the message, and revert or correct the version or fields. The operator then restarts the member. Delete
+    /// its PVC only if the message suggests it, because it may have the only copy.
     /// </remarks>
     public static readonly BlockerRule UpdateFailed = new("update-failed");
 

@@ -1,4 +1,5 @@
 using GitOpsOperator.Drift.Owners;
+using GitOpsOperator.Reconcile.Members;
 using GitOpsOperator.Specs.Reading;
 using GitOpsOperator.Specs.Yaml;
 
@@ -14,7 +15,11 @@ internal static class EtcdAdvice
         {
             spec.Warn(
                 "size",
-                "a single-member cluster cannot tolerate any failure, and it blocks node drains until you delete its pod. Set size to 3",
+                etcdSpec.Storage is MemberStorage.Ephemeral
+                    ? "a single-member cluster cannot tolerate any failure. It blocks node drains, and loses its data with its pod. "
+                        + "Set size to 3"
+                    : "a single-member cluster cannot tolerate any failure, and it blocks node drains until you delete its pod. "
+                        + "Set size to 3",
                 EtcdValidationRules.SingleMember
             );
         }

@@ -187,6 +187,6 @@ internal sealed class ValkeyObserver(DomainServices services, KubernetesView vie
             .Status?.Conditions?.FirstOrDefault(condition => condition is { Type: "FileSystemResizePending", Status: "True" })
             ?.LastTransitionTime
         < services.Time.GetUtcNow().UtcDateTime - ResizeLimit
-            ? "the file system grows only when its pod restarts, so delete the pods one at a time"
+            ? "the file system grows only when its pod restarts, so run gitops-operator restart"
             : null;
 }

@@ -82,7 +82,7 @@ internal static class ObjectRules
             { Pod: null, Claim: { IsTerminating: false, IsForeign: true } } slot => new Blocked(
                 ReconcileBlockers.ForeignObjects,
                 $"cannot delete PVC {context.Live.Names.GetClaim(slot.Index)}, because the operator did not create it",
-                "Delete the PVC"
+                "Find out who created the PVC. Delete it only if its data is no longer needed"
             ),
             { } slot => new Progress($"the deletion of {context.GetName(slot)}"),
             _ => null,

@@ -81,7 +81,8 @@ internal sealed record PlanningContext(ValkeyDesired Desired, ValkeyLive Live, F
             { Server: { IsPrimary: false, HasSkippedCommands: true, HasContact: true } } when !NeedsFullCopy(member) => new Blocked(
                 ValkeyBlockers.MemberDown,
                 $"{name} could not run some replicated commands, so its data may differ",
-                $"Check its log. Revert any change that caused this, or delete pod {Live.Names.GetPod(member.Index)} to copy the data again"
+                "Check its log. Revert any change that caused this"
+                    + SuggestPodDeletion(member, $", or delete pod {Live.Names.GetPod(member.Index)} to copy the data again")
             ),
             _ when NeedsFullCopy(member) => new Progress($"the restart of {name}, which could not run some replicated commands"),
             { Server: not null, IsOverdue: false } => new Progress($"{name} to synchronize and become ready"),
@@ -93,12 +94,14 @@ internal sealed record PlanningContext(ValkeyDesired Desired, ValkeyLive Live, F
             { IsDown: true, Pod: { IsShrunk: true, HasNeverStarted: false } } => new Blocked(
                 ValkeyBlockers.MemberDown,
                 $"{name} is down, and a resize or a webhook has lowered its memory limit: {member.Error}",
-                $"If it runs out of memory, exempt pod {Live.Names.GetPod(member.Index)} from that change, and delete it"
+                $"If it runs out of memory, exempt pod {Live.Names.GetPod(member.Index)} from that change"
+                    + SuggestPodDeletion(member, ", and delete it")
             ),
             { IsOverdue: true, Server: null, Pod.IsRunning: true } => new Blocked(
                 ValkeyBlockers.MemberDown,
                 $"{name} is down: {member.Error}",
-                $"Check the log of pod {Live.Names.GetPod(member.Index)}. If its process hangs, delete the pod"
+                $"Check the log of pod {Live.Names.GetPod(member.Index)}"
+                    + SuggestPodDeletion(member, ". If its process hangs, delete the pod")
             ),
             { IsOverdue: true } => new Blocked(
                 ValkeyBlockers.MemberDown,
@@ -109,6 +112,11 @@ internal sealed record PlanningContext(ValkeyDesired Desired, ValkeyLive Live, F
             _ => new Progress($"{name} to start"),
         };
     }
+
+    private string SuggestPodDeletion(MemberLive member, string advice) =>
+        Live.MayLoseDataInRestart(member)
+            ? ". Keep the pod, because it may have the only copy of the data. See \"Repair a member\" in docs/valkey/failover.md"
+            : advice;
 
     /// <summary>A restarted replica copies all data again. Another template than the primary's may itself be the cause.</summary>
     private bool NeedsFullCopy(MemberLive member) =>

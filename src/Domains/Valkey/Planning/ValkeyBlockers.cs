@@ -30,7 +30,7 @@ public static class ValkeyBlockers
     public static readonly BlockerRule Importing = new("valkey-importing");
 
     /// <summary>A member is down, has skipped commands, cannot synchronize or cannot write to its volume.</summary>
-    /// <remarks>Fix the cause in the message. To replace a replica, delete its PVC and its pod.</remarks>
+    /// <remarks>Fix the cause in the message. To replace a replica while the primary is healthy, delete its PVC and its pod.</remarks>
     public static readonly BlockerRule MemberDown = new("valkey-member-down");
 
     /// <summary>The new memory limit is below the memory in use, or a pod has less memory than the manifest specifies.</summary>

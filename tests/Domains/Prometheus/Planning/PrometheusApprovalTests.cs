@@ -152,6 +152,7 @@ public sealed partial class PrometheusApprovalTests
         );
 
         Assert.Contains($"({digest}) is for a different change or was already used", again.Cause.Reason, StringComparison.Ordinal);
+        Assert.StartsWith("To approve the change, replace the approval annotation", again.Cause.Remediation, StringComparison.Ordinal);
         Assert.NotEqual(digest, DigestIn(again));
     }
 

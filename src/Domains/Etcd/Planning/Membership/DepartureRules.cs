@@ -141,8 +141,8 @@ internal static class DepartureRules
             return null;
         }
 
-        return $"If the responding members were started with --force-new-cluster or from outdated volumes, add the annotation "
-            + $"{HistoryRules.CreateApproval(context, unresponsiveSide)} to the manifest in {context.Desired.Source.Path}. "
+        return $"If the responding members were started with --force-new-cluster or from outdated volumes, "
+            + $"{DescribeApproval(context, HistoryRules.CreateApproval(context, unresponsiveSide))}. "
             + $"This keeps the history of "
             + $"{context.JoinNames(unresponsiveSide.Followers)}{HistoryRules.DescribeLoss(context, unresponsiveSide)}";
     }

@@ -116,6 +116,12 @@ internal static class RepairRules
                 + "This indicates a network problem, so the operator does not replace any member",
             $"Allow the operator to reach port 2379 on "
                 + $"{string.Join(", ", members.Select(member => $"pod {context.Names.GetPodName(member.Index)}"))} "
-                + "(check network policies and routes). If a member has actually failed, delete its pod"
+                + "(check network policies and routes). "
+                + SuggestRestart(context, members)
         );
+
+    private static string SuggestRestart(EtcdPlanningContext context, MemberLive[] members) =>
+        HasOtherCopies(context) || members.All(member => member.Claim is not null && !VolumeHealth.IsEndangered(member))
+            ? "If a member has actually failed, delete its pod"
+            : "Keep the pods, because they may have the only copy of the data";
 }

@@ -66,7 +66,7 @@ internal static class UnrunnableMemberRules
         ImmutableArray<string> names = [.. members.Select(member => context.GetName(member.Index))];
         if (members.Select(ComputeNodeDigest).Distinct().ToArray() is [{ } nodeDigest])
         {
-            return $"{DescribeApproval(context, nodeDigest, names)} or to any other manifest in the repository. This "
+            return $"{DescribeApproval(context, nodeDigest, names)}, or add it to any other manifest in the repository. This "
                 + $"approves replacing all members "
                 + $"on node {members[0].Pod!.Node}, including members of other clusters, and deleting their volumes";
         }

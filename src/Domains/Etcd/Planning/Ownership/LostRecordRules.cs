@@ -2,6 +2,7 @@ using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Domains.Etcd.Rendering;
 using GitOpsOperator.Domains.Etcd.Spec;
 using GitOpsOperator.Domains.Etcd.Steps;
+using GitOpsOperator.Reconcile.Approvals;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Members;
 using static GitOpsOperator.Domains.Etcd.Planning.CommonDecisions;
@@ -168,7 +169,8 @@ internal static class LostRecordRules
 
     private static Remedy SuggestStart(EtcdPlanningContext context, string digest) =>
         $"{RestoreRecordHint}. All members are currently stopped. To start them with their existing data, using the etcd version in "
-        + $"{context.Desired.Source.Path}, add the annotation {new BlockerFix.Approve(digest)} to that manifest";
+        + $"{context.Desired.Source.Path}, "
+        + ApprovalAdvice.Describe(new BlockerFix.Approve(digest), context.Desired.Approvals, "that manifest");
 
     /// <summary>
     /// Starts the stopped members of a cluster whose record ConfigMap is missing. The members receive no client traffic until a quorum has

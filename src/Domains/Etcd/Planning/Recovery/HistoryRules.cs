@@ -66,8 +66,9 @@ internal static class HistoryRules
 
     private static Remedy SuggestChoosingSide(EtcdPlanningContext context, IEnumerable<HistoryChoice.Side> sides) =>
         "Use etcdctl to save a snapshot from each side of the split. Choose the history that clients have written to, which usually "
-        + "has more members and the higher Raft index. Then add one of these annotations to the manifest in "
-        + $"{context.Desired.Source.Path}: "
+        + "has more members and the higher Raft index. Then "
+        + (context.Desired.Approvals.IsEmpty ? "add one of these annotations to" : "replace the approval annotation with one of these in")
+        + $" the manifest in {context.Desired.Source.Path}: "
         + Remedy.Join(", or ", sides.Select(side => DescribeChoice(context, side)));
 
     private static Remedy DescribeChoice(EtcdPlanningContext context, HistoryChoice.Side side) =>

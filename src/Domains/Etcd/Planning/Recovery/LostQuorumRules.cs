@@ -1,6 +1,7 @@
 using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Domains.Etcd.Spec;
 using GitOpsOperator.Domains.Etcd.Steps;
+using GitOpsOperator.Reconcile.Approvals;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Members;
 using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Domains.Etcd.Steps.EtcdStep>;
@@ -116,8 +117,8 @@ internal static class LostQuorumRules
             + $"Any writes that are missing from the recovered data will be lost. {Remedy.Join(". ", options)}. "
             + $"The remaining volumes are kept";
 
-        static Remedy DescribeOption(string dataSource, string digest) =>
-            $"To recover from {dataSource}, add the annotation {new BlockerFix.Approve(digest)}";
+        Remedy DescribeOption(string dataSource, string digest) =>
+            $"To recover from {dataSource}, {ApprovalAdvice.Describe(new BlockerFix.Approve(digest), context.Desired.Approvals)}";
     }
 
     private static IEnumerable<RecoveryOption> ListRecoveryOptions(EtcdPlanningContext context)

@@ -130,15 +130,32 @@ internal static class FailedRestartRules
             && MemberDefaults.Find(previous, member.Index, podHash, context.Hashes) is not null;
     }
 
+    private static string SuggestFix(EtcdPlanningContext context, MemberLive member)
+    {
+        if (MemberHealth.GetNodeNotReadyReason(member) is not null || member.Pod is null or { Phase: PodPhase.Pending, Problem: null })
+        {
+            return $"Check the {(member.Pod is null ? "StatefulSet" : "pod")}'s events for the cause. The operator resumes automatically "
+                + "when the pod is running. If the manifest is the cause, correct it in Git. The operator then restarts the member";
+        }
+
+        const string Correction =
+            "Revert or correct the change in Git. The operator then restarts the member. If no commit is the cause, check the pod's "
+            + "events and log";
+        if (!HasOtherCopies(context))
+        {
+            return $"{Correction}. Keep the member's volume, because it may have the only copy of the data";
+        }
+
+        var mayBeCausedByVolume = member is { Claim: not null, Pod: { Phase: not PodPhase.Pending, WasOomKilled: false } };
+        return mayBeCausedByVolume
+            ? $"{Correction}. If etcd cannot read its data, or the operator rejects the revert, delete the member's StatefulSet and PVC "
+                + "so that the operator replaces the member"
+            : Correction;
+    }
+
     private static Blocked BlockFailedRestart(EtcdPlanningContext context, MemberLive member)
     {
-        var isPending =
-            MemberHealth.GetNodeNotReadyReason(member) is not null || member is { Pod: { Phase: PodPhase.Pending, Problem: null } };
-        var remedy = isPending
-            ? "Check the pod's events for the cause. The operator resumes automatically when the pod is running. If the manifest is the "
-                + "cause, correct it in Git. The operator then restarts the member"
-            : "Revert or correct the change in Git. The operator then restarts the member. If the operator rejects the revert, "
-                + "delete the member's StatefulSet and PVC so that the operator replaces the member";
+        var remedy = SuggestFix(context, member);
         return new(
             EtcdBlockers.UpdateFailed,
             $"{context.GetName(member.Index)} failed to restart with etcd {context.GetTarget(member).OnRestart.Spec.Version}: "
