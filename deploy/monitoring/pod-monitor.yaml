@@ -18,7 +18,7 @@ kind: PodMonitor
 metadata:
   name: gitops-operator-etcd
   labels:
-    gitops-operator.dev/targets: optional
+    health.gitops-operator.dev/targets: optional
     app.kubernetes.io/name: gitops-operator
     app.kubernetes.io/part-of: gitops-operator
 spec:

@@ -14,7 +14,7 @@ public sealed record Candidate(string Kind, ClusterKey Key, string Location, str
     /// <summary>The resource's labels, or null if its manifest in Git is unreadable.</summary>
     public IReadOnlyDictionary<string, string>? Labels { get; init; }
 
-    public bool HasOptionalTargets => Labels?.GetValueOrDefault("gitops-operator.dev/targets") == "optional";
+    public bool HasOptionalTargets => Labels?.GetValueOrDefault("health.gitops-operator.dev/targets") == "optional";
 
     /// <summary>The reason why the current manifest is invalid, or null if it is valid.</summary>
     public string? Error { get; init; }

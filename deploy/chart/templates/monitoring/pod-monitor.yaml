@@ -26,7 +26,7 @@ metadata:
   name: {{ $.Values.fullnameOverride }}-etcd
   namespace: {{ $.Release.Namespace }}
   labels:
-    gitops-operator.dev/targets: optional
+    health.gitops-operator.dev/targets: optional
     app.kubernetes.io/name: gitops-operator
     app.kubernetes.io/part-of: gitops-operator
     {{- with $.Values.monitoring.labels }}
