@@ -127,6 +127,12 @@ public abstract record ClusterDocument(
 
     public bool DiffersFrom(ClusterDocument before) => !WithLastKnownGood(before).DesiredFields.SequenceEqual(before.DesiredFields);
 
+    /// <summary>Returns true for a field that only holds text for people, such as the summary of an alert.</summary>
+    public virtual bool IsWording(string path) => false;
+
+    /// <summary>True if one of the selected resources is the base into which the others are merged.</summary>
+    public virtual bool HasBaseResource => false;
+
     /// <summary>Every image that the pods would run, including default images, with the field that sets the image.</summary>
     public virtual IEnumerable<(string Field, string Image)> Images => [];
 

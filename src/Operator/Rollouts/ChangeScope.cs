@@ -5,8 +5,6 @@ namespace GitOpsOperator.Operator.Rollouts;
 /// <summary>Decides which health problems a change can cause. A change whose edits are unknown can cause any problem.</summary>
 internal sealed class ChangeScope
 {
-    private const string BaseConfigField = "spec.alertmanagerConfiguration.name";
-
     private readonly ManifestDigest _desired;
     private readonly bool _hasBaseConfig;
 
@@ -17,7 +15,7 @@ internal sealed class ChangeScope
     public ChangeScope(RolloutMember member, ClusterDocument? before, ClusterDocument desired)
     {
         _desired = ManifestDigest.FromDocument(desired);
-        _hasBaseConfig = desired.Fields.ContainsKey(BaseConfigField);
+        _hasBaseConfig = desired.HasBaseResource;
 
         // The report of a cluster that is behind describes edits that the newest revision may have reverted.
         var running = member.IsBehind ? member.Running.Value : _desired;
@@ -44,7 +42,7 @@ internal sealed class ChangeScope
     {
         var isOfScrapeJob = check == HealthCheck.Targets || check == HealthCheck.Scrapes;
         var isOfIsolatedReceiver = problem.ReceiverConfig is not null && !_hasBaseConfig;
-        return !isOfScrapeJob && !isOfIsolatedReceiver && problem.Reason != HealthProblem.NoAlertmanagerReason;
+        return !isOfScrapeJob && !isOfIsolatedReceiver && !problem.DependsOnlyOnServer;
     }
 
     private bool Differs(Predicate<ManifestDigest> isSame) => _earlier.Count == 0 || !_earlier.TrueForAll(isSame);

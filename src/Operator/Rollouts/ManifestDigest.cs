@@ -1,5 +1,4 @@
 using System.Runtime.CompilerServices;
-using System.Text.RegularExpressions;
 using GitOpsOperator.Reconcile.Approvals;
 
 namespace GitOpsOperator.Operator.Rollouts;
@@ -8,7 +7,7 @@ namespace GitOpsOperator.Operator.Rollouts;
 /// The digests of a manifest's desired state, as a whole and for each field. Suspending or resuming a cluster changes neither. A list or a
 /// selected resource counts as one field, because inserting an item changes the path of every later item.
 /// </summary>
-internal sealed partial class ManifestDigest
+internal sealed class ManifestDigest
 {
     /// <summary>The maximum number of edits that one commit adds to the rollout record for one cluster.</summary>
     private const int MaxEdits = 200;
@@ -49,7 +48,7 @@ internal sealed partial class ManifestDigest
             .GroupBy(entry => GetFieldName(entry.Key))
             .ToDictionary(group => ContentDigest.Compute([group.Key]), group => ComputeDigest(group)[..8]);
 
-    private string SpecWithoutWording => field ??= ComputeDigest(DesiredFields.Where(entry => !AlertWordingRegex().IsMatch(entry.Key)));
+    private string SpecWithoutWording => field ??= ComputeDigest(DesiredFields.Where(entry => !_document.IsWording(entry.Key)));
 
     private HashSet<string> Lists =>
         field ??= [
@@ -112,10 +111,6 @@ internal sealed partial class ManifestDigest
 
     private static string ComputeDigest(IEnumerable<KeyValuePair<string, string>> fields) =>
         ContentDigest.Compute(fields.SelectMany(entry => new[] { entry.Key, entry.Value }));
-
-    /// <summary>Matches the annotations of alerts. Alertmanager can reject other names than these, and the alert with them.</summary>
-    [GeneratedRegex(@"^PrometheusRule \S+ spec\.groups.*\]\.annotations(\.[A-Za-z_][A-Za-z0-9_]*)?$", RegexOptions.CultureInvariant)]
-    private static partial Regex AlertWordingRegex();
 
     /// <summary>The paths of a selected resource have the form <c>KIND NAMESPACE/NAME PATH</c>.</summary>
     private static bool IsInResource(string path) => char.IsUpper(path[0]);

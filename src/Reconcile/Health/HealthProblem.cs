@@ -21,8 +21,6 @@ public enum ProblemState
 /// <param name="Text">A description that is safe to publish. It contains no counters, URLs or label values, and no trailing period.</param>
 public sealed record HealthProblem(string Key, string Reason, string Text)
 {
-    public const string NoAlertmanagerReason = "NoAlertmanager";
-
     public ProblemState State { get; init; } = ProblemState.Suspected;
 
     /// <summary>The key of a broader problem that includes this one, such as a receiver's integration, or null.</summary>
@@ -33,6 +31,9 @@ public sealed record HealthProblem(string Key, string Reason, string Text)
 
     /// <summary>The AlertmanagerConfig that defines a failing receiver, in the format of <see cref="Resource"/>. Null if unknown.</summary>
     public string? ReceiverConfig { get; init; }
+
+    /// <summary>True if no selected resource can cause the problem.</summary>
+    public bool DependsOnlyOnServer { get; init; }
 
     /// <summary>The entry that must leave <see cref="HealthResult.Unproven"/> to end the problem, if that is not the key.</summary>
     public string? ProofKey { get; init; }

@@ -41,7 +41,7 @@ public sealed class ChangeScopeTests
         (HealthCheck.Scrapes, Create("scrape") with { Resource = "ServiceMonitor a/web" }),
         (HealthCheck.Targets, Create("targets") with { Resource = "ServiceMonitor a/web" }),
         (HealthCheck.Scrapes, Create("additional")),
-        (HealthCheck.Alerts, Create("discovery") with { Reason = "NoAlertmanager" }),
+        (HealthCheck.Alerts, Create("discovery") with { DependsOnlyOnServer = true }),
         (HealthCheck.Rules, Create("rule") with { Resource = "PrometheusRule a/other" }),
         (HealthCheck.Alerts, Create("send")),
         (HealthCheck.RemoteWrite, Create("write")),
@@ -77,8 +77,10 @@ public sealed class ChangeScopeTests
 
     private static HealthProblem Create(string key) => new(key, "Failing", "it fails") { State = ProblemState.Confirmed };
 
-    private static List<KeyValuePair<string, string>> ReadFields(string text) =>
-        [.. new DocumentReader(MonitoringKind.All).Read([new("a.yaml", "", Encoding.UTF8.GetBytes(text))]).Documents[0].DesiredFields];
+    private static ClusterDocument Read(string text) =>
+        new DocumentReader(MonitoringKind.All).Read([new("a.yaml", "", Encoding.UTF8.GetBytes(text))]).Documents[0];
+
+    private static List<KeyValuePair<string, string>> ReadFields(string text) => [.. Read(text).DesiredFields];
 
     private static bool Stops(
         List<KeyValuePair<string, string>> before,
@@ -87,7 +89,7 @@ public sealed class ChangeScopeTests
         HealthProblem problem
     )
     {
-        var fleet = new TestFleet(1, 1, 0);
+        var fleet = new TestFleet(1, 1, 0) { IsWording = Read(Manifests).IsWording };
         before.ForEach(entry => fleet.Set(entry.Key, entry.Value));
         fleet.Commit().Pass();
         fleet.CompleteWave();

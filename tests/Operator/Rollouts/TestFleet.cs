@@ -60,6 +60,9 @@ internal sealed class TestFleet
     /// <summary>The clusters whose manifests have a tombstone annotation from the next commit on.</summary>
     public HashSet<int> Tombstones { get; } = [];
 
+    /// <summary>Identifies the fields that only hold text, from the next commit on.</summary>
+    public Predicate<string>? IsWording { get; init; }
+
     private Waves Waves =>
         new([CreateWave("canary", 0, _canaries, AtOnce), CreateWave("second", _canaries, _second, 0)], StopAfterFailures);
 
@@ -89,7 +92,11 @@ internal sealed class TestFleet
         {
             var annotations = Empty.Add(ClusterDocument.ApprovalAnnotation, Approvals);
             annotations = Tombstones.Contains(number) ? annotations.Add(ClusterDocument.TombstoneAnnotation, "uid") : annotations;
-            var document = new ToyDocument(GetKey(number), new($"{number}.yaml", 1, 1), "", Empty, annotations, 1) { Fields = fields };
+            ClusterDocument document = new ToyDocument(GetKey(number), new($"{number}.yaml", 1, 1), "", Empty, annotations, 1)
+            {
+                Fields = fields,
+            };
+            document = IsWording is null ? document : new WordedDocument(document, IsWording) { Fields = fields };
             var before = previous?.GetValueOrDefault(document.Key);
             var sourced = new SourcedDocument(document, before?.Document.Fields == fields ? before.Source : new("test", _head));
             if (Invalid.Contains(number))
@@ -211,4 +218,10 @@ internal sealed class TestFleet
 
     private Wave CreateWave(string name, int first, int count, int atOnce) =>
         new(name, null, [.. Enumerable.Range(first, count).Select(number => $"{GetKey(number)}")], Soak, atOnce);
+
+    private sealed record WordedDocument(ClusterDocument Plain, Predicate<string> Matches)
+        : ClusterDocument(Plain.Key, Plain.Location, Plain.BlobId, Plain.Labels, Plain.Annotations)
+    {
+        public override bool IsWording(string path) => Matches(path);
+    }
 }

@@ -21,6 +21,8 @@ public sealed record AlertmanagerDocument(
 
     private static readonly string[] ContainerLists = ["containers", "initContainers"];
 
+    public override bool HasBaseResource => Spec["alertmanagerConfiguration"].Exists;
+
     public override bool IsSuspended => Spec["paused"].Boolean == true;
 
     public AlertmanagerVersion Version =>

@@ -26,9 +26,12 @@ public sealed class PrometheusProbe(PrometheusEndpoints endpoints, bool isAgent)
 
     private static readonly HealthProblem NoAlertmanager = new(
         AllAlerts,
-        HealthProblem.NoAlertmanagerReason,
+        "NoAlertmanager",
         "Prometheus has no active Alertmanager and drops all alerts"
-    );
+    )
+    {
+        DependsOnlyOnServer = true,
+    };
 
     private static readonly HealthProblem AllSendsFail = new(AllAlerts, "SendsFailing", "Prometheus cannot send alerts to any Alertmanager")
     {

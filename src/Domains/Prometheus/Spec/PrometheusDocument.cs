@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using GitOpsOperator.Specs.Kubernetes;
 
 namespace GitOpsOperator.Domains.Prometheus.Spec;
@@ -7,7 +8,7 @@ namespace GitOpsOperator.Domains.Prometheus.Spec;
 /// resources are actually selected.
 /// </summary>
 /// <param name="Objects">All monitors, Probes, ScrapeConfigs and rules in the same repository, sorted by key.</param>
-public sealed record PrometheusDocument(
+public sealed partial record PrometheusDocument(
     ClusterKey Key,
     SourceLocation Location,
     string BlobId,
@@ -90,6 +91,8 @@ public sealed record PrometheusDocument(
         return Create(withSpec, Objects, BrokenObjects) with { Unread = Unread, Policy = Policy, Origin = Origin };
     }
 
+    public override bool IsWording(string path) => AlertWordingRegex().IsMatch(path);
+
     public bool Equals(PrometheusDocument? other) =>
         base.Equals(other)
         && Prometheus == other.Prometheus
@@ -119,6 +122,10 @@ public sealed record PrometheusDocument(
             BrokenObjects = [.. invalidKeys.Where(key => selectableDomains.Contains(key.Domain)).Order()],
         };
     }
+
+    /// <summary>Matches the annotations of alerts. Alertmanager can reject other names than these, and the alert with them.</summary>
+    [GeneratedRegex(@"^PrometheusRule \S+ spec\.groups.*\]\.annotations(\.[A-Za-z_][A-Za-z0-9_]*)?$", RegexOptions.CultureInvariant)]
+    private static partial Regex AlertWordingRegex();
 
     private static ImmutableSortedDictionary<string, string> CollectFields(
         MonitoringDocument prometheus,

@@ -1,4 +1,3 @@
-using GitOpsOperator.Operator.Admission;
 using GitOpsOperator.Reconcile.Reporting;
 
 namespace GitOpsOperator.Operator.Outputs.StatusBranch;
@@ -7,6 +6,9 @@ namespace GitOpsOperator.Operator.Outputs.StatusBranch;
 internal static class StatusSubject
 {
     public const string SyncFailure = "status: cannot sync the repository";
+
+    /// <summary>The ID of the rule that blocks the later waves of every rollout, which is routine.</summary>
+    private const string WaveWaitRule = "wave-not-begun";
 
     /// <param name="reports">The reports that the commit changes.</param>
     /// <param name="findPrevious">Returns the last written report of a cluster, or null if no report was written.</param>
@@ -40,7 +42,7 @@ internal static class StatusSubject
     private static ReportChange FindChange(ClusterReport? before, ClusterReport report)
     {
         var change = ReportChange.Find(before, report);
-        var waitsForWave = change.Importance == ChangeImportance.Blocker && report.Blocker!.Kind == AdmissionBlockers.WaveNotStarted;
+        var waitsForWave = change.Importance == ChangeImportance.Blocker && report.Blocker!.Rule == WaveWaitRule;
         return waitsForWave ? change with { Importance = ChangeImportance.None } : change;
     }
 }
