@@ -48,6 +48,8 @@ internal sealed class ManifestDigest
             .GroupBy(entry => GetFieldName(entry.Key))
             .ToDictionary(group => ContentDigest.Compute([group.Key]), group => ComputeDigest(group)[..8]);
 
+    private string SpecWithoutWording => field ??= ComputeDigest(DesiredFields.Where(entry => !_document.IsWording(entry.Key)));
+
     private HashSet<string> Lists =>
         field ??= [
             .. from entry in DesiredFields let name = GetFieldName(entry.Key) where name != entry.Key select ContentDigest.Compute([name]),
@@ -74,6 +76,15 @@ internal sealed class ManifestDigest
     public bool EqualsExceptForResources(ManifestDigest other) => HasSameAuthorizations(other) && HasSameOwnFields(other);
 
     public bool HasSameOwnFields(ManifestDigest other) => OwnFields.SequenceEqual(other.OwnFields);
+
+    public bool HasSameResource(string name, ManifestDigest other)
+    {
+        var key = ContentDigest.Compute([name]);
+        return Values.GetValueOrDefault(key) == other.Values.GetValueOrDefault(key);
+    }
+
+    /// <summary>Returns whether two manifests have the same spec and resources, apart from the annotations of alerts.</summary>
+    public bool EqualsExceptForWording(ManifestDigest other) => SpecWithoutWording == other.SpecWithoutWording;
 
     public bool UndoesEdit(FieldEdit edit) => edit.Replaces is { } value && HasEdit(new(edit.Field, value));
 
