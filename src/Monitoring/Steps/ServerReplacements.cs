@@ -85,7 +85,7 @@ public sealed class ServerReplacements(ServerComparison context, ServerRendering
             IsLastServing = isLastServing,
         };
 
-    /// <summary>A replica has proven the files only if it loads them from this operator, and already runs the desired minor version.</summary>
+    /// <summary>A replica has proven the files only if it loads them from this operator, and runs the desired minor version.</summary>
     private bool HasUntestedFiles(ShardLive shard, ReplicaLive replica)
     {
         var keepsMinorVersion =

@@ -93,19 +93,10 @@ internal static class HealthRegressions
             return !check.IsAdvisory || hasWorked || (hasExisted && !baseline.ListsAllWork(check));
         }
 
-        // Deleting a section of the manifest ends its check on purpose. Misspelling the section's name has the same effect.
-        string? FindUnreportedLoss(HealthCheck check)
-        {
-            if (results.Find(result => result.Check == check) is { } result)
-            {
-                var unreported = result.FindUnreportedLoss(changesServer && baseline.HadMoreWork(result));
-                return unreported is not null && scope.ChangesWork ? unreported : null;
-            }
-
-            var newUnknownFields = desired.UnknownFields.Except(before?.UnknownFields ?? []);
-            return !report.Health.IsEmpty && newUnknownFields.FirstOrDefault() is { } unknownField
-                ? $"{check.Type} no longer applies to the manifest, which has the unknown field {unknownField}"
+        // A check has no result if the change has deleted its section of the manifest.
+        string? FindUnreportedLoss(HealthCheck check) =>
+            scope.ChangesWork && results.Find(result => result.Check == check) is { } result
+                ? result.FindUnreportedLoss(changesServer && baseline.HadMoreWork(result))
                 : null;
-        }
     }
 }

@@ -14,7 +14,7 @@ public abstract partial record ToolResult
     {
         if (error is null)
         {
-            return new Valid(tool, IsSameRelease: versionOrder == 0);
+            return new Valid(tool);
         }
 
         if (!isDone)
@@ -47,8 +47,7 @@ public abstract partial record ToolResult
     [GeneratedRegex("field [a-z_]+_sd_configs not found in type", RegexOptions.CultureInvariant)]
     private static partial Regex UnknownDiscoveryRegex();
 
-    /// <param name="IsSameRelease">True if the tool has the minor version of the server, so that both accept the same fields.</param>
-    public sealed record Valid(string Tool, bool IsSameRelease) : ToolResult;
+    public sealed record Valid(string Tool) : ToolResult;
 
     public sealed record Invalid(string Error) : ToolResult;
 

@@ -96,7 +96,7 @@ public abstract partial class ClusterDomain<TDesired, TLive, TStep>(DomainServic
 
     protected internal DomainServices Services { get; } = services;
 
-    protected internal PodPreflight Preflight { get; } = new(services.Kubernetes, services.Time);
+    protected internal PodPreflight Preflight { get; } = new(services.Kubernetes, services.Time, services.Proposed);
 
     /// <param name="before">
     /// The cluster's previous desired state, or null if this operator process has not built a desired state for the cluster yet.

@@ -53,7 +53,7 @@ public sealed record PlanForecast(
     /// <summary>The noun for the items that the summary counts, such as <c>member</c> or <c>replica</c>.</summary>
     public required string Noun { get; init; }
 
-    /// <summary>The simulated steps with their states. The engine finds the restarts in them, and then discards them to save memory.</summary>
+    /// <summary>The simulated steps with their states. The engine finds the restarts in them, then drops them to save memory.</summary>
     [JsonIgnore]
     public ImmutableArray<SimulatedStep> Trace { get; init; } = [];
 

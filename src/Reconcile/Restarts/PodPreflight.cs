@@ -1,6 +1,7 @@
 using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Reconcile.Caching;
 using GitOpsOperator.Reconcile.Deciding;
+using GitOpsOperator.Reconcile.References;
 using k8s;
 using k8s.Models;
 
@@ -9,7 +10,7 @@ namespace GitOpsOperator.Reconcile.Restarts;
 /// <summary>
 /// The checks of a new pod that create nothing, so that plans can run them too. <see cref="BoundedCalls"/> limits each request.
 /// </summary>
-public sealed class PodPreflight(IKubernetes client, TimeProvider time)
+public sealed class PodPreflight(IKubernetes client, TimeProvider time, ProposedObjects? proposed = null)
 {
     /// <summary>A hanging webhook must not stop repairs and certificate renewals.</summary>
     private static readonly TimeSpan DefaultWait = TimeSpan.FromSeconds(5);
@@ -18,7 +19,7 @@ public sealed class PodPreflight(IKubernetes client, TimeProvider time)
     private readonly BackgroundResults<PodCheck?> _results = new(time, lifetime: TimeSpan.FromSeconds(10));
 
     private readonly PodDryRun _dryRun = new(client);
-    private readonly RequiredObjects _objects = new(client);
+    private readonly RequiredObjects _objects = new(client, proposed ?? ProposedObjects.None);
 
     /// <summary>
     /// Checks the pod of a manifest that is not accepted yet, so that no part of an invalid manifest is applied. A missing object is only a

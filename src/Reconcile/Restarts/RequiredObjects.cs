@@ -1,4 +1,5 @@
 using System.Net;
+using GitOpsOperator.Reconcile.References;
 using GitOpsOperator.Reconcile.Writing;
 using k8s;
 using k8s.Autorest;
@@ -7,7 +8,7 @@ using k8s.Models;
 namespace GitOpsOperator.Reconcile.Restarts;
 
 /// <summary>Checks that the objects that a new pod references exist. The operator does not watch their content, so it reads each.</summary>
-internal sealed class RequiredObjects(IKubernetes client)
+internal sealed class RequiredObjects(IKubernetes client, ProposedObjects proposed)
 {
     /// <param name="current">The pod to replace, or null if there is none.</param>
     public async Task<List<PodProblem>> CheckAsync(NewPod next, V1Pod? current)
@@ -79,6 +80,12 @@ internal sealed class RequiredObjects(IKubernetes client)
 
     private async Task<IEnumerable<string>> ReadKeysAsync(string namespaceName, string kind, string name)
     {
+        var hasData = kind is PodReference.Secret or PodReference.ConfigMap;
+        if (hasData && proposed.Contents.TryGetValue(new(kind == PodReference.Secret, namespaceName, name), out var rendered))
+        {
+            return rendered.Keys;
+        }
+
         // The client inserts the name into the request's path without escaping it.
         name = Uri.EscapeDataString(name);
         switch (kind)

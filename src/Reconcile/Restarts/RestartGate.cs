@@ -1,4 +1,5 @@
 using GitOpsOperator.Drift.Cache;
+using GitOpsOperator.Reconcile.Approvals;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Modules;
 using GitOpsOperator.Reconcile.Reporting;
@@ -102,10 +103,10 @@ internal sealed class RestartGate
             return blocker;
         }
 
-        var approval = new BlockerFix.Approve(replacement.Approval);
+        var approval = ApprovalAdvice.Describe(new BlockerFix.Approve(replacement.Approval), replacement.Approvals);
         return blocker with
         {
-            Remediation = $"{blocker.Remediation}. If you know that the new pod can start, skip the check with the annotation {approval}",
+            Remediation = $"{blocker.Remediation}. If you know that the new pod can start, {approval}",
             Approval = replacement.Approval,
         };
     }
@@ -115,7 +116,8 @@ internal sealed class RestartGate
     private Attempt FindOrStartAttempt(PodReplacement replacement)
     {
         var subject =
-            $"{replacement.PodName} {replacement.SpecHash} {replacement.Test?.FilesDigest} {replacement.IsLastServing} {replacement.IsApproved}";
+            $"{replacement.PodName} {replacement.SpecHash} {replacement.Test?.FilesDigest} "
+            + $"{replacement.IsLastServing} {replacement.IsApproved}";
         if (_attempt?.Subject != subject || IsIdle)
         {
             _attempt = new(subject) { PendingSince = _services.Time.GetTimestamp() };

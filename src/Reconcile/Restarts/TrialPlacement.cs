@@ -2,7 +2,7 @@ using k8s.Models;
 
 namespace GitOpsOperator.Reconcile.Restarts;
 
-/// <summary>Adjusts a trial pod so that the scheduler treats it as it will treat the replacement after the current pod has stopped.</summary>
+/// <summary>Adjusts a trial pod so that the scheduler treats it like the replacement after the current pod has stopped.</summary>
 internal static class TrialPlacement
 {
     private const decimal Mebibyte = 1 << 20;

@@ -9,7 +9,7 @@ internal static class TrialResult
 {
     private const int MaxErrorLength = 1000;
 
-    /// <summary>Returns null if the trial has passed. Reads only the rendered containers, because an injected sidecar never exits.</summary>
+    /// <summary>Returns null if the trial has passed. Ignores injected sidecars, which never exit.</summary>
     public static PodProblem? Read(V1Pod pod, PodReplacement replacement)
     {
         if (FindSchedulingError(pod) is { } error)

@@ -28,7 +28,7 @@ internal static class MonitoringScenario
         Assert.Equal(containers, await ListContainersAsync());
     }
 
-    /// <summary>Also tries an impossible request, and ends with a valid restart, so that a trial passes on a real container runtime.</summary>
+    /// <summary>Also tries an impossible request, and ends with a valid restart, so that a trial passes on a real kubelet.</summary>
     public static async Task MisspellImageAsync(ClusterRun run)
     {
         var image = $"quay.io/prometheus/prometheus:v{Binaries.Prometheus(Binaries.Newest)}";

@@ -92,7 +92,8 @@ internal static class AcceptanceRules
                 ReconcileBlockers.StorageChange,
                 "cannot shrink the volumes, or change their type or StorageClass",
                 context.IsNew
-                    ? "Delete the cluster with a tombstone and deleteVolumes: true, and then remove the tombstone"
+                    ? "If no data is needed, or its source still has it, "
+                        + "delete the cluster with a tombstone and deleteVolumes: true, and then remove the tombstone"
                     : "Revert spec.storage, or restore a backup into a new cluster"
             );
         }

@@ -1,5 +1,6 @@
 using GitOpsOperator.Domains.Valkey.Live;
 using GitOpsOperator.Domains.Valkey.Steps;
+using GitOpsOperator.Reconcile.Approvals;
 using GitOpsOperator.Reconcile.Deciding;
 using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Domains.Valkey.Steps.ValkeyStep>;
 
@@ -42,7 +43,7 @@ internal static class TemplateGuard
         var digest = FindMissingApproval(context);
         var remediation =
             $"{blocker.Remediation}. The new pod settings have not worked on any member yet. "
-            + $"To apply them anyway, add the annotation {new BlockerFix.Approve(digest!)}";
+            + $"To apply them anyway, {ApprovalAdvice.Describe(digest!, context.Desired.Document)}";
         return new Blocked(new(ReconcileBlockers.NeedsApproval, blocker.Reason, remediation) { Approval = blocker.Approval ?? digest });
     }
 

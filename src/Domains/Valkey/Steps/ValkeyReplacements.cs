@@ -35,7 +35,7 @@ internal static class ValkeyReplacements
             live.Names.GetPod(member.Index),
             DescribePod(desired, record, member.Index),
             template,
-            approvals
+            desired.Document.Approvals
         )
         {
             IsLastServing = member.Index == record.Primary || live.IsLastLink(member),
@@ -45,6 +45,11 @@ internal static class ValkeyReplacements
         // Earlier releases asked for this digest, which applies to one pod.
         var effect = new DataEffect("restart unchecked", $"{member.Pod!.Uid} {template}", Loss: "");
         var alias = ApprovalDigest.Compute(live.Cluster, [record.Uid], [effect], usedApprovals: 0);
-        return approvals.Contains(alias) ? replacement with { Approvals = [replacement.Approval] } : replacement;
+        return approvals.Intersect([alias, replacement.Approval]).Any()
+            ? replacement with
+            {
+                Approvals = [replacement.Approval],
+            }
+            : replacement;
     }
 }

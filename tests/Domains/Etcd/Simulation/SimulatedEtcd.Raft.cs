@@ -34,11 +34,15 @@ internal sealed partial class SimulatedEtcd
     private SimulatedMember? FindProcess(ConfiguredMember member) =>
         _running.Values.FirstOrDefault(process => process.Data.Id == member.Id && process.PeerUrl == member.PeerUrl);
 
+    /// <summary>Raft counts a member's own vote and log without a connection, even if the member list has its previous URL.</summary>
+    private SimulatedMember? FindPeer(SimulatedMember self, ConfiguredMember member) =>
+        member.Id == self.Data.Id ? self : FindProcess(member);
+
     private bool Confirms(SimulatedMember leader)
     {
         var voters = leader.Data.Members.Where(member => !member.IsLearner).ToArray();
         return IsMajority(
-            voters.Count(voter => FindProcess(voter) is { } process && Hear(leader, process) && process.Data.Term <= leader.Data.Term),
+            voters.Count(voter => FindPeer(leader, voter) is { } process && Hear(leader, process) && process.Data.Term <= leader.Data.Term),
             voters.Length
         );
     }
@@ -52,7 +56,7 @@ internal sealed partial class SimulatedEtcd
 
         var voters = candidate.Data.Members.Where(member => !member.IsLearner).ToArray();
         var votes = voters
-            .Select(FindProcess)
+            .Select(voter => FindPeer(candidate, voter))
             .OfType<SimulatedMember>()
             .Where(voter =>
                 Hear(candidate, voter) && (voter == candidate || FindLeader(voter) is null) && !IsAhead(voter.Data, candidate.Data)
@@ -87,7 +91,7 @@ internal sealed partial class SimulatedEtcd
         foreach (var member in leader.Data.Members)
         {
             voters += member.IsLearner ? 0 : 1;
-            if (FindProcess(member) is not { } process || !Hear(leader, process))
+            if (FindPeer(leader, member) is not { } process || !Hear(leader, process))
             {
                 continue;
             }

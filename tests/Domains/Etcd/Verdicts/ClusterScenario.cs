@@ -126,7 +126,7 @@ internal sealed class ClusterScenario : IDisposable
     {
         Day.Commit(_manifest.ToYaml());
         Assert.Null(Day.ValidationError);
-        if (Day.Broken is null && Day.LastPlan is var (facts, plan) && WriteLoad.FindDifference(facts, plan) is { } difference)
+        if (Day.Broken is null && Day.LastPlan is var (facts, _) && WriteLoad.FindDifference(facts) is { } difference)
         {
             Day.Break("write-load-does-not-change-a-plan", difference);
         }

@@ -50,7 +50,7 @@ internal static class FieldChanges
             tolerations: [{key: dedicated, operator: Exists}]
             topologySpreadConstraints: [{maxSkew: 1, topologyKey: zone, whenUnsatisfiable: ScheduleAnyway}]
             priorityClassName: system-cluster-critical
-            imagePullSecrets: [{name: registry}]
+            imagePullSecrets: [{name: company-ca}]
             podLabels: {team: orders}
             podAnnotations: {example.com/team: orders}
             podTemplate: {spec: {terminationGracePeriodSeconds: 60}}

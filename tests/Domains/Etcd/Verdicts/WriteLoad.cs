@@ -47,8 +47,9 @@ internal static class WriteLoad
     }
 
     /// <summary>Describes how write load changes the verdict or the major steps of a plan. Returns null if the plan is the same.</summary>
-    public static string? FindDifference(EtcdFacts facts, PlanForecast plan)
+    public static string? FindDifference(EtcdFacts facts)
     {
+        var plan = EtcdForecast.ComputePlan(facts.Desired, facts.Live);
         var loaded = Describe(EtcdForecast.ComputePlan(facts.Desired, Apply(facts.Live, offset: -2)));
         return loaded == Describe(plan) ? null : $"{Describe(plan)} becomes {loaded}";
     }
