@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Http.Json;
+using GitOpsOperator.Reconcile.References;
 using GitOpsOperator.Reconcile.Restarts;
 using k8s;
 using k8s.Models;
@@ -23,6 +24,20 @@ public sealed class PodPreflightTests
 
         Assert.Equal((null, isPending), (check!.Rejection, check.IsPending));
         Assert.Contains(message, check.Warning, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("shop/metrics", false)]
+    [InlineData("shop/metric", true)]
+    public async Task Missing_ServiceAccount_is_rejected_unless_the_chart_renders_it(string rendered, bool isRejected)
+    {
+        const string Error = "error looking up service account shop/metrics: not found";
+        using var client = new Kubernetes(new() { Host = "http://127.0.0.1" }, new FixedResponse(HttpStatusCode.Forbidden, Error));
+        var preflight = new PodPreflight(client, TimeProvider.System, ProposedObjects.None with { ServiceAccounts = [rendered] });
+
+        var check = await preflight.CheckManifestAsync(new(CreateSet(), _ => false), current: null, TestContext.Current.CancellationToken);
+
+        Assert.Equal(isRejected, check!.Rejection is not null);
     }
 
     [Fact]

@@ -49,6 +49,8 @@ public sealed class RestartGateTests : IAsyncLifetime
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 
+    private V1PodTemplateSpec Template => _replacement.Next.Set.Spec.Template;
+
     public async ValueTask InitializeAsync()
     {
         _kubernetes = await HandEdits.StartAsync(new("default"), Token);
@@ -76,7 +78,7 @@ public sealed class RestartGateTests : IAsyncLifetime
         Assert.IsType<Decision<string>.Progress>(await CheckAsync());
 
         var trial = (await FindTrialAsync())!;
-        Assert.Equal(["gitops-operator.dev/member", "gitops-operator.dev/owner", "team"], trial.Labels().Keys.Order());
+        Assert.Equal(["team"], trial.Labels().Intersect(Template.Metadata.Labels).Select(label => label.Key));
         Assert.DoesNotContain(trial.Spec.Volumes ?? [], volume => volume.Name == "data");
         Assert.Equal(["--listen=:1", "--version"], trial.Spec.Containers[0].Args);
         Assert.Equal([TrialPod.AbsentCommand], trial.Spec.Containers[1].Command);
@@ -126,6 +128,54 @@ public sealed class RestartGateTests : IAsyncLifetime
         _replacement = _replacement with { Approvals = [approval] };
 
         Assert.Null(await CheckAsync());
+        Assert.Equal("RestartNotChecked", Assert.Single(_events).Reason);
+    }
+
+    [Fact]
+    public async Task Repair_waits_only_if_its_template_has_failed()
+    {
+        var repair = _replacement with { IsRepair = true };
+        await CheckAsync();
+        Assert.False(_gate.AppliesTo(repair));
+
+        await SetContainersAsync("{waiting: {reason: ErrImagePull}}", StartError);
+        await CheckAsync();
+
+        Assert.True(_gate.AppliesTo(repair));
+        Assert.False(_gate.AppliesTo(repair with { SpecHash = "corrected" }));
+    }
+
+    [Fact]
+    public async Task Trial_runs_a_changed_command_and_counts_the_request_of_an_init_container()
+    {
+        Template.Spec.Containers[0].Command = ["/bin/bd"];
+        Template.Spec.InitContainers[0].Resources = KubernetesYaml.Deserialize<V1ResourceRequirements>("requests: {memory: 64Gi}");
+
+        await CheckAsync();
+
+        var server = (await FindTrialAsync())!.Spec.Containers[0];
+        Assert.Equal(("/bin/bd", 61L << 30), (server.Command[0], server.Resources.Requests["memory"].ToInt64()));
+    }
+
+    [Theory]
+    [InlineData("gp2", null)]
+    [InlineData("gp22", "the new volume needs the missing StorageClass gp22")]
+    [InlineData(null, "the new volume needs a default StorageClass, but there is none")]
+    public async Task New_volume_needs_its_StorageClass(string? name, string? cause)
+    {
+        _api.Responses["GET storageclasses"] = (
+            HttpStatusCode.OK,
+            new { items = new[] { new { metadata = new { name = "gp2" }, provisioner = "ebs" } } }
+        );
+        _replacement.Next.Set.Spec.VolumeClaimTemplates.Add(
+            new()
+            {
+                Metadata = new() { Name = "added" },
+                Spec = new() { StorageClassName = name },
+            }
+        );
+
+        Assert.Equal(cause, (await CheckAsync())!.Blocker?.Reason.Split(": ")[1]);
     }
 
     [Theory]

@@ -36,7 +36,7 @@ rules:
     verbs: [get]
   - apiGroups: [storage.k8s.io]
     resources: [storageclasses]
-    verbs: [get]
+    verbs: [list]
 
   # This namespace identifies the Kubernetes cluster, which prevents operators in two clusters from writing to the same status branch.
   # Without this rule, the operator cannot detect that conflict.

@@ -15,6 +15,7 @@ public sealed class ChartOutput : IChartOutput
 {
     private const string Secret = "Secret";
     private const string ConfigMap = "ConfigMap";
+    private const string ServiceAccount = "ServiceAccount";
 
     private readonly ImmutableArray<DocumentKind> _kinds;
     private readonly ImmutableArray<ReleaseObject> _servers;
@@ -24,7 +25,7 @@ public sealed class ChartOutput : IChartOutput
         var text = HelmOutput.Decode(file);
         _kinds = kinds;
         _servers = HelmOutput.Parse(file.Path, text).RemoveAll(item => !item.IsServer);
-        string[] kindNames = [Secret, ConfigMap, .. kinds.Where(kind => !kind.DefinesCluster).Select(kind => kind.Name)];
+        string[] kindNames = [Secret, ConfigMap, ServiceAccount, .. kinds.Where(kind => !kind.DefinesCluster).Select(kind => kind.Name)];
         var parsed = HelmOutput.ParseKinds(file.Path, text, kindNames);
         Unreadable = parsed.Unreadable;
         Objects = new(
@@ -33,7 +34,15 @@ public sealed class ChartOutput : IChartOutput
                 .DistinctBy(GetReference)
                 .ToDictionary(GetReference, IReadOnlyDictionary<string, string> (item) => ReadData(item)),
             [.. parsed.Objects.Where(IsSelectable).Select(CreateResource)]
-        );
+        )
+        {
+            ServiceAccounts =
+            [
+                .. from item in parsed.Objects
+                where item["kind"].Text == ServiceAccount
+                select $"{GetNamespace(item)}/{item["metadata"]["name"].Text}",
+            ],
+        };
     }
 
     public ProposedObjects Objects { get; }

@@ -16,10 +16,9 @@ public sealed class ServerReplacements(ServerComparison context, ServerRendering
         step switch
         {
             ServerStep.Restart restart => FindForRestart(context.Live.FindShard(restart.Shard)!, restart.PodUid),
-            { Purpose: StepPurpose.Repair } => null,
-            ServerStep.ApplySet { IsNew: false, Replicas: > 0 } update => FindForTemplate(update.Shard),
-            ServerStep.OrphanStatefulSet orphan => FindForTemplate(orphan.Shard),
-            ServerStep.TakeOver takeOver => FindForTemplate(takeOver.Shard),
+            ServerStep.ApplySet { IsNew: false, Replicas: > 0 } update => FindForTemplate(update.Shard, step.Purpose),
+            ServerStep.OrphanStatefulSet orphan => FindForTemplate(orphan.Shard, step.Purpose),
+            ServerStep.TakeOver takeOver => FindForTemplate(takeOver.Shard, step.Purpose),
             _ => null,
         };
 
@@ -47,13 +46,13 @@ public sealed class ServerReplacements(ServerComparison context, ServerRendering
         };
     }
 
-    private PodReplacement? FindForTemplate(int index)
+    private PodReplacement? FindForTemplate(int index, StepPurpose purpose)
     {
         var shard = context.Live.FindShard(index)!;
         var working = shard.Replicas.RemoveAll(IsDown);
         var isProven = working.Any(replica => replica.TemplateHash == context.Pods.GetTemplateHash(index));
         var keepsTemplate = !shard.Set!.IsUpstream && context.Pods.IsTemplateAsDesired(shard);
-        if (keepsTemplate || isProven || (working.IsEmpty && !MayRecover(shard)))
+        if (keepsTemplate || isProven)
         {
             return null;
         }
@@ -62,6 +61,7 @@ public sealed class ServerReplacements(ServerComparison context, ServerRendering
         var isLastServing = working.Length <= 1 || context.Desired.Replicas == 1 || context.Desired.OnEachNode;
         return Describe(shard, working.FirstOrDefault() ?? shard.Replicas.FirstOrDefault(), set: null, isLastServing) with
         {
+            IsRepair = purpose == StepPurpose.Repair || (working.IsEmpty && !MayRecover(shard)),
             Test = shard.Set.IsUpstream && working.Length == 1 ? CreateTest(shard) : null,
         };
     }

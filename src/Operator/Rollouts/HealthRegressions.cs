@@ -47,6 +47,11 @@ internal static class HealthRegressions
             return CreateFailure(unknownCheck, $"the operator cannot query all replicas to check {unknownCheck.Type}");
         }
 
+        if (entry.HasFailed && results.Find(HasForgottenFailure) is { Check: var unprovenCheck })
+        {
+            return CreateFailure(unprovenCheck, $"{unprovenCheck.Type} has not succeeded since its failure");
+        }
+
         // A failure also lasts until its check has a result, for example after a restart of the operator.
         var isPending =
             report.Health.Any(result => result.IsSettling) || problems.Exists(item => item.Problem.State == ProblemState.Suspected);
@@ -74,6 +79,11 @@ internal static class HealthRegressions
                 SoakEnd = (entry.HasFailed ? entry.ChangedAt : member.Now) + soak,
                 Regression = (problem, HealthApproval.Describe(desired, check)),
             };
+
+        // After a restart of both the operator and the server, only the stored condition remains.
+        bool HasForgottenFailure(HealthResult result) =>
+            result.Problems.IsEmpty
+            && report.Conditions.Any(condition => condition.Type == result.Check.Type && condition.Reason == HealthCheck.AwaitingSuccess);
 
         // A restarted operator sees an earlier failure only as dormant, so a failed cluster recovers only when its problems are gone.
         bool IsFailure(HealthCheck check, HealthProblem problem) =>

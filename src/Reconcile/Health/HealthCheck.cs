@@ -6,6 +6,9 @@ namespace GitOpsOperator.Reconcile.Health;
 /// <param name="Success">The message of the condition while it is true.</param>
 public sealed record HealthCheck(string Type, string Label, string Failure, string Success)
 {
+    /// <summary>The reason of an unknown condition whose errors have stopped without an observed success.</summary>
+    public const string AwaitingSuccess = "AwaitingSuccess";
+
     public static readonly HealthCheck Alerts = new(
         "AlertsDelivered",
         "alerting",

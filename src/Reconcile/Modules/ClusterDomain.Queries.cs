@@ -135,7 +135,12 @@ public abstract partial class ClusterDomain<TDesired, TLive, TStep>
     }
 
     private List<PodReplacement> ListReplacements(TDesired desired, PlanForecast plan) =>
-        [.. plan.Trace.Select(entry => FindReplacement(desired, (TLive)entry.Before, (TStep)entry.Step)).OfType<PodReplacement>()];
+        [
+            .. plan
+                .Trace.Select(entry => FindReplacement(desired, (TLive)entry.Before, (TStep)entry.Step))
+                .OfType<PodReplacement>()
+                .Where(replacement => !replacement.IsRepair),
+        ];
 
     private PlanForecast AddAnalysis(TDesired desired, TLive live, PlanForecast simulatedPlan)
     {

@@ -179,8 +179,8 @@ public abstract partial class ClusterDomain<TDesired, TLive, TStep>(DomainServic
     ) => null;
 
     /// <summary>
-    /// Describes the working pod that a step replaces. The step then waits for the <see cref="RestartGate"/>. Returns null for all other
-    /// steps, including failovers and the repair of a pod that is down. Plans call this method with simulated states.
+    /// Describes the pod that a step replaces. The step then waits for the <see cref="RestartGate"/>. Returns null for all other
+    /// steps, including failovers. Plans call this method with simulated states.
     /// </summary>
     protected internal virtual PodReplacement? FindReplacement(TDesired desired, TLive live, TStep step) => null;
 

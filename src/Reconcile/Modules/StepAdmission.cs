@@ -102,7 +102,7 @@ internal sealed class StepAdmission<TDesired, TLive, TStep>(
         }
 
         var replacement = domain.FindReplacement(pass.Target.Desired, pass.Live, step);
-        var wait = replacement is null ? null : await restartGate.CheckAsync<TStep>(replacement, cancellationToken);
+        var wait = restartGate.AppliesTo(replacement) ? await restartGate.CheckAsync<TStep>(replacement, cancellationToken) : null;
         if (wait is null)
         {
             return pass;
@@ -124,7 +124,7 @@ internal sealed class StepAdmission<TDesired, TLive, TStep>(
         };
 
         bool MayRun(TStep candidate) =>
-            domain.FindReplacement(pass.Target.Desired, pass.Live, candidate) is null
+            !restartGate.AppliesTo(domain.FindReplacement(pass.Target.Desired, pass.Live, candidate))
             && FindViolation(pass, new Decision<TStep>.Act(candidate)) is null
             && _services.Admission.Admit(CreateRequest(pass, candidate)) is null;
     }

@@ -11,6 +11,9 @@ public sealed record ProposedObjects(
 )
 {
     public static readonly ProposedObjects None = new(ImmutableDictionary<ReferencedObject, IReadOnlyDictionary<string, string>>.Empty, []);
+
+    /// <summary>The ServiceAccounts, as <c>NAMESPACE/NAME</c>.</summary>
+    public ImmutableArray<string> ServiceAccounts { get; init; } = [];
 }
 
 /// <summary>The objects that a Helm chart has rendered for an upgrade.</summary>

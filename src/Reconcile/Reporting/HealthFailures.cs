@@ -8,8 +8,6 @@ namespace GitOpsOperator.Reconcile.Reporting;
 /// </summary>
 internal sealed class HealthFailures(Action<ClusterEvent> notify)
 {
-    private const string AwaitingSuccess = "AwaitingSuccess";
-
     /// <summary>The open problems of each failed check. The list is empty if only a previous operator process has seen them.</summary>
     private readonly Dictionary<HealthCheck, List<HealthProblem>> _failures = [];
 
@@ -17,7 +15,9 @@ internal sealed class HealthFailures(Action<ClusterEvent> notify)
     private readonly HashSet<HealthCheck> _awaiting = [];
 
     public static IEnumerable<HealthCheck> ListUnrecovered(ClusterReport report) =>
-        report.Checks.Where(entry => entry.Condition is { Status: false } or { Reason: AwaitingSuccess }).Select(entry => entry.Check);
+        report
+            .Checks.Where(entry => entry.Condition is { Status: false } or { Reason: HealthCheck.AwaitingSuccess })
+            .Select(entry => entry.Check);
 
     /// <summary>Restores the failures that a previous operator process has already reported.</summary>
     public void Restore(ClusterReport storedReport)
@@ -58,7 +58,12 @@ internal sealed class HealthFailures(Action<ClusterEvent> notify)
         _awaiting.Add(check);
         _failures[check].RemoveAll(problem => !IsOpen(problem, result));
         var failure = _failures[check].FirstOrDefault()?.Text ?? check.Failure;
-        Condition unknown = new(check.Type, null, AwaitingSuccess, $"The operator has observed no success since this failure: {failure}");
+        Condition unknown = new(
+            check.Type,
+            null,
+            HealthCheck.AwaitingSuccess,
+            $"The operator has observed no success since this failure: {failure}. If the item is no longer used, remove it"
+        );
         return WithOpenProblems(report, result) with { Conditions = report.Conditions.Replace(condition, unknown) };
     }
 

@@ -34,7 +34,7 @@ internal static class PlannedChecks
         var condition = mayLackPermission ? ", if it has the permissions" : "";
         yield return problems is []
             ? "the new pod stays valid. It has passed a dry run, and the objects that it needs exist"
-            : $"the new pod passes a dry run, and the objects that it needs exist. The operator waits for both before a restart{condition}";
+            : $"the new pod is valid, and the objects that it needs exist. The operator waits for both before a restart{condition}";
 
         if (replacements.FindLast(replacement => replacement.IsLastServing) is not { } last)
         {

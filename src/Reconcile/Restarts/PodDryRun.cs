@@ -1,6 +1,7 @@
 using System.Net;
 using GitOpsOperator.Drift.Owners;
 using GitOpsOperator.Reconcile.Deciding;
+using GitOpsOperator.Reconcile.References;
 using GitOpsOperator.Reconcile.Writing;
 using k8s;
 using k8s.Autorest;
@@ -12,7 +13,7 @@ namespace GitOpsOperator.Reconcile.Restarts;
 /// Validates a pod with a server-side dry run. Pod Security and LimitRanges apply only to pods, and older API servers do not validate the
 /// pod spec of a StatefulSet.
 /// </summary>
-internal sealed class PodDryRun(IKubernetes client)
+internal sealed class PodDryRun(IKubernetes client, ProposedObjects proposed)
 {
     /// <summary>Returns null if the API server accepts the pod.</summary>
     public async Task<PodProblem?> CheckAsync(V1Pod pod)
@@ -24,7 +25,7 @@ internal sealed class PodDryRun(IKubernetes client)
         }
         catch (HttpOperationException response)
         {
-            return Classify(new("create the pod in a dry run", response));
+            return Classify(new("create the pod in a dry run", response), pod);
         }
         catch (Exception error) when (error is HttpRequestException or OperationCanceledException)
         {
@@ -32,15 +33,22 @@ internal sealed class PodDryRun(IKubernetes client)
         }
     }
 
-    private static PodProblem Classify(KubernetesCallException error)
+    private PodProblem Classify(KubernetesCallException error, V1Pod pod)
     {
         // Quotas are checked last, and still count the pod that the new pod replaces.
         if (error.Message.Contains("exceeded quota", StringComparison.Ordinal))
         {
             return new(PodVerdict.Skipped, $"the new pod was not checked against the quota, which counts the old pod too: {error.Message}")
             {
-                IsSettledByTrial = true,
+                // A quota can be limited to a PriorityClass, which the trial does not have.
+                IsSettledByTrial = pod.Spec.PriorityClassName is null,
             };
+        }
+
+        // The admission plugin reports a missing account as NAMESPACE/NAME.
+        if (proposed.ServiceAccounts.Any(account => error.Message.Contains($"service account {account}:", StringComparison.Ordinal)))
+        {
+            return new(PodVerdict.Skipped, "the new pod was not checked: the chart has not created its ServiceAccount yet");
         }
 
         // A policy may reject every pod that this account creates, and still admit the pods of a controller. OpenShift also chooses a

@@ -18,7 +18,8 @@ public sealed class PodPreflight(IKubernetes client, TimeProvider time, Proposed
     /// <summary>A change can wait for days, and each dry run calls the admission webhooks.</summary>
     private readonly BackgroundResults<PodCheck?> _results = new(time, lifetime: TimeSpan.FromSeconds(10));
 
-    private readonly PodDryRun _dryRun = new(client);
+    private readonly PodDryRun _dryRun = new(client, proposed ?? ProposedObjects.None);
+    private readonly NewVolumeCheck _volumes = new(client);
     private readonly RequiredObjects _objects = new(client, proposed ?? ProposedObjects.None);
 
     /// <summary>
@@ -46,9 +47,13 @@ public sealed class PodPreflight(IKubernetes client, TimeProvider time, Proposed
 
     internal async Task<List<PodProblem>> ListProblemsAsync(NewPod next, V1Pod? current)
     {
-        var rejection = await _dryRun.CheckAsync(NewPod.Render(next.Set));
-        var missingObjects = await _objects.CheckAsync(next, current);
-        return rejection is null ? missingObjects : [rejection, .. missingObjects];
+        PodProblem?[] problems =
+        [
+            await _dryRun.CheckAsync(NewPod.Render(next.Set)),
+            .. await _objects.CheckAsync(next, current),
+            current?.Spec is null ? null : await _volumes.CheckAsync(next.Set, current.Spec),
+        ];
+        return [.. problems.OfType<PodProblem>()];
     }
 
     internal static string Summarize(IEnumerable<PodProblem> problems) =>

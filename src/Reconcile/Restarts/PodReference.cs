@@ -9,7 +9,6 @@ internal sealed record PodReference(string Kind, string Name, string? Key = null
     public const string Secret = "Secret";
     public const string ConfigMap = "ConfigMap";
     public const string Claim = "PVC";
-    public const string StorageClass = "StorageClass";
 
     public static IEnumerable<PodReference> List(V1PodSpec pod) =>
         [.. (pod.Volumes ?? []).SelectMany(List), .. (pod.Containers ?? []).Concat(pod.InitContainers ?? []).SelectMany(List)];

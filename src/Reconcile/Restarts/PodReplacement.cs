@@ -3,12 +3,15 @@ using GitOpsOperator.Reconcile.Deciding;
 
 namespace GitOpsOperator.Reconcile.Restarts;
 
-/// <summary>A step's effect on a working pod: the step deletes the pod, or changes the template of its successor.</summary>
+/// <summary>A step's effect on a pod: the step deletes the pod, or changes the template of its successor.</summary>
 /// <param name="SpecHash">Identifies the desired pod settings. The hash must be the same for all pods of the cluster.</param>
 public sealed record PodReplacement(ClusterKey Cluster, string PodName, NewPod Next, string SpecHash, ImmutableArray<string> Approvals)
 {
     /// <summary>True if clients have no service until the new pod runs. Only such a replacement needs a trial pod.</summary>
     public required bool IsLastServing { get; init; }
+
+    /// <summary>True if the pod is already down. A repair is checked only if its template has already failed a check.</summary>
+    public bool IsRepair { get; init; }
 
     /// <summary>The command that prints the server's version. Needed only if the container starts the server through a script.</summary>
     public IReadOnlyList<string>? VersionCommand { get; init; }

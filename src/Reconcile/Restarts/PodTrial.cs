@@ -16,8 +16,10 @@ namespace GitOpsOperator.Reconcile.Restarts;
 /// </summary>
 internal sealed class PodTrial(DomainServices services, KubernetesView view, OwnedObjects objects)
 {
-    /// <summary>Marks a trial on any suitable node. The value is the reason why the volume was not considered, or is empty.</summary>
+    /// <summary>Marks a trial on any suitable node. The value is a check that the trial omits, or is empty.</summary>
     private const string MovedAnnotation = "gitops-operator.dev/trial-on-any-node";
+
+    private static readonly TimeSpan Lifetime = TimeSpan.FromMinutes(5);
 
     private readonly PodRefusals _mountErrors = new(services.Kubernetes, services.Time, "FailedMount");
     private (string Uid, long FirstSeenAt)? _lastPod;
@@ -41,8 +43,10 @@ internal sealed class PodTrial(DomainServices services, KubernetesView view, Own
         )
         {
             await DeleteAsync(pod, cancellationToken);
-            var nodes = new NodeChoice(current?.Spec.NodeName is { } node ? [TrialPlacement.SelectNode(node)] : []);
-            return await CreateAsync(replacement, current, nodes with { IsCurrentNode = nodes.Selectors.Count > 0 }, cancellationToken);
+            var nodes = current?.Spec.NodeName is { } node
+                ? new NodeChoice([TrialPlacement.SelectNode(node)], IsCurrentNode: true)
+                : await FindNodesForVolumesAsync(current, cancellationToken);
+            return await CreateAsync(replacement, current, nodes ?? new([]), cancellationToken);
         }
 
         if (_lastPod?.Uid != pod.Uid())
@@ -54,13 +58,7 @@ internal sealed class PodTrial(DomainServices services, KubernetesView view, Own
         if (mustMove && await FindNodesForVolumesAsync(current, cancellationToken) is { } otherNodes)
         {
             await DeleteAsync(pod, cancellationToken);
-            var problem = await CreateAsync(replacement, current, otherNodes, cancellationToken);
-            return problem.Verdict == PodVerdict.MayFail
-                ? problem with
-                {
-                    Reason = PodPreflight.Summarize([TrialResult.Read(pod, replacement)!, problem]),
-                }
-                : problem;
+            return await CreateAsync(replacement, current, otherNodes, cancellationToken);
         }
 
         return await ReadResultAsync(pod, replacement, cancellationToken);
@@ -75,12 +73,22 @@ internal sealed class PodTrial(DomainServices services, KubernetesView view, Own
         }
     }
 
-    private static string Identify(PodReplacement replacement, V1Pod? current) =>
-        ContentDigest.Compute([replacement.SpecHash, $"{replacement.Test?.FilesDigest}", $"{current?.Uid()}", $"{current?.Spec.NodeName}"]);
+    /// <summary>Includes the images, because the live template can contain a container that was added outside Git.</summary>
+    private static string Identify(PodReplacement replacement, V1Pod? current)
+    {
+        var template = replacement.Next.Set.Spec.Template.Spec;
+        var images = template.Containers.Concat(template.InitContainers ?? []).Select(container => container.Image);
+        return ContentDigest.Compute([
+            replacement.SpecHash,
+            $"{replacement.Test?.FilesDigest}",
+            $"{current?.Uid()} {current?.Spec.NodeName}",
+            .. images,
+        ]);
+    }
 
     /// <summary>The pod's creation time comes from another clock.</summary>
     private bool HasExpired(V1Pod pod) =>
-        _lastPod is var (uid, firstSeenAt) && uid == pod.Uid() && services.Time.GetElapsedTime(firstSeenAt) > TrialPod.Lifetime;
+        _lastPod is var (uid, firstSeenAt) && uid == pod.Uid() && services.Time.GetElapsedTime(firstSeenAt) > Lifetime;
 
     private async Task<PodProblem?> ReadResultAsync(V1Pod pod, PodReplacement replacement, CancellationToken cancellationToken)
     {
@@ -108,17 +116,42 @@ internal sealed class PodTrial(DomainServices services, KubernetesView view, Own
         CancellationToken cancellationToken
     )
     {
-        var pod = Render(replacement, current, nodes);
-        TrialPlacement.RequestIncrease(pod.Spec, replacement.Next.Set.Spec.Template.Spec, nodes.IsCurrentNode ? current?.Spec : null);
-        var refusal = await TryApplyAsync(pod, cancellationToken);
-
-        // A LimitRange may forbid the reduced resources. The template's own resources have passed the dry run.
-        if (refusal is null || await TryApplyAsync(Render(replacement, current, nodes), cancellationToken) is null)
+        string? firstRefusal = null;
+        foreach (var pod in RenderVariants(replacement, current, nodes))
         {
-            return TrialResult.DescribePending(pod);
+            if (await TryApplyAsync(pod, cancellationToken) is not { } refusal)
+            {
+                return TrialResult.DescribePending(pod);
+            }
+
+            firstRefusal ??= refusal;
         }
 
-        return new(PodVerdict.MayFail, $"cannot create a trial pod: {refusal}", "Adjust the quota or policy that the message names");
+        return new(
+            PodVerdict.MayFail,
+            $"cannot create a trial pod: {firstRefusal}",
+            "Correct the resources in the manifest, or adjust the quota or policy that the message names"
+        );
+    }
+
+    /// <summary>Another node needs room for the whole pod, but the quota only needs room for the increase.</summary>
+    private static IEnumerable<V1Pod> RenderVariants(PodReplacement replacement, V1Pod? current, NodeChoice nodes)
+    {
+        if (nodes.IsCurrentNode)
+        {
+            return RenderSizes(nodes, current?.Spec);
+        }
+
+        var omission = nodes.Omission.Length > 0 ? nodes.Omission : "the capacity of the new node was not checked: the quota has no room";
+        return RenderSizes(nodes, released: null).Concat(RenderSizes(nodes with { Omission = omission }, current?.Spec));
+
+        IEnumerable<V1Pod> RenderSizes(NodeChoice choice, V1PodSpec? released) =>
+            TrialResources.Sizes.Select(size =>
+            {
+                var pod = Render(replacement, current, choice);
+                size.ApplyTo(pod.Spec, replacement.Next.Set.Spec.Template.Spec, released);
+                return pod;
+            });
     }
 
     private static V1Pod Render(PodReplacement replacement, V1Pod? current, NodeChoice nodes)

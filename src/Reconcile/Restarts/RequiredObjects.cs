@@ -13,12 +13,18 @@ internal sealed class RequiredObjects(IKubernetes client, ProposedObjects propos
     /// <param name="current">The pod to replace, or null if there is none.</param>
     public async Task<List<PodProblem>> CheckAsync(NewPod next, V1Pod? current)
     {
-        var required = PodReference.List(next.Set.Spec.Template.Spec).Where(reference => !next.IsGenerated(reference.Name)).ToList();
-        var references = required.Concat(current is null ? [] : ListDispensableAdditions(next.Set, current.Spec));
+        var pod = next.Set.Spec.Template.Spec;
+        var required = PodReference.List(pod).Where(reference => !next.IsGenerated(reference.Name)).ToList();
+
+        // The kubelet ignores a missing pull Secret, so only a new one is suspect.
+        var references = required.Concat(ListPullSecrets(pod).Except(ListPullSecrets(current?.Spec)));
+
+        // The Secrets Store CSI driver creates a Secret only when a pod mounts its volume.
+        var mayCreateObjects = pod.Volumes?.Any(volume => volume.Csi is not null) == true;
         var problems = new List<PodProblem>();
         foreach (var sameObject in references.GroupBy(reference => (reference.Kind, reference.Name)))
         {
-            var verdict = sameObject.Any(required.Contains) ? PodVerdict.Fails : PodVerdict.MayFail;
+            var verdict = sameObject.Any(required.Contains) && !mayCreateObjects ? PodVerdict.Fails : PodVerdict.MayFail;
             if (await CheckObjectAsync(next.Set.Namespace(), [.. sameObject], verdict) is { } problem)
             {
                 problems.Add(problem);
@@ -28,25 +34,10 @@ internal sealed class RequiredObjects(IKubernetes client, ProposedObjects propos
         return problems;
     }
 
-    /// <summary>
-    /// The kubelet ignores a missing pull Secret, and a static volume needs no StorageClass object. Such a name is therefore suspect only
-    /// if the current pod does not use it.
-    /// </summary>
-    private static IEnumerable<PodReference> ListDispensableAdditions(V1StatefulSet next, V1PodSpec current)
-    {
-        var pod = next.Spec.Template.Spec;
-        var boundVolumes = (current.Volumes ?? []).Where(volume => volume.PersistentVolumeClaim is not null).Select(volume => volume.Name);
-        var newClaims = (next.Spec.VolumeClaimTemplates ?? []).ExceptBy(boundVolumes, claim => claim.Name());
-        var classes = ListClasses(pod).Except(ListClasses(current)).Concat(newClaims.Select(claim => claim.Spec?.StorageClassName));
-        var pullSecrets = ListPullSecrets(pod).Except(ListPullSecrets(current));
-        return [.. ToReferences(PodReference.StorageClass, classes), .. ToReferences(PodReference.Secret, pullSecrets)];
-
-        static IEnumerable<string?> ListPullSecrets(V1PodSpec spec) => (spec.ImagePullSecrets ?? []).Select(secret => secret.Name);
-        static IEnumerable<string?> ListClasses(V1PodSpec spec) =>
-            (spec.Volumes ?? []).Select(volume => volume.Ephemeral?.VolumeClaimTemplate?.Spec?.StorageClassName);
-        static IEnumerable<PodReference> ToReferences(string kind, IEnumerable<string?> names) =>
-            names.Where(name => !string.IsNullOrEmpty(name)).Select(name => new PodReference(kind, name!));
-    }
+    private static IEnumerable<PodReference> ListPullSecrets(V1PodSpec? pod) =>
+        from secret in pod?.ImagePullSecrets ?? []
+        where !string.IsNullOrEmpty(secret.Name)
+        select new PodReference(PodReference.Secret, secret.Name);
 
     private async Task<PodProblem?> CheckObjectAsync(string namespaceName, PodReference[] references, PodVerdict verdictIfMissing)
     {
@@ -60,10 +51,7 @@ internal sealed class RequiredObjects(IKubernetes client, ProposedObjects propos
         }
         catch (HttpOperationException response) when (response.Response.StatusCode == HttpStatusCode.NotFound)
         {
-            // An API server that does not serve the kind responds without the object's name.
-            return response.Response.Content?.Contains($"\"{name}", StringComparison.Ordinal) == true
-                ? DescribeMissing(subject)
-                : new(PodVerdict.Skipped, $"{subject} was not checked: the API server does not serve its kind");
+            return DescribeMissing(subject);
         }
         catch (HttpOperationException response)
         {
@@ -95,11 +83,8 @@ internal sealed class RequiredObjects(IKubernetes client, ProposedObjects propos
             case PodReference.ConfigMap:
                 var configMap = await client.CoreV1.ReadNamespacedConfigMapAsync(name, namespaceName);
                 return [.. configMap.Data?.Keys ?? [], .. configMap.BinaryData?.Keys ?? []];
-            case PodReference.Claim:
-                await client.CoreV1.ReadNamespacedPersistentVolumeClaimAsync(name, namespaceName);
-                return [];
             default:
-                await client.StorageV1.ReadStorageClassAsync(name);
+                await client.CoreV1.ReadNamespacedPersistentVolumeClaimAsync(name, namespaceName);
                 return [];
         }
     }

@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Reconcile.Approvals;
 using GitOpsOperator.Reconcile.Deciding;
@@ -33,6 +34,7 @@ internal sealed class RestartGate
     private Attempt? _attempt;
     private Task<List<PodProblem>>? _checks;
     private long _lastUsedAt;
+    private string? _failedSpecHash;
 
     /// <summary>Initially true, because an earlier process may have left a trial pod.</summary>
     private bool _mayHaveTrial = true;
@@ -49,6 +51,10 @@ internal sealed class RestartGate
     /// <summary>Repeats a failed trial, whose result also depends on registries and files that the operator does not watch.</summary>
     public void RequestRetry() => _isRetryRequested = _attempt?.Failure is not null;
 
+    /// <summary>A slow drain looks like a failure. Its repair must not apply a typo that the gate has already found.</summary>
+    public bool AppliesTo([NotNullWhen(true)] PodReplacement? replacement) =>
+        replacement is not null && (!replacement.IsRepair || replacement.SpecHash == _failedSpecHash);
+
     /// <summary>Returns null if the step may run, or otherwise the decision that replaces it.</summary>
     public async Task<Decision<TStep>?> CheckAsync<TStep>(PodReplacement replacement, CancellationToken cancellationToken)
     {
@@ -60,11 +66,16 @@ internal sealed class RestartGate
         if (obstacle is null)
         {
             ReportUnchecked(replacement, problems!);
-            _attempt = null;
+            (_attempt, _failedSpecHash) = (null, null);
             return null;
         }
 
         UpdateFailure(attempt, obstacle);
+        if (obstacle.Verdict != PodVerdict.Pending)
+        {
+            _failedSpecHash = replacement.SpecHash;
+        }
+
         return attempt.Failure is { } failure
             ? new Decision<TStep>.Blocked(CreateBlocker(replacement, failure))
             : new Decision<TStep>.Progress($"the checks before restarting {replacement.PodName} ({obstacle.Reason})");
@@ -73,6 +84,11 @@ internal sealed class RestartGate
     /// <summary>Deletes the trial pods of a change that has finished or was withdrawn.</summary>
     public async Task CleanUpAsync(ClusterKey cluster, bool hasConverged, CancellationToken cancellationToken)
     {
+        if (hasConverged)
+        {
+            _failedSpecHash = null;
+        }
+
         if (!_mayHaveTrial || _checks is { IsCompleted: false } || !(hasConverged || IsIdle))
         {
             return;
@@ -171,9 +187,14 @@ internal sealed class RestartGate
             cancellationToken
         );
         var problems = await _preflight.ListProblemsAsync(replacement.Next, current);
-        if (!replacement.IsLastServing || replacement.IsApproved || FindObstacle(replacement, problems) is not null)
+        if (!replacement.IsLastServing || FindObstacle(replacement, problems) is not null)
         {
             return problems;
+        }
+
+        if (replacement.IsApproved)
+        {
+            return [.. problems, new(PodVerdict.Skipped, "no trial pod has run, because the manifest approves that")];
         }
 
         var startsAgain = _isRetryRequested;

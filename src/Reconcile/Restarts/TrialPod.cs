@@ -1,7 +1,6 @@
 using GitOpsOperator.Drift.Owners;
 using GitOpsOperator.Reconcile.Members;
 using GitOpsOperator.Reconcile.Pods;
-using k8s;
 using k8s.Models;
 
 namespace GitOpsOperator.Reconcile.Restarts;
@@ -19,8 +18,7 @@ internal static class TrialPod
 
     public const string TestPrefix = "configuration-check-";
 
-    public static readonly TimeSpan Lifetime = TimeSpan.FromMinutes(5);
-
+    private const string LabelValue = "restart-check";
     private const string OwnPrefix = "gitops-operator.dev/";
 
     public static string GetName(PodReplacement replacement) => $"{replacement.Next.Set.Name()}-check";
@@ -44,7 +42,6 @@ internal static class TrialPod
         ];
         spec.InitContainers = null;
         spec.RestartPolicy = "Never";
-        spec.ActiveDeadlineSeconds = (long)(2 * Lifetime.TotalSeconds);
         spec.TerminationGracePeriodSeconds = 1;
         spec.Hostname = null;
         spec.Subdomain = null;
@@ -65,12 +62,7 @@ internal static class TrialPod
     {
         var set = replacement.Next.Set;
         var selectors = PodPlacement.ListAntiAffinityTerms((current ?? template).Spec).Select(term => term.LabelSelector);
-        string[] serverLabels =
-        [
-            ObjectLabels.Application,
-            ObjectLabels.Instance,
-            .. selectors.Append(set.Spec.Selector).SelectMany(ListKeys),
-        ];
+        var serverLabels = selectors.Append(set.Spec.Selector).SelectMany(ListKeys).ToArray();
         return new()
         {
             Name = GetName(replacement),
@@ -79,8 +71,11 @@ internal static class TrialPod
             {
                 [ObjectLabels.Owner] = set.GetLabel(ObjectLabels.Owner),
 
+                [ObjectLabels.Application] = LabelValue,
+                [ObjectLabels.Instance] = LabelValue,
+
                 // The operator watches only pods with this label.
-                [ObjectLabels.Member] = "trial",
+                [ObjectLabels.Member] = LabelValue,
             },
             Annotations = new Dictionary<string, string>(OmitKeys(template.Annotations(), ["prometheus.io/scrape"]))
             {
@@ -114,9 +109,8 @@ internal static class TrialPod
     /// <summary>The servers reject an unknown flag before they print their version. A script could ignore the flag, and serve.</summary>
     private static V1Container RenderServer(V1Container server, PodReplacement replacement, V1PodSpec pod)
     {
-        var startsProgramDirectly =
-            server.Command is null or [] || (server.Command is [var program] && Path.GetFileName(program) == server.Name);
-        if (!startsProgramDirectly)
+        var startsScript = (server.Command ?? []).Any(word => word.EndsWith("sh", StringComparison.Ordinal));
+        if (startsScript)
         {
             return RenderContainer(server.Name, server, [.. replacement.VersionCommand ?? [AbsentCommand]], pod);
         }

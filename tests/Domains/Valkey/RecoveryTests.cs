@@ -179,8 +179,8 @@ public sealed class RecoveryTests
         var down = unready.WithMember(step.Index, member => member with { IsOverdue = true, Server = null });
 
         Assert.Equal(needsTrial, ValkeyReplacements.Find(upgrade, live, step)?.IsLastServing);
-        Assert.NotNull(ValkeyReplacements.Find(upgrade, unready, step));
-        Assert.Null(ValkeyReplacements.Find(upgrade, down, step));
+        Assert.False(ValkeyReplacements.Find(upgrade, unready, step)!.IsRepair);
+        Assert.True(ValkeyReplacements.Find(upgrade, down, step)!.IsRepair);
     }
 
     [Fact]

@@ -1,5 +1,4 @@
 using System.Text.RegularExpressions;
-using GitOpsOperator.TestKit;
 
 namespace GitOpsOperator.EndToEnd.Tests;
 

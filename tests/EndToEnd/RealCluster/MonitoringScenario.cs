@@ -1,5 +1,4 @@
 using GitOpsOperator.Demo;
-using GitOpsOperator.TestKit;
 using static GitOpsOperator.EndToEnd.Tests.RealCluster.RealKubernetes;
 
 namespace GitOpsOperator.EndToEnd.Tests.RealCluster;

@@ -82,7 +82,7 @@ public sealed class ValidateSelectionTests : IDisposable
 
         var (_, output) = await ValidateAsync(server + receiver + (baseText is null ? "" : secret), hasTools: true);
 
-        Assert.DoesNotContain("Not checked", output);
+        Assert.Equal(expected == "0 errors", output.Contains("Not checked", StringComparison.Ordinal));
         Assert.Matches(expected, output);
     }
 

@@ -52,6 +52,18 @@ public sealed class HealthRegressionsTests
         Assert.Empty(Change(Failing("slack", before), Failing("slack")).StartingClusters);
 
     [Fact]
+    public void Failed_wave_stays_stopped_after_the_operator_and_the_server_have_forgotten_the_problem()
+    {
+        Change(Passing, Failing("alerts"));
+
+        _fleet.SetHealth(0, Passing);
+        _fleet.AddCondition(0, new(HealthCheck.Alerts.Type, null, HealthCheck.AwaitingSuccess, "no success"));
+        _fleet.Pass();
+
+        Assert.Equal(AdmissionBlockers.RolloutStopped, _fleet.CompleteWave().Holds[Key(1)].Blocker.Kind);
+    }
+
+    [Fact]
     public void Past_outage_that_a_restarted_operator_finds_holds_no_wave() =>
         Assert.Equal(Keys(1), Change(Passing, Failing("slack", ProblemState.Dormant)).StartingClusters);
 

@@ -199,6 +199,9 @@ internal sealed class TestFleet
     public void SetHealth(int cluster, params HealthResult[] results) =>
         _reports[Key(cluster)] = _reports[Key(cluster)]! with { Health = [.. results] };
 
+    public void AddCondition(int cluster, Condition condition) =>
+        _reports[Key(cluster)] = _reports[Key(cluster)]! with { Conditions = _reports[Key(cluster)]!.Conditions.Add(condition) };
+
     public ClusterDocument GetManifest(int cluster) => _revisions[_head][Key(cluster)].Document;
 
     public void ForgetReport(int cluster) => _reports[Key(cluster)] = null;

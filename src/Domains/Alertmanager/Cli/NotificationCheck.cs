@@ -58,7 +58,8 @@ internal sealed class NotificationCheck(string defaultAmtool) : IDocumentCheck
             return new([], [$"Not checked: the configuration of {server.Key}, because {reason}."]);
         }
 
-        var objects = new AssumedObjects(server, BaseSecretValidator.FindConfiguration(server, files));
+        var baseText = BaseSecretValidator.FindConfiguration(server, files);
+        var objects = new AssumedObjects(server, baseText);
 
         // Certificates are not part of the configuration, and placeholders would fail their checks.
         var withoutCertificates = server with
@@ -74,9 +75,13 @@ internal sealed class NotificationCheck(string defaultAmtool) : IDocumentCheck
             await assembly.RenderAsync(withoutCertificates, live: null, cancellationToken),
             resources
         );
+        var assumesBase = baseText is null && server.BaseConfig is null && resources.Count > 0;
+        string[] assumptions = assumesBase
+            ? [$"Not checked: the global settings that the receivers of {server.Key} need, because no file has its base configuration."]
+            : [];
         return new(
             [.. rendering.ListErrors(AlertmanagerValidationRules.RefusedByAlertmanager)],
-            [.. rendering.ListNotChecked(_amtool.Name)]
+            [.. rendering.ListNotChecked(_amtool.Name), .. assumptions]
         );
     }
 

@@ -16,13 +16,11 @@ internal sealed class EtcdReplacements(EtcdDesired desired, EtcdLive live)
             EtcdStep.UpdateMember update => FindForRestart(update.Index, update.IsRepair),
             EtcdStep.WriteRecord { Record.Intent: EtcdIntent.Update intent } when live.Record?.Intent is not EtcdIntent.Update =>
                 FindForRestart(intent.Index, intent.IsRepair),
-
-            // The restore pod has already run with the new image on a suitable node.
             EtcdStep.WriteRecord { Purpose: RecordPurpose.Restore }
                 when live.Voters.FirstOrDefault(MemberHealth.IsHealthyVoter) is { } voter => Describe(
                 desired.CreateTarget(desired.Source, live),
                 voter.Index,
-                isLastServing: false
+                isLastServing: true
             ),
             _ => null,
         };
@@ -36,18 +34,17 @@ internal sealed class EtcdReplacements(EtcdDesired desired, EtcdLive live)
         );
     }
 
-    private PodReplacement? FindForRestart(int index, bool isRepair)
+    private PodReplacement FindForRestart(int index, bool isRepair)
     {
         var member = live.Members.FirstOrDefault(candidate => candidate.Index == index);
         var isWorking = member is { Pod.Terminating: false } and ({ Pod.Ready: true } or { Endpoint: EndpointLive.Reachable });
-        if (!isWorking)
-        {
-            return null;
-        }
 
         // Two voters both belong to the quorum.
         var target = new MemberTarget(desired.GetEffectiveTarget(live), live, index, RenderCache.For(desired).Hashes);
-        return Describe(isRepair ? target.Repaired : target.Accepted, index, live.Voters.Count() + live.ForeignVoters.Length <= 2);
+        return Describe(isRepair ? target.Repaired : target.Accepted, index, live.Voters.Count() + live.ForeignVoters.Length <= 2) with
+        {
+            IsRepair = !isWorking,
+        };
     }
 
     private PodReplacement Describe(EtcdTarget target, int index, bool isLastServing) =>

@@ -10,7 +10,7 @@ namespace GitOpsOperator.Domains.Valkey.Steps;
 internal static class ValkeyReplacements
 {
     public static PodReplacement? Find(ValkeyDesired desired, ValkeyLive live, ValkeyStep step) =>
-        step is RestartMember(var index) && live.Record!.Operation is not Operation.Bootstrap && IsWorking(live.Slots[index])
+        step is RestartMember(var index) && live.Record!.Operation is not Operation.Bootstrap
             ? Describe(desired, live, live.Record, live.Slots[index])
             : null;
 
@@ -39,11 +39,12 @@ internal static class ValkeyReplacements
         )
         {
             IsLastServing = member.Index == record.Primary || live.IsLastLink(member),
+            IsRepair = !IsWorking(member),
             VersionCommand = ["valkey-server", "--version"],
         };
 
         // Earlier releases asked for this digest, which applies to one pod.
-        var effect = new DataEffect("restart unchecked", $"{member.Pod!.Uid} {template}", Loss: "");
+        var effect = new DataEffect("restart unchecked", $"{member.Pod?.Uid} {template}", Loss: "");
         var alias = ApprovalDigest.Compute(live.Cluster, [record.Uid], [effect], usedApprovals: 0);
         return approvals.Intersect([alias, replacement.Approval]).Any()
             ? replacement with

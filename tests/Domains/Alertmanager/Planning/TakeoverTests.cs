@@ -3,7 +3,6 @@ using GitOpsOperator.Domains.Alertmanager.Migration;
 using GitOpsOperator.Domains.Alertmanager.Planning;
 using GitOpsOperator.Domains.Alertmanager.Rendering;
 using GitOpsOperator.Domains.Alertmanager.Steps;
-using GitOpsOperator.Monitoring.Steps;
 using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Reconcile.References;
 using static GitOpsOperator.Domains.Alertmanager.Tests.AlertmanagerScene;
