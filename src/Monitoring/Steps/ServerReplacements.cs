@@ -83,6 +83,7 @@ public sealed class ServerReplacements(ServerComparison context, ServerRendering
         )
         {
             IsLastServing = isLastServing,
+            FirstFileFlag = rendering.FirstFileFlag,
         };
 
     /// <summary>A replica has proven the files only if it loads them from this operator, and runs the desired minor version.</summary>

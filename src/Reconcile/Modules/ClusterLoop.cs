@@ -3,7 +3,6 @@ using GitOpsOperator.Drift.Ledger;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Loop;
 using GitOpsOperator.Reconcile.Reporting;
-using GitOpsOperator.Reconcile.Restarts;
 using GitOpsOperator.Reconcile.Steps;
 using Microsoft.Extensions.Logging;
 

@@ -1,7 +1,6 @@
 using GitOpsOperator.Drift.Ledger;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Loop;
-using GitOpsOperator.Reconcile.Restarts;
 using GitOpsOperator.Reconcile.Steps;
 
 namespace GitOpsOperator.Reconcile.Modules;

@@ -3,7 +3,7 @@ using GitOpsOperator.Reconcile.Plans;
 
 namespace GitOpsOperator.Reconcile.Restarts;
 
-/// <summary>Shows in a plan which checks the new pod has passed, and which checks the <see cref="RestartGate"/> will run later.</summary>
+/// <summary>Shows in a plan which checks the new pod has passed, and which checks the restart gate will run later.</summary>
 internal static class PlannedChecks
 {
     /// <param name="replacements">The replacements in the order of the plan.</param>
@@ -16,9 +16,9 @@ internal static class PlannedChecks
         }
 
         var rejections = (problems ?? []).Where(problem => problem.Rule == ReconcileBlockers.WriteRefused);
-        if (RestartGate.FindObstacle(first, rejections) is { } rejection)
+        if (first.FindObstacle(rejections) is { } rejection)
         {
-            return plan with { Verdict = PlanVerdict.Waits, Stop = RestartGate.CreateBlocker(first, rejection) };
+            return plan with { Verdict = PlanVerdict.Waits, Stop = first.CreateBlocker(rejection) };
         }
 
         return plan with

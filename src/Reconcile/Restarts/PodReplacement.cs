@@ -16,12 +16,40 @@ public sealed record PodReplacement(ClusterKey Cluster, string PodName, NewPod N
     /// <summary>The command that prints the server's version. Needed only if the container starts the server through a script.</summary>
     public IReadOnlyList<string>? VersionCommand { get; init; }
 
+    /// <summary>
+    /// The flag for a file that the server reads after it has validated its other flags, and before it starts any work. With a missing
+    /// file, the trial also finds invalid flag values, which <c>--version</c> ignores.
+    /// </summary>
+    public string? FirstFileFlag { get; init; }
+
     public ConfigurationTest? Test { get; init; }
 
     /// <summary>Users commit this digest, so its inputs must never change.</summary>
     public string Approval => ContentDigest.Compute(["unchecked restart", $"{Cluster}", SpecHash]);
 
     public bool IsApproved => Approvals.Contains(Approval);
+
+    internal PodProblem? FindObstacle(IEnumerable<PodProblem> problems)
+    {
+        var mildestObstacle = IsApproved ? PodVerdict.Fails : PodVerdict.Pending;
+        return problems.Where(problem => problem.Verdict <= mildestObstacle).MinBy(problem => problem.Verdict);
+    }
+
+    internal Blocker CreateBlocker(PodProblem problem)
+    {
+        var blocker = problem.ToBlocker() with { Reason = $"{PodName} was not restarted: {problem.Reason}" };
+        if (problem.Verdict == PodVerdict.Fails || IsApproved)
+        {
+            return blocker;
+        }
+
+        var approval = ApprovalAdvice.Describe(new BlockerFix.Approve(Approval), Approvals);
+        return blocker with
+        {
+            Remediation = $"{blocker.Remediation}. To restart the pod anyway, at the risk that it stays down, {approval}",
+            Approval = Approval,
+        };
+    }
 }
 
 /// <summary>Commands that validate the mounted configuration files with the server's new image.</summary>

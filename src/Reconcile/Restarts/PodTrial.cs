@@ -2,7 +2,6 @@ using System.Net;
 using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Drift.Owners;
 using GitOpsOperator.Reconcile.Approvals;
-using GitOpsOperator.Reconcile.Modules;
 using GitOpsOperator.Reconcile.Writing;
 using k8s;
 using k8s.Autorest;
@@ -14,14 +13,14 @@ namespace GitOpsOperator.Reconcile.Restarts;
 /// Creates and deletes the trial pods of one cluster. A trial first runs on the current pod's node, where the volume is known to work. The
 /// pod itself stores the result, so a restart of the operator loses no progress.
 /// </summary>
-internal sealed class PodTrial(DomainServices services, KubernetesView view, OwnedObjects objects)
+internal sealed class PodTrial(IKubernetes client, KubernetesView view, OwnedObjects objects, OwnerId owner, TimeProvider time)
 {
     /// <summary>Marks a trial on any suitable node. The value is a check that the trial omits, or is empty.</summary>
     private const string MovedAnnotation = "gitops-operator.dev/trial-on-any-node";
 
     private static readonly TimeSpan Lifetime = TimeSpan.FromMinutes(5);
 
-    private readonly PodRefusals _mountErrors = new(services.Kubernetes, services.Time, "FailedMount");
+    private readonly PodRefusals _mountErrors = new(client, time, "FailedMount");
     private (string Uid, long FirstSeenAt)? _lastPod;
 
     /// <summary>Advances the trial without waiting for the pod. Returns null if the trial has passed.</summary>
@@ -51,7 +50,7 @@ internal sealed class PodTrial(DomainServices services, KubernetesView view, Own
 
         if (_lastPod?.Uid != pod.Uid())
         {
-            _lastPod = (pod.Uid(), services.Time.GetTimestamp());
+            _lastPod = (pod.Uid(), time.GetTimestamp());
         }
 
         var mustMove = TrialResult.FindSchedulingError(pod) is not null && pod.GetAnnotation(MovedAnnotation) is null;
@@ -88,7 +87,7 @@ internal sealed class PodTrial(DomainServices services, KubernetesView view, Own
 
     /// <summary>The pod's creation time comes from another clock.</summary>
     private bool HasExpired(V1Pod pod) =>
-        _lastPod is var (uid, firstSeenAt) && uid == pod.Uid() && services.Time.GetElapsedTime(firstSeenAt) > Lifetime;
+        _lastPod is var (uid, firstSeenAt) && uid == pod.Uid() && time.GetElapsedTime(firstSeenAt) > Lifetime;
 
     private async Task<PodProblem?> ReadResultAsync(V1Pod pod, PodReplacement replacement, CancellationToken cancellationToken)
     {
@@ -193,10 +192,7 @@ internal sealed class PodTrial(DomainServices services, KubernetesView view, Own
 
             try
             {
-                var volume = await services.Kubernetes.CoreV1.ReadPersistentVolumeAsync(
-                    claim.Spec.VolumeName,
-                    cancellationToken: cancellationToken
-                );
+                var volume = await client.CoreV1.ReadPersistentVolumeAsync(claim.Spec.VolumeName, cancellationToken: cancellationToken);
                 if (volume.Spec.NodeAffinity?.Required is { } selector)
                 {
                     selectors.Add(selector);
@@ -223,7 +219,7 @@ internal sealed class PodTrial(DomainServices services, KubernetesView view, Own
     private Task DeleteAsync(V1Pod? pod, CancellationToken cancellationToken) =>
         pod is null
             ? Task.CompletedTask
-            : objects.DeleteAsync(objects.Kinds.Pods, ObjectKey.From(pod), services.Owner, pod.Uid(), cancellationToken, force: true);
+            : objects.DeleteAsync(objects.Kinds.Pods, ObjectKey.From(pod), owner, pod.Uid(), cancellationToken, force: true);
 
     private sealed record NodeChoice(List<V1NodeSelector> Selectors, string Omission = "", bool IsCurrentNode = false);
 }

@@ -62,12 +62,12 @@ internal static class TrialPod
     {
         var set = replacement.Next.Set;
         var selectors = PodPlacement.ListAntiAffinityTerms((current ?? template).Spec).Select(term => term.LabelSelector);
-        var serverLabels = selectors.Append(set.Spec.Selector).SelectMany(ListKeys).ToArray();
+        var serverLabels = selectors.Append(set.Spec.Selector).SelectMany(ListKeys).ToHashSet();
         return new()
         {
             Name = GetName(replacement),
             NamespaceProperty = set.Namespace(),
-            Labels = new Dictionary<string, string>(OmitKeys(template.Labels(), serverLabels))
+            Labels = new Dictionary<string, string>(OmitKeys(template.Labels(), serverLabels.Contains))
             {
                 [ObjectLabels.Owner] = set.GetLabel(ObjectLabels.Owner),
 
@@ -77,7 +77,9 @@ internal static class TrialPod
                 // The operator watches only pods with this label.
                 [ObjectLabels.Member] = LabelValue,
             },
-            Annotations = new Dictionary<string, string>(OmitKeys(template.Annotations(), ["prometheus.io/scrape"]))
+            Annotations = new Dictionary<string, string>(
+                OmitKeys(template.Annotations(), key => key.EndsWith("/scrape", StringComparison.Ordinal))
+            )
             {
                 [ClusterAnnotation] = $"{replacement.Cluster}",
             },
@@ -86,8 +88,8 @@ internal static class TrialPod
 
         static IEnumerable<string> ListKeys(V1LabelSelector? selector) =>
             [.. selector?.MatchLabels?.Keys ?? [], .. (selector?.MatchExpressions ?? []).Select(expression => expression.Key)];
-        static IEnumerable<KeyValuePair<string, string>> OmitKeys(IDictionary<string, string>? entries, string[] keys) =>
-            entries?.Where(entry => !keys.Contains(entry.Key) && !entry.Key.StartsWith(OwnPrefix, StringComparison.Ordinal)) ?? [];
+        static IEnumerable<KeyValuePair<string, string>> OmitKeys(IDictionary<string, string>? entries, Predicate<string> isOmitted) =>
+            entries?.Where(entry => !isOmitted(entry.Key) && !entry.Key.StartsWith(OwnPrefix, StringComparison.Ordinal)) ?? [];
     }
 
     private static V1OwnerReference RenderOwner(V1Pod pod) =>
@@ -116,7 +118,10 @@ internal static class TrialPod
         }
 
         var container = RenderContainer(server.Name, server, server.Command, pod);
-        container.Args = [.. server.Args ?? [], "--version"];
+        var arguments = server.Args ?? [];
+        container.Args = replacement.FirstFileFlag is { } flag
+            ? [.. arguments.Where(argument => argument.Split('=')[0] != flag), $"{flag}={AbsentCommand}"]
+            : [.. arguments, "--version"];
         return container;
     }
 

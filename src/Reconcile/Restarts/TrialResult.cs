@@ -47,6 +47,7 @@ internal static class TrialResult
         return status?.State switch
         {
             { Terminated.ExitCode: 0 } => null,
+            { Terminated.Message: { } output } when output.Contains(TrialPod.AbsentCommand, StringComparison.Ordinal) => null,
 
             // containerd reports a missing command as an exit, and CRI-O as a reason to wait.
             { Terminated: not null } when container.Command is [TrialPod.AbsentCommand] => null,

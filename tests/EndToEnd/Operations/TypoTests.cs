@@ -65,6 +65,7 @@ public sealed class TypoTests
         await server.ConvergeAsync(With(""));
 
         await server.AssertBlockedAsync(With($"image: quay.io/prometheus/prometheus:v{version}3"), $"prometheus:v{version}3");
+        await server.AssertBlockedAsync(With("additionalArgs: [{name: query.timeout, value: 5min}]"), "invalid command-line arguments");
         const string Claim = "{storageClassName: fsat, accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}";
         await server.AssertBlockedAsync(
             With($"volumes: [{{name: a, ephemeral: {{volumeClaimTemplate: {{spec: {Claim}}}}}}}]"),
@@ -78,7 +79,10 @@ public sealed class TypoTests
         await server.ConvergeAsync(With(""));
         await run.KubectlAsync(["delete", "limitrange", "small"], Token);
 
-        await server.AssertBlockedAsync(With("secrets: [prometheus-main-token]"), "Secret prometheus-main-token");
+        await server.AssertBlockedAsync(
+            With("secrets: [prometheus-main-token]\n  additionalArgs: [{name: query.timeout, value: 5m}]"),
+            "Secret prometheus-main-token"
+        );
         await run.KubectlAsync(["create", "secret", "generic", "prometheus-main-token"], Token);
         await server.WaitForNewPodAsync();
     }

@@ -63,6 +63,9 @@ internal sealed class PrometheusObjects(PrometheusDesired desired, PrometheusLiv
         }
     }
 
+    /// <summary>The manifest's validation covers the values of all other flags.</summary>
+    public override string? FirstFileFlag => desired.Spec["additionalArgs"].Count > 0 ? "--config.file" : null;
+
     public override string MaskSecrets(string message, int shard) => output.Mask(message, live, shard);
 
     /// <summary>

@@ -34,5 +34,8 @@ public abstract class ServerRendering
     /// <summary>Returns the commands that validate the published files inside the server's container.</summary>
     public abstract IEnumerable<string[]> ListCheckCommands(ServerFiles files, int shard);
 
+    /// <inheritdoc cref="Reconcile.Restarts.PodReplacement.FirstFileFlag"/>
+    public virtual string? FirstFileFlag => null;
+
     public abstract string MaskSecrets(string message, int shard);
 }

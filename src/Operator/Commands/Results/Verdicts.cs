@@ -61,5 +61,8 @@ internal static class Verdicts
 
     /// <summary>Returns true if waiting cannot clear a blocker, because the blocker requires a new commit.</summary>
     public static bool NeedsCommit(Blocker? blocker) =>
-        blocker is not null && (blocker.NeedsApproval() || ResolvedByCommit.Contains(blocker.Kind));
+        blocker is not null
+        // The approval of a restart check is optional, because the check may pass later.
+        && blocker.Kind != ReconcileBlockers.ReplacementCannotStart
+        && (blocker.NeedsApproval() || ResolvedByCommit.Contains(blocker.Kind));
 }

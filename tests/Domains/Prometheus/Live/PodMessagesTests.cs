@@ -32,7 +32,7 @@ public sealed class PodMessagesTests
     )]
     [InlineData(
         "--log.format=logfmt  Output format of log messages.\n   One of: [logfmt, json]",
-        "invalid command-line arguments. See the start of the log for the reason (kubectl logs --previous)"
+        "invalid command-line arguments. See the start of the log for the reason (kubectl logs)"
     )]
     [InlineData("2026/12/21 14:59:15 killed", "killed")]
     public void First_error_is_extracted_from_the_termination_message_without_its_timestamp(string words, string expected) =>

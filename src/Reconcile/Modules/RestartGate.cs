@@ -1,12 +1,11 @@
 using System.Diagnostics.CodeAnalysis;
 using GitOpsOperator.Drift.Cache;
-using GitOpsOperator.Reconcile.Approvals;
 using GitOpsOperator.Reconcile.Deciding;
-using GitOpsOperator.Reconcile.Modules;
 using GitOpsOperator.Reconcile.Reporting;
+using GitOpsOperator.Reconcile.Restarts;
 using GitOpsOperator.Reconcile.Writing;
 
-namespace GitOpsOperator.Reconcile.Restarts;
+namespace GitOpsOperator.Reconcile.Modules;
 
 /// <summary>Keeps the working pods of one cluster running until their replacements have passed all checks.</summary>
 internal sealed class RestartGate
@@ -44,7 +43,7 @@ internal sealed class RestartGate
     {
         (_services, _preflight, _report) = (services, preflight, report);
         _objects = new(services.Kubernetes, view, services.Leadership, services.Time);
-        _trial = new(services, view, _objects);
+        _trial = new(services.Kubernetes, view, _objects, services.Owner, services.Time);
         _lastUsedAt = services.Time.GetTimestamp();
     }
 
@@ -62,7 +61,7 @@ internal sealed class RestartGate
         var problems = await WaitForChecksAsync(replacement, cancellationToken);
 
         // Even an approved restart waits for the response, which may be a rejection.
-        var obstacle = problems is null ? SlowResponse : FindObstacle(replacement, problems);
+        var obstacle = problems is null ? SlowResponse : replacement.FindObstacle(problems);
         if (obstacle is null)
         {
             ReportUnchecked(replacement, problems!);
@@ -77,7 +76,7 @@ internal sealed class RestartGate
         }
 
         return attempt.Failure is { } failure
-            ? new Decision<TStep>.Blocked(CreateBlocker(replacement, failure))
+            ? new Decision<TStep>.Blocked(replacement.CreateBlocker(failure))
             : new Decision<TStep>.Progress($"the checks before restarting {replacement.PodName} ({obstacle.Reason})");
     }
 
@@ -103,28 +102,6 @@ internal sealed class RestartGate
         {
             _report(new(cluster, ClusterEventKind.Warning, "TrialPodNotDeleted", $"cannot delete a trial pod: {error.Message}"));
         }
-    }
-
-    public static PodProblem? FindObstacle(PodReplacement replacement, IEnumerable<PodProblem> problems)
-    {
-        var mildestObstacle = replacement.IsApproved ? PodVerdict.Fails : PodVerdict.Pending;
-        return problems.Where(problem => problem.Verdict <= mildestObstacle).MinBy(problem => problem.Verdict);
-    }
-
-    public static Blocker CreateBlocker(PodReplacement replacement, PodProblem problem)
-    {
-        var blocker = problem.ToBlocker() with { Reason = $"{replacement.PodName} was not restarted: {problem.Reason}" };
-        if (problem.Verdict == PodVerdict.Fails || replacement.IsApproved)
-        {
-            return blocker;
-        }
-
-        var approval = ApprovalAdvice.Describe(new BlockerFix.Approve(replacement.Approval), replacement.Approvals);
-        return blocker with
-        {
-            Remediation = $"{blocker.Remediation}. If you know that the new pod can start, {approval}",
-            Approval = replacement.Approval,
-        };
     }
 
     private bool IsIdle => _services.Time.GetElapsedTime(_lastUsedAt) > IdleLimit + _services.Timing.Resync;
@@ -187,7 +164,7 @@ internal sealed class RestartGate
             cancellationToken
         );
         var problems = await _preflight.ListProblemsAsync(replacement.Next, current);
-        if (!replacement.IsLastServing || FindObstacle(replacement, problems) is not null)
+        if (!replacement.IsLastServing || replacement.FindObstacle(problems) is not null)
         {
             return problems;
         }
