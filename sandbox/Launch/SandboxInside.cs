@@ -103,6 +103,10 @@ internal static partial class SandboxInside
         var access = await KubernetesClientConfiguration.BuildConfigFromConfigFileAsync(yaml);
         using var client = new Kubernetes(access);
         var view = new ClusterView(client, time, logger);
+        if (api is KubeServer)
+        {
+            await ClaimVolume.RegisterDefaultClassAsync(client, stop);
+        }
 
         // A real control plane has its own controllers, so the sandbox only monitors its processes.
         Func<CancellationToken, IEnumerable<Task>> controllers = api is KubeServer kube
@@ -175,6 +179,9 @@ internal static partial class SandboxInside
                     Assets = assets,
                     Folder = Path.Combine(inside.Directory, SandboxOutside.KubeFolder),
                     Endpoint = endpoint,
+
+                    // PVCs stay without a class, as on the embedded API server.
+                    DisabledAdmission = ["DefaultStorageClass"],
                 },
                 TimeProvider.System,
                 cancellationToken

@@ -70,14 +70,13 @@ internal sealed class RestartGate
         }
 
         UpdateFailure(attempt, obstacle);
-        if (obstacle.Verdict != PodVerdict.Pending)
+        if (attempt.Failure is { } failure)
         {
             _failedSpecHash = replacement.SpecHash;
+            return new Decision<TStep>.Blocked(replacement.CreateBlocker(failure));
         }
 
-        return attempt.Failure is { } failure
-            ? new Decision<TStep>.Blocked(replacement.CreateBlocker(failure))
-            : new Decision<TStep>.Progress($"the checks before restarting {replacement.PodName} ({obstacle.Reason})");
+        return new Decision<TStep>.Progress($"the checks before restarting {replacement.PodName} ({obstacle.Reason})");
     }
 
     /// <summary>Deletes the trial pods of a change that has finished or was withdrawn.</summary>

@@ -56,18 +56,29 @@ internal sealed class StepAdmission<TDesired, TLive, TStep>(
 
         var step = ((Decision<TStep>.Act)pass.Decision).Step;
         RevertNotes.RecordAttempt(drifts, step, violation.Message);
-        var fallback = domain.DecideWhilePostponed(pass.Target.Desired, pass.Live, IsAllowed);
-        if (fallback is (Decision<TStep>.Act alternative, var rule) && IsAllowed(alternative.Step))
+        if (ChooseAlternative(pass, IsAllowed) is { } alternative)
         {
-            var alternativePass = pass with { Decision = alternative };
-            record(alternativePass, rule);
-            return alternativePass;
+            return alternative;
         }
 
         var blocker = ReconcileBlockers.CreateNotAllowed($"the next step ({step.Describe(pass.Live).Sentence})", violation);
         return pass with { Decision = new Decision<TStep>.Blocked(blocker), PostponedStep = step };
 
         bool IsAllowed(TStep candidate) => FindViolation(pass, new Decision<TStep>.Act(candidate)) is null;
+    }
+
+    /// <summary>Returns the pass with a step that does not depend on the blocked step, or null if there is none.</summary>
+    private Pass<TDesired, TLive, TStep>? ChooseAlternative(Pass<TDesired, TLive, TStep> pass, Func<TStep, bool> mayRun)
+    {
+        var fallback = domain.DecideWhilePostponed(pass.Target.Desired, pass.Live, mayRun);
+        if (fallback is (Decision<TStep>.Act alternative, var rule) && mayRun(alternative.Step))
+        {
+            var alternativePass = pass with { Decision = alternative };
+            record(alternativePass, rule);
+            return alternativePass;
+        }
+
+        return null;
     }
 
     private Finding? FindViolation(Pass<TDesired, TLive, TStep> pass, Decision<TStep> decision) =>
@@ -108,19 +119,8 @@ internal sealed class StepAdmission<TDesired, TLive, TStep>(
         }
 
         // A typo can block a restart for weeks, so renewals, backups and repairs continue.
-        var fallback = wait.Blocker is null ? null : domain.DecideWhilePostponed(pass.Target.Desired, pass.Live, MayRun);
-        if (fallback is (Decision<TStep>.Act alternative, var rule) && MayRun(alternative.Step))
-        {
-            var alternativePass = pass with { Decision = alternative };
-            record(alternativePass, rule);
-            return alternativePass;
-        }
-
-        return pass with
-        {
-            Decision = wait,
-            RestartBlocker = wait.Blocker,
-        };
+        var alternative = wait.Blocker is null ? null : ChooseAlternative(pass, MayRun);
+        return alternative ?? pass with { Decision = wait, RestartBlocker = wait.Blocker };
 
         bool MayRun(TStep candidate) =>
             !restartGate.AppliesTo(domain.FindReplacement(pass.Target.Desired, pass.Live, candidate))

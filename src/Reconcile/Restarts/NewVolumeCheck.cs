@@ -24,7 +24,7 @@ internal sealed class NewVolumeCheck(IKubernetes client)
         try
         {
             var classes = (await client.StorageV1.ListStorageClassAsync()).Items;
-            return names.Select(name => FindProblem(name, classes)).OfType<PodProblem>().MinBy(problem => problem.Verdict);
+            return names.Select(name => FindProblem(name, classes)).FirstOrDefault(problem => problem is not null);
         }
         catch (HttpOperationException response) when (response.Response.StatusCode == HttpStatusCode.NotFound)
         {
@@ -61,13 +61,12 @@ internal sealed class NewVolumeCheck(IKubernetes client)
             return null;
         }
 
-        const string Fix = "Set storageClassName to a name that `kubectl get storageclasses` lists";
-        return name switch
-        {
-            not null => new(PodVerdict.MayFail, $"the new volume needs the missing StorageClass {name}", Fix),
-            _ when classes.Count > 0 => new(PodVerdict.MayFail, "the new volume needs a default StorageClass, but there is none", Fix),
-            _ => new(PodVerdict.Skipped, "the new volume was not checked: Kubernetes has no StorageClass, so it needs a static volume"),
-        };
+        var requirement = name is null ? "a default StorageClass, but there is none" : $"the missing StorageClass {name}";
+        return new(
+            PodVerdict.MayFail,
+            $"the new volume needs {requirement}",
+            "Set storageClassName to a name that `kubectl get storageclasses` lists"
+        );
     }
 
     /// <summary>Kubernetes also accepts the annotation with the prefix storageclass.beta.</summary>

@@ -30,8 +30,8 @@ internal static class PlannedChecks
 
     private static IEnumerable<string> DescribeChecks(List<PodReplacement> replacements, List<PodProblem>? problems)
     {
-        var mayLackPermission = problems is null || problems.Exists(problem => problem.Verdict == PodVerdict.Skipped);
-        var condition = mayLackPermission ? ", if it has the permissions" : "";
+        var maySkip = problems is null || problems.Exists(problem => problem.Verdict == PodVerdict.Skipped);
+        var condition = maySkip ? ", as far as it can run the checks" : "";
         yield return problems is []
             ? "the new pod stays valid. It has passed a dry run, and the objects that it needs exist"
             : $"the new pod is valid, and the objects that it needs exist. The operator waits for both before a restart{condition}";

@@ -25,7 +25,7 @@ internal sealed class PodDryRun(IKubernetes client, ProposedObjects proposed)
         }
         catch (HttpOperationException response)
         {
-            return Classify(new("create the pod in a dry run", response), pod);
+            return Classify(new("create the pod in a dry run", response));
         }
         catch (Exception error) when (error is HttpRequestException or OperationCanceledException)
         {
@@ -33,15 +33,14 @@ internal sealed class PodDryRun(IKubernetes client, ProposedObjects proposed)
         }
     }
 
-    private PodProblem Classify(KubernetesCallException error, V1Pod pod)
+    private PodProblem Classify(KubernetesCallException error)
     {
         // Quotas are checked last, and still count the pod that the new pod replaces.
         if (error.Message.Contains("exceeded quota", StringComparison.Ordinal))
         {
             return new(PodVerdict.Skipped, $"the new pod was not checked against the quota, which counts the old pod too: {error.Message}")
             {
-                // A quota can be limited to a PriorityClass, which the trial does not have.
-                IsSettledByTrial = pod.Spec.PriorityClassName is null,
+                IsSettledByTrial = true,
             };
         }
 

@@ -116,8 +116,10 @@ internal sealed class PodTrial(IKubernetes client, KubernetesView view, OwnedObj
     )
     {
         string? firstRefusal = null;
-        foreach (var pod in RenderVariants(replacement, current, nodes))
+        foreach (var size in TrialResources.Sizes)
         {
+            var pod = Render(replacement, current, nodes);
+            size.ApplyTo(pod.Spec, replacement.Next.Set.Spec.Template.Spec, released: nodes.IsCurrentNode ? current?.Spec : null);
             if (await TryApplyAsync(pod, cancellationToken) is not { } refusal)
             {
                 return TrialResult.DescribePending(pod);
@@ -126,31 +128,12 @@ internal sealed class PodTrial(IKubernetes client, KubernetesView view, OwnedObj
             firstRefusal ??= refusal;
         }
 
+        var purpose = nodes.IsCurrentNode ? "" : " for another node, which the new pod's node labels or resources require";
         return new(
             PodVerdict.MayFail,
-            $"cannot create a trial pod: {firstRefusal}",
-            "Correct the resources in the manifest, or adjust the quota or policy that the message names"
+            $"cannot create a trial pod{purpose}: {firstRefusal}",
+            "Correct the manifest, or adjust the quota or policy that the message names"
         );
-    }
-
-    /// <summary>Another node needs room for the whole pod, but the quota only needs room for the increase.</summary>
-    private static IEnumerable<V1Pod> RenderVariants(PodReplacement replacement, V1Pod? current, NodeChoice nodes)
-    {
-        if (nodes.IsCurrentNode)
-        {
-            return RenderSizes(nodes, current?.Spec);
-        }
-
-        var omission = nodes.Omission.Length > 0 ? nodes.Omission : "the capacity of the new node was not checked: the quota has no room";
-        return RenderSizes(nodes, released: null).Concat(RenderSizes(nodes with { Omission = omission }, current?.Spec));
-
-        IEnumerable<V1Pod> RenderSizes(NodeChoice choice, V1PodSpec? released) =>
-            TrialResources.Sizes.Select(size =>
-            {
-                var pod = Render(replacement, current, choice);
-                size.ApplyTo(pod.Spec, replacement.Next.Set.Spec.Template.Spec, released);
-                return pod;
-            });
     }
 
     private static V1Pod Render(PodReplacement replacement, V1Pod? current, NodeChoice nodes)

@@ -20,11 +20,12 @@ internal sealed class RequiredObjects(IKubernetes client, ProposedObjects propos
         var references = required.Concat(ListPullSecrets(pod).Except(ListPullSecrets(current?.Spec)));
 
         // The Secrets Store CSI driver creates a Secret only when a pod mounts its volume.
-        var mayCreateObjects = pod.Volumes?.Any(volume => volume.Csi is not null) == true;
+        var mayCreateSecrets = pod.Volumes?.Any(volume => volume.Csi is not null) == true;
         var problems = new List<PodProblem>();
         foreach (var sameObject in references.GroupBy(reference => (reference.Kind, reference.Name)))
         {
-            var verdict = sameObject.Any(required.Contains) && !mayCreateObjects ? PodVerdict.Fails : PodVerdict.MayFail;
+            var mayAppear = mayCreateSecrets && sameObject.Key.Kind == PodReference.Secret;
+            var verdict = sameObject.Any(required.Contains) && !mayAppear ? PodVerdict.Fails : PodVerdict.MayFail;
             if (await CheckObjectAsync(next.Set.Namespace(), [.. sameObject], verdict) is { } problem)
             {
                 problems.Add(problem);

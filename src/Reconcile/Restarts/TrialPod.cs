@@ -50,7 +50,7 @@ internal static class TrialPod
         spec.ReadinessGates = [new() { ConditionType = OwnPrefix + "never-ready" }];
 
         // With a higher priority, the trial could preempt the pod that it protects.
-        spec.PriorityClassName = null;
+        spec.PriorityClassName = current?.Spec.PriorityClassName;
         return pod;
     }
 

@@ -56,7 +56,7 @@ internal static class TrialResult
             { Waiting.Reason: "ErrImagePull" or "ImagePullBackOff" or "InvalidImageName" or "ErrImageNeverPull" } => new(
                 PodVerdict.Fails,
                 $"cannot pull image {container.Image}",
-                "Correct the image, the version or the pull Secret"
+                $"Correct the image, the version or the pull Secret, or restore access to the registry. {SuggestInspection(pod)}"
             ),
             { Terminated: not null } or { Waiting.Reason: not (null or "ContainerCreating" or "PodInitializing") } => new(
                 PodVerdict.MayFail,

@@ -91,6 +91,10 @@ public sealed class CommandResultTests
     }
 
     [Fact]
+    public void Waiting_continues_if_an_approval_would_only_skip_a_restart_check() =>
+        Assert.False(Verdicts.NeedsCommit(new(ReconcileBlockers.ReplacementCannotStart, "no node", "Add one") { Approval = "0123" }));
+
+    [Fact]
     public void Verdict_from_a_newer_operator_is_unknown() =>
         Assert.Equal(Verdict.Unknown, Verdicts.From((PlanVerdict)99, needsCommit: false));
 

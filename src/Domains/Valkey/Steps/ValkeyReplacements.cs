@@ -40,7 +40,7 @@ internal static class ValkeyReplacements
         {
             IsLastServing = member.Index == record.Primary || live.IsLastLink(member),
             IsRepair = !IsWorking(member),
-            VersionCommand = ["valkey-server", "--version"],
+            VersionCommand = ["/bin/sh", "-c", "valkey-server --version"],
         };
 
         // Earlier releases asked for this digest, which applies to one pod.

@@ -31,7 +31,7 @@ public sealed class PodMessagesTests
         "Error parsing command line arguments: unknown long flag '--nope'"
     )]
     [InlineData(
-        "--log.format=logfmt  Output format of log messages.\n   One of: [logfmt, json]",
+        "--log.level=info  Only log messages with the given severity.\n   One of: [debug, info, warn, error]",
         "invalid command-line arguments. See the start of the log for the reason (kubectl logs)"
     )]
     [InlineData("2026/12/21 14:59:15 killed", "killed")]
