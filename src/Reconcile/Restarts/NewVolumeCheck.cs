@@ -26,7 +26,8 @@ internal sealed class NewVolumeCheck(IKubernetes client)
             var classes = (await client.StorageV1.ListStorageClassAsync()).Items;
             return names.Select(name => FindProblem(name, classes)).FirstOrDefault(problem => problem is not null);
         }
-        catch (HttpOperationException response) when (response.Response.StatusCode == HttpStatusCode.NotFound)
+        catch (HttpOperationException response)
+            when (response.Response.StatusCode is HttpStatusCode.NotFound or HttpStatusCode.NotImplemented)
         {
             return new(PodVerdict.Skipped, $"{Subject} was not checked: the API server does not serve StorageClasses");
         }

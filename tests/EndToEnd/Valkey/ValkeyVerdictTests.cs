@@ -62,6 +62,7 @@ public sealed partial class ValkeyVerdictTests
     public async Task Verdict_and_steps_match_the_outcome(int size, bool hasFrozenReplica)
     {
         await using var run = await ValkeyRun.StartAsync();
+        await run.KubectlAsync("create", "secret", "generic", "registry");
         await run.CommitAsync(run.Carts.WriteManifest(size));
         if (hasFrozenReplica)
         {

@@ -34,9 +34,12 @@ internal sealed partial class SimulatedEtcd
     private SimulatedMember? FindProcess(ConfiguredMember member) =>
         _running.Values.FirstOrDefault(process => process.Data.Id == member.Id && process.PeerUrl == member.PeerUrl);
 
-    /// <summary>Raft counts a member's own vote and log without a connection, even if the member list has its previous URL.</summary>
-    private SimulatedMember? FindPeer(SimulatedMember self, ConfiguredMember member) =>
-        member.Id == self.Data.Id ? self : FindProcess(member);
+    /// <summary>A member that has restarted with a new URL counts its own vote, even if it has not applied the URL's update yet.</summary>
+    private SimulatedMember? FindPeer(SimulatedMember self, ConfiguredMember member)
+    {
+        var isSelf = member.Id == self.Data.Id && self.Data.Last?.Members.Any(entry => entry.PeerUrl == self.PeerUrl) == true;
+        return isSelf ? self : FindProcess(member);
+    }
 
     private bool Confirms(SimulatedMember leader)
     {

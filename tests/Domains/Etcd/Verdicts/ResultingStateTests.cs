@@ -118,7 +118,8 @@ public sealed class ResultingStateTests : IDisposable
         Run("{}");
         Day.Refused = "-dry-run";
 
-        Run("{resources: {requests: {cpu: 200m}}}");
+        _cluster.Commit(new("{resources: {requests: {cpu: 200m}}}"));
+        _cluster.Pass(seconds: 30);
 
         Assert.NotNull(Plan.Stop?.Approval);
         Assert.Equal(("write-refused", Plan.Stop.Approval), (Day.Report!.Blocker?.Rule, Day.Report.Blocker?.Approval));
