@@ -1,5 +1,4 @@
 using GitOpsOperator.Demo;
-using GitOpsOperator.TestKit.Runs;
 
 namespace GitOpsOperator.EndToEnd.Tests;
 
