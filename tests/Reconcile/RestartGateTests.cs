@@ -233,6 +233,15 @@ public sealed class RestartGateTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Configuration_test_without_the_permission_for_its_pod_needs_an_approval()
+    {
+        _api.Responses["PATCH db-check"] = (HttpStatusCode.Forbidden, new { message = "User a cannot create resource pods" });
+        _replacement = _replacement with { Test = new("tool", [], "files", ReconcileBlockers.WriteRefused, output => output) };
+
+        Assert.Equal(_replacement.Approval, (await CheckAsync())?.Blocker?.Approval);
+    }
+
+    [Fact]
     public async Task Hanging_API_server_does_not_hold_the_pass()
     {
         var response = new TaskCompletionSource();

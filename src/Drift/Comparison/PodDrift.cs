@@ -1,5 +1,4 @@
 using System.Text.Json.Nodes;
-using GitOpsOperator.Drift.Owners;
 using k8s.Models;
 
 namespace GitOpsOperator.Drift.Comparison;
@@ -23,11 +22,6 @@ public sealed class PodDrift(V1PodSpec rendered, PodRevision revision, SourceTem
 
     private readonly V1Pod _pod = revision.Pod;
     private readonly FieldOwners _owners = new(revision.Pod.Metadata);
-
-    /// <summary>
-    /// A promotion changes the revision of a member's first pod, which the operator has just created from its own template.
-    /// </summary>
-    private bool WasPromoted => _owners.IsOwned(FieldPath.Root.WithField("metadata").WithField("labels").WithField(ObjectLabels.Role));
 
     private string Target => $"Pod/{_pod.Name()}";
 
@@ -73,7 +67,7 @@ public sealed class PodDrift(V1PodSpec rendered, PodRevision revision, SourceTem
             return imageEdits.Concat(FindTemplateEdits(template).Select(field => CreateFact(field, null, mayRestart)));
         }
 
-        var isUnedited = (source.Error is not null && WasPromoted) || !FindOwnDifferences(ComparePodWith).Any();
+        var isUnedited = !FindOwnDifferences(ComparePodWith).Any();
         return isUnedited
             ? imageEdits
             : imageEdits.Append(DriftFact.CreateNotChecked(Target, "spec", source.Error ?? "the pod's template has not been read"));

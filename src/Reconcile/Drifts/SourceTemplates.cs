@@ -23,17 +23,17 @@ internal sealed class SourceTemplates(IKubernetes client, KubernetesView view, T
 
     /// <summary>Returns what is known without an API call, and remembers the live template of a current pod.</summary>
     public SourceTemplate Find(PodRevision revision) =>
-        revision.IsCurrent ? Remember(revision, new(revision.LiveTemplate.Spec)) : FindEntry(revision)?.Template ?? default;
+        revision.IsCurrent ? Store(revision, new(revision.LiveTemplate.Spec)) : FindEntry(revision)?.Template ?? default;
 
     public async Task<SourceTemplate> ReadAsync(PodRevision revision, CancellationToken cancellationToken) =>
         FindEntry(revision) is { } entry && time.GetElapsedTime(entry.StoredAt) < RetryDelay
             ? entry.Template
-            : Remember(revision, await RequestAsync(revision, cancellationToken));
+            : Store(revision, await RequestAsync(revision, cancellationToken));
 
     private Entry? FindEntry(PodRevision revision) =>
         _byPod.TryGetValue(ObjectKey.From(revision.Pod), out var entry) && entry.Revision == revision.Name ? entry : null;
 
-    private SourceTemplate Remember(PodRevision revision, SourceTemplate template)
+    private SourceTemplate Store(PodRevision revision, SourceTemplate template)
     {
         var pod = ObjectKey.From(revision.Pod);
         var livePods = view.Pods.Objects;

@@ -34,7 +34,7 @@ internal sealed class ExternalChanges<TDesired, TLive, TStep>(
         else if (pass.Decision is not Decision<TStep>.Progress)
         {
             var expected = domain.ListExpectedObjects(pass.Target.Desired, pass.Live);
-            RememberPods(expected);
+            StorePodUids(expected);
             if (pass.Decision is Decision<TStep>.Converged)
             {
                 await ReclaimRestoredAsync(expected, cancellationToken);
@@ -42,7 +42,7 @@ internal sealed class ExternalChanges<TDesired, TLive, TStep>(
         }
     }
 
-    private void RememberPods(ExpectedObjects expected)
+    private void StorePodUids(ExpectedObjects expected)
     {
         foreach (var pod in expected.Items.OfType<ExpectedPod>().Where(pod => pod.SkipReason is null))
         {

@@ -66,7 +66,8 @@ internal sealed class PodTrial(IKubernetes client, KubernetesView view, OwnedObj
     public async Task DeleteAllAsync(ClusterKey cluster, CancellationToken cancellationToken)
     {
         var name = $"{cluster}";
-        foreach (var pod in view.Pods.Objects.Values.Where(pod => pod.GetAnnotation(TrialPod.ClusterAnnotation) == name))
+        var pods = view.Pods.Objects.ListByPrefix(cluster.Namespace, "").Select(entry => entry.Value);
+        foreach (var pod in pods.Where(pod => pod.GetAnnotation(TrialPod.ClusterAnnotation) == name))
         {
             await DeleteAsync(pod, cancellationToken);
         }
