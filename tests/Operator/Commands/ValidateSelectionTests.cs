@@ -57,6 +57,23 @@ public sealed class ValidateSelectionTests : IDisposable
         Assert.True(code == expectedCode, output);
     }
 
+    [Theory]
+    [Tier(Tier.Test)]
+    [InlineData("additionalScrapeConfigs", "[{job_name: a}]", "0 errors")]
+    [InlineData("additionalScrapeConfigs", "[{job_name: a, static_config: []}]", "error: .*Secret .*extra.*static_config")]
+    [InlineData("additionalScrapeConfigs", "ENC[AES256_GCM,data:abc]", "Not checked: spec.additionalScrapeConfigs")]
+    [InlineData("additionalAlertRelabelConfigs", "[{action: dorp, replacement: \"${1}\"}]", "error: .*dorp")]
+    public async Task Promtool_checks_the_fragments_that_Git_has(string field, string text, string expected)
+    {
+        var version = Binaries.Prometheus(Binaries.Newest);
+        var server = Manifest("Prometheus", $"version: v{version}, {field}: {{name: extra, key: a}}");
+        var secret = $"apiVersion: v1\nkind: Secret\nmetadata: {{name: extra}}\nstringData: {{a: '{text}'}}\n";
+
+        var (_, output) = await ValidateAsync(server + secret, hasTools: true);
+
+        Assert.Matches(expected, output);
+    }
+
     [Fact]
     public async Task Receiver_that_the_Alertmanager_version_lacks_is_an_error()
     {

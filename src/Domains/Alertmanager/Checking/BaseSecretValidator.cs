@@ -1,4 +1,3 @@
-using System.Text;
 using GitOpsOperator.Domains.Alertmanager.Configuration;
 using GitOpsOperator.Domains.Alertmanager.Spec;
 using GitOpsOperator.Monitoring.Spec;
@@ -11,59 +10,29 @@ internal static class BaseSecretValidator
 {
     private static readonly ReadingLimits Limits = new();
 
-    /// <summary>The markers of values that SOPS, Flux and the Vault plugin of Argo CD replace before they apply a Secret.</summary>
-    private static readonly string[] ReplacedMarkers = ["ENC[", "${", "<path:"];
-
     /// <summary>Returns the server's base configuration, or null if the files do not determine it.</summary>
-    public static string? FindConfiguration(AlertmanagerDocument server, IEnumerable<SourceFile> files)
-    {
-        if (files.SelectMany(ReadSecrets).Where(secret => IsBaseOf(secret, server)).ToList() is not [var baseSecret])
-        {
-            return null;
-        }
-
-        var text = ReadEntries(baseSecret).FirstOrDefault(entry => entry.Key == ConfigurationFiles.ConfigurationKey).Value?.Text;
-        return text is null || ReplacedMarkers.Any(marker => text.Contains(marker, StringComparison.Ordinal)) ? null : text;
-    }
+    public static string? FindConfiguration(AlertmanagerDocument server, IEnumerable<SourceFile> files) =>
+        UsesBaseSecret(server)
+            ? SecretManifest.FindValue(
+                SecretManifest.ReadAll(files),
+                server.Key.Namespace,
+                server.BaseSecret,
+                ConfigurationFiles.ConfigurationKey
+            )
+            : null;
 
     public static IEnumerable<Finding> Check(IReadOnlyCollection<AlertmanagerDocument> servers, IEnumerable<SourceFile> files) =>
-        from secret in servers.Count == 0 ? [] : files.SelectMany(ReadSecrets)
+        from secret in servers.Count == 0 ? [] : SecretManifest.ReadAll(files)
         from server in servers
-        where IsBaseOf(secret, server)
+        where UsesBaseSecret(server) && secret.MayBe(server.Key.Namespace, server.BaseSecret)
         from finding in Check(secret, server)
         select finding;
 
-    private static IEnumerable<YamlMapping> ReadSecrets(SourceFile file)
+    private static bool UsesBaseSecret(AlertmanagerDocument server) => server is { BaseConfig: null, AwaitsSpec: false };
+
+    private static IEnumerable<Finding> Check(SecretManifest secret, AlertmanagerDocument server)
     {
-        var text = file.Content.Length > Limits.FileBytes ? "" : Encoding.UTF8.GetString(file.Content.Span);
-        foreach (var document in DocumentSplitter.Split(text))
-        {
-            if (!document.Text.Contains(ConfigurationFiles.ConfigurationKey, StringComparison.Ordinal))
-            {
-                continue;
-            }
-
-            var manifest = YamlDocument.Read(file.Path, document, Limits, _ => false);
-            file.Rendering?.ApplyTo(manifest);
-            if (manifest is { IsComplete: true, Root: YamlMapping root } && root["kind"] is YamlScalar { Text: "Secret" })
-            {
-                yield return root;
-            }
-        }
-    }
-
-    private static bool IsBaseOf(YamlMapping secret, AlertmanagerDocument server) =>
-        server is { BaseConfig: null, AwaitsSpec: false }
-        && secret["metadata"] is YamlMapping metadata
-        && (metadata["name"] as YamlScalar)?.Text == server.BaseSecret
-        && MayBeInNamespace(metadata, server.Key.Namespace);
-
-    private static bool MayBeInNamespace(YamlMapping metadata, string namespaceName) =>
-        metadata["namespace"] is not YamlScalar declared || declared.Text == namespaceName;
-
-    private static IEnumerable<Finding> Check(YamlMapping secret, AlertmanagerDocument server)
-    {
-        var entries = ReadEntries(secret).DistinctBy(entry => entry.Key).ToList();
+        var entries = secret.ReadEntries().DistinctBy(entry => entry.Key).ToList();
         var (_, field, text) = entries.Find(entry => entry.Key == ConfigurationFiles.ConfigurationKey);
         if (text is null)
         {
@@ -111,28 +80,4 @@ internal static class BaseSecretValidator
             .OfType<YamlScalar>()
             .Select(pattern => pattern.Text.Replace($"{ConfigurationFiles.Folder}/", "", StringComparison.Ordinal))
             .Any(pattern => System.IO.Enumeration.FileSystemName.MatchesSimpleExpression(pattern, key, ignoreCase: false));
-
-    /// <summary>Returns the decoded entries. Entries of <c>stringData</c> come first, because they override <c>data</c>.</summary>
-    private static IEnumerable<(string Key, string Field, YamlScalar Value)> ReadEntries(YamlMapping secret)
-    {
-        foreach (var section in (string[])["stringData", "data"])
-        {
-            foreach (var (key, value) in (secret[section] as YamlMapping)?.Entries ?? [])
-            {
-                var decoded = section == "data" && value is YamlScalar encoded ? Decode(encoded) : value as YamlScalar;
-                if (decoded is not null)
-                {
-                    yield return (key.Text, FindingList.JoinPath(section, key.Text), decoded);
-                }
-            }
-        }
-    }
-
-    private static YamlScalar? Decode(YamlScalar encoded)
-    {
-        var bytes = new byte[encoded.Text.Length];
-        return Convert.TryFromBase64String(encoded.Text, bytes, out var length)
-            ? new(encoded.Location, Encoding.UTF8.GetString(bytes, 0, length), plain: false)
-            : null;
-    }
 }

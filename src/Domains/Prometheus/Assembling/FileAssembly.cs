@@ -31,6 +31,7 @@ internal sealed class FileAssembly(PromtoolCheck promtool, IReferencedObjects? r
         {
             OwnValues = fallback?.Values,
         };
+        input = input.WithFragments(field => document.FragmentsInGit?.GetValueOrDefault(field));
         var ruleFiles = await ValidatedRuleFiles.RenderAsync(input, ledger, live, promtool, cancellationToken);
         var hasRules = input.Spec["ruleSelector"].Exists;
         var rules = hasRules

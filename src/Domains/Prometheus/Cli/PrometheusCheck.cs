@@ -1,13 +1,15 @@
 using System.CommandLine;
 using GitOpsOperator.Domains.Prometheus.Assembling;
 using GitOpsOperator.Domains.Prometheus.Checking;
+using GitOpsOperator.Domains.Prometheus.Configuration;
 using GitOpsOperator.Domains.Prometheus.Spec;
 using GitOpsOperator.Monitoring.Reporting;
+using GitOpsOperator.Monitoring.Spec;
 using GitOpsOperator.Reconcile.Modules;
 
 namespace GitOpsOperator.Domains.Prometheus.Cli;
 
-/// <summary>The Prometheus checks of <c>validate</c>. Each server's files are built as in the operator, without reading Secrets.</summary>
+/// <summary>The Prometheus checks of <c>validate</c>. Each server's files are built as in the operator, but only from Git.</summary>
 internal sealed class PrometheusCheck : IDocumentCheck
 {
     private readonly Option<string> _promtool = new("--promtool")
@@ -33,12 +35,29 @@ internal sealed class PrometheusCheck : IDocumentCheck
         var assembly = new PrometheusAssembly(promtool, referenced: null);
         foreach (var server in state.Documents.OfType<PrometheusDocument>().Where(server => !server.AwaitsSpec))
         {
-            var result = await CheckServerAsync(server, assembly, cancellationToken);
+            var fragments = ReadFragments(server, files);
+            skippedChecks = skippedChecks.AddRange(
+                from fragment in fragments
+                where fragment.Value is null
+                select $"Not checked: spec.{fragment.Key} of {server.Key}, because no file has its Secret in plain text."
+            );
+            var result = await CheckServerAsync(server with { FragmentsInGit = fragments }, assembly, cancellationToken);
             findings = findings.AddRange(result.Findings.Where(finding => !invalidRules.Contains(finding.Subject)));
             skippedChecks = skippedChecks.AddRange(result.SkippedChecks);
         }
 
         return new(findings, skippedChecks);
+    }
+
+    private static Dictionary<string, string?> ReadFragments(PrometheusDocument server, IEnumerable<SourceFile> files)
+    {
+        var spec = server.Prometheus.Spec;
+        var fields = RenderingInput.FragmentFields.RemoveAll(field => !spec[field].Exists);
+        var secrets = fields.IsEmpty ? [] : SecretManifest.ReadAll(files);
+        return fields.ToDictionary(
+            field => field,
+            field => SecretManifest.FindValue(secrets, server.Key.Namespace, spec[field]["name"].Text, spec[field]["key"].Text)
+        );
     }
 
     private async Task<DocumentCheckResult> CheckServerAsync(

@@ -43,6 +43,19 @@ public sealed record RenderingInput
     /// </summary>
     public ImmutableSortedDictionary<string, string>? OwnValues { get; init; }
 
+    /// <summary>The fields that refer to a Secret with a part of the configuration, in the native Prometheus format.</summary>
+    public static ImmutableArray<string> FragmentFields { get; } =
+    ["additionalScrapeConfigs", "additionalAlertRelabelConfigs", "additionalAlertManagerConfigs"];
+
+    /// <param name="findText">Returns the text for one of the <see cref="FragmentFields"/>, or null.</param>
+    public RenderingInput WithFragments(Func<string, string?> findText) =>
+        this with
+        {
+            AdditionalScrapeConfigs = findText("additionalScrapeConfigs"),
+            AdditionalAlertRelabelConfigs = findText("additionalAlertRelabelConfigs"),
+            AdditionalAlertManagerConfigs = findText("additionalAlertManagerConfigs"),
+        };
+
     /// <summary>
     /// The YAML list from the Secret that <c>additionalScrapeConfigs</c> refers to, or null if there is no list.
     /// <c>AdditionalAlertRelabelConfigs</c> and <c>AdditionalAlertManagerConfigs</c> work in the same way.

@@ -39,7 +39,10 @@ internal sealed record RenderingWithValues(
         CancellationToken cancellationToken
     )
     {
-        ImmutableArray<Fragment> fragments = [.. Fragment.Fields.Select(field => Fragment.Read(input, field)).OfType<Fragment>()];
+        ImmutableArray<Fragment> fragments =
+        [
+            .. RenderingInput.FragmentFields.Select(field => Fragment.Read(input, field)).OfType<Fragment>(),
+        ];
         var draft = PrometheusConfiguration.Render(input with { Values = ReferencedValues.Assumed });
         ImmutableArray<ValueUse> configUses =
         [
@@ -116,13 +119,7 @@ internal sealed record RenderingWithValues(
 
     private static RenderingWithValues RenderWithValues(RenderingInput input, ReferencedValues values, ImmutableArray<Fragment> fragments)
     {
-        var completeInput = input with
-        {
-            Values = values,
-            AdditionalScrapeConfigs = FindFragmentText("additionalScrapeConfigs"),
-            AdditionalAlertRelabelConfigs = FindFragmentText("additionalAlertRelabelConfigs"),
-            AdditionalAlertManagerConfigs = FindFragmentText("additionalAlertManagerConfigs"),
-        };
+        var completeInput = input.WithFragments(FindFragmentText) with { Values = values };
         var result = PrometheusConfiguration.Render(completeInput);
         var redacted = RenderRedacted(input, values.WithMaskedSecrets());
         return new(result, redacted, CollectAssets(result.Uses, values, input.LastKnownGood), Missing: null);
@@ -263,13 +260,6 @@ internal sealed record RenderingWithValues(
     /// <summary>A configuration fragment that is stored in a Secret in the native Prometheus format.</summary>
     private sealed record Fragment(ValueUse Use, bool IsOptional)
     {
-        public static readonly ImmutableArray<string> Fields =
-        [
-            "additionalScrapeConfigs",
-            "additionalAlertRelabelConfigs",
-            "additionalAlertManagerConfigs",
-        ];
-
         public static Fragment? Read(RenderingInput input, string field)
         {
             var selector = input.Spec[field];

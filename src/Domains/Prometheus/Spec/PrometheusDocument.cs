@@ -18,6 +18,9 @@ public sealed partial record PrometheusDocument(
     ImmutableArray<MonitoringDocument> Objects
 ) : ClusterDocument(Key, Location, BlobId, Labels, Annotations)
 {
+    /// <summary>The text for fields such as <c>additionalScrapeConfigs</c>. Set only by commands that cannot read Secrets.</summary>
+    public IReadOnlyDictionary<string, string?>? FragmentsInGit { get; init; }
+
     /// <summary>The image repository if <c>spec.image</c> is not set. The version is used as the tag.</summary>
     public const string DefaultImageRepository = "quay.io/prometheus/prometheus";
 
