@@ -85,6 +85,7 @@ public sealed class ClusterStatusTests
         }
 
         status.Publish(Report(idle));
+        status.Publish(Report(idle with { Unproven = ["job"], HasSuccess = true }));
         Assert.Null(status.Report!.Conditions[0].Status);
         Assert.Single(events);
 

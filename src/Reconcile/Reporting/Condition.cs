@@ -20,6 +20,9 @@ public sealed record Condition(string Type, bool? Status, string Reason, string 
     /// <summary>When the status last changed.</summary>
     public DateTimeOffset? Since { get; init; }
 
+    /// <summary>Digests of the items that must succeed before a failed health check recovers, separated by spaces.</summary>
+    public string? FailedItems { get; init; }
+
     public string StatusText =>
         Status switch
         {

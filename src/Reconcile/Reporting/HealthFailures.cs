@@ -1,3 +1,4 @@
+using GitOpsOperator.Reconcile.Approvals;
 using GitOpsOperator.Reconcile.Health;
 
 namespace GitOpsOperator.Reconcile.Reporting;
@@ -14,9 +15,14 @@ internal sealed class HealthFailures(Action<ClusterEvent> notify)
     /// <summary>The failed checks whose last verdict had no current problem.</summary>
     private readonly HashSet<HealthCheck> _awaiting = [];
 
+    /// <summary>The digests of the items that failed in a previous operator process, and have not succeeded since.</summary>
+    private readonly Dictionary<HealthCheck, HashSet<string>> _restoredItems = [];
+
     public static IEnumerable<HealthCheck> ListUnrecovered(ClusterReport report) =>
         report
-            .Checks.Where(entry => entry.Condition is { Status: false } or { Reason: HealthCheck.AwaitingSuccess })
+            .Checks.Where(entry =>
+                entry.Condition is { Status: false } or { Reason: HealthCheck.AwaitingSuccess } or { FailedItems: not null }
+            )
             .Select(entry => entry.Check);
 
     /// <summary>Restores the failures that a previous operator process has already reported.</summary>
@@ -24,17 +30,47 @@ internal sealed class HealthFailures(Action<ClusterEvent> notify)
     {
         foreach (var check in ListUnrecovered(storedReport))
         {
+            var condition = storedReport.Conditions.First(candidate => candidate.Type == check.Type);
             _failures[check] = [];
+            _restoredItems[check] = [.. condition.FailedItems?.Split(' ') ?? []];
         }
     }
 
     /// <summary>Returns the report with an unknown condition for each failure that has disappeared without a success.</summary>
-    public ClusterReport Update(ClusterReport report) => report.Checks.Any() ? HealthCheck.All.Aggregate(report, UpdateCheck) : report;
+    public ClusterReport Update(ClusterReport report)
+    {
+        if (!report.Checks.Any())
+        {
+            return report;
+        }
+
+        report = HealthCheck.All.Aggregate(report, UpdateCheck);
+        return report with { Conditions = [.. report.Conditions.Select(AddFailedItems)] };
+    }
+
+    private Condition AddFailedItems(Condition condition)
+    {
+        if (_failures.Keys.FirstOrDefault(candidate => candidate.Type == condition.Type) is not { } check)
+        {
+            return condition;
+        }
+
+        var digests = _failures[check].Select(GetProofKey).Select(ComputeDigest).Union(GetRestoredItems(check)).ToList();
+        return digests.Count == 0 ? condition : condition with { FailedItems = string.Join(' ', digests.Order(StringComparer.Ordinal)) };
+    }
 
     private ClusterReport UpdateCheck(ClusterReport report, HealthCheck check)
     {
         var condition = report.Conditions.FirstOrDefault(candidate => candidate.Type == check.Type);
         var result = report.Health.FirstOrDefault(candidate => candidate.Check == check) ?? new(check, []);
+        if (condition is { Status: not null } && result is { IsObserved: true, HasVerdict: true })
+        {
+            GetRestoredItems(check)
+                .IntersectWith(
+                    result.Unproven.Union(result.Problems.Where(problem => !problem.IsExpected).Select(GetProofKey)).Select(ComputeDigest)
+                );
+        }
+
         if (condition is { Status: false })
         {
             RecordFailure(report.Cluster, condition, result);
@@ -46,10 +82,11 @@ internal sealed class HealthFailures(Action<ClusterEvent> notify)
             return report;
         }
 
-        if (condition is null || HasRecovered(result))
+        if (condition is null || (GetRestoredItems(check).Count == 0 && HasRecovered(result)))
         {
             _failures.Remove(check);
             _awaiting.Remove(check);
+            _restoredItems.Remove(check);
             var text = condition?.Message ?? $"{check.Type} no longer applies to the manifest";
             notify(new(report.Cluster, ClusterEventKind.HealthRecovered, check.RecoveryReason, text));
             return report;
@@ -101,8 +138,14 @@ internal sealed class HealthFailures(Action<ClusterEvent> notify)
 
     private static bool IsOpen(HealthProblem problem, HealthResult result) =>
         result is { IsObserved: false } or { HasVerdict: false }
-        || result.Unproven.Contains(problem.ProofKey ?? problem.Key)
+        || result.Unproven.Contains(GetProofKey(problem))
         || result.Problems.Any(current => !current.IsExpected && problem.IsKnown(key => key == current.Key));
+
+    private HashSet<string> GetRestoredItems(HealthCheck check) => _restoredItems.GetValueOrDefault(check) ?? [];
+
+    private static string ComputeDigest(string key) => ContentDigest.Compute([key]);
+
+    private static string GetProofKey(HealthProblem problem) => problem.ProofKey ?? problem.Key;
 
     private static string GetKey(HealthProblem problem) => problem.Key;
 }

@@ -11,6 +11,8 @@ internal sealed class ConditionDto
     public string? Message { get; set; }
 
     public string? Since { get; set; }
+
+    public string? FailedItems { get; set; }
 }
 
 internal sealed class MemberReportDto

@@ -102,6 +102,7 @@ internal sealed class ClusterReportDto
                     Reason = condition.Reason,
                     Message = condition.Message,
                     Since = DriftTime.ToText(condition.Since),
+                    FailedItems = condition.FailedItems,
                 }),
             ],
             Members =
@@ -280,6 +281,7 @@ internal sealed class ClusterReportDto
         )
         {
             Since = DriftTime.Parse(condition.Since),
+            FailedItems = condition.FailedItems,
         };
 
     private static MemberReport ReadMember(MemberReportDto member) =>
