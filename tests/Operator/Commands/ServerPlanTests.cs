@@ -1,5 +1,6 @@
 using GitOpsOperator.Domains.Prometheus;
 using GitOpsOperator.Operator.Commands;
+using GitOpsOperator.Operator.Configuration;
 using GitOpsOperator.Operator.Tests.Deploy;
 using GitOpsOperator.Operator.Tests.Running;
 using GitOpsOperator.Reconcile.Reporting;
@@ -15,6 +16,9 @@ namespace GitOpsOperator.Operator.Tests.Commands;
 [Tier(Tier.Test)]
 public sealed class ServerPlanTests
 {
+    private const string AlertingSpec =
+        "replicas: 0, ruleSelector: {}, alerting: {alertmanagers: [{name: pager, namespace: default, port: web}]}";
+
     private const string Follower = """
         apiVersion: monitoring.coreos.com/v1
         kind: Prometheus
@@ -26,16 +30,15 @@ public sealed class ServerPlanTests
     [Fact]
     public async Task Misspelled_key_needs_the_same_approval_in_the_plan_and_after_a_restart()
     {
-        const string Spec = "replicas: 0, ruleSelector: {}, alerting: {alertmanagers: [{name: pager, namespace: default, port: web}]}";
         await using var world = await OperatorWorld.StartAsync();
-        world.Commit("orders.yaml", _ => Manifest("Prometheus", Spec));
+        world.Commit("orders.yaml", _ => Manifest("Prometheus", AlertingSpec));
         var host = await StartAsync(world);
         await WaitAsync(world, host, report => report.Phase == ClusterPhase.Converged);
         await world.StopAfterPollAsync(host);
 
         var rule = Manifest("PrometheusRule", "groups: [{name: a, rules: [{alert: Down, expr: up == 0}]}]");
         world.Commit("orders.yaml", text => text.Replace("alerting", "alerts") + rule);
-        var (code, plan) = await PlanAsync(world);
+        var (code, plan) = await PlanAsync(world, world.Repository);
 
         Assert.True(code == 4, plan);
         host = await StartAsync(world);
@@ -49,11 +52,60 @@ public sealed class ServerPlanTests
         world.Commit(
             "orders.yaml",
             _ =>
-                Manifest("Prometheus", Spec.Replace("alerting", "alerts"))
+                Manifest("Prometheus", AlertingSpec.Replace("alerting", "alerts"))
                     .Replace("name: main", $"name: main, annotations: {{gitops-operator.dev/approve: '{digest}'}}")
         );
         await WaitAsync(world, host, report => report.Phase == ClusterPhase.Converged);
         Assert.False(await SendsAlertsAsync(world));
+    }
+
+    [Fact]
+    public async Task Misspelled_key_fails_the_review_and_stops_at_the_canary()
+    {
+        await using var world = await OperatorWorld.StartAsync();
+        var server = Manifest("Prometheus", AlertingSpec);
+        world.Commit("orders.yaml", _ => server + server.Replace("name: main", "name: canary"));
+        var host = await StartAsync(world, new WaveConfiguration { Name = "canary", Clusters = ["*/canary"] });
+        await WaitAsync(world, host, report => report.Phase == ClusterPhase.Converged);
+        await WaitAsync(world, host, report => report.Phase == ClusterPhase.Converged, "canary");
+        await world.StopAfterPollAsync(host);
+        var baseCommit = world.Head;
+        world.Commit("orders.yaml", text => text.Replace("alerting", "alerts"));
+
+        // The review needs the commit on a branch that is not merged yet.
+        using var remote = new LibGit2Sharp.Repository(world.RepositoryUrl);
+        remote.Refs.Add("refs/heads/typo", world.Head);
+        remote.Refs.UpdateTarget("refs/heads/main", baseCommit);
+        var (code, review) = await PlanAsync(world, "--revision", "typo");
+        remote.Refs.UpdateTarget("refs/heads/main", remote.Branches["typo"].Tip.Sha);
+        host = await StartAsync(world, new WaveConfiguration { Name = "canary", Clusters = ["*/canary"] });
+        var canary = await WaitAsync(world, host, report => report.Blocker?.Approval is not null, "canary");
+
+        Assert.True(code == 4, review);
+        Assert.Contains(canary.Blocker!.Approval!, review);
+        await OperatorWorld.UntilAsync(
+            () => Task.FromResult(FindReport(host, "main")?.Blocker?.Rule == "wave-not-begun"),
+            () => $"the next wave is held: {FindReport(host, "main")}"
+        );
+        Assert.True(await SendsAlertsAsync(world));
+    }
+
+    [Fact]
+    public async Task Unpaused_chart_object_is_a_warning_in_the_status()
+    {
+        await using var world = await OperatorWorld.StartAsync();
+        world.Commit("orders.yaml", _ => Follower);
+        await ApplyAsync(world, $"{MonitoringDefinitions.Of("Prometheus", "prometheuses")}");
+        await ApplyAsync(world, Manifest("Prometheus", "replicas: 0, paused: true"));
+        var host = await StartAsync(world);
+        Assert.False(HasWarning(await WaitAsync(world, host, report => report.Phase == ClusterPhase.Converged)));
+
+        await ApplyAsync(world, Manifest("Prometheus", "replicas: 0, paused: false"));
+
+        await WaitAsync(world, host, HasWarning);
+
+        static bool HasWarning(ClusterReport report) =>
+            report.Findings.Any(line => line.Contains("stack-values.yaml", StringComparison.Ordinal));
     }
 
     [Fact]
@@ -65,48 +117,61 @@ public sealed class ServerPlanTests
         var slowMonitor = Manifest("PodMonitor", "selector: {}, podMetricsEndpoints: [{port: web, scrapeTimeout: 5m}]");
         await using var world = await OperatorWorld.StartAsync();
         world.Commit("orders.yaml", _ => Follower);
-        foreach (var objects in (string[])[$"{MonitoringDefinitions.Of("PodMonitor")}", slowMonitor])
-        {
-            await Kubectl.RunAsync(Token, "--kubeconfig", world.Kubeconfig, "apply", "-f", world.Write("live.yaml", objects));
-        }
+        await ApplyAsync(world, $"{MonitoringDefinitions.Of("PodMonitor")}");
+        await ApplyAsync(world, slowMonitor);
 
         var dashboard =
             $"apiVersion: v1\nkind: ConfigMap\nmetadata: {{name: large}}\ndata: {{a: '{{{{ pod }}}} {new string('a', 200_000)}'}}\n";
         var validChart = Manifest("Prometheus", $"{Spec}, paused: true") + secret + slowMonitor.Replace("5m", "5s") + dashboard;
-        var (code, plan) = await PlanAsync(world, "--chart-output", world.Write("chart.yaml", validChart));
+        var (code, plan) = await PlanAsync(world, world.Repository, "--chart-output", world.Write("chart.yaml", validChart));
 
         Assert.True(code == 1, plan);
         Assert.DoesNotContain("unreadable", plan);
         Assert.DoesNotContain("stack-values.yaml", plan);
 
         var invalidChart = Manifest("Prometheus", Spec) + secret + slowMonitor.Replace("5m", "7m");
-        (code, plan) = await PlanAsync(world, "--chart-output", world.Write("chart.yaml", invalidChart));
+        (code, plan) = await PlanAsync(world, world.Repository, "--chart-output", world.Write("chart.yaml", invalidChart));
 
         Assert.True(code == 4, plan);
         Assert.Contains("scrapeTimeout: 7m", plan);
         Assert.Contains("stack-values.yaml", plan);
     }
 
-    private static Task<IHost> StartAsync(OperatorWorld world) =>
+    private static async Task ApplyAsync(OperatorWorld world, string objects) =>
+        await Kubectl.RunAsync(Token, "--kubeconfig", world.Kubeconfig, "apply", "--server-side", "-f", world.Write("live.yaml", objects));
+
+    private static Task<IHost> StartAsync(OperatorWorld world, params WaveConfiguration[] waves) =>
         world.StartOperatorAsync(
             "operator",
             configure: configuration =>
-                configuration.Modules.Select(module => module.Options?.Values).OfType<PrometheusOptions>().Single().Enabled = true
+            {
+                configuration.Repositories[0].Waves = waves;
+                configuration.Timing.Resync = TimeSpan.FromSeconds(2);
+                configuration.Modules.Select(module => module.Options?.Values).OfType<PrometheusOptions>().Single().Enabled = true;
+            }
         );
 
-    private static async Task<ClusterReport> WaitAsync(OperatorWorld world, IHost host, Func<ClusterReport, bool> isExpected)
+    private static async Task<ClusterReport> WaitAsync(
+        OperatorWorld world,
+        IHost host,
+        Func<ClusterReport, bool> isExpected,
+        string name = "main"
+    )
     {
         ClusterReport? report = null;
         await OperatorWorld.UntilAsync(
             () =>
             {
-                report = OperatorWorld.State(host).Clusters.Find("platform", new("prometheus", "default", "main"));
+                report = FindReport(host, name);
                 return Task.FromResult(report is not null && report.Revision == world.Head && isExpected(report));
             },
             () => $"the report is as expected: {report}"
         );
         return report!;
     }
+
+    private static ClusterReport? FindReport(IHost host, string name) =>
+        OperatorWorld.State(host).Clusters.Find("platform", new("prometheus", "default", name));
 
     private static async Task<bool> SendsAlertsAsync(OperatorWorld world)
     {
@@ -124,17 +189,7 @@ public sealed class ServerPlanTests
         );
         using var output = new StringWriter();
         var code = await CommandLine.RunAsync(
-            [
-                "plan",
-                world.Repository,
-                "--config",
-                config,
-                "--operator",
-                "default/default",
-                "--server",
-                LoopbackPorts.RefusingUrl,
-                .. flags,
-            ],
+            ["plan", "--config", config, "--operator", "default/default", "--server", LoopbackPorts.RefusingUrl, .. flags],
             Modules.Create,
             new() { Output = output, Error = output }
         );
