@@ -144,30 +144,13 @@ public abstract class ServerDomain<TDesired, TLive, TContext>(
         live = Output.Mask(await RenderAsync(desired, live, cancellationToken));
         live = await ObserveHealthAsync(desired, live, cancellationToken);
         var context = Compare(desired, live);
+        var proposedPod = new ServerReplacements(context, CreateRendering(context), View).FindProposedPod();
         live = live with
         {
             Drifts = CreateDriftDetection(context).Detect(await DriftDetector.DetectAsync(ListExpectedObjects(context), cancellationToken)),
-            PodCheck = await CheckPodAsync(context, cancellationToken),
+            PodCheck = await Preflight.CheckManifestAsync(proposedPod, cancellationToken),
         };
         return live with { Shards = live.WithRestarts(desired, Services.Restarts) };
-    }
-
-    /// <summary>The first shard represents all shards, because their templates differ only in the shard number.</summary>
-    private async Task<PodCheck?> CheckPodAsync(TContext context, CancellationToken cancellationToken)
-    {
-        var isApplied = context.Pods.IsRolledOut || (context.Live.FindShard(0) is { } shard && context.Pods.IsTemplateAsDesired(shard));
-        if (isApplied || context.Desired.Paused || context.FilePlan.Desired is null)
-        {
-            return null;
-        }
-
-        var desiredSet = CreateRendering(context).RenderStatefulSet(shard: 0, replicas: 1);
-        var currentSet = View.StatefulSets.Find(desiredSet.Namespace(), desiredSet.Name());
-        return await Preflight.CheckManifestAsync(
-            ServerReplacements.DescribePod(context.Desired, desiredSet),
-            currentSet,
-            cancellationToken
-        );
     }
 
     protected sealed override PodReplacement? FindReplacement(TDesired desired, TLive live, ServerStep step)

@@ -35,7 +35,10 @@ public sealed class PodPreflightTests
         using var client = new Kubernetes(new() { Host = "http://127.0.0.1" }, new FixedResponse(HttpStatusCode.Forbidden, Error));
         var preflight = new PodPreflight(client, TimeProvider.System, ProposedObjects.None with { ServiceAccounts = [rendered] });
 
-        var check = await preflight.CheckManifestAsync(new(CreateSet(), _ => false), current: null, TestContext.Current.CancellationToken);
+        var check = await preflight.CheckManifestAsync(
+            new(new(CreateSet(), _ => false), Current: null),
+            TestContext.Current.CancellationToken
+        );
 
         Assert.Equal(isRejected, check!.Rejection is not null);
     }
@@ -76,7 +79,7 @@ public sealed class PodPreflightTests
         using var client = new Kubernetes(new() { Host = "http://127.0.0.1" }, webhook);
         var preflight = new PodPreflight(client, time);
         Task<PodCheck?> RunAsync(TimeSpan? maxWait = null) =>
-            preflight.CheckManifestAsync(new(CreateSet(), _ => false), current: null, token, maxWait);
+            preflight.CheckManifestAsync(new(new(CreateSet(), _ => false), Current: null), token, maxWait);
 
         var first = RunAsync();
         time.Advance(delay / 2);
@@ -95,7 +98,7 @@ public sealed class PodPreflightTests
     {
         var token = TestContext.Current.CancellationToken;
         using var client = new Kubernetes(new() { Host = "http://127.0.0.1" }, new FixedResponse(status, message));
-        return await new PodPreflight(client, TimeProvider.System).CheckManifestAsync(new(next, _ => false), CreateSet(), token);
+        return await new PodPreflight(client, TimeProvider.System).CheckManifestAsync(new(new(next, _ => false), CreateSet()), token);
     }
 
     private static V1StatefulSet CreateSet() =>

@@ -232,11 +232,14 @@ public sealed class RestartGateTests : IAsyncLifetime
         Assert.EndsWith("cannot be scheduled: no room", (await CheckAsync())!.Blocker!.Reason, StringComparison.Ordinal);
     }
 
-    [Fact]
-    public async Task Configuration_test_without_the_permission_for_its_pod_needs_an_approval()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Required_trial_without_the_permission_for_its_pod_needs_an_approval(bool testsFiles)
     {
         _api.Responses["PATCH db-check"] = (HttpStatusCode.Forbidden, new { message = "User a cannot create resource pods" });
-        _replacement = _replacement with { Test = new("tool", [], "files", ReconcileBlockers.WriteRefused, output => output) };
+        var test = new ConfigurationTest("tool", [], "files", ReconcileBlockers.WriteRefused, output => output);
+        _replacement = _replacement with { Test = testsFiles ? test : null, RequiresTrial = !testsFiles };
 
         Assert.Equal(_replacement.Approval, (await CheckAsync())?.Blocker?.Approval);
     }

@@ -31,27 +31,8 @@ public sealed partial class EtcdDomain
         // The drift detection reads requested restarts, and finds further pods to restart.
         live = WithRestarts(desired, await AddDriftsAsync(desired, WithRestarts(desired, live), cancellationToken));
         live = await MarkMissingNamespaceAsync(desired, live, cancellationToken);
-        return live with { PodCheck = await CheckPodAsync(desired, live, cancellationToken) };
-    }
-
-    private async Task<PodCheck?> CheckPodAsync(EtcdDesired desired, EtcdLive live, CancellationToken cancellationToken)
-    {
-        var startsPods = desired is { IsFromGit: true, Tombstone: null, Spec.Suspend: false } && !live.NamespaceMissing;
-        if (!startsPods || live.Record?.Accepted?.Spec == desired.Spec)
-        {
-            return null;
-        }
-
-        var nextTarget = desired.CreateTarget(desired.Source, live);
-        var hashes = RenderCache.For(desired).Hashes;
-        var currentTarget = live.Record is { ClusterId: not null } ? desired.GetEffectiveTarget(live) : null;
-        if (currentTarget is not null && hashes.Desired(currentTarget, 0) == hashes.Desired(nextTarget, 0))
-        {
-            return null;
-        }
-
-        var currentSet = currentTarget is null ? null : EtcdRendering.RenderStatefulSet(currentTarget, index: 0, voter: true);
-        return await Preflight.CheckManifestAsync(EtcdReplacements.DescribePod(nextTarget, index: 0), currentSet, cancellationToken);
+        var proposedPod = new EtcdReplacements(desired, live).FindProposedPod();
+        return live with { PodCheck = await Preflight.CheckManifestAsync(proposedPod, cancellationToken) };
     }
 
     /// <summary>Marks the members that run with a manual edit, or for which a user has requested a restart.</summary>

@@ -77,9 +77,9 @@ internal sealed class ValkeyDomain : ClusterDomain<ValkeyDesired, ValkeyLive, Va
     }
 
     protected override Task<ValkeyLive> ObserveAsync(ValkeyDesired desired, CancellationToken cancellationToken) =>
-        ObserveAsync(desired, new(Services, View, Preflight, DryRunWait), cancellationToken);
+        ObserveAsync(desired, DryRunWait, cancellationToken);
 
-    private async Task<ValkeyLive> ObserveAsync(ValkeyDesired desired, PodChecker podChecker, CancellationToken cancellationToken)
+    private async Task<ValkeyLive> ObserveAsync(ValkeyDesired desired, TimeSpan dryRunWait, CancellationToken cancellationToken)
     {
         var live = FindHistory(desired.Cluster).ApplyTo(await _observer.ObserveAsync(desired, cancellationToken), Services.Time);
         if (live.Obstacle is not null || desired.Deletes(live.Record))
@@ -90,19 +90,21 @@ internal sealed class ValkeyDomain : ClusterDomain<ValkeyDesired, ValkeyLive, Va
             };
         }
 
+        if (ValkeyReplacements.FindProposedPod(desired, live, View) is { } pod)
+        {
+            var missing = await new ManifestPrerequisites(Services, View).CheckAsync(desired, live, cancellationToken);
+            live = live with { PodCheck = missing ?? await Preflight.CheckManifestAsync(pod, cancellationToken, dryRunWait) };
+        }
+
         if (live.Record is not { } record)
         {
-            return live with
-            {
-                PodCheck = await podChecker.CheckAsync(desired, live, cancellationToken),
-                Drifts = [DriftFact.CreateNotChecked(DriftFact.AllTargets, "", "the cluster has no record")],
-            };
+            return live with { Drifts = [DriftFact.CreateNotChecked(DriftFact.AllTargets, "", "the cluster has no record")] };
         }
 
         // Without a primary, a slow API server must not delay the failover.
         var queries = new ServerQueries(Services, View, live.Names);
         var (password, error) = live.HasPrimary ? await queries.TryReadClientPasswordAsync(record.Spec, cancellationToken) : default;
-        live = live with
+        return live with
         {
             PasswordError = error,
             Drifts =
@@ -112,7 +114,6 @@ internal sealed class ValkeyDomain : ClusterDomain<ValkeyDesired, ValkeyLive, Va
                 .. PasswordDrift.Detect(live, record, password),
             ],
         };
-        return live with { PodCheck = await podChecker.CheckAsync(desired, live, cancellationToken) };
     }
 
     protected override async Task<ValkeyLive> ObserveForPlanAsync(
@@ -121,7 +122,7 @@ internal sealed class ValkeyDomain : ClusterDomain<ValkeyDesired, ValkeyLive, Va
         CancellationToken cancellationToken
     )
     {
-        var live = await ObserveAsync(desired, new(Services, View, Preflight, BoundedCalls.Limit), cancellationToken);
+        var live = await ObserveAsync(desired, BoundedCalls.Limit, cancellationToken);
         return lastObserved is null ? AssumeStable(live) : live;
     }
 

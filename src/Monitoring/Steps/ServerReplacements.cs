@@ -22,8 +22,20 @@ public sealed class ServerReplacements(ServerComparison context, ServerRendering
             _ => null,
         };
 
+    /// <summary>The first shard represents all shards, because their templates differ only in the shard number.</summary>
+    public ProposedPod? FindProposedPod()
+    {
+        var isApplied = context.Pods.IsRolledOut || (context.Live.FindShard(0) is { } shard && context.Pods.IsTemplateAsDesired(shard));
+        if (isApplied || context.Desired.Paused || context.FilePlan.Desired is null)
+        {
+            return null;
+        }
+
+        return ProposedPod.Replacing(DescribePod(context.Desired, rendering.RenderStatefulSet(shard: 0, replicas: 1)), view);
+    }
+
     /// <summary>Every object that the spec does not name is generated.</summary>
-    public static NewPod DescribePod(ServersDesired desired, V1StatefulSet set)
+    private static NewPod DescribePod(ServersDesired desired, V1StatefulSet set)
     {
         var spec = desired.Spec.ToString();
         return new(set, IsGenerated: name => !spec.Contains($"\"{name}\"", StringComparison.Ordinal));

@@ -185,7 +185,7 @@ internal sealed class RestartGate
         {
             // No other check shows that a new version or a takeover can load the files, so skipping this one needs an approval.
             var failure = PodProblem.FromFailedRequest("the start of the new pod", error);
-            var needsApproval = failure.Verdict == PodVerdict.Skipped && replacement.Test is not null;
+            var needsApproval = failure.Verdict == PodVerdict.Skipped && (replacement.RequiresTrial || replacement.Test is not null);
             return [.. problems, needsApproval ? new(PodVerdict.MayFail, failure.Reason, "Grant the permission") : failure];
         }
     }

@@ -26,15 +26,16 @@ public sealed class PodPreflight(IKubernetes client, TimeProvider time, Proposed
     /// Checks the pod of a manifest that is not accepted yet, so that no part of an invalid manifest is applied. A missing object is only a
     /// warning, because another tool may create it from the same commit. Returns null if the pod passes.
     /// </summary>
-    /// <param name="current">The StatefulSet before the change, or null for a new cluster.</param>
+    /// <param name="pod">Null if the manifest needs no new pod.</param>
     /// <param name="maxWait">A slower check continues in the background, and a later call returns its result.</param>
-    public Task<PodCheck?> CheckManifestAsync(
-        NewPod next,
-        V1StatefulSet? current,
-        CancellationToken cancellationToken,
-        TimeSpan? maxWait = null
-    )
+    public Task<PodCheck?> CheckManifestAsync(ProposedPod? pod, CancellationToken cancellationToken, TimeSpan? maxWait = null)
     {
+        if (pod is null)
+        {
+            return Task.FromResult<PodCheck?>(null);
+        }
+
+        var (next, current) = pod;
         var currentPod = current?.Spec is null ? null : NewPod.Render(current);
         return _results.GetAsync(
             KubernetesJson.Serialize(new object?[] { next.Set.Spec.VolumeClaimTemplates, NewPod.Render(next.Set), currentPod }),

@@ -24,6 +24,9 @@ public sealed record PodReplacement(ClusterKey Cluster, string PodName, NewPod N
 
     public ConfigurationTest? Test { get; init; }
 
+    /// <summary>True if the restart needs an approval when the operator lacks the permission for the trial pod.</summary>
+    public bool RequiresTrial { get; init; }
+
     /// <summary>Users commit this digest, so its inputs must never change.</summary>
     public string Approval => ContentDigest.Compute(["unchecked restart", $"{Cluster}", SpecHash]);
 

@@ -25,7 +25,28 @@ internal sealed class EtcdReplacements(EtcdDesired desired, EtcdLive live)
             _ => null,
         };
 
-    public static NewPod DescribePod(EtcdTarget target, int index)
+    /// <summary>Returns the pod that the manifest would start, or null if it needs no new pod.</summary>
+    public ProposedPod? FindProposedPod()
+    {
+        var startsPods = desired is { IsFromGit: true, Tombstone: null, Spec.Suspend: false } && !live.NamespaceMissing;
+        if (!startsPods || live.Record?.Accepted?.Spec == desired.Spec)
+        {
+            return null;
+        }
+
+        var nextTarget = desired.CreateTarget(desired.Source, live);
+        var hashes = RenderCache.For(desired).Hashes;
+        var currentTarget = live.Record is { ClusterId: not null } ? desired.GetEffectiveTarget(live) : null;
+        if (currentTarget is not null && hashes.Desired(currentTarget, 0) == hashes.Desired(nextTarget, 0))
+        {
+            return null;
+        }
+
+        var currentSet = currentTarget is null ? null : EtcdRendering.RenderStatefulSet(currentTarget, index: 0, voter: true);
+        return new(DescribePod(nextTarget, index: 0), currentSet);
+    }
+
+    private static NewPod DescribePod(EtcdTarget target, int index)
     {
         var names = new EtcdNames(target.Cluster);
         return new(

@@ -1,6 +1,7 @@
 using GitOpsOperator.Domains.Valkey.Live;
 using GitOpsOperator.Domains.Valkey.Rendering;
 using GitOpsOperator.Domains.Valkey.Spec;
+using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Reconcile.Approvals;
 using GitOpsOperator.Reconcile.Restarts;
 
@@ -14,7 +15,21 @@ internal static class ValkeyReplacements
             ? Describe(desired, live, live.Record, live.Slots[index])
             : null;
 
-    public static NewPod DescribePod(ValkeyDesired desired, ValkeyRecord record, int index)
+    /// <summary>Returns the pod that the manifest would start, or null if it needs no new pod.</summary>
+    public static ProposedPod? FindProposedPod(ValkeyDesired desired, ValkeyLive live, KubernetesView view)
+    {
+        var record = live.Record;
+        if (record is { IsDeleted: false } && desired.Spec.Size <= record.Size && !record.ChangesPods(desired.Spec))
+        {
+            return null;
+        }
+
+        var isNew = record is null || (record.IsDeleted && live.Slots.All(member => member.Claim is null));
+        var nextRecord = isNew ? desired.CreateRecord() : record! with { Spec = desired.Spec };
+        return ProposedPod.Replacing(DescribePod(desired, nextRecord, index: 0), view);
+    }
+
+    private static NewPod DescribePod(ValkeyDesired desired, ValkeyRecord record, int index)
     {
         var names = new ValkeyNames(desired.Cluster);
         return new(
@@ -39,6 +54,7 @@ internal static class ValkeyReplacements
         )
         {
             IsLastServing = member.Index == record.Primary || live.IsLastLink(member),
+            RequiresTrial = member.Index == record.Primary,
             IsRepair = !IsWorking(member),
             VersionCommand = ["/bin/sh", "-c", "valkey-server --version"],
         };

@@ -2,7 +2,6 @@ using GitOpsOperator.Domains.Valkey.Access;
 using GitOpsOperator.Domains.Valkey.Live;
 using GitOpsOperator.Domains.Valkey.Planning;
 using GitOpsOperator.Domains.Valkey.Rendering;
-using GitOpsOperator.Domains.Valkey.Steps;
 using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Members;
@@ -12,26 +11,13 @@ using GitOpsOperator.Reconcile.Writing;
 
 namespace GitOpsOperator.Domains.Valkey.Observing;
 
-/// <summary>Asks Kubernetes whether a pod of the desired spec could be created and could read its password.</summary>
-/// <param name="maxWait">The longest wait for the dry run.</param>
-internal sealed class PodChecker(DomainServices services, KubernetesView view, PodPreflight preflight, TimeSpan maxWait)
+/// <summary>Checks the namespace and the passwords that a manifest needs before it starts pods.</summary>
+internal sealed class ManifestPrerequisites(DomainServices services, KubernetesView view)
 {
-    /// <summary>Returns null if the pod passes, or if the manifest needs no other pods.</summary>
+    /// <summary>Returns null if nothing is missing.</summary>
     public async Task<PodCheck?> CheckAsync(ValkeyDesired desired, ValkeyLive live, CancellationToken cancellationToken)
     {
-        var record = live.Record;
-        if (record is not null && !StartsPods(new(desired, live)))
-        {
-            return null;
-        }
-
-        var isNew = record is null || (record.IsDeleted && live.Slots.All(member => member.Claim is null));
-        var nextRecord = isNew ? desired.CreateRecord() : record! with { Spec = desired.Spec };
-        var rendering = new ValkeyRendering(desired, nextRecord);
-        if (
-            record is null
-            && await new RecordStore(services.Kubernetes).IsNamespaceMissingAsync(rendering.RenderRecord(), cancellationToken)
-        )
+        if (live.Record is null && await IsNamespaceMissingAsync(desired, cancellationToken))
         {
             return new(RefusedWrite.CreateMissingNamespaceBlocker(desired.Cluster.Namespace), null);
         }
@@ -62,11 +48,12 @@ internal sealed class PodChecker(DomainServices services, KubernetesView view, P
                 : new(ValkeyBlockers.CreatePasswordBlocker(error), null);
         }
 
-        var next = ValkeyReplacements.DescribePod(desired, nextRecord, index: 0);
-        var current = view.StatefulSets.Find(desired.Cluster.Namespace, next.Set.Metadata.Name);
-        return await preflight.CheckManifestAsync(next, current, cancellationToken, maxWait);
+        return null;
     }
 
-    private static bool StartsPods(PlanningContext context) =>
-        context.Record.IsDeleted || context.Desired.Spec.Size > context.Record.Size || context.Record.ChangesPods(context.Desired.Spec);
+    private Task<bool> IsNamespaceMissingAsync(ValkeyDesired desired, CancellationToken cancellationToken)
+    {
+        var record = new ValkeyRendering(desired, desired.CreateRecord()).RenderRecord();
+        return new RecordStore(services.Kubernetes).IsNamespaceMissingAsync(record, cancellationToken);
+    }
 }
