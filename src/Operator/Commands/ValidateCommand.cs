@@ -112,7 +112,7 @@ internal static class ValidateCommand
             findings = [.. findings, .. pathWarnings, .. IgnoredManifests.FindDisabled(manifests.Files, modules)];
         }
 
-        findings = request.IsVerbose ? [.. WarningGroups.Split(findings)] : findings;
+        findings = request.IsVerbose ? [.. WarningGroups.Split(findings)] : CombineWarnings(findings);
         var summary = new ValidationSummary(state, manifests.Files, findings, kinds);
         string[] notChecked =
         [
@@ -175,6 +175,15 @@ internal static class ValidateCommand
     {
         var replacedWarnings = checkFindings.Select(finding => finding with { Severity = FindingSeverity.Warning }).ToHashSet();
         return findings.RemoveAll(replacedWarnings.Contains).AddRange(checkFindings);
+    }
+
+    /// <summary>A Kustomize base or component repeats its warnings for each build that includes it.</summary>
+    private static ImmutableArray<Finding> CombineWarnings(ImmutableArray<Finding> findings)
+    {
+        var withCauses = WarningGroups
+            .Split(findings)
+            .Select(finding => finding with { Cause = finding.Cause ?? $"{finding.Location} {finding.Field} {finding.Message}" });
+        return [.. WarningGroups.Combine(withCauses)];
     }
 
     private static void PrintJson(

@@ -22,19 +22,24 @@ public sealed class AmtoolCheck : IDisposable
     private readonly ConcurrentDictionary<(AlertmanagerVersion, string), ToolResult> _cache = [];
     private readonly SemaphoreSlim _concurrencyLimit = new(2);
     private readonly string _folder;
+    private readonly string? _standalonePath;
     private readonly AlertmanagerVersion[] _versions;
 
     /// <param name="folder">
     /// The directory with the amtool versions. If the directory is missing, only the running Alertmanager validates configurations.
     /// </param>
-    public AmtoolCheck(string folder)
+    /// <param name="standalone">The program to use instead of the folder.</param>
+    public AmtoolCheck(string folder, StandaloneTool? standalone = null)
     {
         _folder = folder;
-        _versions = ConfigurationTool.ListVersions<AlertmanagerVersion>(
-            folder,
-            "amtool",
-            name => AlertmanagerVersion.TryParse(name, out var version) ? version : null
-        );
+        _standalonePath = standalone?.Path;
+        _versions = AlertmanagerVersion.TryParse(standalone?.Version, out var standaloneVersion)
+            ? [standaloneVersion]
+            : ConfigurationTool.ListVersions<AlertmanagerVersion>(
+                folder,
+                "amtool",
+                name => AlertmanagerVersion.TryParse(name, out var version) ? version : null
+            );
     }
 
     public void Dispose() => _concurrencyLimit.Dispose();
@@ -65,7 +70,7 @@ public sealed class AmtoolCheck : IDisposable
         await _concurrencyLimit.WaitAsync(cancellationToken);
         try
         {
-            var program = Path.Combine(_folder, toolVersion.ToString(), "amtool");
+            var program = _standalonePath ?? Path.Combine(_folder, toolVersion.ToString(), "amtool");
             var (isDone, output) = await ConfigurationTool.ValidateAsync(
                 program,
                 [checkableText],

@@ -3,6 +3,7 @@ using GitOpsOperator.Domains.Alertmanager.Assembling;
 using GitOpsOperator.Domains.Alertmanager.Checking;
 using GitOpsOperator.Domains.Alertmanager.Spec;
 using GitOpsOperator.Monitoring.Reporting;
+using GitOpsOperator.Reconcile.Checking;
 using GitOpsOperator.Reconcile.Modules;
 
 namespace GitOpsOperator.Domains.Alertmanager.Cli;
@@ -13,10 +14,10 @@ namespace GitOpsOperator.Domains.Alertmanager.Cli;
 /// </summary>
 internal sealed class NotificationCheck(string defaultAmtool) : IDocumentCheck
 {
-    private readonly Option<string> _amtool = new("--amtool")
+    private readonly Option<string?> _amtool = new("--amtool")
     {
-        Description = "Directory of amtool binaries (VERSION/amtool) for validating Alertmanager configurations",
-        DefaultValueFactory = _ => defaultAmtool,
+        Description = "amtool, or a directory with amtool or VERSION/amtool. Defaults to a search of PATH",
+        HelpName = "PATH",
     };
 
     public ImmutableArray<Option> Options => [_amtool];
@@ -35,7 +36,9 @@ internal sealed class NotificationCheck(string defaultAmtool) : IDocumentCheck
             .Select(finding => IsInvalidTemplate(finding) ? finding with { Severity = FindingSeverity.Error } : finding)
             .ToList();
         var skippedChecks = new List<string>();
-        using var amtool = new AmtoolCheck(parsed.GetRequiredValue(_amtool));
+        var location = parsed.GetValue(_amtool);
+        var standalone = await StandaloneTool.FindAsync("amtool", location, defaultAmtool, cancellationToken);
+        using var amtool = new AmtoolCheck(location ?? defaultAmtool, standalone);
         foreach (var server in servers.Where(server => !server.AwaitsSpec))
         {
             var result = await CheckServerAsync(server, files, amtool, cancellationToken);

@@ -45,20 +45,27 @@ public sealed class PromtoolCheck : IDisposable
     private readonly ConcurrentDictionary<(PrometheusVersion, string), ToolResult> _cache = [];
     private readonly SemaphoreSlim _processSlots = new(2);
     private readonly string _folder;
+    private readonly string? _standalonePath;
     private readonly PrometheusVersion[] _versions;
 
     /// <param name="folder">
     /// The folder that contains the promtool versions. If the folder does not exist, only the running Prometheus validates the files.
     /// </param>
-    public PromtoolCheck(string folder)
+    /// <param name="standalone">The program to use instead of the folder.</param>
+    public PromtoolCheck(string folder, StandaloneTool? standalone = null)
     {
         _folder = folder;
-        _versions = ConfigurationTool.ListVersions<PrometheusVersion>(
-            folder,
-            "promtool",
-            name => PrometheusVersion.TryParse(name, out var version) ? version : null
-        );
+        _standalonePath = standalone?.Path;
+        _versions = standalone is not null
+            ? [PrometheusVersion.Parse(standalone.Version)]
+            : ConfigurationTool.ListVersions<PrometheusVersion>(
+                folder,
+                "promtool",
+                name => PrometheusVersion.TryParse(name, out var version) ? version : null
+            );
     }
+
+    public PrometheusVersion? StandaloneVersion => _standalonePath is null ? null : _versions[0];
 
     public void Dispose() => _processSlots.Dispose();
 
@@ -214,7 +221,8 @@ public sealed class PromtoolCheck : IDisposable
             error is null ? null : PromtoolError.RemovePosition(error)
         );
 
-    private string GetToolPath(PrometheusVersion toolVersion) => Path.Combine(_folder, toolVersion.ToString(), "promtool");
+    private string GetToolPath(PrometheusVersion toolVersion) =>
+        _standalonePath ?? Path.Combine(_folder, toolVersion.ToString(), "promtool");
 
     private ToolResult CacheResult((PrometheusVersion, string) key, ToolResult result)
     {

@@ -24,8 +24,15 @@ internal static class ExpressionCheck
             .Where(resource => resource.Kind == MonitoringKind.PrometheusRule.Name)
             .ToArray();
         var servers = state.Documents.OfType<PrometheusDocument>().Select(document => document.Prometheus).ToArray();
+        var defaultVersion = SelectedObjects.DefaultVersion;
+        if (promtool.FindToolVersion(defaultVersion) is null)
+        {
+            // The version is unknown for a rule that no server in Git selects, so the user's promtool is the best guess.
+            defaultVersion = promtool.StandaloneVersion ?? defaultVersion;
+        }
+
         var batches = rules
-            .SelectMany(rule => ListTargetVersions(rule, servers).Select(server => (Rule: rule, Server: server)))
+            .SelectMany(rule => ListTargetVersions(rule, servers, defaultVersion).Select(server => (Rule: rule, Server: server)))
             .GroupBy(entry => (entry.Server.Version, Features: string.Join(',', entry.Server.Features)));
         foreach (var batch in batches)
         {
@@ -39,7 +46,7 @@ internal static class ExpressionCheck
         foreach (var rule in rules)
         {
             var results = new HashSet<ToolResult>();
-            foreach (var (version, features) in ListTargetVersions(rule, servers))
+            foreach (var (version, features) in ListTargetVersions(rule, servers, defaultVersion))
             {
                 results.Add(await promtool.CheckRulesAsync(version, RuleFile.Render(rule, version), features, cancellationToken));
             }
@@ -49,8 +56,8 @@ internal static class ExpressionCheck
         }
 
         var uncheckedNote =
-            $"The expressions in {Plural.Format(uncheckedCount, "PrometheusRule")} were not validated. To validate them, set "
-            + "--promtool to a directory that contains VERSION/promtool for your Prometheus version.";
+            $"The expressions in {Plural.Format(uncheckedCount, "PrometheusRule")} were not validated. To validate them, add "
+            + "a promtool for your Prometheus version to PATH, or set --promtool.";
         return new(findings.DrainToImmutable(), uncheckedCount == 0 ? [] : [uncheckedNote]);
     }
 
@@ -81,12 +88,13 @@ internal static class ExpressionCheck
 
     private static IEnumerable<(PrometheusVersion Version, IEnumerable<string> Features)> ListTargetVersions(
         MonitoringDocument rule,
-        MonitoringDocument[] servers
+        MonitoringDocument[] servers,
+        PrometheusVersion defaultVersion
     ) =>
         servers
             .Where(server => MonitorSelection.Evaluate(server, rule, NamespaceLabels.GetBuiltIn(rule.Key.Namespace)).IsSelected)
             .Select(server => (GetVersion(server), server.Spec["enableFeatures"].Texts))
-            .DefaultIfEmpty((SelectedObjects.DefaultVersion, []));
+            .DefaultIfEmpty((defaultVersion, []));
 
     private static PrometheusVersion GetVersion(MonitoringDocument server) =>
         PrometheusVersion.TryParse(server.Spec["version"].Text, out var version) ? version : SelectedObjects.DefaultVersion;

@@ -5,6 +5,7 @@ using GitOpsOperator.Domains.Prometheus.Configuration;
 using GitOpsOperator.Domains.Prometheus.Spec;
 using GitOpsOperator.Monitoring.Reporting;
 using GitOpsOperator.Monitoring.Spec;
+using GitOpsOperator.Reconcile.Checking;
 using GitOpsOperator.Reconcile.Modules;
 
 namespace GitOpsOperator.Domains.Prometheus.Cli;
@@ -12,10 +13,10 @@ namespace GitOpsOperator.Domains.Prometheus.Cli;
 /// <summary>The Prometheus checks of <c>validate</c>. Each server's files are built as in the operator, but only from Git.</summary>
 internal sealed class PrometheusCheck : IDocumentCheck
 {
-    private readonly Option<string> _promtool = new("--promtool")
+    private readonly Option<string?> _promtool = new("--promtool")
     {
-        Description = "Directory of promtool binaries (VERSION/promtool) for validating rules and configurations",
-        DefaultValueFactory = _ => new PrometheusOptions().Promtool,
+        Description = "promtool, or a directory with promtool or VERSION/promtool. Defaults to a search of PATH",
+        HelpName = "PATH",
     };
 
     public ImmutableArray<Option> Options => [_promtool];
@@ -27,7 +28,10 @@ internal sealed class PrometheusCheck : IDocumentCheck
         CancellationToken cancellationToken
     )
     {
-        using var promtool = new PromtoolCheck(parsed.GetRequiredValue(_promtool));
+        var imageFolder = new PrometheusOptions().Promtool;
+        var location = parsed.GetValue(_promtool);
+        var standalone = await StandaloneTool.FindAsync("promtool", location, imageFolder, cancellationToken);
+        using var promtool = new PromtoolCheck(location ?? imageFolder, standalone);
 
         // This check locates an error at its expression, and also covers rules that no server in Git selects.
         var (findings, skippedChecks) = await ExpressionCheck.CheckAsync(state, promtool, cancellationToken);
