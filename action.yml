@@ -1,4 +1,4 @@
-# The CLI must be on the PATH, and the checkout needs its full history. See docs/monitoring/preview-in-ci.md.
+# See docs/monitoring/preview-in-ci.md. Each action is pinned to the commit of the version in its comment.
 name: Alert preview
 description: Validate alerting rules, replay the changed rules on stored samples, and maintain one pull request comment.
 inputs:
@@ -18,6 +18,11 @@ inputs:
     description: Bearer token for Alertmanager
   alertmanager-password:
     description: Password for Alertmanager. Add --alertmanager-username to the arguments
+  fail-on-warnings:
+    description: Fail the job if the preview has a warning
+    default: "false"
+  max-firings:
+    description: Fail the job if a changed rule would have fired more often than this. By default, there is no limit
   arguments:
     description: Additional flags for preview, separated by whitespace
   validate-arguments:
@@ -25,9 +30,37 @@ inputs:
 runs:
   using: composite
   steps:
+    # hashFiles() reads only the workspace, which does not contain this action.
+    - id: programs
+      shell: bash
+      run: |
+        key=$(bash "$GITHUB_ACTION_PATH/scripts/ci-install.sh" --key)
+        echo "key=$key" >>"$GITHUB_OUTPUT"
+        echo "folder=$RUNNER_TEMP/$key" >>"$GITHUB_OUTPUT"
+    - id: cache
+      uses: actions/cache/restore@27d5ce7f107fe9357f9df03efb73ab90386fccae # v5.0.5
+      with:
+        path: ${{ steps.programs.outputs.folder }}
+        key: ${{ steps.programs.outputs.key }}
+    - uses: actions/setup-dotnet@a98b56852c35b8e3190ac28c8c2271da59106c68 # v6.0.0
+      with:
+        dotnet-version: 10.0.x
     - shell: bash
-      run: bash "$GITHUB_ACTION_PATH/scripts/ci-preview.sh" github
+      run: bash "$GITHUB_ACTION_PATH/scripts/ci-install.sh" "$PREVIEW_PROGRAMS"
       env:
+        PREVIEW_PROGRAMS: ${{ steps.programs.outputs.folder }}
+    # Saving the cache now keeps it even if the preview fails.
+    - if: steps.cache.outputs.cache-hit != 'true'
+      uses: actions/cache/save@27d5ce7f107fe9357f9df03efb73ab90386fccae # v5.0.5
+      with:
+        path: ${{ steps.programs.outputs.folder }}
+        key: ${{ steps.programs.outputs.key }}
+    # A push only fills the cache of its branch, which all pull requests for that branch can read.
+    - if: github.event_name != 'push'
+      shell: bash
+      run: PATH=$PREVIEW_PROGRAMS/cli:$PREVIEW_PROGRAMS/tools:$PATH bash "$GITHUB_ACTION_PATH/scripts/ci-preview.sh" github
+      env:
+        PREVIEW_PROGRAMS: ${{ steps.programs.outputs.folder }}
         PREVIEW_PATH: ${{ inputs.path }}
         PREVIEW_PROMETHEUS_URL: ${{ inputs.prometheus-url }}
         PREVIEW_PROMETHEUS_TOKEN: ${{ inputs.prometheus-token }}
@@ -35,6 +68,8 @@ runs:
         PREVIEW_ALERTMANAGER_URL: ${{ inputs.alertmanager-url }}
         PREVIEW_ALERTMANAGER_TOKEN: ${{ inputs.alertmanager-token }}
         PREVIEW_ALERTMANAGER_PASSWORD: ${{ inputs.alertmanager-password }}
+        PREVIEW_FAIL_ON_WARNINGS: ${{ inputs.fail-on-warnings }}
+        PREVIEW_MAX_FIRINGS: ${{ inputs.max-firings }}
         PREVIEW_ARGUMENTS: ${{ inputs.arguments }}
         PREVIEW_VALIDATE_ARGUMENTS: ${{ inputs.validate-arguments }}
         PREVIEW_TOKEN: ${{ github.token }}

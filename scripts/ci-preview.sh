@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Runs validate and preview for a pull request, and maintains one comment. docs/monitoring/preview-in-ci.md lists the variables.
-# Usage: ci-preview.sh github|gitlab   (in the root of the checkout)
+# Usage: ci-preview.sh github|gitlab   (in the root of the checkout, if there is one)
 # Perl handles the JSON, because Debian and Ubuntu install it with Git. The single quotes contain Perl code and Markdown.
 # shellcheck disable=SC2016
 set -euo pipefail
@@ -8,6 +8,7 @@ shopt -s inherit_errexit
 
 path=${PREVIEW_PATH:-.}
 marker="<!-- gitops-operator preview ${path//[^A-Za-z0-9_.\/]/_} -->"
+export GIT_TERMINAL_PROMPT=0 GIT_LFS_SKIP_SMUDGE=1
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 
@@ -20,25 +21,89 @@ call_api() {
   return 2
 }
 
-validate() {
-  local flags code=0
-  read -rd '' -a flags <<<"${PREVIEW_VALIDATE_ARGUMENTS:-}" || true
-  gitops-operator validate "$path" "${flags[@]}" >"$work/validation" 2>&1 || code=$?
-  # A folder that has only plain rule files causes exit code 2 with a complete result. Other failures print no result.
-  if [ "$code" = 2 ]; then
-    gitops-operator validate "$path" "${flags[@]}" --output json >"$work/validation.json" 2>/dev/null || true
-    if [ "$(query_json '$_->{counts}{errors}' <"$work/validation.json" 2>/dev/null)" = 0 ]; then
-      echo "validate checked no manifests in $path. Only preview checks plain rule files."
-      return 0
-    fi
+fetch() (
+  if [ "$provider" = github ]; then
+    # The empty value removes the header that actions/checkout may have stored. GitHub rejects a duplicate.
+    local key=http.$GITHUB_SERVER_URL/.extraheader credentials
+    credentials=$(printf 'x-access-token:%s' "$PREVIEW_TOKEN" | base64 --wrap=0)
+    export GIT_CONFIG_COUNT=2 GIT_CONFIG_KEY_0=$key GIT_CONFIG_VALUE_0='' GIT_CONFIG_KEY_1=$key
+    export GIT_CONFIG_VALUE_1="Authorization: Basic $credentials"
   fi
-  cat "$work/validation"
-  return "$code"
+  git fetch --quiet --no-tags --no-recurse-submodules origin "$base_refspec" "$@" && return
+  echo "cannot fetch the Git history. Check that the job can read the repository. On GitHub, grant contents: read" >&2
+  return 2
+)
+
+is_shallow() { [ "$(git rev-parse --is-shallow-repository)" = true ]; }
+
+has_history() { ! is_shallow && git cat-file -e "$base" 2>/dev/null; }
+
+# Changes to a checkout that has the full history. Later steps of the job may use the workspace, so it is never modified.
+enter_checkout() {
+  if [[ $provider = github && ! -e .git ]]; then
+    git init --quiet "$work/checkout"
+    cd "$work/checkout"
+    git remote add origin "$GITHUB_SERVER_URL/$GITHUB_REPOSITORY"
+    fetch "$GITHUB_SHA"
+    git checkout --quiet "$GITHUB_SHA"
+  # libgit2 rejects a checkout that another user owns, which is common in a container. The CLI ignores safe.directory.
+  elif [[ ! -O . || ! -O .git ]] || ! has_history; then
+    cp -RP . "$work/checkout"
+    cd "$work/checkout"
+    if is_shallow; then fetch --unshallow "$(git rev-parse HEAD)"; else has_history || fetch; fi
+  fi
+}
+
+# Prints "IDENTITY<tab>MESSAGE" for each error in a manifest. Helm charts and the files of other tools are omitted.
+list_errors() {
+  local flags
+  read -rd '' -a flags <<<"${PREVIEW_VALIDATE_ARGUMENTS:-}" || true
+  # A folder that has only plain rule files causes exit code 2 with a complete result. Other failures print no result.
+  if ! gitops-operator validate "$path" "${flags[@]}" --output json >"$work/validation" 2>"$work/validation.log"; then
+    grep -q '"counts"' "$work/validation" || { cat "$work/validation.log" >&2 && return 2; }
+  fi
+  perl -MJSON::PP -CSA -e '
+    binmode STDIN;
+    local $/;
+    my $result = decode_json(<STDIN>);
+    warn "$_\n" for @{$result->{notChecked}};
+    FINDING: for (@{$result->{findings}}) {
+      my $file = -d $ARGV[0] ? "$ARGV[0]/$_->{path}" : $_->{path};
+      for (my $folder = "./$file"; $folder =~ s{/[^/]*$}{};) { next FINDING if -e "$folder/Chart.yaml" }
+      if (!$_->{cluster} && -f $file && open(my $text, "<", $file)) { next if <$text> !~ /^\W*(apiVersion|kind)\W*:/m }
+      my $problem = (($_->{field} && "$_->{field}: ") . "$_->{message} [$_->{rule}]") =~ s/[[:cntrl:]]/ /gr;
+      $file =~ s/[[:cntrl:]]/ /g;
+      my $message = "$file:$_->{line}:$_->{column}: $_->{severity}: $problem\n";
+      # An error keeps its identity if an edit moves it to another line or list index.
+      my $identity = ($_->{cluster} // $file) . $problem =~ s/(:|\[|rule |line )\d+//gr;
+      if ($_->{severity} eq "error") { print "$identity\t$message" } else { warn $message }
+    }' -- "$path" <"$work/validation"
+}
+
+# Fails only for errors that the base commit does not have.
+validate() {
+  list_errors >"$work/errors" || return 2
+  [ -s "$work/errors" ] || return 0
+  cp -RP . "$work/base" && git -C "$work/base" clean -d --force --quiet || return 2
+  git -C "$work/base" restore --source "$(git merge-base "$base" HEAD)" . || return 2
+  (cd "$work/base" && list_errors) >"$work/old-errors" 2>/dev/null || echo "Cannot validate the base commit, so all errors count as new."
+  awk -F '\t' 'FILENAME == ARGV[1] { old[$1]++; next } old[$1]-- <= 0 { print $2; code = 4 } END { exit code }' \
+    "$work/old-errors" "$work/errors"
 }
 
 preview() {
   local flags name variable
   read -rd '' -a flags <<<"${PREVIEW_ARGUMENTS:-}" || true
+  if [ "$is_trusted" != true ]; then
+    gitops-operator preview "$path" --base "$base" --validate-only "${flags[@]}"
+    return
+  fi
+  case ${PREVIEW_FAIL_ON_WARNINGS:-false} in
+    true) flags+=(--fail-on-warnings) ;;
+    false) ;;
+    *) echo "invalid value for fail-on-warnings (PREVIEW_FAIL_ON_WARNINGS): use true or false" >&2 && return 2 ;;
+  esac
+  [ -z "${PREVIEW_MAX_FIRINGS:-}" ] || flags+=(--max-firings "$PREVIEW_MAX_FIRINGS")
   for name in {prometheus,alertmanager}-{url,token,password}; do
     variable=PREVIEW_${name^^}
     variable=${variable/-/_}
@@ -50,7 +115,7 @@ preview() {
       flags+=("--$name-file" "$work/$name")
     fi
   done
-  gitops-operator preview "$path" --base "$base" --output markdown "${flags[@]}"
+  gitops-operator preview "$path" --base "$base" --output markdown --file-url "$blob_url/$(git rev-parse HEAD)" "${flags[@]}"
 }
 
 # Prints the ID of this job's comment, if it exists. Any user can copy the marker, so the author must match too.
@@ -79,6 +144,8 @@ provider=${1:-}
 case $provider in
   github)
     base=origin/${GITHUB_BASE_REF:?missing base branch. Run this action on the pull_request event}
+    base_refspec=+refs/heads/$GITHUB_BASE_REF:refs/remotes/$base
+    blob_url=$GITHUB_SERVER_URL/$GITHUB_REPOSITORY/blob
     comments_url=$GITHUB_API_URL/repos/$GITHUB_REPOSITORY/issues/$PREVIEW_NUMBER/comments
     update_method=PATCH update_url=$GITHUB_API_URL/repos/$GITHUB_REPOSITORY/issues/comments
     is_trusted=$PREVIEW_TRUSTED
@@ -86,6 +153,8 @@ case $provider in
   gitlab)
     # Only a merged results pipeline sets the first variable. Its checkout also contains the newer commits of the target branch.
     base=${CI_MERGE_REQUEST_TARGET_BRANCH_SHA:-${CI_MERGE_REQUEST_DIFF_BASE_SHA:?missing base commit. Use a merge request pipeline}}
+    base_refspec=$base
+    blob_url=$CI_PROJECT_URL/-/blob
     comments_url=$CI_API_V4_URL/projects/$CI_MERGE_REQUEST_PROJECT_ID/merge_requests/$CI_MERGE_REQUEST_IID/notes
     update_method=PUT update_url=$comments_url
     is_trusted=true
@@ -94,20 +163,16 @@ case $provider in
   *) echo "usage: ci-preview.sh github|gitlab" >&2 && exit 2 ;;
 esac
 
-# libgit2 rejects a checkout that another user owns, which is common in a container. The CLI ignores safe.directory.
-if [ ! -O . ] || [ ! -O .git ]; then
-  cp -RP . "$work/checkout"
-  cd "$work/checkout"
-fi
-
+enter_checkout
 validate_code=0 preview_code=0
 validate || validate_code=$?
+preview >"$work/result" || preview_code=$?
 if [ "$is_trusted" != true ]; then
-  echo "Skipped the preview and the comment, because pull requests from forks and Dependabot have no credentials."
-  exit "$validate_code"
+  cat "$work/result"
+  echo "Skipped the replay and the comment, because pull requests from forks and Dependabot have no credentials."
+  exit $((preview_code > 1 ? preview_code : validate_code))
 fi
 
-preview >"$work/result" || preview_code=$?
 # Error output can contain server addresses, so it appears only in the log.
 if [ ! -s "$work/result" ]; then
   printf '**`preview` failed with exit code %s.** See the job log.\n' "$preview_code" >"$work/result"
@@ -125,8 +190,7 @@ else
   id=$(find_comment)
   if [ -n "$id" ]; then
     send_comment "$update_method" "$update_url/$id"
-  # A routing change has exit code 0, but a longer first line.
-  elif ((validate_code || preview_code)) || ! grep -qxF '**No rule has changed.**' "$work/result"; then
+  elif ((validate_code || preview_code)); then
     send_comment POST "$comments_url"
   fi
 fi

@@ -1,5 +1,5 @@
-# Builds a release for a tag such as v1.2.3. The workflow pushes a signed image for amd64 and arm64 with its provenance. It also creates
-# a draft release with the output of `make release`, which a maintainer reviews and publishes.
+# Builds a release for a tag such as v1.2.3. The workflow pushes signed images of the operator and of the GitLab preview job, for amd64 and
+# arm64. It also creates a draft release with the output of `make release`, which a maintainer reviews and publishes.
 # Each action is pinned to the commit of the version in its comment.
 name: release
 on:
@@ -76,6 +76,8 @@ jobs:
     outputs:
       amd64: ${{ steps.digest.outputs.amd64 }}
       arm64: ${{ steps.digest.outputs.arm64 }}
+      preview-amd64: ${{ steps.preview.outputs.amd64 }}
+      preview-arm64: ${{ steps.preview.outputs.arm64 }}
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
@@ -107,6 +109,24 @@ jobs:
           ARCHITECTURE: ${{ matrix.architecture }}
           DIGEST: ${{ steps.build.outputs.digest }}
         run: echo "$ARCHITECTURE=$DIGEST" >>"$GITHUB_OUTPUT"
+      - id: preview
+        name: Build and start the image of the GitLab preview job
+        env:
+          ARCHITECTURE: ${{ matrix.architecture }}
+          IMAGE: ${{ needs.pins.outputs.image }}
+          DIGEST: ${{ steps.build.outputs.digest }}
+          PINS: ${{ needs.pins.outputs.tools }}
+        run: |
+          set -euo pipefail
+          contexts=()
+          for pin in $PINS; do contexts+=(--build-context "${pin%@*}=docker-image://$pin"); done
+          docker buildx build --file examples/ci/preview.Dockerfile --build-arg "OPERATOR=$IMAGE@$DIGEST" "${contexts[@]}" \
+            --provenance mode=max --sbom true --metadata-file "$RUNNER_TEMP/preview.json" \
+            --output "type=image,name=$IMAGE-preview,push-by-digest=true,name-canonical=true,push=true" .
+          preview=$(jq -er '."containerimage.digest"' "$RUNNER_TEMP/preview.json")
+          docker run --rm "$IMAGE-preview@$preview" \
+            bash -ec 'gitops-operator preview --help; promtool --version; amtool --version; kustomize version; type ci-preview.sh'
+          echo "$ARCHITECTURE=$preview" >>"$GITHUB_OUTPUT"
 
   command-line:
     uses: ./.github/workflows/command-line.yaml
@@ -186,6 +206,17 @@ jobs:
         env:
           GH_TOKEN: ${{ github.token }}
         run: gh release create "$GITHUB_REF_NAME" --draft --verify-tag --title "$VERSION" --notes "See CHANGELOG.md." out/release/*
+      - name: Sign and tag the image of the GitLab preview job
+        env:
+          AMD64: ${{ needs.image.outputs.preview-amd64 }}
+          ARM64: ${{ needs.image.outputs.preview-arm64 }}
+        run: |
+          set -euo pipefail
+          built="$IMAGE-preview:build-$GITHUB_RUN_ID"
+          docker buildx imagetools create --tag "$built" "$IMAGE-preview@$AMD64" "$IMAGE-preview@$ARM64"
+          digest=$(docker buildx imagetools inspect "$built" --format '{{json .Manifest}}' | jq -er .digest)
+          cosign sign --yes --recursive "$IMAGE-preview@$digest"
+          docker buildx imagetools create --tag "$IMAGE-preview:$VERSION" "$IMAGE-preview@$digest"
       # This step runs last, so that a version tag never refers to an unsigned image. An existing version tag is never overwritten.
       - name: Tag the image with the version
         env:

@@ -1,7 +1,11 @@
 # Copy this file to .github/workflows/alert-preview.yaml. See docs/monitoring/preview-in-ci.md.
 name: alert-preview
 # Do not filter by path. The job must also update its comment after a push that reverts the rule changes.
-on: pull_request
+on:
+  pull_request:
+  # A push only caches the programs, so that a new pull request does not build them again.
+  push:
+    branches: [main]
 permissions:
   contents: read
   pull-requests: write
@@ -11,12 +15,7 @@ concurrency:
 jobs:
   preview:
     runs-on: ubuntu-latest
-    container: registry.example.com/tools/gitops-preview:0.1.0
     steps:
-      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
-        with:
-          fetch-depth: 0
-          persist-credentials: false
       # Replace OWNER and COMMIT to refer to your copy of this project.
       - uses: OWNER/gitops-operator@COMMIT
         with:

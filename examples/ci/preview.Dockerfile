@@ -1,4 +1,4 @@
-# The image for the alert preview jobs. The operator's image has no shell, promtool or amtool. See docs/monitoring/preview-in-ci.md.
+# The image for the GitLab preview job. The operator's image has no shell, promtool or amtool. See docs/monitoring/preview-in-ci.md.
 ARG OPERATOR=gitops-operator:0.1.0
 FROM $OPERATOR AS operator
 

@@ -1,212 +1,147 @@
-using System.Globalization;
-using System.Text.Json;
-using GitOpsOperator.Operator.Tests.Tenants;
-using GitOpsOperator.TestKit;
-using GitOpsOperator.TestKit.Git;
-using Microsoft.AspNetCore.Http;
-using YamlDotNet.RepresentationModel;
-
 namespace GitOpsOperator.Operator.Tests.Preview;
 
-/// <summary>Runs the unmodified GitHub Action and GitLab CI template with the real CLI against a mock of the provider.</summary>
-[Tier(Tier.Test)]
-public sealed class CiScriptTests : IAsyncLifetime
+[Tier(Tier.Long)]
+public sealed class CiScriptTests : CiJob
 {
-    private const string Marker = "<!-- gitops-operator preview rules -->";
-    private const string Secret = "secret-4711";
-    private const string RuleFile = "rules/alerts.yaml";
-
-    private readonly TestRepository _git = new();
-    private readonly List<(bool IsOwn, string Body)> _comments = [];
-    private readonly Dictionary<string, string> _inputs = new() { ["path"] = "rules", ["prometheus-token"] = Secret };
-    private MockPrometheus _prometheus = null!;
-    private string _baseCommit = "";
+    private const string InvalidCluster = "apiVersion: gitops-operator.dev/v1alpha1\nkind: EtcdCluster\nmetadata: {name: a}\nspek: {}";
+    private const string RuleHeader = "apiVersion: monitoring.coreos.com/v1\nkind: PrometheusRule\n";
+    private const string InvalidGroups = "groups: [{name: a, rules: [{alert: A, expr: 'rate(queue_length) >'}]}]";
 
     public static TheoryData<string> Providers => ["github", "gitlab"];
 
-    public async ValueTask InitializeAsync()
-    {
-        _prometheus = await MockPrometheus.StartAsync();
-        _inputs["prometheus-url"] = $"http://127.0.0.1:{_prometheus.Port}";
-        _inputs["arguments"] = "--history 1h";
-        _baseCommit = CommitRule("Existing");
-        _git.Git(_git.Work, "switch", "--quiet", "--create", "change");
-    }
-
-    public async ValueTask DisposeAsync()
-    {
-        await _prometheus.DisposeAsync();
-        _git.Dispose();
-    }
-
     [Theory]
+    [Tier(Tier.Test)]
     [InlineData("github")]
     [InlineData("gitlab", Traits = [Tier.Trait, Tier.Long])]
     public async Task Job_maintains_one_comment_behind_a_page_of_other_comments(string provider)
     {
         (bool IsOwn, string Body)[] others = [(true, "Another job's comment"), .. Enumerable.Repeat((false, Marker), 100)];
-        _comments.AddRange(others);
+        Comments.AddRange(others);
         await RunJobAsync(provider, expectedCode: 0);
-        Assert.Equal(others.Length, _comments.Count);
+        Assert.Equal(others.Length, Comments.Count);
 
         CommitRule("Renamed");
         await RunJobAsync(provider, expectedCode: 0);
-        Assert.Contains("Renamed", _comments[^1].Body, StringComparison.Ordinal);
+        Assert.Contains("Renamed", Comments[^1].Body, StringComparison.Ordinal);
 
         CommitRule("Existing");
         await RunJobAsync(provider, expectedCode: 0);
-        Assert.DoesNotContain("Renamed", _comments[^1].Body, StringComparison.Ordinal);
-        Assert.Equal(others, _comments.SkipLast(1).ToArray());
+        Assert.DoesNotContain("Renamed", Comments[^1].Body, StringComparison.Ordinal);
+        Assert.Equal(others, Comments.SkipLast(1).ToArray());
     }
 
     [Theory]
-    [Tier(Tier.Long)]
     [InlineData("github", "groups: [{name: a, rules: [{alert: A, expr: up, for: soon}]}]", RuleFile)]
-    [InlineData("gitlab", "apiVersion: gitops-operator.dev/v1alpha1\nkind: EtcdCluster\nmetadata: {name: a}\nspek: {}", "`validate`")]
+    [InlineData("gitlab", InvalidCluster, "`validate`")]
     public async Task Invalid_file_fails_the_job(string provider, string content, string expectedText)
     {
-        _git.Commit("Break the file", (RuleFile, content));
+        Repository.Commit("Break the file", (RuleFile, content));
 
         await RunJobAsync(provider, expectedCode: 4);
 
-        Assert.Contains(expectedText, Assert.Single(_comments).Body, StringComparison.Ordinal);
+        Assert.Contains(expectedText, Assert.Single(Comments).Body, StringComparison.Ordinal);
     }
 
     [Theory]
-    [Tier(Tier.Long)]
     [InlineData("github", "--history 1h")]
     [InlineData("gitlab", "--history invalid")]
     public async Task Unreachable_server_or_failure_without_output_replaces_the_comment(string provider, string arguments)
     {
-        _comments.Add((true, $"{Marker}\nOutdated"));
-        _inputs["arguments"] = arguments;
-        _prometheus.IsDown = true;
+        Comments.Add((true, $"{Marker}\nOutdated"));
+        Inputs["arguments"] = arguments;
+        Server.IsDown = true;
         CommitRule("Renamed");
 
         await RunJobAsync(provider, expectedCode: 2);
 
-        Assert.StartsWith($"{Marker}\n**", Assert.Single(_comments).Body, StringComparison.Ordinal);
+        Assert.StartsWith($"{Marker}\n**", Assert.Single(Comments).Body, StringComparison.Ordinal);
     }
 
     [Theory]
-    [Tier(Tier.Long)]
     [MemberData(nameof(Providers))]
     public async Task Fork_passes_without_a_server_or_a_comment(string provider)
     {
-        _prometheus.IsDown = true;
+        Server.IsDown = true;
+        Inputs["arguments"] = "--prometheus-username ci";
         CommitRule("Renamed");
 
         await RunJobAsync(provider, expectedCode: 0, isFork: true);
 
-        Assert.Empty(_comments);
+        Assert.Empty(Comments);
     }
 
-    private string CommitRule(string alert) =>
-        _git.Commit(alert, (RuleFile, $"groups:\n- name: a\n  rules:\n  - alert: {alert}\n    expr: up == 0\n"));
-
-    private async Task RunJobAsync(string provider, int expectedCode, bool isFork = false)
+    [Theory]
+    [InlineData(RuleFile, InvalidGroups)]
+    [InlineData(RuleFile, RuleHeader + "metadata: {name: a}\nspec:\n  " + InvalidGroups)]
+    [InlineData("rules/alertmanager.yml", "route: {receiver: a}\nreceivers: [{name: a, webhook_config: []}]")]
+    public async Task Fork_fails_if_promtool_or_amtool_rejects_a_file(string path, string content)
     {
-        var isGitHub = provider == "github";
-        await using var server = await PodServer.StartAsync(context => RespondAsync(context, isGitHub));
-        var url = $"http://127.0.0.1:{server.Port}";
-        var (script, variables) = isGitHub ? ReadAction(url, isFork) : ReadTemplate(url, isFork);
-        var path = $"PATH={AppContext.BaseDirectory}:{Checkout.File("scripts")}:{Environment.GetEnvironmentVariable("PATH")}";
+        Repository.Commit("Break a file", (path, content));
 
-        var (code, log) = await Programs.RunAsync(
-            "env",
-            ["-C", _git.Work, path, "no_proxy=127.0.0.1", "GITHUB_STEP_SUMMARY=", .. variables, "bash", "-ec", script],
-            "",
+        Assert.Contains(path, await RunJobAsync("github", expectedCode: 4, isFork: true), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Neighbors_and_old_errors_pass_but_a_new_error_fails()
+    {
+        CommitToBase(
+            ("rules/old.yaml", InvalidCluster),
+            ("rules/chart/Chart.yaml", "apiVersion: v2\nname: chart"),
+            ("rules/chart/templates/rule.yaml", RuleHeader + "metadata:\n  name: {{ .Release.Name }}")
+        );
+        Repository.Commit(
+            "Edit neighbors",
+            ("rules/old.yaml", $"# Moves the error\n{InvalidCluster}"),
+            ("rules/chart/templates/etcd.yaml", $"{{{{- if .Values.etcd }}}}\n{InvalidCluster}"),
+            ("rules/alerts_test.yaml", "rule_files: [alerts.yaml]\ntests: []"),
+            ("rules/fixture.yaml", "broken: [")
+        );
+        await RunJobAsync("github", expectedCode: 0);
+        Assert.Empty(Comments);
+
+        await File.WriteAllTextAsync(
+            Path.Combine(Repository.Work, "rules/new.yaml"),
+            InvalidCluster.Replace("name: a", "name: b", StringComparison.Ordinal),
             TestContext.Current.CancellationToken
         );
-
-        Assert.True(code == expectedCode, $"exit code {code}: {log}");
-        Assert.DoesNotMatch($"{Secret}|{MockPrometheus.LabelValue}", log + string.Concat(_comments.Select(comment => comment.Body)));
+        var log = await RunJobAsync("github", expectedCode: 4);
+        Assert.Contains("rules/new.yaml:4:1: error", log, StringComparison.Ordinal);
+        Assert.DoesNotContain("old.yaml", log, StringComparison.Ordinal);
     }
 
-    private (string Script, string[] Variables) ReadAction(string url, bool isFork)
+    [Theory]
+    [InlineData("github", false)]
+    [InlineData("github", true)]
+    [InlineData("gitlab", true)]
+    public async Task Job_fetches_the_history_without_modifying_the_workspace(string provider, bool hasShallowCheckout)
     {
-        var step = ReadYaml("action.yml")["runs"]["steps"][0];
-        string[] variables =
-        [
-            .. ((YamlMappingNode)step["env"]).Children.Select(entry => $"{entry.Key}={Evaluate(entry.Value.ToString())}"),
-            $"GITHUB_ACTION_PATH={Checkout.Root}",
-            $"GITHUB_API_URL={url}",
-            "GITHUB_REPOSITORY=team/rules",
-            "GITHUB_BASE_REF=main",
-        ];
-        return ($"{step["run"]}", variables);
-
-        string Evaluate(string expression) =>
-            expression.Split(' ')[1] switch
-            {
-                "github.token" => Secret,
-                "github.event.pull_request.number" => "7",
-                "github.event.pull_request.head.repo.full_name" => isFork ? "false" : "true",
-                var input => _inputs.GetValueOrDefault(input["inputs.".Length..], ""),
-            };
-    }
-
-    private (string Script, string[] Variables) ReadTemplate(string url, bool isFork)
-    {
-        string[] variables =
-        [
-            .. _inputs.Select(input => $"PREVIEW_{input.Key.ToUpperInvariant().Replace('-', '_')}={input.Value}"),
-            $"PREVIEW_TOKEN={Secret}",
-            $"CI_API_V4_URL={url}",
-            $"CI_MERGE_REQUEST_DIFF_BASE_SHA={_baseCommit}",
-            $"CI_MERGE_REQUEST_SOURCE_PROJECT_ID={(isFork ? 4 : 3)}",
-            "CI_MERGE_REQUEST_PROJECT_ID=3",
-            "CI_MERGE_REQUEST_IID=7",
-            "CI_MERGE_REQUEST_TARGET_BRANCH_SHA=",
-        ];
-        return ($"{ReadYaml("examples/ci/gitlab-preview.yaml")["alert-preview"]["script"]}", variables);
-    }
-
-    private static YamlNode ReadYaml(string path)
-    {
-        var stream = new YamlStream();
-        stream.Load(new StringReader(File.ReadAllText(Checkout.File(path))));
-        return stream.Documents[0].RootNode;
-    }
-
-    /// <summary>A failed assertion returns status 500, which fails the job. A comment's ID is its index.</summary>
-    private async Task RespondAsync(HttpContext context, bool isGitHub)
-    {
-        Assert.Equal($"Bearer {Secret}", $"{context.Request.Headers.Authorization}");
-        var request = $"{context.Request.Method} {context.Request.Path}";
-        var list = isGitHub ? "/repos/team/rules/issues/7/comments" : "/projects/3/merge_requests/7/notes";
-        if (request == "GET /user" && !isGitHub)
+        CommitRule("Renamed");
+        var head = Repository.Commit("Add a commit");
+        Workspace = Directory.CreateDirectory(Repository.Folder("workspace")).FullName;
+        if (hasShallowCheckout)
         {
-            await context.Response.WriteAsJsonAsync(new { id = 1 }, context.RequestAborted);
-            return;
+            Repository.Git(Workspace, "clone", "--depth=1", "--branch=change", Repository.FileUrl, ".");
         }
 
-        if (request == $"GET {list}")
-        {
-            var page = int.Parse($"{context.Request.Query["page"]}", CultureInfo.InvariantCulture);
-            await context.Response.WriteAsJsonAsync(_comments.Select(Describe).Skip((page - 1) * 100).Take(100), context.RequestAborted);
-            return;
-        }
+        var files = Directory.GetFiles(Workspace, "*", SearchOption.AllDirectories);
 
-        var body = (await context.Request.ReadFromJsonAsync<JsonElement>(context.RequestAborted)).GetProperty("body").GetString()!;
-        if (request == $"POST {list}")
-        {
-            _comments.Add((true, body));
-            return;
-        }
+        await RunJobAsync(provider, expectedCode: 0);
 
-        var update = isGitHub ? "PATCH /repos/team/rules/issues/comments/" : $"PUT {list}/";
-        Assert.StartsWith(update, request, StringComparison.Ordinal);
-        _comments[int.Parse(request.AsSpan(update.Length), CultureInfo.InvariantCulture)] = (true, body);
+        Assert.Contains($"/blob/{head}/{RuleFile}#L", Assert.Single(Comments).Body, StringComparison.Ordinal);
+        Assert.Equal(files, Directory.GetFiles(Workspace, "*", SearchOption.AllDirectories));
+    }
 
-        Dictionary<string, object> Describe((bool IsOwn, string Body) comment, int id) =>
-            new()
-            {
-                ["id"] = id,
-                ["body"] = comment.Body,
-                [isGitHub ? "user" : "author"] = comment.IsOwn
-                    ? new { id = 1, login = "github-actions[bot]" }
-                    : new { id = 2, login = "ann" },
-            };
+    [Theory]
+    [InlineData("max-firings", "0", "up == 0")]
+    [InlineData("fail-on-warnings", "true", "missing > 0")]
+    public async Task Optional_limit_fails_the_job_with_a_normal_comment(string input, string value, string expression)
+    {
+        Inputs[input] = value;
+        Server.Counts["up == 0"] = 1;
+        Repository.Commit("Replace the rule", (RuleFile, $"groups: [{{name: a, rules: [{{alert: Noisy, expr: {expression}}}]}}]"));
+
+        await RunJobAsync("github", expectedCode: 4);
+
+        Assert.Contains("Noisy", Assert.Single(Comments).Body, StringComparison.Ordinal);
     }
 }
