@@ -20,9 +20,15 @@ public sealed class QueryException(ReplayFailureKind kind, string reason) : Exce
 
     public HttpStatusCode? Status { get; private init; }
 
+    /// <summary>True if the same request may succeed later.</summary>
+    public bool IsTransient { get; private init; }
+
+    public TimeSpan? RetryAfter { get; private init; }
+
     public static QueryException CreateTooLarge() => new(ReplayFailureKind.ResponseTooLarge, "the expression returns too many samples");
 
-    public static QueryException FromStatus(string server, HttpStatusCode status)
+    /// <param name="mayBeTimeout">Prometheus reports a slow query with status 503. Repeating that query would only add load.</param>
+    public static QueryException FromStatus(string server, HttpStatusCode status, bool mayBeTimeout = true, TimeSpan? retryAfter = null)
     {
         if (status == HttpStatusCode.UnprocessableEntity)
         {
@@ -34,8 +40,16 @@ public sealed class QueryException(ReplayFailureKind kind, string reason) : Exce
             HttpStatusCode.Unauthorized or HttpStatusCode.Forbidden => ". Check the credentials and the tenant header",
             HttpStatusCode.NotFound or < HttpStatusCode.BadRequest => ". Check the URL's scheme and path prefix",
             HttpStatusCode.ServiceUnavailable => ". The query timed out, or the server is overloaded",
+            HttpStatusCode.TooManyRequests => ". Try again later, or raise the server's rate limit",
             _ => "",
         };
-        return new(ReplayFailureKind.ServerError, $"{server} returned HTTP status {(int)status}{hint}") { Status = status };
+        return new(ReplayFailureKind.ServerError, $"{server} returned HTTP status {(int)status}{hint}")
+        {
+            Status = status,
+            RetryAfter = retryAfter,
+            IsTransient =
+                status is HttpStatusCode.TooManyRequests or HttpStatusCode.BadGateway or HttpStatusCode.GatewayTimeout
+                || (status == HttpStatusCode.ServiceUnavailable && !mayBeTimeout),
+        };
     }
 }

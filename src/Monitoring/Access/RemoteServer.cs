@@ -1,4 +1,5 @@
 using System.Net;
+using System.Text;
 using System.Text.Json;
 using GitOpsOperator.Reconcile.Preview;
 
@@ -10,6 +11,19 @@ public sealed class RemoteServer(HttpClient http, string prefix) : IQueryTranspo
 {
     /// <summary>Proxies reject long URLs, but some read-only proxies reject POST.</summary>
     private const int MaxGetLength = 4000;
+
+    /// <summary>Prometheus, Thanos and Mimir use status 422 for their query limits, which a replay reaches before a rule does.</summary>
+    private static readonly string[] LimitErrors =
+    [
+        "too many samples",
+        "err-mimir-max-",
+        "the query exceeded",
+        "the query hit the max",
+        "code = ResourceExhausted",
+    ];
+
+    /// <summary>They also use status 422 if their storage fails, which can affect only some metrics.</summary>
+    private static readonly string[] StorageErrors = ["expanding series", "proxy Series()", "rpc error:", "context deadline exceeded"];
 
     /// <summary>A failure that every further request would repeat.</summary>
     private QueryException? _lastingFailure;
@@ -34,7 +48,12 @@ public sealed class RemoteServer(HttpClient http, string prefix) : IQueryTranspo
         deadline.CancelAfter(timeout);
         try
         {
-            return [parse(await SendAsync(path, deadline.Token))];
+            return [parse(await QueryRetry.RunAsync(_ => SendAsync(path, deadline.Token), timeout, TimeProvider.System, deadline.Token))];
+        }
+        catch (QueryException error) when (error.IsTransient)
+        {
+            _lastingFailure = error;
+            throw;
         }
         catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
         {
@@ -72,11 +91,34 @@ public sealed class RemoteServer(HttpClient http, string prefix) : IQueryTranspo
                 : new HttpRequestMessage(HttpMethod.Get, path);
         using var response = await http.SendAsync(request, cancellationToken);
         var body = await response.Content.ReadAsByteArrayAsync(cancellationToken);
-        if (response.StatusCode == HttpStatusCode.BadRequest && body.AsSpan().IndexOf("parse error"u8) >= 0)
-        {
-            throw new QueryException(ReplayFailureKind.InvalidExpression, "the server cannot parse the expression. Correct the PromQL");
-        }
+        return response.IsSuccessStatusCode ? body : throw ClassifyFailure(response, Encoding.UTF8.GetString(body));
+    }
 
-        return response.IsSuccessStatusCode ? body : throw QueryException.FromStatus(Name, response.StatusCode);
+    private QueryException ClassifyFailure(HttpResponseMessage response, string body)
+    {
+        var retryAfter = response.Headers.RetryAfter;
+        return response.StatusCode switch
+        {
+            HttpStatusCode.BadRequest when Mentions("parse error") => new(
+                ReplayFailureKind.InvalidExpression,
+                "the server cannot parse the expression. Correct the PromQL"
+            ),
+            HttpStatusCode.UnprocessableEntity when LimitErrors.Any(Mentions) => new(
+                ReplayFailureKind.ResponseTooLarge,
+                "the replay exceeds a query limit of the server. Shorten --history"
+            ),
+            HttpStatusCode.UnprocessableEntity when StorageErrors.Any(Mentions) => new(
+                ReplayFailureKind.ServerError,
+                $"{Name} cannot read its storage (HTTP status 422). Check the server's log"
+            ),
+            var status => QueryException.FromStatus(
+                Name,
+                status,
+                mayBeTimeout: Mentions("\"errorType\":\"timeout\""),
+                retryAfter?.Delta ?? (retryAfter?.Date - TimeProvider.System.GetUtcNow())
+            ),
+        };
+
+        bool Mentions(string phrase) => body.Contains(phrase, StringComparison.Ordinal);
     }
 }

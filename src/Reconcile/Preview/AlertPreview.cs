@@ -37,6 +37,27 @@ public sealed record RulePreview(ClusterKey? Cluster, string Alert, RuleOutcome?
     /// <summary>True if only a recording rule that the rule depends on has changed.</summary>
     public bool IsDependent { get; init; }
 
+    /// <summary>Empty for a new, removed or dependent rule.</summary>
+    public ImmutableArray<RuleFieldChange> ChangedFields { get; init; } = [];
+
+    /// <summary>
+    /// The routes of both versions if their receivers differ. A prediction lists receivers that no real alert may reach, so if only one
+    /// version fired, both routes are predictions.
+    /// </summary>
+    public (AlertRoute Before, AlertRoute After)? ReceiverChange
+    {
+        get
+        {
+            if (Before is null || After is null)
+            {
+                return null;
+            }
+
+            var (before, after) = Before.HasFired && After.HasFired ? (Before.Route, After.Route) : (Before.Prediction, After.Prediction);
+            return before.HasSameReceivers(after) ? null : (before, after);
+        }
+    }
+
     public RuleOutcome Latest => After ?? Before!;
 
     public IEnumerable<RuleOutcome> Outcomes => new[] { Before, After }.OfType<RuleOutcome>();
@@ -52,7 +73,11 @@ public sealed record RulePreview(ClusterKey? Cluster, string Alert, RuleOutcome?
 }
 
 /// <param name="Route">The route of the alerts that fired. If none fired, the route is predicted from the rule's labels.</param>
-public sealed record RuleOutcome(RuleHistory History, AlertRoute Route);
+/// <param name="Prediction">The route that follows from the rule's labels.</param>
+public sealed record RuleOutcome(RuleHistory History, AlertRoute Route, AlertRoute Prediction)
+{
+    public bool HasFired => History.Firings is { HasFired: true };
+}
 
 /// <inheritdoc cref="RulePreview"/>
 public sealed record ReroutedAlert(ClusterKey? Cluster, string Alert, AlertRoute Before, AlertRoute After);

@@ -31,13 +31,25 @@ public sealed record AlertRule(string Name, ClusterKey? Resource, string Express
     /// <summary>The labels of the rule and its group, with unexpanded templates.</summary>
     public required IReadOnlyDictionary<string, string> LabelTemplates { get; init; }
 
-    public required Func<string, bool> ReadsMetric { get; init; }
+    /// <summary>The expression without differences in whitespace and comments.</summary>
+    public required string NormalizedExpression { get; init; }
+
+    /// <summary>All fields except the name and the expression, by paths such as <c>labels.severity</c>.</summary>
+    public required IReadOnlyDictionary<string, string> Fields { get; init; }
+
+    /// <summary>Returns true if the expression may select series of a recording rule.</summary>
+    public required Func<RecordingRule, bool> Reads { get; init; }
 }
 
 /// <param name="Limit">The maximum number of active alerts, or 0 for no limit.</param>
 public sealed record RuleEvaluation(TimeSpan Interval, TimeSpan QueryOffset, TimeSpan For, TimeSpan KeepFiringFor, int Limit);
 
-public sealed record RecordingRule(string Metric, string Definition, Func<string, bool> ReadsMetric);
+public sealed record RecordingRule(
+    string Metric,
+    string Definition,
+    IReadOnlyDictionary<string, string> FixedLabels,
+    Func<RecordingRule, bool> Reads
+);
 
 /// <param name="Relabel">
 /// Adds the external labels and applies the relabeling rules. Returns null for a dropped alert, and throws

@@ -22,4 +22,7 @@ public interface IRuleReplayer
 {
     /// <param name="rules">The set that contains the rule.</param>
     Task<RuleHistory> ReplayAsync(AlertRule rule, AlertRuleSet rules, QueryBudget budget, CancellationToken cancellationToken);
+
+    /// <summary>Searches for reasons why a rule cannot fire. Call it only after a replay of the rule has returned a count.</summary>
+    Task<RuleDiagnosis> DiagnoseAsync(AlertRule rule, bool hasFired, QueryBudget budget, CancellationToken cancellationToken);
 }

@@ -34,6 +34,15 @@ public sealed class PreviewEngine(Func<AlertDestination, IReadOnlyList<RouteChan
             compared.AddRange(await CompareRoutesAsync(change, pair, cancellationToken));
         }
 
+        // The diagnoses come last, so that they use only the budget that the counts have left.
+        foreach (var (index, (change, pair)) in pairsByChange[true].Index())
+        {
+            if (rules[index].After is { History.Firings: not null } outcome)
+            {
+                rules[index] = rules[index] with { After = await DiagnoseAsync(change, pair.Rule!, outcome, cancellationToken) };
+            }
+        }
+
         var rerouted = compared.FindAll(IsRerouted);
         var notes = inputNotes.Union(compared.SelectMany(alert => alert.Before.Caveats.Concat(alert.After.Caveats))).ToList();
         if (compared.Count > 0 && rerouted.Count == 0 && notes.Count == 0)
@@ -100,6 +109,7 @@ public sealed class PreviewEngine(Func<AlertDestination, IReadOnlyList<RouteChan
             Name = (pair.Rule ?? pair.Former!).Name,
             Location = pair.Rule?.Location,
             IsDependent = !pair.IsChanged,
+            ChangedFields = pair is { Former: { } former, Rule: { } rule } ? [.. RuleFieldChange.Compare(former, rule)] : [],
         };
     }
 
@@ -121,8 +131,9 @@ public sealed class PreviewEngine(Func<AlertDestination, IReadOnlyList<RouteChan
                     ],
                 }
                 : await ReplayAsync(change, rule, rules, cancellationToken);
-        var routes = new List<AlertRoute>();
-        foreach (var labels in history.Alerts.DefaultIfEmpty(rule.Labels))
+        var prediction = await RouteAsync(rules, rule.Labels, isAfter, cancellationToken);
+        List<AlertRoute> routes = history.Alerts.IsEmpty ? [prediction] : [];
+        foreach (var labels in history.Alerts)
         {
             routes.Add(await RouteAsync(rules, labels, isAfter, cancellationToken));
         }
@@ -136,19 +147,40 @@ public sealed class PreviewEngine(Func<AlertDestination, IReadOnlyList<RouteChan
             AlertRoute.Combine(routes) with
             {
                 LosesAlerts = routes.Exists(route => route.IsUndelivered),
-            }
+            },
+            prediction
         );
     }
 
     private async Task<RuleHistory> ReplayAsync(RuleChange change, AlertRule rule, AlertRuleSet rules, CancellationToken cancellationToken)
     {
         var history = await change.Replayer.ReplayAsync(rule, rules, _budget, cancellationToken);
-        if (history.Failure is { Kind: ReplayFailureKind.ServerError } failure)
+        RecordServerError(history.Failure);
+        return history;
+    }
+
+    private async Task<RuleOutcome> DiagnoseAsync(
+        RuleChange change,
+        AlertRule rule,
+        RuleOutcome outcome,
+        CancellationToken cancellationToken
+    )
+    {
+        var (warnings, notes, failure) = await change.Replayer.DiagnoseAsync(rule, outcome.HasFired, _budget, cancellationToken);
+        RecordServerError(failure);
+        var history = outcome.History;
+        return outcome with
+        {
+            History = history with { Warnings = [.. history.Warnings.Union(warnings)], Notes = [.. history.Notes.Union(notes)] },
+        };
+    }
+
+    private void RecordServerError(ReplayFailure? failure)
+    {
+        if (failure is { Kind: ReplayFailureKind.ServerError })
         {
             _serverError ??= failure.Reason;
         }
-
-        return history;
     }
 
     private async Task<AlertRoute> RouteAsync(AlertRuleSet rules, AlertLabels labels, bool isAfter, CancellationToken cancellationToken)

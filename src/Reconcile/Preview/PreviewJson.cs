@@ -33,11 +33,13 @@ public static class PreviewJson
             rule.Alert,
             rule.Name,
             rule.Change,
+            rule.ChangedFields,
             rule.Location?.Path,
             rule.Location?.Line,
             Firings = rule.After is null ? 0 : rule.After.History.Firings?.Count,
             rule.After?.History.Failure?.Reason,
             Receivers = ListReceivers(rule.Latest.Route),
+            ReceiversChanged = rule.ReceiverChange is not null,
             Findings = PreviewMessages
                 .ListWarnings(rule, int.MaxValue)
                 .Concat(PreviewMessages.ListNotes(rule))

@@ -21,7 +21,17 @@ public static partial class PreviewMarkdown
             : RowLimits.Select(rows => WriteRows(preview, rows, findUrl)).FirstOrDefault(text => text.Length <= maxLength, "");
 
     /// <summary>Removes the counts and timelines of a comment, so that comments that differ only in them compare as equal.</summary>
-    public static string RemoveCounts(string comment) => CountRegex().Replace(comment, "");
+    public static string RemoveCounts(string comment) => RuleRowsRegex().Replace(CountRegex().Replace(comment, ""), UngroupRows);
+
+    /// <summary>The counts decide which rules share a row, so each rule gets its own row, in a fixed order.</summary>
+    private static string UngroupRows(Match table)
+    {
+        var rows = table
+            .Groups["names"]
+            .Captures.Zip(table.Groups["result"].Captures)
+            .SelectMany(row => row.First.Value.Split(", "), (row, name) => $"| {name} | {row.Second.Value}\n");
+        return string.Concat(rows.Order(StringComparer.Ordinal));
+    }
 
     private static string WriteRows(AlertPreview preview, int maxRows, Func<SourceLocation, string?> findUrl)
     {
@@ -39,10 +49,15 @@ public static partial class PreviewMarkdown
             .Select(row => $"| {EscapeCell(row.Alerts)} | {EscapeCell(row.Before)} | {EscapeCell(row.After)} |");
         var warnings = PreviewMessages.ListWarnings(preview, MaxNames).Select(warning => $"- **Warning:** {EscapeCell(warning)}");
         var notes = PreviewMessages.ListNotes(preview, MaxNames).Select(note => $"- {EscapeCell(note)}");
-        AppendSection(
-            "| alert | rule | fires before | fires after | receivers |\n|---|---|---|---|---|\n",
-            rulesWithWarningsFirst.Select(RenderRuleRow)
-        );
+        var ruleRows =
+            from rules in rulesWithWarningsFirst.GroupBy(RenderResult, RenderName)
+            from names in rules.Chunk(maxRows * MaxNames)
+            select $"| {string.Join(", ", names)} | {rules.Key} |";
+        var fieldRows = PreviewMessages
+            .GroupChangedFields(rulesWithWarningsFirst, MaxNames)
+            .Select(row => $"| {EscapeCell(row.Alerts)} | {EscapeCell(row.Field)} | {EscapeCell(row.Before)} | {EscapeCell(row.After)} |");
+        AppendSection("| alert | rule | fires before | fires after | receivers |\n|---|---|---|---|---|\n", ruleRows);
+        AppendSection("| alert | changed field | before | after |\n|---|---|---|---|\n", fieldRows);
         AppendSection("| existing alerts | receivers before | receivers after |\n|---|---|---|\n", reroutedRows);
         AppendSection("", warnings);
         AppendSection("", notes);
@@ -68,17 +83,21 @@ public static partial class PreviewMarkdown
             }
         }
 
-        string RenderRuleRow(RulePreview rule)
+        string RenderName(RulePreview rule)
         {
             var name =
                 rule.Location is { } location && findUrl(location) is { } url
                     ? $"[{EscapeCell(rule.Alert)}]({url})"
                     : EscapeCell(rule.Alert);
             var cluster = clusters.Count > 1 ? $" in {Escape($"{rule.Cluster}")}" : "";
-            var receivers = EscapeCell(PreviewMessages.DescribeReceivers(rule, MaxNames));
-            var firings = $"{RenderFirings(rule.Before, rule)} | {RenderFirings(rule.After, rule)}";
-            return $"| {name}{cluster} | {rule.Change} | {firings} | {receivers} |";
+            return name + cluster;
         }
+    }
+
+    private static string RenderResult(RulePreview rule)
+    {
+        var receivers = EscapeCell(PreviewMessages.DescribeReceivers(rule, MaxNames));
+        return $"{rule.Change} | {RenderFirings(rule.Before, rule)} | {RenderFirings(rule.After, rule)} | {receivers}";
     }
 
     private static string RenderFirings(RuleOutcome? outcome, RulePreview rule) =>
@@ -94,4 +113,7 @@ public static partial class PreviewMarkdown
 
     [GeneratedRegex("<samp>[^<]+</samp>", RegexOptions.CultureInvariant)]
     private static partial Regex CountRegex();
+
+    [GeneratedRegex(@"(?<=\| fires after \| receivers \|\n[-|]+\n)(?>\| (?<names>.*?) \| (?<result>.*)\n)+", RegexOptions.CultureInvariant)]
+    private static partial Regex RuleRowsRegex();
 }

@@ -4,7 +4,7 @@ namespace GitOpsOperator.Reconcile.Preview;
 /// Builds the sentences that all formats of a preview share. The text is not escaped. No sentence may depend on a count, because a
 /// changing count must not cause an update of the pull request comment.
 /// </summary>
-internal static class PreviewMessages
+public static class PreviewMessages
 {
     public const string Unknown = "unknown";
 
@@ -44,13 +44,20 @@ internal static class PreviewMessages
     }
 
     /// <summary>Describes the receivers, and the previous receivers if they differ.</summary>
-    public static string DescribeReceivers(RulePreview rule, int maxNames)
-    {
-        var receivers = DescribeRoute(rule.Latest.Route, maxNames, rule.Before?.Route);
-        return rule is { Before.Route: var before, After.Route: var after } && !before.HasSameReceivers(after)
-            ? $"{receivers} (before: {DescribeRoute(before, maxNames, after)})"
-            : receivers;
-    }
+    public static string DescribeReceivers(RulePreview rule, int maxNames) =>
+        rule.ReceiverChange is var (before, after)
+            ? $"{DescribeRoute(after, maxNames, before)} (before: {DescribeRoute(before, maxNames, after)})"
+            : DescribeRoute(rule.Latest.Route, maxNames);
+
+    /// <summary>Groups the alerts in which a field changes in the same way.</summary>
+    internal static IEnumerable<(string Alerts, string Field, string Before, string After)> GroupChangedFields(
+        IEnumerable<RulePreview> rules,
+        int maxNames
+    ) =>
+        from rule in rules
+        from change in rule.ChangedFields
+        group rule.Alert by change.Abbreviate() into alerts
+        select (JoinNames(alerts, maxNames), alerts.Key.Field, alerts.Key.Before, alerts.Key.After);
 
     /// <summary>Lists the notes as sentences with periods.</summary>
     public static IEnumerable<string> ListNotes(AlertPreview preview, int maxNames)

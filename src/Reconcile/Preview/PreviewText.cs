@@ -10,9 +10,9 @@ public static class PreviewText
     public static string Write(AlertPreview preview)
     {
         List<string> lines = ["Alert preview"];
-        foreach (var rule in preview.Rules)
+        foreach (var rules in preview.Rules.GroupBy(rule => (rule.Cluster, rule.Change, string.Join('\n', DescribeResult(rule)))))
         {
-            lines.AddRange(DescribeRule(rule));
+            lines.AddRange(DescribeRules([.. rules]));
         }
 
         foreach (var (alerts, before, after) in PreviewMessages.GroupRerouted(preview, AllNames))
@@ -30,15 +30,25 @@ public static class PreviewText
         return string.Join('\n', lines.Select(MarkdownText.ToPrintable));
     }
 
-    private static IEnumerable<string> DescribeRule(RulePreview rule)
+    private static IEnumerable<string> DescribeRules(List<RulePreview> rules)
     {
-        var symbol = rule switch
+        var symbol = rules[0] switch
         {
             { Before: null } => '+',
             { After: null } => '-',
             _ => '~',
         };
-        yield return rule.Cluster is { } cluster ? $"  {symbol} {rule.Alert} in {cluster}" : $"  {symbol} {rule.Alert}";
+        var names = string.Join(", ", rules.Select(rule => rule.Alert));
+        var title = rules[0].Cluster is { } cluster ? $"  {symbol} {names} in {cluster}" : $"  {symbol} {names}";
+        var fields =
+            from change in PreviewMessages.GroupChangedFields(rules, AllNames)
+            let scope = change.Alerts == names ? "" : $" of {change.Alerts}"
+            select $"      {change.Field}{scope}: {change.Before} → {change.After}";
+        return [title, .. fields, .. DescribeResult(rules[0])];
+    }
+
+    private static IEnumerable<string> DescribeResult(RulePreview rule)
+    {
         if (rule.Before is { } before)
         {
             yield return $"      fires before: {Describe(before.History.Firings)}";

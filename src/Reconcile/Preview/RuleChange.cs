@@ -4,6 +4,8 @@ namespace GitOpsOperator.Reconcile.Preview;
 /// <param name="cluster">The cluster that evaluates the rules, or null if the operator does not manage the server.</param>
 public sealed class RuleChange(ClusterKey? cluster, AlertRuleSet before, AlertRuleSet after, IRuleReplayer replayer)
 {
+    private readonly List<RecordingRule> _changedRecordings = FindChangedRecordings(before.Recordings, after.Recordings);
+
     public ClusterKey? Cluster => cluster;
 
     public AlertRuleSet Before => before;
@@ -13,27 +15,37 @@ public sealed class RuleChange(ClusterKey? cluster, AlertRuleSet before, AlertRu
     public IRuleReplayer Replayer => replayer;
 
     /// <summary>The metrics whose stored samples do not reflect the new recording rules.</summary>
-    public IReadOnlySet<string> ChangedMetrics { get; } = FindChangedMetrics(before.Recordings, after.Recordings);
+    public IReadOnlySet<string> ChangedMetrics =>
+        new SortedSet<string>(_changedRecordings.Select(recording => recording.Metric), StringComparer.Ordinal);
 
     internal IReadOnlyList<RulePair> Pairs { get; } = RuleComparison.PairRules(before, after);
 
+    /// <summary>Describes the inputs that are no longer recorded. A rule that selects metrics by pattern may not need them.</summary>
     internal IEnumerable<string> ListRemovedInputs(AlertRule rule) =>
-        ChangedMetrics.Where(rule.ReadsMetric).Except(after.Recordings.Select(recording => recording.Metric));
+        _changedRecordings
+            .Where(rule.Reads)
+            .Select(recording => recording.Metric)
+            .Except(after.Recordings.Where(rule.Reads).Select(recording => recording.Metric))
+            .Where(metric => rule.NormalizedExpression.Contains(metric, StringComparison.Ordinal))
+            .Select(metric =>
+                after.Recordings.Any(recording => recording.Metric == metric) ? $"{metric} with the selected labels" : metric
+            );
 
-    internal string? FindChangedInput(AlertRule rule) => ChangedMetrics.FirstOrDefault(rule.ReadsMetric);
+    internal string? FindChangedInput(AlertRule rule) => _changedRecordings.FirstOrDefault(rule.Reads)?.Metric;
 
-    private static SortedSet<string> FindChangedMetrics(ImmutableArray<RecordingRule> before, ImmutableArray<RecordingRule> after)
+    /// <summary>Lists both versions of each changed recording rule, and the recording rules that depend on them.</summary>
+    private static List<RecordingRule> FindChangedRecordings(ImmutableArray<RecordingRule> before, ImmutableArray<RecordingRule> after)
     {
         var differences = before.Select(rule => (rule.Metric, rule.Definition)).ToHashSet();
         differences.SymmetricExceptWith(after.Select(rule => (rule.Metric, rule.Definition)));
-        var changedMetrics = new SortedSet<string>(StringComparer.Ordinal);
-        var newMetrics = differences.Select(rule => rule.Metric).ToList();
-        while (newMetrics.Count > 0)
+        var changedRules = new List<RecordingRule>();
+        var newRules = before.Concat(after).Where(rule => differences.Contains((rule.Metric, rule.Definition))).ToList();
+        while (newRules.Count > 0)
         {
-            changedMetrics.UnionWith(newMetrics);
-            newMetrics = [.. after.Where(rule => newMetrics.Any(rule.ReadsMetric)).Select(rule => rule.Metric).Except(changedMetrics)];
+            changedRules.AddRange(newRules);
+            newRules = [.. after.Except(changedRules).Where(rule => newRules.Any(rule.Reads))];
         }
 
-        return changedMetrics;
+        return [.. changedRules.OrderBy(rule => rule.Metric, StringComparer.Ordinal)];
     }
 }

@@ -15,7 +15,7 @@ public sealed record RuleHistory
     /// <summary>The number of series at the last evaluation, or null if it is unknown.</summary>
     public long? LastSeriesCount { get; init; }
 
-    /// <summary>The metrics outside <c>absent()</c> that have no series in the period.</summary>
+    /// <summary>The metrics that the expression requires, but that have no series in the period.</summary>
     public ImmutableArray<string> MissingMetrics { get; init; } = [];
 
     /// <summary>The probable mistakes in the rule, as sentences without periods.</summary>
@@ -32,10 +32,20 @@ public sealed record RuleHistory
 /// <param name="Duration">The sum of the firing time of all alerts.</param>
 /// <param name="Timeline">The highest number of firing alerts in each equal part of the period. Null for a part without data.</param>
 /// <param name="Covered">The part of the period for which the server has data.</param>
-public sealed record FiringSummary(long Count, long AlreadyFiring, TimeSpan Duration, ImmutableArray<int?> Timeline, TimeSpan Covered);
+public sealed record FiringSummary(long Count, long AlreadyFiring, TimeSpan Duration, ImmutableArray<int?> Timeline, TimeSpan Covered)
+{
+    public bool HasFired => Count + AlreadyFiring > 0;
+}
+
+/// <summary>The reasons why a rule cannot fire, as sentences without periods.</summary>
+/// <param name="Failure">The reason why the diagnosis is incomplete, or null.</param>
+public sealed record RuleDiagnosis(IReadOnlyList<string> Warnings, IReadOnlyList<string> Notes, ReplayFailure? Failure = null);
 
 /// <param name="Reason">A clause that can follow "because". It never quotes the server.</param>
-public sealed record ReplayFailure(ReplayFailureKind Kind, string Reason);
+public sealed record ReplayFailure(ReplayFailureKind Kind, string Reason)
+{
+    public bool IsCausedByRule => Kind is ReplayFailureKind.EvaluationError or ReplayFailureKind.InvalidExpression;
+}
 
 public enum ReplayFailureKind
 {

@@ -25,7 +25,6 @@ public sealed class BacktestTests(BacktestTests.History history) : IClassFixture
     [InlineData("expr: load offset 30d > 5", null, "no history of load")]
     [InlineData("expr: load > 5, for: 3h", null, "too little data")]
     [InlineData("expr: load @ end() > 5", null, "range query")]
-    [InlineData("expr: load * on () load", null, "cannot evaluate")]
     [InlineData("expr: load > 5, labels: {pod: same}", 1, "duplicates")]
     [InlineData("expr: load > 5, labels: {level: '{{ $value }}'}", 3, "uses $value")]
     public async Task Count_is_exact_or_unknown_with_a_reason(string rule, int? firings, string finding)

@@ -27,6 +27,9 @@ internal sealed class MockPrometheus : IAsyncDisposable
     /// <summary>Returns the HTTP status for a range query.</summary>
     public Func<int> Status { get; set; } = () => StatusCodes.Status200OK;
 
+    /// <summary>Can respond to a request instead of the mock. Returns null for the normal response.</summary>
+    public Func<HttpContext, Task?> Intercept { get; set; } = _ => null;
+
     /// <summary>True to abort each connection instead of responding.</summary>
     public bool IsDown { get; set; }
 
@@ -57,6 +60,11 @@ internal sealed class MockPrometheus : IAsyncDisposable
         Requests.Enqueue(
             $"{request.Method} {request.Path}{request.QueryString} {request.Headers.Authorization} {request.Headers["X-Scope-OrgID"]}"
         );
+        if (Intercept(context) is { } response)
+        {
+            return response;
+        }
+
         object data = $"{request.Path}".Replace("/prefix", "", StringComparison.Ordinal) switch
         {
             "/api/v1/query_range" => QueryRange(context),
@@ -69,7 +77,18 @@ internal sealed class MockPrometheus : IAsyncDisposable
                 groups = Array.Empty<object>(),
             },
         };
-        return context.Response.WriteAsync(JsonSerializer.Serialize(new { data, error = LabelValue }), context.RequestAborted);
+        var errorType = context.Response.StatusCode == StatusCodes.Status503ServiceUnavailable ? "timeout" : null;
+        return context.Response.WriteAsync(
+            JsonSerializer.Serialize(
+                new
+                {
+                    data,
+                    errorType,
+                    error = LabelValue,
+                }
+            ),
+            context.RequestAborted
+        );
     }
 
     private object QueryRange(HttpContext context)

@@ -69,6 +69,28 @@ public sealed class SeriesPreviewTests : IAsyncLifetime
         Assert.Equal(["""up{namespace="team-a"} == 1""", """up{namespace="team-a"}""", """up{namespace="team-a"} == 0"""], _mock.Queries);
     }
 
+    [Fact]
+    public async Task Diagnoses_are_restricted_to_the_enforced_namespace()
+    {
+        _mock.Metrics.Add("sales");
+        using var server = new PreviewedPrometheus(Prometheus(Enforced), [_mock.Address]);
+
+        await server.PreviewAsync(Prometheus(Enforced) + Rules("alert: A, expr: 'rate(sales[5m]) / sales > 1'"));
+
+        var requests = Uri.UnescapeDataString(string.Concat(_mock.Requests)).Replace(" ", "", StringComparison.Ordinal);
+        Assert.Matches(@"count_over_time\(sales.*\)and\(sales", requests);
+        Assert.DoesNotMatch("sales(?!(\\{|\",)namespace=\"team-a\")", requests);
+    }
+
+    [Fact]
+    public async Task Gateway_error_is_retried()
+    {
+        _mock.Status = () => _mock.Queries.Count == 1 ? 502 : 200;
+        using var server = new PreviewedPrometheus(Prometheus(), [_mock.Address]);
+
+        Assert.NotNull(Assert.Single((await server.PreviewAsync(Prometheus() + Rules(Down))).Rules).Latest.History.Firings);
+    }
+
     [Theory]
     [InlineData("replicas: 1")]
     [InlineData("enforcedNamespaceLabel: tenant")]
@@ -176,6 +198,11 @@ public sealed class SeriesPreviewTests : IAsyncLifetime
     public async Task Long_preview_is_escaped_and_shortened_with_warnings_first()
     {
         string[] rules = [.. Enumerable.Range(0, 25).Select(n => $"alert: A{n}, expr: up > {n}"), "alert: '@all|<b>', expr: typo"];
+        foreach (var count in Enumerable.Range(0, 25))
+        {
+            _mock.Counts[$"up > {count}"] = count;
+        }
+
         using var server = new PreviewedPrometheus(Prometheus(), [_mock.Address]);
         var preview = await server.PreviewAsync(Prometheus(Alerting) + Rules(rules));
 

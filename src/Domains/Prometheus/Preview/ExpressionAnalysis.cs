@@ -10,8 +10,6 @@ namespace GitOpsOperator.Domains.Prometheus.Preview;
 /// </summary>
 internal sealed class ExpressionAnalysis
 {
-    private const string NameLabel = "__name__";
-
     /// <summary>The nesting limit, which prevents a stack overflow.</summary>
     private const int MaxDepth = 100;
     private const int MaxOffsetDays = 3650;
@@ -21,14 +19,18 @@ internal sealed class ExpressionAnalysis
         .. "sum avg min max count group stddev stdvar quantile count_values topk bottomk limitk limit_ratio".Split(' '),
     ];
 
+    private static readonly HashSet<string> RateFunctions =
+    [
+        .. "rate irate increase delta idelta deriv predict_linear changes resets holt_winters double_exponential_smoothing".Split(' '),
+    ];
+
     private static readonly Operand Scalar = new(AlertLabels.None) { IsScalar = true };
 
     private readonly ExpressionTokens _tokens;
-    private readonly List<Selector> _selectors = [];
+    private readonly ExpressionInputs _inputs = new();
     private readonly HashSet<string> _functions = [];
     private readonly HashSet<string> _namedLabels = [];
     private int _depth;
-    private int _insideAbsent;
 
     private ExpressionAnalysis(string expression) => _tokens = new(expression);
 
@@ -40,7 +42,11 @@ internal sealed class ExpressionAnalysis
         {
             var result = analysis.ReadExpression();
             analysis._tokens.Expect("");
-            return new(result.Labels, [.. analysis._selectors.Distinct()], [.. analysis._namedLabels], [.. analysis._functions]);
+            return new(result.Labels, [.. analysis._inputs.Selectors], [.. analysis._namedLabels], [.. analysis._functions])
+            {
+                Joins = [.. analysis._inputs.Joins],
+                RateRanges = [.. analysis._inputs.RateRanges.Distinct()],
+            };
         }
         catch (FormatException)
         {
@@ -70,34 +76,40 @@ internal sealed class ExpressionAnalysis
             throw new FormatException("The expression is nested too deeply");
         }
 
+        var firstToken = _tokens.Position;
+        var firstInput = _inputs.End;
         var left = ReadOperandWithModifiers();
         while (GetPrecedence(_tokens.Keyword) >= minPrecedence)
         {
-            var operation = _tokens.Keyword;
-            var precedence = GetPrecedence(operation);
-            _tokens.Take();
-            left = ReadRightSide(left, operation, operation == "^" ? precedence : precedence + 1);
+            left = ReadOperation(left, _tokens.SliceFrom(firstToken), firstInput);
         }
 
         _depth--;
         return left;
     }
 
-    private Operand ReadRightSide(Operand left, string operation, int minPrecedence)
+    private Operand ReadOperation(Operand left, ArraySegment<string> leftTokens, ExpressionInputs.Position leftInputs)
     {
+        var operation = _tokens.Take().ToLowerInvariant();
         _functions.Add(operation);
-        _tokens.TryTake("bool");
+        var isFilter = !_tokens.TryTake("bool") && IsComparison(operation);
+        var matchingStart = _tokens.Position;
         var isOn = _tokens.Keyword == "on";
         var matchLabels = _tokens.TryTake("on", "ignoring") ? ReadLabelNames() : [];
+        var matching = _tokens.SliceFrom(matchingStart);
         var grouping = _tokens.Keyword;
         var isGrouped = _tokens.TryTake("group_left", "group_right");
         var groupLabels = isGrouped && _tokens.Next == "(" ? ReadLabelNames() : [];
-        var right = ReadExpression(minPrecedence);
+        var rightStart = _tokens.Position;
+        var rightInputs = _inputs.End;
+        var right = ReadExpression(GetPrecedence(operation) + (operation == "^" ? 0 : 1));
         if (left.IsScalar || right.IsScalar)
         {
-            return (left.IsScalar ? right : left) with { IsSelector = false };
+            return (left.IsScalar ? right : left) with { IsSelector = false, IsCondition = isFilter };
         }
 
+        var join = new VectorJoin(leftTokens, operation, matching, _tokens.SliceFrom(rightStart));
+        _inputs.AddOperation(join, leftInputs, rightInputs, left.IsCondition && right.IsCondition);
         return new(
             (operation, grouping) switch
             {
@@ -107,32 +119,35 @@ internal sealed class ExpressionAnalysis
                 (_, "group_right") => groupLabels.Aggregate(right.Labels, (labels, name) => labels.CopyFrom(left.Labels, name)),
                 _ => isOn ? left.Labels.KeepOnly(matchLabels) : left.Labels.Without(matchLabels),
             }
-        );
+        )
+        {
+            IsCondition = isFilter || left.IsCondition || right.IsCondition,
+        };
     }
 
     /// <summary>Reads an operand together with its range, subquery, <c>offset</c> and <c>@</c> modifiers.</summary>
     private Operand ReadOperandWithModifiers()
     {
-        var firstSelector = _selectors.Count;
+        var firstToken = _tokens.Position;
+        var firstInput = _inputs.End;
         var operand = ReadOperand();
         while (true)
         {
-            if (_tokens.Next is ['[', _, ..])
+            if (operand.Range is null && _tokens.Next is ['[', _, ..])
             {
-                var isSubquery = _tokens.Take().Contains(':', StringComparison.Ordinal);
-                operand = operand with { IsSelector = operand.IsSelector && !isSubquery };
+                var input = operand.IsSelector
+                    ? _inputs.Selectors[^1].Text
+                    : string.Join(' ', _tokens.SliceFrom(firstToken).AsEnumerable());
+                var brackets = _tokens.Take();
+                var durations = brackets[1..^1].Split(':', StringSplitOptions.TrimEntries);
+                var range = new RateRange(input, brackets, ParseDuration(durations[0]));
+                _inputs.UpdateSelectors(firstInput, selector => selector with { Window = selector.Window + range.Length });
+                operand = operand with { IsSelector = operand.IsSelector && durations.Length == 1, Range = range };
             }
             else if (_tokens.TryTake("offset"))
             {
-                var offset =
-                    PrometheusDuration.TryParse(_tokens.Next, out var duration) && duration.TotalDays < MaxOffsetDays
-                        ? duration
-                        : TimeSpan.Zero;
-                for (var index = firstSelector; index < _selectors.Count; index++)
-                {
-                    _selectors[index] = _selectors[index] with { Offset = _selectors[index].Offset + offset };
-                }
-
+                var offset = ParseDuration(_tokens.Next);
+                _inputs.UpdateSelectors(firstInput, selector => selector with { Offset = selector.Offset + offset });
                 ReadOperand();
             }
             else if (_tokens.TryTake("@"))
@@ -145,6 +160,9 @@ internal sealed class ExpressionAnalysis
             }
         }
     }
+
+    private static TimeSpan ParseDuration(string text) =>
+        PrometheusDuration.TryParse(text, out var duration) && duration.TotalDays < MaxOffsetDays ? duration : TimeSpan.Zero;
 
     private Operand ReadOperand()
     {
@@ -204,7 +222,7 @@ internal sealed class ExpressionAnalysis
                 continue;
             }
 
-            if (label == NameLabel)
+            if (label == Selector.NameLabel)
             {
                 metric = value;
             }
@@ -214,18 +232,18 @@ internal sealed class ExpressionAnalysis
             }
         }
 
-        _selectors.Add(new(text, metric is "" ? null : metric, IsRequired: _insideAbsent == 0));
+        _inputs.Selectors.Add(new(text, metric is "" ? null : metric, matchers));
 
         return new(labels) { IsSelector = true };
     }
 
     /// <summary>Reads a label matcher. A string without an operator is a metric name.</summary>
-    private (string Label, string Operation, string? Value) ReadMatcher()
+    private SelectorMatcher ReadMatcher()
     {
         var name = _tokens.Take();
         return _tokens.Next is "," or "}"
-            ? (NameLabel, "=", GetValue(name))
-            : (ParseLabelName(name), _tokens.Take(), GetValue(_tokens.Take()));
+            ? new(Selector.NameLabel, "=", GetValue(name))
+            : new(ParseLabelName(name), _tokens.Take(), GetValue(_tokens.Take()));
     }
 
     private Operand ReadAggregation(string operation)
@@ -252,15 +270,23 @@ internal sealed class ExpressionAnalysis
     private Operand ReadCall(string function)
     {
         _functions.Add(function);
-        var isAbsent = function is "absent" or "absent_over_time";
-        _insideAbsent += isAbsent ? 1 : 0;
+        var firstInput = _inputs.End;
         var arguments = _tokens.TakeList("(", ")", ReadExpression);
-        _insideAbsent -= isAbsent ? 1 : 0;
         var input = arguments.Find(argument => !argument.IsScalar) ?? Scalar;
+        if (function is "absent" or "absent_over_time")
+        {
+            _inputs.UpdateSelectors(firstInput, selector => selector.IsRequired ? selector with { Role = SelectorRole.Watched } : selector);
+            return new(input.IsSelector ? input.Labels.KeepOnly(input.Labels.Known.Keys) : AlertLabels.None) { IsCondition = true };
+        }
+
+        if (RateFunctions.Contains(function) && input.Range is { } range)
+        {
+            _inputs.RateRanges.Add(range);
+        }
+
         return function switch
         {
             "scalar" or "time" or "pi" => Scalar,
-            "absent" or "absent_over_time" => new(input.IsSelector ? input.Labels.KeepOnly(input.Labels.Known.Keys) : AlertLabels.None),
             "label_replace" or "label_join" when arguments.Count > 1 => new(WithComputedLabel(input.Labels, arguments[1])),
             "histogram_quantile" or "histogram_fraction" => new(input.Labels.Without(["le"])),
             "info" => new(AlertLabels.Any),
@@ -289,6 +315,10 @@ internal sealed class ExpressionAnalysis
 
         /// <summary>True for a plain selector. <c>absent()</c> copies labels only from such an operand.</summary>
         public bool IsSelector { get; init; }
+
+        public bool IsCondition { get; init; }
+
+        public RateRange? Range { get; init; }
 
         public string? Text { get; init; }
     }

@@ -21,9 +21,14 @@ internal sealed record ExpressionFacts(
     public bool MayFireWithoutData =>
         !Selectors.IsEmpty && Functions.Overlaps(["absent", "absent_over_time", "vector", "scalar", "unless"]);
 
-    public bool MayRead(string metric) => Selectors.Any(selector => selector.Metric is null || selector.Metric == metric);
+    public ImmutableArray<VectorJoin> Joins { get; init; } = [];
+
+    public ImmutableArray<RateRange> RateRanges { get; init; } = [];
+
+    public bool MayRead(RecordingRule recording) => Selectors.Any(selector => selector.MayRead(recording));
 }
 
-/// <param name="Metric">Null if the selector can match several metrics.</param>
-/// <param name="IsRequired">False inside <c>absent()</c> and <c>absent_over_time()</c>.</param>
-internal sealed record Selector(string Text, string? Metric, bool IsRequired, TimeSpan Offset = default);
+/// <summary>The argument of a function that needs two samples, such as <c>rate()</c>.</summary>
+/// <param name="Input">The selector, or the expression of a subquery.</param>
+/// <param name="Brackets">The range as it is written, such as <c>[5m]</c>.</param>
+internal sealed record RateRange(string Input, string Brackets, TimeSpan Length);

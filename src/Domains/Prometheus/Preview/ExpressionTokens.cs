@@ -19,6 +19,10 @@ internal sealed partial class ExpressionTokens(string expression)
 
     public string JoinFrom(int start) => string.Concat(_tokens[start.._position]);
 
+    public ArraySegment<string> SliceFrom(int start) => new(_tokens, start, _position - start);
+
+    public static bool IsComparison(string token) => token is "==" or "!=" or "<" or "<=" or ">" or ">=";
+
     /// <summary>Removes the differences in whitespace and comments.</summary>
     public static string Normalize(string expression) => string.Join(' ', Split(expression));
 
@@ -78,8 +82,8 @@ internal sealed partial class ExpressionTokens(string expression)
         var start = 0;
         while (start < text.Length)
         {
-            var range = RangeRegex().Match(text, start);
-            var (kind, end) = range.Success ? (PromqlToken.Symbol, start + range.Length) : PromqlTokenizer.Read(text, start);
+            var match = RangeOrExponentRegex().Match(text, start);
+            var (kind, end) = match.Success ? (PromqlToken.Symbol, start + match.Length) : PromqlTokenizer.Read(text, start);
             if (kind != PromqlToken.Blank)
             {
                 // A lone quote is not an operand, so the analysis rejects an unclosed string.
@@ -90,6 +94,6 @@ internal sealed partial class ExpressionTokens(string expression)
         }
     }
 
-    [GeneratedRegex("""\G\[[^\[\]"'`#]*\]""")]
-    private static partial Regex RangeRegex();
+    [GeneratedRegex("""\G\[[^\[\]"'`#]*\]|\G[0-9.][0-9_.]*[eE][+-][0-9]+""")]
+    private static partial Regex RangeOrExponentRegex();
 }

@@ -10,17 +10,37 @@ internal sealed class HistoryQueries(IQueryTransport transport, QueryBudget budg
     /// <summary>Prometheus rejects a query with more steps.</summary>
     private const int MaxSteps = 11_000;
     private const int MinStepsToSplit = 1000;
+    private const int HealthProbes = 10;
     private const int MaxRanges = 2_000_000;
 
     /// <summary>Thanos must use complete, deduplicated raw data. Other servers ignore these parameters.</summary>
     private const string ThanosParameters = "partial_response=false&dedup=true&max_source_resolution=0";
 
     private readonly Dictionary<(string?, TimeSpan), int> _metricCounts = [];
-    private readonly Dictionary<(string, StepGrid), int> _firstSteps = [];
+    private readonly Dictionary<(string, StepGrid), bool[]> _presence = [];
+
+    /// <summary>Runs one of the preview's own queries, whose failure is never the fault of a rule.</summary>
+    /// <inheritdoc cref="EvaluateRuleAsync"/>
+    public async Task<List<RangeSeries>> QueryRangeAsync(
+        string expression,
+        StepGrid grid,
+        StepRange range,
+        CancellationToken cancellationToken
+    )
+    {
+        try
+        {
+            return await EvaluateRuleAsync(expression, grid, range, cancellationToken);
+        }
+        catch (QueryException error) when (error.Failure.IsCausedByRule)
+        {
+            throw new QueryException(ReplayFailureKind.NotReplayed, "the server rejected an additional query of the preview");
+        }
+    }
 
     /// <returns>The series. A series appears once for each query that returned it.</returns>
     /// <exception cref="QueryException">The result is unknown.</exception>
-    public async Task<List<RangeSeries>> QueryRangeAsync(
+    public async Task<List<RangeSeries>> EvaluateRuleAsync(
         string expression,
         StepGrid grid,
         StepRange range,
@@ -29,12 +49,11 @@ internal sealed class HistoryQueries(IQueryTransport transport, QueryBudget budg
     {
         var result = new List<RangeSeries>();
         var size = Math.Min(MaxSteps, range.End - range.Start);
+        int? repeatedStart = null;
         for (var start = range.Start; start < range.End; )
         {
             var end = Math.Min(start + size, range.End);
-            var path =
-                $"api/v1/query_range?query={Uri.EscapeDataString(expression)}&{FormatPeriod(grid[start], grid[end - 1])}"
-                + $"&step={grid.Step.TotalSeconds}";
+            var path = FormatRangeQuery(expression, grid[start], grid[end - 1], grid.Step);
             try
             {
                 var shards = await SendAsync(path, json => RangeResponse.Parse(json.Span, grid), cancellationToken);
@@ -48,6 +67,12 @@ internal sealed class HistoryQueries(IQueryTransport transport, QueryBudget budg
             {
                 // Prometheus reports its sample limit as an evaluation error.
                 size /= 4;
+            }
+            catch (QueryException error) when (error.Failure.Kind == ReplayFailureKind.EvaluationError && repeatedStart != start)
+            {
+                // Thanos reports an outage in the same way. The query is repeated, because the outage may have ended before the check.
+                await CheckHealthAsync(grid[start], grid[end - 1], cancellationToken);
+                repeatedStart = start;
             }
 
             if (result.Count > RangeResponse.MaxSeries || result.Sum(series => series.Ranges.Count) > MaxRanges)
@@ -67,26 +92,54 @@ internal sealed class HistoryQueries(IQueryTransport transport, QueryBudget budg
         {
             var match = selector is null ? "" : $"&match%5B%5D={Uri.EscapeDataString(selector)}";
             var path = $"api/v1/label/__name__/values?{FormatPeriod(budget.Start - offset, budget.End - offset)}{match}";
-            count = (await SendAsync(path, CountValues, cancellationToken)).Max();
+            count = (await SendTrivialAsync(path, CountValues, cancellationToken)).Max();
             _metricCounts[(selector, offset)] = count;
         }
 
         return count;
     }
 
-    /// <summary>Returns the first step at which the selector has a sample, or the number of steps if it has none.</summary>
+    /// <summary>Returns true for each step at which the expression has a result.</summary>
     /// <exception cref="QueryException">The result is unknown.</exception>
-    public async Task<int> FindFirstStepAsync(string selector, StepGrid grid, CancellationToken cancellationToken)
+    public async Task<bool[]> FindPresenceAsync(string expression, StepGrid grid, CancellationToken cancellationToken)
     {
-        if (!_firstSteps.TryGetValue((selector, grid), out var step))
+        if (!_presence.TryGetValue((expression, grid), out var isPresent))
         {
-            var matrix = await QueryRangeAsync($"count({selector})", grid, new(0, grid.Count), cancellationToken);
-            step = matrix.SelectMany(series => series.Ranges, (_, range) => range.Start).DefaultIfEmpty(grid.Count).Min();
-            _firstSteps[(selector, grid)] = step;
+            var matrix = await QueryRangeAsync($"count({expression})", grid, new(0, grid.Count), cancellationToken);
+            isPresent = new bool[grid.Count];
+            foreach (var range in matrix.SelectMany(series => series.Ranges))
+            {
+                isPresent.AsSpan(range.Start..range.End).Fill(true);
+            }
+
+            _presence[(expression, grid)] = isPresent;
         }
 
-        return step;
+        return isPresent;
     }
+
+    /// <summary>The check covers the period of the failed query, because Thanos selects its stores by time.</summary>
+    private async Task CheckHealthAsync(DateTimeOffset start, DateTimeOffset end, CancellationToken cancellationToken)
+    {
+        var step = TimeSpan.FromMinutes(Math.Floor((end - start).TotalMinutes / HealthProbes) + 1);
+        await SendTrivialAsync(FormatRangeQuery("count(up)", start, end, step), json => json.Length, cancellationToken);
+    }
+
+    /// <summary>Sends a request that every healthy server can evaluate.</summary>
+    private async Task<T[]> SendTrivialAsync<T>(string path, Func<ReadOnlyMemory<byte>, T> parse, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await SendAsync(path, parse, cancellationToken);
+        }
+        catch (QueryException error) when (error.Failure.IsCausedByRule)
+        {
+            throw new QueryException(ReplayFailureKind.ServerError, "the server fails even on a trivial query. Check the server's log");
+        }
+    }
+
+    private static string FormatRangeQuery(string expression, DateTimeOffset start, DateTimeOffset end, TimeSpan step) =>
+        $"api/v1/query_range?query={Uri.EscapeDataString(expression)}&{FormatPeriod(start, end)}&step={step.TotalSeconds}";
 
     private static int CountValues(ReadOnlyMemory<byte> json) =>
         JsonElement.Parse(json.Span).GetProperty("data") is { ValueKind: JsonValueKind.Array } values ? values.GetArrayLength() : 0;

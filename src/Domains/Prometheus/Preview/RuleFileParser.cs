@@ -1,3 +1,4 @@
+using System.Text.Json;
 using GitOpsOperator.Domains.Prometheus.Spec;
 using GitOpsOperator.Reconcile.Preview;
 using static GitOpsOperator.Domains.Prometheus.Spec.ConfigReader;
@@ -23,7 +24,7 @@ internal sealed class RuleFileParser(ServerSettings settings)
                     var rule = ParseRule(resource, group, fields);
                     if (GetText(fields["record"]) is { Length: > 0 } metric)
                     {
-                        recordings.Add(new(metric, rule.Definition, rule.ReadsMetric));
+                        recordings.Add(new(metric, rule.Definition, ListFixedLabels(rule), rule.Reads));
                     }
                     else
                     {
@@ -51,21 +52,55 @@ internal sealed class RuleFileParser(ServerSettings settings)
             GetDuration(rule["keep_firing_for"]) ?? default,
             int.TryParse(GetText(group["limit"]), out var limit) ? limit : 0
         );
-        var definition = string.Join(
-            '\n',
-            name,
-            ExpressionTokens.Normalize(expression),
-            (interval, offset, limit, evaluation.For, evaluation.KeepFiringFor),
-            string.Join('\0', labels),
-            string.Join('\0', MergeTexts(rule["annotations"]))
-        );
+        var fields = ListFields(group, rule);
+        var normalizedExpression = ExpressionTokens.Normalize(expression);
+        var definition = JsonSerializer.Serialize(fields.SetItem("expr", normalizedExpression).SetItem("alert", name));
         return new(name, resource, expression, definition, PredictLabels(facts, labels).With("alertname", name))
         {
             Evaluation = evaluation,
             LabelTemplates = labels,
-            ReadsMetric = metric => facts?.MayRead(metric) ?? true,
+            Fields = fields,
+            NormalizedExpression = normalizedExpression,
+            Reads = recording => facts?.MayRead(recording) ?? true,
         };
     }
+
+    /// <summary>Includes the fields that the replay ignores, such as Mimir's <c>source_tenants</c>, because they affect the rule.</summary>
+    private static ImmutableSortedDictionary<string, string> ListFields(ConfigMapping group, ConfigMapping rule)
+    {
+        IEnumerable<(string Name, string? Value)> fields =
+        [
+            .. group
+                .Where(entry => entry.Key is not ("name" or "rules" or "labels"))
+                .Select(entry => ($"group.{entry.Key}", FormatSetting(entry.Key, entry.Value))),
+            .. rule.Where(entry => entry.Key is not ("alert" or "record" or "expr" or "labels" or "annotations"))
+                .Select(entry => (entry.Key, FormatSetting(entry.Key, entry.Value))),
+            .. MergeTexts(group["labels"], rule["labels"]).Select(label => ($"labels.{label.Key}", (string?)label.Value)),
+            .. MergeTexts(rule["annotations"]).Select(annotation => ($"annotations.{annotation.Key}", (string?)annotation.Value)),
+        ];
+        return ImmutableSortedDictionary
+            .Create<string, string>(StringComparer.Ordinal)
+            .SetItems(fields.Where(entry => entry.Value is not null).Select(entry => KeyValuePair.Create(entry.Name, entry.Value!)));
+    }
+
+    /// <summary>Returns null for a default value. A <c>query_offset</c> of 0 is kept, because it overrides the server's setting.</summary>
+    private static string? FormatSetting(string name, ConfigNode value)
+    {
+        if (GetDuration(value) is { } duration)
+        {
+            return duration == TimeSpan.Zero && name != "query_offset" ? null : Duration.Format(duration);
+        }
+
+        return value switch
+        {
+            ConfigSequence items => $"[{string.Join(", ", items.Select(item => FormatSetting(name, item)))}]",
+            ConfigMapping mapping => ConfigWriter.Write(mapping),
+            _ => GetText(value),
+        };
+    }
+
+    /// <summary>A recording rule does not expand templates in its labels.</summary>
+    private static ImmutableDictionary<string, string> ListFixedLabels(AlertRule rule) => rule.Labels.Known.SetItems(rule.LabelTemplates);
 
     private AlertLabels PredictLabels(ExpressionFacts? facts, SortedDictionary<string, string> ruleLabels)
     {

@@ -28,9 +28,27 @@ internal sealed class RuleReplayer(IQueryTransport transport, Func<AlertRule, st
         }
         catch (QueryException error)
         {
-            var isMistake = error.Failure.Kind is ReplayFailureKind.EvaluationError or ReplayFailureKind.InvalidExpression;
-            return new() { Failure = error.Failure, Warnings = isMistake ? ["the server cannot evaluate the rule"] : [] };
+            return new()
+            {
+                Failure = error.Failure,
+                Warnings = error.Failure.IsCausedByRule ? ["the server cannot evaluate the rule"] : [],
+            };
         }
+    }
+
+    public async Task<RuleDiagnosis> DiagnoseAsync(AlertRule rule, bool hasFired, QueryBudget budget, CancellationToken cancellationToken)
+    {
+        if (_queries is null || ExpressionAnalysis.Analyze(rule.Expression) is not { } facts)
+        {
+            throw new InvalidOperationException("Only a replayed rule can be diagnosed");
+        }
+
+        var gaps = await FindGapsAsync(_queries, budget.Start - TimeSpan.FromHours(1), budget.End, cancellationToken);
+        return await new SilentRuleCheck(_queries, budget, gaps, expression => restrict(rule, expression)).RunAsync(
+            facts,
+            hasFired,
+            cancellationToken
+        );
     }
 
     private async Task<RuleHistory> QueryAndReplayAsync(
@@ -54,7 +72,7 @@ internal sealed class RuleReplayer(IQueryTransport transport, Func<AlertRule, st
         var matrix =
             _last.Query == (expression, grid)
                 ? _last.Matrix
-                : await queries.QueryRangeAsync(expression, grid, new(0, grid.Count), cancellationToken);
+                : await queries.EvaluateRuleAsync(expression, grid, new(0, grid.Count), cancellationToken);
         _last = ((expression, grid), matrix);
         if (ExpressionAnalysis.Analyze(rule.Expression) is not { } facts)
         {

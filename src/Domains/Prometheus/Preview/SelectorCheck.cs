@@ -1,4 +1,3 @@
-using System.Text.Json;
 using GitOpsOperator.Monitoring.Access;
 using GitOpsOperator.Reconcile.Preview;
 
@@ -23,11 +22,30 @@ internal sealed class SelectorCheck(HistoryQueries queries, QueryBudget budget, 
     {
         try
         {
-            foreach (var selector in facts.Selectors.Where(selector => !AlertMetrics.Contains(selector.Metric)))
+            var selectors = facts.Selectors.Where(selector => !AlertMetrics.Contains(selector.Metric)).ToList();
+            var matched = new List<Selector>();
+            foreach (var selector in selectors)
             {
-                history = await HasSeriesAsync(selector.Text, selector.Offset, cancellationToken)
-                    ? await CheckAgeAsync(history, selector, rule, cancellationToken)
-                    : await ReportEmptyAsync(history, selector, rules, cancellationToken);
+                if (await HasSeriesAsync(selector.Text, selector.Offset, cancellationToken))
+                {
+                    matched.Add(selector);
+                }
+            }
+
+            foreach (var selector in selectors.Except(matched))
+            {
+                history =
+                    selector.Role == SelectorRole.Optional || matched.Exists(selector.IsFallbackFor)
+                        ? history with
+                        {
+                            Notes = history.Notes.Add($"the optional selector {selector.Text} has no series"),
+                        }
+                        : await ReportEmptyAsync(history, selector, rules, cancellationToken);
+            }
+
+            foreach (var selector in matched)
+            {
+                history = await CheckAgeAsync(history, selector, rule, cancellationToken);
             }
 
             return history;
@@ -53,7 +71,9 @@ internal sealed class SelectorCheck(HistoryQueries queries, QueryBudget budget, 
         var offset = selector.Offset == TimeSpan.Zero ? "" : $" offset {Duration.Format(selector.Offset)}";
         var metric = selector.Metric;
         var hasOtherSeries =
-            metric is not null && selector.Text != metric && await HasSeriesAsync(SelectMetric(metric), selector.Offset, cancellationToken);
+            metric is not null
+            && selector.Text != metric
+            && await HasSeriesAsync(Selector.SelectMetric(metric), selector.Offset, cancellationToken);
         var fix = hasOtherSeries ? "The metric exists, so check the labels" : "Check the spelling, and that the metric is scraped";
         history = history with { Warnings = [.. history.Warnings.Union([$"no series match {selector.Text}{offset}. {fix}"])] };
         if (metric is null || hasOtherSeries)
@@ -80,14 +100,15 @@ internal sealed class SelectorCheck(HistoryQueries queries, QueryBudget budget, 
         CancellationToken cancellationToken
     )
     {
-        if (selector is not { IsRequired: true, Metric: { } metric })
+        if (selector is not { IsRequired: true, FallbackGroup: null, Metric: { } metric })
         {
             return history;
         }
 
         var step = TimeSpan.FromMinutes(Math.Ceiling((budget.End - budget.Start).TotalMinutes / AgeProbes));
         var grid = StepGrid.Align(budget.Start - selector.Offset, budget.End - selector.Offset, step);
-        var firstStep = await queries.FindFirstStepAsync(restrict(SelectMetric(metric)), grid, cancellationToken);
+        var presence = await queries.FindPresenceAsync(restrict(Selector.SelectMetric(metric)), grid, cancellationToken);
+        var firstStep = presence.TakeWhile(isPresent => !isPresent).Count();
         var evaluations = grid with { Start = grid.Start + selector.Offset };
         if (!gaps.MarkAffectedSteps(evaluations).Take(firstStep).Contains(false))
         {
@@ -105,13 +126,11 @@ internal sealed class SelectorCheck(HistoryQueries queries, QueryBudget budget, 
     private async Task<bool> HasSeriesAsync(string selector, TimeSpan offset, CancellationToken cancellationToken) =>
         await queries.CountMetricsAsync(restrict(selector), offset, cancellationToken) > 0;
 
-    private static string SelectMetric(string metric) => $"{{__name__={JsonSerializer.Serialize(metric)}}}";
-
     private static RuleHistory Withdraw(RuleHistory history, string reason, ReplayFailureKind kind = ReplayFailureKind.NotReplayed) =>
         history with
         {
             Firings = null,
             Alerts = [],
-            Failure = history.Failure ?? new(kind, reason),
+            Failure = history.Failure is null || kind == ReplayFailureKind.ServerError ? new(kind, reason) : history.Failure,
         };
 }

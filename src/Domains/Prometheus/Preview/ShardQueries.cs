@@ -26,7 +26,19 @@ internal sealed class ShardQueries(
         Func<ReadOnlyMemory<byte>, T> parse,
         TimeSpan timeout,
         CancellationToken cancellationToken
-    ) => Task.WhenAll(Enumerable.Range(0, Shards).Select(shard => QueryShardAsync(shard, path, parse, timeout, cancellationToken)));
+    ) =>
+        Task.WhenAll(
+            Enumerable
+                .Range(0, Shards)
+                .Select(shard =>
+                    QueryRetry.RunAsync(
+                        remaining => QueryShardAsync(shard, path, parse, remaining, cancellationToken),
+                        timeout,
+                        time,
+                        cancellationToken
+                    )
+                )
+        );
 
     private async Task<T> QueryShardAsync<T>(
         int shard,

@@ -7,4 +7,7 @@ internal sealed class UnavailableReplayer(string reason) : IRuleReplayer
 {
     public Task<RuleHistory> ReplayAsync(AlertRule rule, AlertRuleSet rules, QueryBudget budget, CancellationToken cancellationToken) =>
         Task.FromResult(RuleHistory.CreateUnknown(reason));
+
+    public Task<RuleDiagnosis> DiagnoseAsync(AlertRule rule, bool hasFired, QueryBudget budget, CancellationToken cancellationToken) =>
+        Task.FromResult(new RuleDiagnosis([], [], new(ReplayFailureKind.NotReplayed, reason)));
 }

@@ -1,0 +1,37 @@
+namespace GitOpsOperator.Domains.Prometheus.Preview;
+
+/// <summary>A binary operation that has a result only for series with matching labels. Each part is a list of tokens.</summary>
+/// <param name="Matching">The <c>on</c> or <c>ignoring</c> clause, if there is one.</param>
+internal sealed record VectorJoin(ArraySegment<string> Left, string Operation, ArraySegment<string> Matching, ArraySegment<string> Right)
+{
+    /// <summary>True if the join may be meant to select some series, so that having no match can be normal.</summary>
+    public bool MayBeFilter => Operation == "and" || Matching.Contains("on", StringComparer.OrdinalIgnoreCase);
+
+    /// <summary>False if the series of a side depend on a condition that <see cref="RemoveThresholds"/> cannot remove.</summary>
+    public bool IsCheckable => !HasCondition(Left) && !HasCondition(Right);
+
+    /// <summary>An expression that has a result whenever the labels match, regardless of the values.</summary>
+    public string MatchQuery => $"({RemoveThresholds(Left)}) and {string.Join(' ', Matching.AsEnumerable())} ({RemoveThresholds(Right)})";
+
+    /// <summary>Adds <c>bool</c> to each comparison, which then keeps all series.</summary>
+    public static string RemoveThresholds(IEnumerable<string> side) =>
+        string.Join(
+            ' ',
+            PairWithNext(side)
+                .Select(pair => ExpressionTokens.IsComparison(pair.Token) && pair.Next != "bool" ? $"{pair.Token} bool" : pair.Token)
+        );
+
+    /// <summary><c>topk by</c> is not a condition. It keeps a series of each group, and is the usual way to remove duplicates.</summary>
+    private static bool HasCondition(IEnumerable<string> side) =>
+        PairWithNext(side)
+            .Any(pair =>
+                (pair.Token.ToLowerInvariant(), pair.Next)
+                    is
+                        ("unless" or "absent" or "absent_over_time" or "count_values" or "limit_ratio" or "alerts", _)
+                        or
+                        ("topk" or "bottomk" or "limitk", "(")
+            );
+
+    private static IEnumerable<(string Token, string Next)> PairWithNext(IEnumerable<string> tokens) =>
+        tokens.Zip(tokens.Skip(1).Select(token => token.ToLowerInvariant()).Append(""));
+}

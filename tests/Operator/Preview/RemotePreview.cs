@@ -1,0 +1,27 @@
+using GitOpsOperator.Domains.Prometheus.Preview;
+using GitOpsOperator.Monitoring.Access;
+using GitOpsOperator.Reconcile.Preview;
+using GitOpsOperator.TestKit;
+
+namespace GitOpsOperator.Operator.Tests.Preview;
+
+/// <summary>Previews rules on the server at a URL, for the same period as <see cref="PreviewCheckout"/> but without Git.</summary>
+internal static class RemotePreview
+{
+    public static async Task<AlertPreview> RunAsync(string url, string[] before, string[] after, IAlertRoutes? routes = null)
+    {
+        using var server = new RemoteServer(new HttpClient { BaseAddress = new(url) }, "prometheus");
+        var replayer = new RuleReplayer(server, (_, expression) => expression);
+        var change = new RuleChange(null, Parse(PreviewCheckout.RuleFile(before)), Parse(PreviewCheckout.RuleFile(after)), replayer);
+        var limits = new PreviewLimits(100, Patience.Left, Patience.Left)
+        {
+            History = TimeSpan.FromHours(3),
+            End = BackfilledPrometheus.Start.AddMinutes(PreviewCheckout.Minutes),
+        };
+        var engine = new PreviewEngine(_ => [new(routes, routes, "the routes are unknown")], limits, TimeProvider.System);
+        return await engine.RunAsync([change], [], TestContext.Current.CancellationToken);
+    }
+
+    public static AlertRuleSet Parse(string ruleFile) =>
+        new RuleFileParser(new(TimeSpan.FromMinutes(1), TimeSpan.Zero, [], [(default, [])])).Parse([new(null, ruleFile, null)]);
+}

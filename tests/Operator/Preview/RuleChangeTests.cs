@@ -1,0 +1,136 @@
+using GitOpsOperator.Reconcile.Preview;
+
+namespace GitOpsOperator.Operator.Tests.Preview;
+
+/// <summary>Tests which rules a preview lists, and how it presents their changes.</summary>
+public sealed class RuleChangeTests : IAsyncLifetime
+{
+    private MockPrometheus _mock = null!;
+
+    public async ValueTask InitializeAsync() => _mock = await MockPrometheus.StartAsync();
+
+    public ValueTask DisposeAsync() => _mock.DisposeAsync();
+
+    [Theory]
+    [InlineData("ratio{slo='a'}", false, false)]
+    [InlineData("ratio{slo!='b'}", false, false)]
+    [InlineData("ratio{slo!~'b|c'}", false, false)]
+    [InlineData("ratio{job='web'}", false, false)]
+    [InlineData("{__name__=~'link_.*'}", false, false)]
+    [InlineData("burn{slo='a'}", false, false)]
+    [InlineData("burn{slo='b'}", true, false)]
+    [InlineData("ratio{cluster='prod'}", true, false)]
+    [InlineData("{__name__=~'rat.*'}", true, false)]
+    [InlineData("ratio{slo=~'[[:alpha:]]'}", true, false)]
+    [InlineData("ratio{slo='b'}", true, true)]
+    public async Task Recording_rule_affects_only_the_alerts_that_can_select_its_series(string selector, bool isListed, bool losesInput)
+    {
+        string[] rules =
+        [
+            "record: ratio, expr: up, labels: {slo: a}",
+            "record: burn, expr: \"ratio{slo='a'}\"",
+            "record: burn, expr: \"ratio{slo='b'}\"",
+            $"alert: A, expr: \"{selector} > 1\"",
+        ];
+        string[] extendedRules = [.. rules, "record: ratio, expr: \"up{job='api'}\", labels: {slo: b}"];
+
+        var addition = await PreviewAsync(rules, extendedRules);
+        var removal = await PreviewAsync(extendedRules, rules);
+
+        Assert.Equal((isListed, isListed), (!addition.Rules.IsEmpty, !removal.Rules.IsEmpty));
+        Assert.Equal(losesInput, PreviewMessages.ListWarnings(removal, 1).Any());
+    }
+
+    [Theory]
+    [InlineData("source_tenants: [a]", "source_tenants: [a, b]", true)]
+    [InlineData("", "partial_response_strategy: warn", true)]
+    [InlineData("", "query_offset: 0s", true)]
+    [InlineData("limit: 1", "limit: 2", true)]
+    [InlineData("", "limit: 0", false)]
+    [InlineData("interval: 60s", "interval: 1m", false)]
+    public void Definition_reflects_the_settings_of_the_group(string before, string after, bool differs)
+    {
+        Assert.Equal(differs, Define(before) != Define(after));
+
+        static string Define(string setting) =>
+            RemotePreview.Parse($"{PreviewCheckout.RuleFile("alert: A, expr: up")}  {setting}").Rules[0].Definition;
+    }
+
+    [Fact]
+    public async Task Every_format_shows_the_changed_fields()
+    {
+        var longText = new string('x', 200);
+
+        var preview = await PreviewAsync(
+            ["alert: A, expr: up > 1, labels: {severity: info}", $"alert: B, expr: up>1, annotations: {{summary: {longText} old}}"],
+            ["alert: A, expr: up > 2, for: 5m", $"alert: B, expr: up > 1, for: 5m, annotations: {{summary: {longText} new}}"]
+        );
+
+        Assert.StartsWith(
+            $"""
+            Alert preview
+              ~ A, B
+                  expr of A: up > 1 → up > 2
+                  for: (not set) → 5m
+                  labels.severity of A: info → (not set)
+                  annotations.summary of B: …{longText[..29]} old → …{longText[..29]} new
+                  fires before:
+            """,
+            PreviewText.Write(preview),
+            StringComparison.Ordinal
+        );
+        Assert.Contains(
+            "| A | expr | up &gt; 1 | up &gt; 2 |\n| A, B | for | (not set) | 5m |",
+            WriteComment(preview),
+            StringComparison.Ordinal
+        );
+        Assert.Equal(
+            """{"field":"for","before":null,"after":"5m"}""",
+            PreviewJson.Write(preview)!["rules"]![0]!["changedFields"]![1]!.ToJsonString()
+        );
+    }
+
+    [Fact]
+    public async Task Count_that_splits_a_shared_row_does_not_update_the_comment()
+    {
+        string[] rules = ["alert: A, expr: sum(up) > 1", "alert: B, expr: sum(up) > 2", "alert: C, expr: sum(up) > 3"];
+        var shared = WriteComment(await PreviewAsync([], rules));
+        _mock.Counts["sum(up) > 2"] = 1;
+        var split = WriteComment(await PreviewAsync([], rules));
+
+        Assert.Contains("| A, B, C | new |", shared, StringComparison.Ordinal);
+        Assert.Contains("| A, C | new |", split, StringComparison.Ordinal);
+        Assert.Equal(PreviewMarkdown.RemoveCounts(shared), PreviewMarkdown.RemoveCounts(split));
+    }
+
+    [Theory]
+    [InlineData("up > 1", "up > 9", false)]
+    [InlineData("up > 9", "up > 1", false)]
+    [InlineData("up > 1", "up > 9, labels: {team: db}", true)]
+    [InlineData("up > 1", "up > 1, labels: {team: db}", true)]
+    public async Task Predicted_receivers_are_not_compared_with_observed_receivers(string before, string after, bool differs)
+    {
+        _mock.Counts["up > 1"] = 1;
+
+        var preview = await PreviewAsync([$"alert: A, expr: {before}"], [$"alert: A, expr: {after}"]);
+
+        Assert.Equal(differs, PreviewText.Write(preview).Contains("(before:", StringComparison.Ordinal));
+    }
+
+    private static string WriteComment(AlertPreview preview) => PreviewMarkdown.Write(preview, 65_000, _ => null);
+
+    private Task<AlertPreview> PreviewAsync(string[] before, string[] after) =>
+        RemotePreview.RunAsync($"http://127.0.0.1:{_mock.Port}", before, after, new TeamRoutes());
+
+    private sealed class TeamRoutes : IAlertRoutes
+    {
+        public string Digest => "team";
+
+        public Task<AlertRoute> RouteAsync(AlertLabels labels, CancellationToken cancellationToken) =>
+            Task.FromResult(
+                labels.IsUnknown("team")
+                    ? new AlertRoute([]) { Conditional = [new("db", true), new("chat", true)], DependsOn = ["team"] }
+                    : new AlertRoute([new(labels.Known.GetValueOrDefault("team", "chat"), true)])
+            );
+    }
+}
