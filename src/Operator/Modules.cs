@@ -5,6 +5,7 @@ using GitOpsOperator.Domains.Etcd.Cli;
 using GitOpsOperator.Domains.Prometheus;
 using GitOpsOperator.Domains.Valkey;
 using GitOpsOperator.Monitoring.Migration;
+using GitOpsOperator.Monitoring.Preview;
 using GitOpsOperator.Reconcile.Commands;
 using GitOpsOperator.Reconcile.Modules;
 using GitOpsOperator.Reconcile.Preview;
@@ -33,6 +34,8 @@ internal static class Modules
 
     public static (ICheckoutReader<RuleChange> Rules, ICheckoutReader<RouteChange> Routes) CreateCheckoutReaders() =>
         (PrometheusModule.CreateCheckoutReader(), AlertmanagerModule.CreateCheckoutReader());
+
+    public static void ReportUnreadChanges(CheckoutComparison checkout) => new UnreadChanges(checkout).Report();
 
     public static IChartOutput ReadChartOutput(SourceFile file) => new ChartOutput(AllKinds, file);
 

@@ -9,14 +9,9 @@ namespace GitOpsOperator.Monitoring.Access;
 
 /// <summary>The flags that give a command access to a server that the operator does not manage. No error quotes a credential.</summary>
 /// <param name="prefix">The start of each flag's name.</param>
-public sealed class RemoteServerOptions(string prefix, string description, bool isRequired)
+public sealed class RemoteServerOptions(string prefix, string description)
 {
-    private readonly Option<string?> _url = new($"--{prefix}-url")
-    {
-        Description = description,
-        Required = isRequired,
-        HelpName = "URL",
-    };
+    private readonly Option<string?> _url = new($"--{prefix}-url") { Description = description, HelpName = "URL" };
     private readonly Option<string?> _tokenFile = new($"--{prefix}-token-file")
     {
         Description = "File with a bearer token",

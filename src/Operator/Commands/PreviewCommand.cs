@@ -1,7 +1,6 @@
 using System.CommandLine;
 using GitOpsOperator.Reconcile.Commands;
 using GitOpsOperator.Reconcile.Preview;
-using GitOpsOperator.Sync.Rendering.Inputs;
 
 namespace GitOpsOperator.Operator.Commands;
 
@@ -17,13 +16,17 @@ internal static class PreviewCommand
             For each new, changed or removed rule, it shows how often the rule would have fired and which receivers it would have
             reached. It sends no alert and does not modify the checkout. See docs/monitoring/alert-preview.md.
             """,
-            OperatorCommand.DescribeExit(ExitCode.Success, "no rule has changed"),
-            OperatorCommand.DescribeExit(ExitCode.Changes, "rules have changed"),
-            OperatorCommand.DescribeExit(ExitCode.Blocked, "a rule is invalid")
+            OperatorCommand.DescribeExit(ExitCode.Success, "no change affects alerts"),
+            OperatorCommand.DescribeExit(ExitCode.Changes, "rules or routes have changed, or a change was not previewed"),
+            OperatorCommand.DescribeExit(ExitCode.Blocked, "a file is invalid, or a requested limit is exceeded")
         );
         var path = command.AddArgument<string>("path", "Folder or file with rule manifests or plain rule files");
         var baseRef = command.AddOption<string>("--base", "Branch, tag or commit to compare with").WithDefault(() => "main");
         var readLimits = AddLimits(command);
+        var readPolicy = AddPolicy(command);
+        var validateOnly = command.AddOption<bool>("--validate-only", "Validate the changed files without querying any server");
+        var fileUrl = command.AddOption<string?>("--file-url", "URL that precedes a file's path in the links of the Markdown output");
+        fileUrl.HelpName = "URL";
         var output = command.AddOutput("markdown");
         var render = command.AddOption(new RenderOption());
         var identity = new IdentityOptions(command);
@@ -40,20 +43,32 @@ internal static class PreviewCommand
             {
                 Identity = identity.Read(parsed),
             };
-            var (before, after) = folder.ReadVersions(parsed.GetRequiredValue(baseRef));
-            var checkout = new CheckoutComparison(before, after, limits.QueryTimeout);
-            checkout.Findings.AddRange(after.Manifests.Findings.Where(RenderRules.IsOmission));
+            var checkout = folder.ReadVersions(parsed.GetRequiredValue(baseRef));
+            checkout.RequestTimeout = limits.QueryTimeout;
+            checkout.IsOffline = parsed.GetValue(validateOnly);
             var rules = await ruleReader.ReadAsync(checkout, parsed, cancellationToken);
             var routes = await routeReader.ReadAsync(checkout, parsed, cancellationToken);
-            var result = new PreviewResult(checkout, rules, routes);
-            if (!result.HasInvalidInput)
-            {
-                result.Preview = await ReplayAsync(checkout, rules, routes, limits, cancellationToken);
-            }
-
-            result.Print(terminal, parsed.GetRequiredValue(output));
-            return result.Verdict;
+            Modules.ReportUnreadChanges(checkout);
+            var preview = checkout.HasErrors ? AlertPreview.Empty : await ReplayAsync(checkout, rules, routes, limits, cancellationToken);
+            var summary = PreviewSummary.Create(checkout, rules, preview, readPolicy(parsed));
+            new PreviewResult(checkout, preview, summary, parsed.GetValue(fileUrl)).Print(terminal, parsed.GetRequiredValue(output));
+            return summary.Verdict;
         }
+    }
+
+    private static Func<ParseResult, PreviewPolicy> AddPolicy(Command command)
+    {
+        var failOnWarnings = command.AddOption<bool>(
+            "--fail-on-warnings",
+            "Exit with 4 if there is a warning, or a change that was not previewed"
+        );
+        var maxFirings = command
+            .AddOption<int?>(
+                "--max-firings",
+                "Exit with 4 if a new or changed rule would have fired more often, or if its count is unknown"
+            )
+            .Require(count => count is null or >= 0, _ => "--max-firings: the number is negative. Use 0 or more");
+        return parsed => new(parsed.GetValue(failOnWarnings), parsed.GetValue(maxFirings));
     }
 
     private static Func<ParseResult, PreviewLimits> AddLimits(Command command)
@@ -102,7 +117,7 @@ internal static class PreviewCommand
             ReportProgress = (number, count) => progress.Write($"\rReplaying rule {number} of {count}"),
         };
 
-        var preview = await engine.RunAsync([rules], [.. checkout.UncheckedChanges, .. checkout.Notes], cancellationToken);
+        var preview = await engine.RunAsync([rules], [.. checkout.MissingTools, .. checkout.Notes], cancellationToken);
         await progress.WriteAsync("\r\e[K");
         return preview;
     }

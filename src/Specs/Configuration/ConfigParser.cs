@@ -36,7 +36,7 @@ public static class ConfigParser
             _ => $"is not valid YAML (line {error.Location.Line}, column {error.Location.Column})",
         };
 
-    private static ConfigNode Convert(YamlNode node)
+    public static ConfigNode Convert(YamlNode node)
     {
         // Unquoted scalars remain unquoted in the output, so that Prometheus or Alertmanager infers the type that the author intended.
         if (node is YamlScalar { Text: var text } scalar)

@@ -71,9 +71,9 @@ public sealed class YamlDocument
     /// Reads the first document of a program's configuration file, which has fewer restrictions than a manifest. Standard tags, empty keys
     /// and invisible characters are accepted. Other tags and invalid merge keys are skipped with a warning.
     /// </summary>
-    public static YamlDocument ReadConfiguration(string path, string text, ReadingLimits limits)
+    public static YamlDocument ReadConfiguration(string path, string text, ReadingLimits limits, int firstLine = 1)
     {
-        var document = new YamlDocument(path, new(text, 1), limits, _ => false, isManifest: false);
+        var document = new YamlDocument(path, new(text, firstLine), limits, _ => false, isManifest: false);
         document.ReadRoot();
         return document;
     }

@@ -5,8 +5,15 @@ using LibGit2Sharp;
 
 namespace GitOpsOperator.Sync.Rendering;
 
-/// <param name="Texts">The unmodified text of each YAML and <c>.rules</c> file. Paths start at the root of the checkout.</param>
-public sealed record FolderVersion(RevisionFiles Rendered, ImmutableSortedDictionary<string, string> Texts);
+/// <param name="Texts">The files under the path and the inputs of its builds. See <see cref="CheckoutTexts.Read"/>.</param>
+/// <param name="OtherChanges">The changed files of the whole checkout, if a source that may include them was not rendered.</param>
+public sealed record FolderVersion(
+    RevisionFiles Rendered,
+    IReadOnlyDictionary<string, string?> Texts,
+    IReadOnlyDictionary<string, string?> OtherChanges
+);
+
+public sealed record FolderVersions(FolderVersion Before, FolderVersion After, IReadOnlySet<string> ChangedPaths);
 
 /// <summary>Reads a path of a checkout on disk and at an earlier commit. This class never modifies the checkout.</summary>
 /// <param name="path">The folder or file, relative to the root.</param>
@@ -15,18 +22,19 @@ public sealed class CheckoutVersions(string root, string path, ManifestRenderer 
     /// <summary>Reads the commit at which HEAD left the base, so that later commits on the base do not appear as changes.</summary>
     /// <param name="scratch">An empty folder for temporary files.</param>
     /// <exception cref="IOException">The checkout cannot be read, or does not have the base.</exception>
-    public (FolderVersion Before, FolderVersion After) Read(string baseRef, string scratch)
+    public FolderVersions Read(string baseRef, string scratch)
     {
         LibGit2.IgnoreHostConfiguration();
         try
         {
             using var checkout = new Repository(root);
-            var before = Read(
-                new GitRoot(checkout, FindMergeBase(checkout, baseRef).Tree),
-                "the base commit",
-                Path.Combine(scratch, "base")
+            var baseTree = FindMergeBase(checkout, baseRef).Tree;
+            var changedPaths = ListChangedPaths(checkout, baseTree);
+            return new(
+                Read(new GitRoot(checkout, baseTree), "the base commit", Path.Combine(scratch, "base"), changedPaths),
+                Read(OpenWorkingCopy(checkout), "the checkout", Path.Combine(scratch, "head"), changedPaths),
+                changedPaths
             );
-            return (before, Read(new DiskEntry(new DirectoryInfo(root), isRoot: true), "the checkout", Path.Combine(scratch, "head")));
         }
         catch (Exception error) when (error is LibGit2SharpException or CorruptMirrorException or ArgumentException)
         {
@@ -43,26 +51,53 @@ public sealed class CheckoutVersions(string root, string path, ManifestRenderer 
             ?? throw new IOException($"HEAD and '{baseRef}' have no common commit. In a shallow clone, run: git fetch --unshallow");
     }
 
-    private FolderVersion Read(SourceEntry rootEntry, string name, string scratch)
+    private static HashSet<string> ListChangedPaths(Repository checkout, Tree baseTree)
+    {
+        var options = new LibGit2Sharp.CompareOptions { Similarity = SimilarityOptions.None };
+        using var changes = checkout.Diff.Compare<TreeChanges>(
+            baseTree,
+            DiffTargets.Index | DiffTargets.WorkingDirectory,
+            paths: null,
+            explicitPathsOptions: null,
+            options
+        );
+        return [.. changes.Select(change => change.Path)];
+    }
+
+    /// <summary>As in Git, <c>.gitignore</c> does not apply to a tracked file.</summary>
+    private FilteredEntry OpenWorkingCopy(Repository checkout)
+    {
+        var trackedPaths = checkout.Index.SelectMany(entry => TreePath.ListFromRoot(entry.Path)).ToHashSet();
+        return new(
+            new DiskEntry(new DirectoryInfo(root), isRoot: true),
+            isHidden: entry => !trackedPaths.Contains(entry.TrimEnd('/')) && checkout.Ignore.IsPathIgnored(entry)
+        );
+    }
+
+    private FolderVersion Read(SourceEntry rootEntry, string name, string scratch, HashSet<string> changedPaths)
     {
         using var repository = new Repository(Repository.Init(scratch, isBare: true));
-        var tree = new SourceTree(
-            rootEntry,
-            new() { MaxFileBytes = RepositoryLimits.MaxInspectedFileBytes },
-            renderer.Filter,
-            chargeBytes: null
+        var withoutCharts = new FilteredEntry(rootEntry, isHidden: entry => IsChartTemplates(rootEntry, entry));
+        var rendered = renderer.Render(CreateTree(withoutCharts), repository, new(name, path, mode, identity));
+        var result = rendered as RevisionFiles.Read;
+        var hasUnknownInputs = rendered is RevisionFiles.BuildFailed || result?.Findings.Any(SkipsSource) == true;
+
+        var tree = CreateTree(rootEntry);
+        using var ignored = new IgnoreRules(tree, repository.Info.Path, IgnoreFiles.FileName);
+        return new(
+            rendered,
+            new CheckoutTexts(tree, ignored, changedPaths).Read([path, .. result?.Inputs ?? []]),
+            new CheckoutTexts(tree, ignored, changedPaths).Read(hasUnknownInputs ? changedPaths : [])
         );
-        using var scanner = new FolderScanner(tree, repository, name, missingIsCorrupt: false);
-        var files = scanner.ScanFiles(
-            path,
-            file => file == path || DocumentReader.IsDocumentFile(file) || file.EndsWith(".rules", StringComparison.Ordinal)
-        ) switch
-        {
-            RevisionFiles.Read result => result.Files,
-            RevisionFiles.TooLarge tooLarge => throw new IOException(tooLarge.Message),
-            _ => [],
-        };
-        var texts = files.ToImmutableSortedDictionary(file => file.Path, file => tree.Decode(file.Content.Span), StringComparer.Ordinal);
-        return new(renderer.Render(tree, repository, new(name, path, mode, identity)), texts);
     }
+
+    private static bool SkipsSource(Finding finding) =>
+        finding.Rule == RenderRules.SourceSkipped.Id || finding.Rule == RenderRules.HelmSkipped.Id;
+
+    private static bool IsChartTemplates(SourceEntry rootEntry, string folder) =>
+        $"/{folder}".EndsWith("/templates/", StringComparison.Ordinal)
+        && rootEntry.Find(TreePath.Join(folder, "../Chart.yaml")!) is not null;
+
+    private SourceTree CreateTree(SourceEntry rootEntry) =>
+        new(rootEntry, new() { MaxFileBytes = RepositoryLimits.MaxInspectedFileBytes }, renderer.Filter, chargeBytes: null);
 }

@@ -30,6 +30,9 @@ internal sealed class PreviewCheckout : IDisposable
 
     public TestRepository Git { get; } = new();
 
+    /// <summary>The previewed path, relative to the checkout.</summary>
+    public string Folder { get; init; } = "";
+
     public static string RuleFile(params string[] rules) =>
         $"groups:\n- name: test\n  rules:\n{string.Concat(rules.Select(rule => $"  - {{{rule}}}\n"))}";
 
@@ -39,7 +42,9 @@ internal sealed class PreviewCheckout : IDisposable
     /// <summary>Changes a file without committing it.</summary>
     public PreviewCheckout Write(string path, string text)
     {
-        File.WriteAllText(Path.Combine(Git.Work, path), text);
+        var file = new FileInfo(Path.Combine(Git.Work, path));
+        file.Directory!.Create();
+        File.WriteAllText(file.FullName, text);
         return this;
     }
 
@@ -49,7 +54,7 @@ internal sealed class PreviewCheckout : IDisposable
         using var errors = new StringWriter();
         var defaults = _defaults.ExceptBy(flags, flag => flag.Key).Select(flag => $"{flag.Key}={flag.Value}");
         var code = await CommandLine.RunAsync(
-            ["preview", Git.Work, .. defaults, .. flags],
+            ["preview", Path.Combine(Git.Work, Folder), .. defaults, .. flags],
             Modules.Create,
             new() { Output = output, Error = errors }
         );

@@ -8,7 +8,7 @@ public sealed class PreviewCommandTests : IAsyncLifetime
     private const string Down = "alert: Down, expr: up == 0, labels: {namespace: team-a, severity: critical}";
     private const string Routing = """
         route: {receiver: nobody, routes: [{receiver: pager, match: {severity: critical}}]}
-        receivers: [{name: nobody}, {name: pager, webhook_configs: [{}]}]
+        receivers: [{name: nobody}, {name: pager, webhook_configs: [{url: 'http://pager.example/'}]}]
         """;
 
     private MockPrometheus _mock = null!;
@@ -140,7 +140,7 @@ public sealed class PreviewCommandTests : IAsyncLifetime
         var (code, output, _) = await _checkout.Write("values.yaml", after).RunAsync("--base=HEAD");
 
         Assert.Equal(1, code);
-        Assert.Matches("(?s)values.yaml.*\nSome changes were not previewed", output);
+        Assert.Matches("(?s)values.yaml.*Some changes were not previewed", output);
     }
 
     [Fact]

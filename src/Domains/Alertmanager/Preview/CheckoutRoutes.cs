@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.Text.Json;
 using GitOpsOperator.Domains.Alertmanager.Spec;
 using GitOpsOperator.Monitoring.Access;
+using GitOpsOperator.Monitoring.Preview;
 using GitOpsOperator.Reconcile.Checking;
 using GitOpsOperator.Reconcile.Preview;
 using GitOpsOperator.Specs.Configuration;
@@ -14,8 +15,7 @@ internal sealed class CheckoutRoutes(string imageFolder) : ICheckoutReader<Route
 {
     private readonly RemoteServerOptions _access = new(
         "alertmanager",
-        "URL of Alertmanager, with any path prefix. Without it, only routes in the folder are known",
-        isRequired: false
+        "URL of Alertmanager, with any path prefix. Without it, only routes in the folder are known"
     );
     private readonly Option<string?> _amtool = new("--amtool")
     {
@@ -28,6 +28,15 @@ internal sealed class CheckoutRoutes(string imageFolder) : ICheckoutReader<Route
 
     public async Task<RouteChange> ReadAsync(CheckoutComparison checkout, ParseResult parsed, CancellationToken cancellationToken)
     {
+        new ManifestChanges(checkout, AlertmanagerConfigKind.All[0]).Report();
+        var program = ConfigurationTool.FindProgram("amtool", parsed.GetValue(_amtool), imageFolder);
+        var sources = new RoutingComparison(checkout);
+        await sources.ReportAsync(new(checkout, program), cancellationToken);
+        if (checkout.IsOffline)
+        {
+            return new(null, null, "receivers are unknown, because --validate-only is set");
+        }
+
         _server = _access.Connect(parsed);
         RouteNode? live;
         try
@@ -42,15 +51,9 @@ internal sealed class CheckoutRoutes(string imageFolder) : ICheckoutReader<Route
             return new(null, null, $"receivers are unknown, because {error.Message}");
         }
 
-        checkout.Findings.AddRange(
-            checkout.After.Manifests.Findings.Where(finding =>
-                finding.Severity == FindingSeverity.Error && finding.Subject?.Domain == AlertmanagerConfigKind.All[0].Domain
-            )
-        );
-        var (before, after) = RoutingFiles.SelectBase(checkout, live);
+        var (before, after) = sources.SelectBase(live);
         var merger = new RouteMerger(checkout, live);
-        var program = ConfigurationTool.FindProgram("amtool", parsed.GetValue(_amtool), imageFolder);
-        var amtool = new AmtoolRouting(_ => program, "Install it from an Alertmanager release, and add it to PATH or set --amtool");
+        var amtool = new AmtoolRouting(_ => program, RoutingValidation.InstallAdvice);
         return new(
             CreateRoutes(before, checkout.Before),
             CreateRoutes(after, checkout.After),

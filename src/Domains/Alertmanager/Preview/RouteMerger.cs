@@ -1,7 +1,6 @@
 using GitOpsOperator.Domains.Alertmanager.Configuration;
 using GitOpsOperator.Domains.Alertmanager.Spec;
 using GitOpsOperator.Reconcile.Preview;
-using GitOpsOperator.Reconcile.References;
 using GitOpsOperator.Specs.Configuration;
 
 namespace GitOpsOperator.Domains.Alertmanager.Preview;
@@ -83,14 +82,7 @@ internal sealed class RouteMerger(CheckoutComparison checkout, RouteNode? live)
     private static Dictionary<string, string> RenderAll(CheckoutVersion version) =>
         version
             .Manifests.Resources.OfType<AlertmanagerConfigDocument>()
-            .Select(config =>
-                ConfigRendering.Render(
-                    config,
-                    AlertmanagerVersion.Default,
-                    ImmutableDictionary<ReferencedObject, IReadOnlyDictionary<string, string>?>.Empty,
-                    new()
-                )
-            )
+            .Select(RoutingFiles.Render)
             .Where(rendering => rendering.Route is not null)
             .ToDictionary(
                 rendering => rendering.Config.Name,

@@ -1,102 +1,141 @@
-using System.Buffers.Text;
-using System.Text;
+using System.Text.RegularExpressions;
+using GitOpsOperator.Domains.Alertmanager.Configuration;
 using GitOpsOperator.Domains.Alertmanager.Spec;
+using GitOpsOperator.Monitoring.Preview;
 using GitOpsOperator.Reconcile.Preview;
+using GitOpsOperator.Reconcile.References;
 using GitOpsOperator.Specs.Configuration;
 using GitOpsOperator.Specs.Yaml;
 
 namespace GitOpsOperator.Domains.Alertmanager.Preview;
 
-/// <summary>Finds Alertmanager's own configuration in a checkout: in a plain file, or in a Secret or ConfigMap.</summary>
-internal static class RoutingFiles
+/// <summary>A routing configuration in Alertmanager's own format.</summary>
+/// <param name="Id">Identifies the configuration in both versions of the checkout.</param>
+internal sealed record RoutingSource(string Id, SourceLocation Location, ConfigMapping Settings)
 {
-    /// <summary>Prefers a changed file to the server's routes, and the server's routes to an unchanged file.</summary>
-    public static (RouteNode? Before, RouteNode? After) SelectBase(CheckoutComparison checkout, RouteNode? live)
+    /// <summary>The text for amtool, or null for values that a chart or a role completes.</summary>
+    public string? Text { get; init; }
+
+    /// <summary>True for a whole configuration, as opposed to an AlertmanagerConfig or values.</summary>
+    public bool IsBase { get; init; }
+}
+
+/// <summary>Finds the routing configurations of a checkout: plain files, Secrets, ConfigMaps, values and AlertmanagerConfigs.</summary>
+internal static partial class RoutingFiles
+{
+    /// <param name="errors">Receives the syntax errors.</param>
+    public static Dictionary<string, RoutingSource> ReadAll(CheckoutVersion version, List<Finding> errors)
     {
-        var before = ReadAll(checkout.Before, []);
-        var errors = new List<Finding>();
-        var after = ReadAll(checkout.After, errors);
-        checkout.Findings.AddRange(errors.Where(error => checkout.IsChanged(error.Location.Path)));
-        var changedPaths = before.Keys.Union(after.Keys).Where(checkout.IsChanged).ToList();
-        if (changedPaths.FindAll(after.ContainsKey) is [var path] && after[path] is { } proposed)
-        {
-            ReportUncompared(changedPaths.Except([path]));
-            checkout.Notes.Add($"the receivers follow from the changed file {path}");
-            return (before.GetValueOrDefault(path) ?? live, proposed);
-        }
-
-        ReportUncompared(changedPaths);
-        var routes = live ?? (after.Count == 1 ? after.Values.Single() : null);
-        return (routes, routes);
-
-        void ReportUncompared(IEnumerable<string> paths) =>
-            checkout.UncheckedChanges.AddRange(
-                paths.Select(file =>
-                    $"the routes in {file} were not compared. The preview needs exactly one changed, valid Alertmanager configuration"
-                )
-            );
-    }
-
-    /// <returns>The routes by path. The value is null for a file that seems to have routes in another form, such as Helm values.</returns>
-    private static Dictionary<string, RouteNode?> ReadAll(CheckoutVersion version, List<Finding> errors)
-    {
-        var routes = new Dictionary<string, RouteNode?>();
-        foreach (var (path, text) in version.Texts)
-        {
-            var hasRoutes = Mentions("receivers") && Mentions("route") && !Mentions("kind: AlertmanagerConfig");
-            if (hasRoutes || Mentions("alertmanager.yaml:") || Mentions("alertmanager.yml:"))
+        var inFiles =
+            from file in AlertingText.ListYamlFiles(version)
+            where AlertingText.HasRoutes(file.Text) || ConfigurationKeyRegex().IsMatch(file.Text)
+            from entry in ReadFile(file, errors).Index()
+            select entry.Item with
             {
-                var configuration = FindConfiguration(text);
-                routes[path] = RouteNode.ReadRoot(configuration);
-                errors.AddRange(FindUndefinedReceivers(configuration).Select(name => CreateError(path, text, name)));
-            }
-
-            bool Mentions(string word) => text.Contains(word, StringComparison.Ordinal);
-        }
-
-        return routes;
+                Id = $"{file.Path} {entry.Index}",
+            };
+        var manifests = version.Manifests.Resources.OfType<AlertmanagerConfigDocument>().Select(ReadManifest);
+        return inFiles.Concat(manifests).ToDictionary(source => source.Id);
     }
 
-    private static ConfigNode? FindConfiguration(string text)
-    {
-        try
-        {
-            var documents = DocumentSplitter.Split(text).Select(part => ConfigParser.Parse(part.Text)).OfType<ConfigMapping>().ToList();
-            var embedded =
-                from document in documents
-                from entry in new[] { document["stringData"], document["data"] }.OfType<ConfigMapping>().SelectMany(data => data)
-                where entry.Key is "alertmanager.yaml" or "alertmanager.yml"
-                let value = (entry.Value as ConfigScalar)?.Text ?? ""
-                select ConfigParser.Parse(Base64.IsValid(value) ? Encoding.UTF8.GetString(Convert.FromBase64String(value)) : value);
-            return embedded.Concat(documents).Where(node => RouteNode.ReadRoot(node) is not null).ToList() is [var root] ? root : null;
-        }
-        catch (InvalidDataException)
-        {
-            // The caller reports the file as not compared.
-            return null;
-        }
-    }
-
-    private static IEnumerable<string> FindUndefinedReceivers(ConfigNode? configuration)
-    {
-        var receivers = (configuration as ConfigMapping)?["receivers"] as ConfigSequence ?? [];
-        var names = receivers.OfType<ConfigMapping>().Select(receiver => (receiver["name"] as ConfigScalar)?.Text).ToHashSet();
-        return (RouteNode.ReadRoot(configuration)?.All ?? [])
-            .Select(route => route.Receiver.Name)
-            .Where(name => !names.Contains(name))
-            .Distinct();
-    }
-
-    private static Finding CreateError(string path, string text, string receiver)
-    {
-        var line = Array.FindIndex(text.Split('\n'), candidate => candidate.Contains(receiver, StringComparison.Ordinal)) + 1;
-        var message = $"undefined receiver {DisplayText.Quote(receiver)}. Correct the name, or add it to receivers";
-        return new(
-            FindingSeverity.Error,
-            new(path, Math.Max(line, 1), 1),
-            "route",
-            message,
-            AlertmanagerValidationRules.RefusedByAlertmanager.Id
+    public static ConfigRendering Render(AlertmanagerConfigDocument config) =>
+        ConfigRendering.Render(
+            config,
+            AlertmanagerVersion.Default,
+            ImmutableDictionary<ReferencedObject, IReadOnlyDictionary<string, string>?>.Empty,
+            new()
         );
+
+    private static IEnumerable<RoutingSource> ReadFile(CheckoutFile file, List<Finding> errors)
+    {
+        if (IsConfiguration(file) && !AlertingText.HoldsVariables(file.Path))
+        {
+            return ReadConfiguration(file, errors);
+        }
+
+        var roots = file.Roots.Where(root => root.FindText("kind") is null or "Secret" or "ConfigMap" or "HelmRelease" or "Application");
+        return file.SyntaxErrors.Any() ? [] : roots.SelectMany(CheckoutFile.ListNodes).SelectMany(ReadNested);
+
+        IEnumerable<RoutingSource> ReadNested(YamlNode node) =>
+            node switch
+            {
+                YamlScalar scalar when file.FindEmbedded(scalar) is { } embedded && IsConfiguration(embedded) => ReadConfiguration(
+                    embedded,
+                    errors
+                ),
+                YamlMapping values when HasRoute(values) => [new("", values.Location, (ConfigMapping)ConfigParser.Convert(values))],
+                _ => [],
+            };
     }
+
+    private static bool IsConfiguration(CheckoutFile file) =>
+        AlertingText.HasRoutes(file.Text) && (RootKeyRegex().IsMatch(file.Text) || file.Roots.Any(HasRoute));
+
+    private static bool HasRoute(YamlNode node) =>
+        (node.FindField("route").FindField("receiver") ?? node.FindField("route").FindField("routes")) is not null;
+
+    private static List<RoutingSource> ReadConfiguration(CheckoutFile file, List<Finding> errors)
+    {
+        if (AlertingText.IsTemplate(file.Text) || GeneratedValueRegex().IsMatch(file.Text))
+        {
+            return [];
+        }
+
+        errors.AddRange(file.SyntaxErrors);
+        if (file.SyntaxErrors.Any() || file.Roots.FirstOrDefault() is not YamlMapping root)
+        {
+            return [];
+        }
+
+        file.ComparedNodes.Add(root);
+        return
+        [
+            new("", new(file.Path, file.LineOffset + 1, 1), (ConfigMapping)ConfigParser.Convert(root)) { Text = file.Text, IsBase = true },
+        ];
+    }
+
+    /// <summary>The integrations need Secrets, so amtool gets only the receivers' names, and the comparison uses their specs.</summary>
+    private static RoutingSource ReadManifest(AlertmanagerConfigDocument config)
+    {
+        const string Parent = "parent";
+        var rendering = Render(config);
+        var specs = config
+            .Spec["receivers"]
+            .Items.DistinctBy(spec => spec["name"].Text)
+            .ToDictionary(spec => $"{config.Name}/{spec["name"].Text}");
+        var settings = new ConfigMapping
+        {
+            { "route", rendering.Route ?? [] },
+            { "inhibit_rules", new ConfigSequence(rendering.Inhibitions) },
+            { "time_intervals", new ConfigSequence(rendering.Intervals) },
+            {
+                "receivers",
+                new ConfigSequence(specs.Select(spec => CreateReceiver(spec.Key).With("spec", ConfigParser.Parse($"{spec.Value}")!)))
+            },
+        };
+        var parentRoute = new ConfigMapping
+        {
+            { "receiver", Parent },
+            {
+                "routes",
+                new ConfigSequence { settings["route"]! }
+            },
+        };
+        var checkable = settings
+            .With("route", parentRoute)
+            .With("receivers", new ConfigSequence(specs.Keys.Append(Parent).Select(CreateReceiver)));
+        return new(config.Name, config.Location, settings) { Text = ConfigWriter.Write(checkable) };
+
+        static ConfigMapping CreateReceiver(string name) => new() { { "name", name } };
+    }
+
+    [GeneratedRegex(@"alertmanager\.ya?ml")]
+    private static partial Regex ConfigurationKeyRegex();
+
+    [GeneratedRegex("^(?:route|receivers):", RegexOptions.Multiline)]
+    private static partial Regex RootKeyRegex();
+
+    /// <summary>Matches an encrypted value, an unquoted Jinja variable, and a variable that selects a receiver or an interval.</summary>
+    [GeneratedRegex("""ENC\[|: \{\{ *[a-z]+_|\b(?:receiver|group_\w+|repeat_interval): *["']?(?:\{\{|\$)""")]
+    private static partial Regex GeneratedValueRegex();
 }

@@ -4,7 +4,9 @@ using GitOpsOperator.Domains.Prometheus.Configuration;
 using GitOpsOperator.Domains.Prometheus.Preview;
 using GitOpsOperator.Domains.Prometheus.Spec;
 using GitOpsOperator.Monitoring.Access;
+using GitOpsOperator.Monitoring.Preview;
 using GitOpsOperator.Reconcile.Checking;
+using GitOpsOperator.Reconcile.Commands;
 using GitOpsOperator.Reconcile.Preview;
 
 namespace GitOpsOperator.Domains.Prometheus.Cli;
@@ -17,8 +19,7 @@ internal sealed class CheckoutRules(string imageFolder) : ICheckoutReader<RuleCh
 
     private readonly RemoteServerOptions _access = new(
         "prometheus",
-        "URL of Prometheus, Thanos Query or Mimir, with any path prefix",
-        isRequired: true
+        "URL of Prometheus, Thanos Query or Mimir, with any path prefix. Required without --validate-only"
     );
     private readonly RemoteSettings _settings = new();
     private readonly Option<string?> _promtool = new("--promtool")
@@ -32,56 +33,73 @@ internal sealed class CheckoutRules(string imageFolder) : ICheckoutReader<RuleCh
 
     public async Task<RuleChange> ReadAsync(CheckoutComparison checkout, ParseResult parsed, CancellationToken cancellationToken)
     {
-        _server = _access.Connect(parsed)!;
-        var download = _settings.ReadAsync(_server, checkout, parsed, cancellationToken);
-        var baseErrors = new List<Finding>();
-        var before = ListFiles(checkout.Before, baseErrors);
-        var errors = new List<Finding>();
-        var after = ListFiles(checkout.After, errors);
-        checkout.Findings.AddRange(errors.Select(error => IsUnrelated(error) ? error with { Severity = FindingSeverity.Warning } : error));
-        var parser = new RuleFileParser(await download);
-        if (baseErrors.Count > 0)
+        if (!checkout.IsOffline)
         {
-            checkout.Notes.Add($"{baseErrors[0].Location.Path} is invalid at the base commit, so existing rules can appear as new");
+            _server = _access.Connect(parsed) ?? throw new CommandException("missing --prometheus-url. Set it, or use --validate-only");
         }
 
-        checkout.UncheckedChanges.AddRange(UncheckedRuleChanges.List(checkout).Distinct());
+        var parser = new RuleFileParser(await _settings.ReadAsync(_server, checkout, parsed, cancellationToken));
+        new ManifestChanges(checkout, MonitoringKind.PrometheusRule).Report();
+        MovedRuleFiles.Report(checkout);
+        var before = ReadBase(checkout);
+        var after = ReadChange(checkout);
         var promtool = ConfigurationTool.FindProgram("promtool", parsed.GetValue(_promtool), imageFolder);
         foreach (var file in after.ExceptBy(before.Select(file => file.Text), file => file.Text))
         {
             await ValidateAsync(file, promtool, checkout, cancellationToken);
         }
 
-        return new(cluster: null, parser.Parse(before), parser.Parse(after), new RuleReplayer(_server, (_, expression) => expression));
-
-        // An error of a manifest can hide a changed patch or base, so only the old errors of plain files are tolerated.
-        bool IsUnrelated(Finding error) => !checkout.IsChanged(error.Location.Path) && !checkout.After.Manifests.Findings.Contains(error);
+        IRuleReplayer replayer = _server is null
+            ? new UnavailableReplayer("--validate-only is set")
+            : new RuleReplayer(_server, (_, expression) => expression);
+        return new(cluster: null, parser.Parse(before), parser.Parse(after), replayer);
     }
 
     public void Dispose() => _server?.Dispose();
 
-    private static List<RuleFileText> ListFiles(CheckoutVersion version, List<Finding> errors)
+    private static List<RuleFileText> ReadBase(CheckoutComparison checkout)
     {
-        var kind = MonitoringKind.PrometheusRule;
-        errors.AddRange(
-            version.Manifests.Findings.Where(finding =>
-                finding.Severity == FindingSeverity.Error && (finding.Subject is null || finding.Subject.Value.Domain == kind.Domain)
-            )
-        );
+        var findings = checkout.Before.Manifests.Findings.ToList();
+        var files = AlertingText
+            .ListYamlFiles(checkout.Before)
+            .SelectMany(file => new RuleFileFinder(file, findings).Find(wasRuleFile: false))
+            .ToList();
+        if (findings.Find(finding => finding.Severity == FindingSeverity.Error && checkout.IsChanged(finding.Location.Path)) is { } error)
+        {
+            checkout.Notes.Add($"existing rules can appear as new, because {error.Location.Path} is invalid at the base commit");
+        }
 
+        return [.. RenderManifests(checkout.Before), .. files];
+    }
+
+    private List<RuleFileText> ReadChange(CheckoutComparison checkout)
+    {
+        var findings = new List<Finding>();
+        var files = AlertingText
+            .ListYamlFiles(checkout.After)
+            .SelectMany(file => new RuleFileFinder(file, findings).Find(WasRuleFile(file)))
+            .ToList();
+        checkout.Findings.AddRange(
+            from finding in findings
+            where checkout.IsChanged(finding.Location.Path) && (finding.Severity == FindingSeverity.Error || _settings.IsPrometheus)
+            select finding
+        );
+        return [.. RenderManifests(checkout.After), .. files];
+
+        bool WasRuleFile(CheckoutFile file) =>
+            checkout.Before.Files.TryGetValue(file.Path, out var former) && RuleFileFinder.IsRuleFile(former);
+    }
+
+    private static IEnumerable<RuleFileText> RenderManifests(CheckoutVersion version)
+    {
         // The manifest of the only Prometheus provides enforcedNamespaceLabel.
         var input = version.Manifests.Documents.OfType<PrometheusDocument>().ToList() is [var server]
             ? SelectedObjects.CreateInput(server.Prometheus, [])
             : null;
-        var manifests =
-            from rule in version.Manifests.Resources.OfType<MonitoringDocument>()
-            where rule.Kind == kind.Name
+        return from rule in version.Manifests.Resources.OfType<MonitoringDocument>()
+            where rule.Kind == MonitoringKind.PrometheusRule.Name
             let text = input is null ? RuleFile.Render(rule, SelectedObjects.DefaultVersion) : RuleFile.Render(rule, input)
             select new RuleFileText(rule.Key, text, rule.ExpressionLocations);
-        var plainFiles = version
-            .Texts.Where(file => PlainRuleFile.IsRuleFile(file.Value))
-            .Select(file => PlainRuleFile.Read(file.Key, file.Value, errors));
-        return [.. manifests, .. plainFiles.OfType<RuleFileText>()];
     }
 
     private static async Task ValidateAsync(
@@ -93,7 +111,7 @@ internal sealed class CheckoutRules(string imageFolder) : ICheckoutReader<RuleCh
     {
         if (promtool is null)
         {
-            checkout.Notes.Add(
+            checkout.MissingTools.Add(
                 "templates and recording rules were not validated, because promtool is not installed. "
                     + "Install it from a Prometheus release, and add it to PATH or set --promtool"
             );
@@ -123,10 +141,13 @@ internal sealed class CheckoutRules(string imageFolder) : ICheckoutReader<RuleCh
                 checkout.Findings.Add(CreateError(file, invalid.Error));
                 break;
             case ToolResult.NotChecked skipped:
-                checkout.Notes.Add($"some rules were not validated: {skipped.Reason}");
+                checkout.AddNotPreviewed(LocateStart(file).Path, $"some rules were not validated: {skipped.Reason}");
                 break;
         }
     }
+
+    private static SourceLocation LocateStart(RuleFileText file) =>
+        file.Locations!.Groups.SelectMany(group => group).FirstOrDefault(new SourceLocation($"{file.Resource}", 1, 1));
 
     private static Finding CreateError(RuleFileText file, string error)
     {
@@ -135,7 +156,7 @@ internal sealed class CheckoutRules(string imageFolder) : ICheckoutReader<RuleCh
             .Select(group => ConfigReader.GetText(group["name"]))
             .ToList();
         var location = PromtoolError.FindRule(error) is { } rule ? file.Locations!.Find(groups.IndexOf(rule.Group), rule.Index) : null;
-        location ??= file.Locations!.Groups.SelectMany(group => group).FirstOrDefault(new SourceLocation($"{file.Resource}", 1, 1));
+        location ??= LocateStart(file);
         return new(
             FindingSeverity.Error,
             location.Value,

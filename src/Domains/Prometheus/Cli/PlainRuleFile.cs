@@ -1,12 +1,12 @@
-using System.Text.RegularExpressions;
 using GitOpsOperator.Domains.Prometheus.Preview;
 using GitOpsOperator.Domains.Prometheus.Spec;
+using GitOpsOperator.Monitoring.Preview;
 using GitOpsOperator.Specs.Yaml;
 
 namespace GitOpsOperator.Domains.Prometheus.Cli;
 
 /// <summary>Reads a rule file in the format of Prometheus, and finds the mistakes that would falsify a replay.</summary>
-internal sealed partial class PlainRuleFile(FindingList findings)
+internal sealed class PlainRuleFile(FindingList findings)
 {
     private static readonly string[] GroupFields = ["name", "rules", "interval", "query_offset", "limit", "labels"];
     private static readonly string[] RuleFields = ["alert", "record", "expr", "for", "keep_firing_for", "labels", "annotations"];
@@ -20,49 +20,59 @@ internal sealed partial class PlainRuleFile(FindingList findings)
         "align_evaluation_time_on_interval",
     ];
 
-    public static bool IsRuleFile(string text) => GroupsRegex().IsMatch(text) && MayContainRules(text);
-
-    public static bool MayContainRules(string text) => RuleRegex().IsMatch(text);
-
-    /// <returns>Null if the file has errors.</returns>
-    public static RuleFileText? Read(string path, string text, List<Finding> errors)
+    /// <param name="results">Receives the errors, and the warnings that apply only to a real Prometheus.</param>
+    /// <returns>Null if the document has errors.</returns>
+    public static RuleFileText? Read(YamlNode root, List<Finding> results)
     {
-        var document = YamlDocument.ReadConfiguration(path, text, new() { NodesPerDocument = 400_000 });
-        var root = document.Root as YamlMapping ?? new(new(path, 1, 1));
-        if (!document.Findings.HasErrors)
+        var findings = new FindingList();
+        new PlainRuleFile(findings).Check(root);
+        results.AddRange(
+            findings
+                .ListFindings(null, limit: 20)
+                .Select(finding => finding with { Field = finding.Field.Replace("spec.groups", "groups", StringComparison.Ordinal) })
+        );
+        if (findings.HasErrors)
         {
-            new PlainRuleFile(document.Findings).Check(root, GroupsRegex().Count(text));
-        }
-
-        if (document.Findings.HasErrors)
-        {
-            errors.AddRange(
-                document
-                    .Findings.ListFindings(null, limit: 20)
-                    .Select(finding => finding with { Field = finding.Field.Replace("spec.groups", "groups", StringComparison.Ordinal) })
-            );
             return null;
         }
 
         var groups = ConfigReader
-            .ListItems(ConfigParser.Parse(text), "groups")
+            .ListItems(ConfigParser.Convert(root), "groups")
             .Select(group => ForeignFields.Aggregate(group, (rest, field) => rest.Without(field)));
-        return new(null, ConfigWriter.Write(new() { { "groups", new ConfigSequence(groups) } }), RuleLocations.Read(root));
+        return new(null, ConfigWriter.Write(new() { { "groups", new ConfigSequence(groups) } }), RuleLocations.Read((YamlMapping)root));
     }
 
-    private void Check(YamlMapping root, int documentCount)
+    /// <summary>Omits the fields of Thanos and Mimir, which the replay ignores.</summary>
+    public static IEnumerable<YamlNode> ListReplayedNodes(YamlNode root) =>
+        ((root.FindField("groups") as YamlSequence)?.Items ?? [])
+            .SelectMany(group => GroupFields.Select(group.FindField))
+            .OfType<YamlNode>();
+
+    public static Finding WarnAboutLaterDocument(YamlNode root) =>
+        CreateWarning(root, "", "Prometheus reads only the first YAML document. Unless the file is for Mimir, split it");
+
+    private static Finding CreateWarning(YamlNode node, string path, string message) =>
+        new(FindingSeverity.Warning, node.Location, path, message, PrometheusValidationRules.RefusedByPrometheus.Id);
+
+    private void Check(YamlNode document)
     {
-        if (documentCount > 1)
+        if (document is not YamlMapping root)
         {
-            AddError(root, "groups", "Prometheus reads only the first YAML document. Split the file");
+            AddError(document, "groups", "missing field. Start the file with groups:");
+            return;
         }
 
+        CheckFields(root, "", ["groups"], foreignNames: ["namespace"]);
         new PrometheusRuleValidator(findings).Check(root);
         foreach (var (groupPath, group) in CheckList(root, "groups", "groups"))
         {
-            CheckFields(group, groupPath, [.. GroupFields, .. ForeignFields], required: "name");
-            CheckList(group, "rules", $"{groupPath}.rules")
-                .ForEach(rule => CheckFields(rule.Item, rule.Path, RuleFields, required: "expr"));
+            Require(group, groupPath, "name");
+            CheckFields(group, groupPath, GroupFields, ForeignFields);
+            foreach (var (rulePath, rule) in CheckList(group, "rules", $"{groupPath}.rules"))
+            {
+                Require(rule, rulePath, "expr");
+                CheckFields(rule, rulePath, RuleFields, foreignNames: []);
+            }
         }
     }
 
@@ -81,34 +91,36 @@ internal sealed partial class PlainRuleFile(FindingList findings)
         return [];
     }
 
-    private void CheckFields(YamlMapping mapping, string path, string[] names, string required)
+    private void Require(YamlMapping mapping, string path, string required)
     {
         if (mapping[required] is not YamlScalar { Text.Length: > 0 })
         {
             AddError(mapping, $"{path}.{required}", "missing value. Set this field to a string");
         }
+    }
 
+    private void CheckFields(YamlMapping mapping, string path, string[] names, string[] foreignNames)
+    {
         foreach (var (key, value) in mapping.Entries)
         {
+            var field = FindingList.JoinPath(path, key.Text);
             var isDuration =
                 key.Text is "interval" or "query_offset" or "for" or "keep_firing_for" && value is not YamlScalar { Type: ScalarType.Null };
-            if (!names.Contains(key.Text))
+            if (foreignNames.Contains(key.Text))
             {
-                AddError(key, $"{path}.{key.Text}", $"unknown field. Use one of: {string.Join(", ", names.Except(ForeignFields))}");
+                findings.Add(CreateWarning(key, field, "Prometheus rejects this field. Unless the file is for Thanos or Mimir, remove it"));
+            }
+            else if (!names.Contains(key.Text))
+            {
+                AddError(key, field, $"unknown field. Use one of: {string.Join(", ", names)}");
             }
             else if (isDuration && !PrometheusDuration.TryParse((value as YamlScalar)?.Text, out _))
             {
-                AddError(value, $"{path}.{key.Text}", "invalid duration. Use a value such as 30s or 5m");
+                AddError(value, field, "invalid duration. Use a value such as 30s or 5m");
             }
         }
     }
 
     private void AddError(YamlNode node, string path, string message) =>
         findings.AddError(node.Location, path, message, PrometheusValidationRules.RefusedByPrometheus);
-
-    [GeneratedRegex("""(?:^|\A\s*\{\s*|\A\s+)["']?groups["']? *:""", RegexOptions.Multiline)]
-    private static partial Regex GroupsRegex();
-
-    [GeneratedRegex("""\b(?:alert|record)["']? *: *\S""")]
-    private static partial Regex RuleRegex();
 }

@@ -33,8 +33,12 @@ internal sealed class RemoteSettings
 
     public IEnumerable<Option> Options => [_interval, _labels, _file];
 
+    /// <summary>True if the server has reported its configuration, which only Prometheus itself does.</summary>
+    public bool IsPrometheus { get; private set; }
+
+    /// <param name="server">Null if no request may be sent.</param>
     public async Task<ServerSettings> ReadAsync(
-        RemoteServer server,
+        RemoteServer? server,
         CheckoutComparison checkout,
         ParseResult parsed,
         CancellationToken cancellationToken
@@ -45,6 +49,7 @@ internal sealed class RemoteSettings
             ? await DownloadAsync(server, checkout, cancellationToken)
             : Read(file) as ConfigMapping
                 ?? throw new CommandException($"{_file.Name}: the file is not a valid YAML mapping. Use the format of prometheus.yml");
+        IsPrometheus = file is null && configuration is not null;
         var global = configuration?["global"] as ConfigMapping ?? [];
         var labels = (global["external_labels"] as ConfigMapping ?? [])
             .ToImmutableDictionary(label => label.Key, label => GetText(label.Value) ?? "")
@@ -94,11 +99,16 @@ internal sealed class RemoteSettings
     }
 
     private static async Task<ConfigMapping?> DownloadAsync(
-        RemoteServer server,
+        RemoteServer? server,
         CheckoutComparison checkout,
         CancellationToken cancellationToken
     )
     {
+        if (server is null)
+        {
+            return null;
+        }
+
         try
         {
             return (await server.QueryAsync("api/v1/status/config", ParseResponse, checkout.RequestTimeout, cancellationToken))[0];

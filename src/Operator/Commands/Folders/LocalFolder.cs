@@ -69,7 +69,7 @@ internal sealed class LocalFolder(string path, ImmutableArray<IDomainModule> mod
 
     /// <summary>Reads the path at the base commit and on disk. Paths in the result start at the root of the checkout.</summary>
     /// <exception cref="IOException">The path is not in a checkout, or the base is missing.</exception>
-    public (CheckoutVersion Before, CheckoutVersion After) ReadVersions(string baseRef)
+    public CheckoutComparison ReadVersions(string baseRef)
     {
         var checkout = _checkout ?? throw new IOException($"{path} is not in a Git checkout. Specify a folder of your clone");
         var identity = Identity with { Urls = Identity.Urls.AddRange(checkout.ReadRemotes()) };
@@ -81,16 +81,29 @@ internal sealed class LocalFolder(string path, ImmutableArray<IDomainModule> mod
             mode ?? RenderMode.Kustomize,
             identity
         ).Read(baseRef, scratch.Path);
-        var reader = new DocumentReader(Modules.ListKinds(modules));
-        var filter = new ManifestFilter(_kinds);
-        return (Interpret(versions.Before), Interpret(versions.After));
+        return new(Interpret(versions.Before), Interpret(versions.After), versions.ChangedPaths);
+    }
 
-        CheckoutVersion Interpret(FolderVersion version)
+    private CheckoutVersion Interpret(FolderVersion version)
+    {
+        var filter = new ManifestFilter(_kinds);
+        var documents = version.Rendered is RevisionFiles.PathMissing ? new([], []) : ToDocuments(version.Rendered);
+        var manifestFiles = documents.Files.RemoveAll(file => !filter.MentionsOwnKind(Encoding.UTF8.GetString(file.Content.Span)));
+        var manifests = (documents with { Files = manifestFiles }).Interpret(new(Modules.ListKinds(modules)));
+        var specifiedPath = _checkout!.GetRelativePath(path);
+        var files =
+            from text in version.Texts.UnionBy(version.OtherChanges, entry => entry.Key)
+            select new CheckoutFile(text.Key, text.Value)
+            {
+                IsInScope = version.Texts.ContainsKey(text.Key),
+                IsExplicit = text.Key == specifiedPath,
+            };
+        return new(manifests, files.ToImmutableSortedDictionary(file => file.Path, file => file, StringComparer.Ordinal))
         {
-            var documents = version.Rendered is RevisionFiles.PathMissing ? new([], []) : ToDocuments(version.Rendered);
-            var manifestFiles = documents.Files.RemoveAll(file => !filter.MentionsOwnKind(Encoding.UTF8.GetString(file.Content.Span)));
-            return new((documents with { Files = manifestFiles }).Interpret(reader), version.Texts);
-        }
+            Rendered = manifestFiles,
+            BuildInputs = (version.Rendered as RevisionFiles.Read)?.Inputs ?? [],
+            BuildError = (version.Rendered as RevisionFiles.BuildFailed)?.Error,
+        };
     }
 
     private LocalDocuments ReadStandalone(RenderMode defaultMode, RepositoryConfiguration? repository = null)

@@ -1,95 +1,108 @@
+using System.Text.Json.Nodes;
 using GitOpsOperator.Reconcile.Commands;
 using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Reconcile.Preview;
 
 namespace GitOpsOperator.Operator.Commands;
 
-/// <summary>Derives the verdict of <c>preview</c>, and prints its result.</summary>
-internal sealed class PreviewResult(CheckoutComparison checkout, RuleChange rules, RouteChange routes)
+/// <summary>Prints the result of <c>preview</c>.</summary>
+/// <param name="fileUrl">The URL that precedes a path in a link, or null for no links.</param>
+internal sealed class PreviewResult(CheckoutComparison checkout, AlertPreview preview, PreviewSummary summary, string? fileUrl)
 {
     /// <summary>These limits keep the output within the 65,536 characters of a pull request comment.</summary>
-    private const int MaxPreviewLength = 40_000;
-    private const int MaxFindings = 10;
-    private const int MaxFindingLength = 500;
+    private const int MaxPreviewLength = 35_000;
+    private const int MaxItems = 20;
+    private const int MaxItemLength = 500;
 
-    public AlertPreview Preview { get; set; } = AlertPreview.Empty;
+    /// <summary>An invalid file is never previewed, so its error is enough.</summary>
+    private IEnumerable<(string Path, string Reason)> NotPreviewed => checkout.HasErrors ? [] : checkout.NotPreviewed;
 
-    public bool HasInvalidInput => checkout.Findings.Exists(finding => finding.Severity == FindingSeverity.Error);
+    private IEnumerable<string> NotPreviewedLines => NotPreviewed.Select(entry => $"Not previewed: {entry.Path}: {entry.Reason}.");
 
-    public Verdict Verdict => Summarize().Verdict;
+    private bool ShowsPreview => !preview.IsEmpty && summary.Verdict != Verdict.Done && !checkout.IsOffline;
 
     public void Print(Terminal terminal, string format)
     {
-        var summary = Summarize().Text;
-        if (format == "json")
+        switch (format)
         {
-            var fields = PreviewJson.Write(Preview)!.AsObject().Select(field => (field.Key, field.Value?.DeepClone()));
-            terminal.PrintJson(ResultJson.Write(checkout.Findings, [("summary", summary), .. fields]));
-        }
-        else if (format == "markdown")
-        {
-            var findings = checkout
-                .Findings.OrderByDescending(finding => finding.Severity)
-                .Take(MaxFindings)
-                .Select(finding => $"\n- {MarkdownText.Escape($"{finding}", MaxFindingLength)}");
-            var preview = PreviewMarkdown.Write(Preview, MaxPreviewLength, _ => null);
-            terminal.PrintText($"**{MarkdownText.Escape(summary)}**\n{string.Concat(findings)}\n{preview}");
-        }
-        else
-        {
-            terminal.Print(checkout.Findings.Select(finding => $"{finding}"));
-            terminal.PrintText(
-                Preview.IsEmpty || (Verdict == Verdict.Done && !routes.IsChanged) ? summary : $"{PreviewText.Write(Preview)}\n{summary}"
-            );
+            case "json":
+                PrintJson(terminal);
+                break;
+            case "markdown":
+                terminal.PrintText(WriteMarkdown());
+                break;
+            default:
+                PrintText(terminal);
+                return;
         }
 
-        if (format != "text" && Verdict == Verdict.Unknown)
+        if (summary.Verdict == Verdict.Unknown)
         {
-            terminal.Warn(summary);
+            terminal.Warn(summary.Text);
         }
     }
 
-    private (Verdict Verdict, string Text) Summarize()
+    private void PrintText(Terminal terminal)
     {
-        if (checkout.Findings.Exists(finding => finding.Severity == FindingSeverity.Error && finding.Rule == DocumentRules.DefinedTwice.Id))
+        terminal.Print(checkout.Findings.Select(finding => $"{finding}"));
+        if (ShowsPreview)
         {
-            return (Verdict.Blocked, "Cannot preview duplicate manifests. If they belong to several environments, specify one overlay.");
+            terminal.PrintText(PreviewText.Write(preview));
         }
 
-        if (HasInvalidInput)
-        {
-            return (Verdict.Blocked, "Cannot preview invalid files. Correct the errors.");
-        }
+        terminal.Print(NotPreviewedLines.Append(summary.Text).Select(MarkdownText.ToPrintable));
+    }
 
-        if (Preview.Rules.FirstOrDefault(rule => rule.After?.History.Failure?.Kind == ReplayFailureKind.InvalidExpression) is { } invalid)
-        {
-            return (Verdict.Blocked, $"{invalid.Location}: the expression of {invalid.Alert} is invalid.");
-        }
-
-        if ((checkout.ServerErrors.FirstOrDefault() ?? Preview.ServerError) is { } error)
-        {
-            return (Verdict.Unknown, $"The preview is incomplete, because {error}.");
-        }
-
-        if (rules is { Before: { Rules: [], Recordings: [] }, After: { Rules: [], Recordings: [] } })
-        {
-            return (Verdict.Unknown, "Cannot find any rule in the checkout or at the base commit. Check the path.");
-        }
-
-        (int Count, string Noun)[] counts = [(Preview.Rules.Length, "alerting rule"), (rules.ChangedMetrics.Count, "recorded metric")];
-        var changes = string.Join(", ", counts.Where(entry => entry.Count > 0).Select(entry => Plural.Format(entry.Count, entry.Noun)));
-        var headline = changes.Length == 0 ? "No rule has changed." : $"The change affects {changes}.";
-        var unknownCount = Preview.Rules.Count(rule => rule.After?.History.Failure is not null);
-        string?[] sentences =
-        [
-            changes.Length > 0 || checkout.UncheckedChanges.Count == 0 ? headline : null,
-            unknownCount > 0 ? $"The firings of {Plural.Format(unknownCount, "rule")} are unknown." : null,
-            routes.IsChanged ? "The routes change." : null,
-            checkout.UncheckedChanges.Count > 0 ? "Some changes were not previewed." : null,
-        ];
-        return (
-            changes.Length + checkout.UncheckedChanges.Count == 0 ? Verdict.Done : Verdict.Changes,
-            string.Join(' ', sentences.OfType<string>())
+    private void PrintJson(Terminal terminal)
+    {
+        var withNotes = preview with { Notes = preview.Notes.AddRange(NotPreviewedLines.Select(line => line.TrimEnd('.'))) };
+        var fields = PreviewJson.Write(withNotes)!.AsObject().Select(field => (field.Key, field.Value?.DeepClone()));
+        var files = checkout
+            .ListOutcomes()
+            .Select(file => new JsonObject
+            {
+                ["path"] = file.Path,
+                ["outcome"] = file.Outcome,
+                ["reason"] = file.Reason,
+            });
+        terminal.PrintJson(
+            ResultJson.Write(checkout.Findings, [("summary", summary.Text), ("files", new JsonArray([.. files])), .. fields])
         );
     }
+
+    private string WriteMarkdown()
+    {
+        var findings = checkout.Findings.OrderByDescending(finding => finding.Severity).Select(FormatFinding);
+        var skipped = NotPreviewed.Select(entry =>
+            $"**Not previewed:** {Link(entry.Path, new(entry.Path, 1, 1))}: {Escape(entry.Reason)}."
+        );
+        var items = findings.Concat(skipped).ToList();
+        if (items.Count > MaxItems)
+        {
+            items = [.. items.Take(MaxItems), $"Omitted lines: {items.Count - MaxItems}. The text output of the CLI has all of them."];
+        }
+
+        var details = ShowsPreview ? PreviewMarkdown.Write(preview, MaxPreviewLength, FindUrl) : "";
+        return $"**{Escape(summary.Text)}**\n{string.Concat(items.Select(item => $"\n- {item}"))}\n{details}";
+    }
+
+    private string FormatFinding(Finding finding)
+    {
+        var parts = $"{finding}".Split(": ", 2);
+        return $"{Link(parts[0], finding.Location)}: {Escape(parts[1])}";
+    }
+
+    private string Link(string text, SourceLocation location) => FindUrl(location) is { } url ? $"[{Escape(text)}]({url})" : Escape(text);
+
+    private string? FindUrl(SourceLocation location)
+    {
+        if (fileUrl is null || !checkout.After.Files.ContainsKey(location.Path))
+        {
+            return null;
+        }
+
+        return $"{fileUrl.TrimEnd('/')}/{string.Join('/', location.Path.Split('/').Select(Uri.EscapeDataString))}#L{location.Line}";
+    }
+
+    private static string Escape(string text) => MarkdownText.Escape(text, MaxItemLength);
 }

@@ -1,0 +1,138 @@
+using System.Text.RegularExpressions;
+using GitOpsOperator.Domains.Prometheus.Preview;
+using GitOpsOperator.Monitoring.Preview;
+using GitOpsOperator.Reconcile.Preview;
+using GitOpsOperator.Specs.Yaml;
+
+namespace GitOpsOperator.Domains.Prometheus.Cli;
+
+/// <summary>Finds the rule groups of one file: a rule file, a ConfigMap, Helm values or Ansible variables.</summary>
+/// <param name="findings">Receives the errors, and the warnings that apply only to a real Prometheus.</param>
+internal sealed partial class RuleFileFinder(CheckoutFile outerFile, List<Finding> findings)
+{
+    public static bool IsRuleFile(CheckoutFile file) => !AlertingText.HoldsVariables(file.Path) && StartsWithGroups(file);
+
+    /// <param name="wasRuleFile">True if the base has a rule file at this path, so that a damaged file is still validated as one.</param>
+    public List<RuleFileText> Find(bool wasRuleFile)
+    {
+        if (IsRuleFile(outerFile) || (wasRuleFile && outerFile.Roots.All(root => root.FindField("kind") is null)))
+        {
+            return ReadRuleFile(outerFile);
+        }
+
+        if (!AlertingText.HasRules(outerFile.Text) || outerFile.SyntaxErrors.Any())
+        {
+            return [];
+        }
+
+        return [.. outerFile.Roots.Where(root => root.FindText("kind") is null or "ConfigMap" or "HelmRelease").SelectMany(ReadNested)];
+    }
+
+    private static bool StartsWithGroups(CheckoutFile file) =>
+        RuleRegex().IsMatch(file.Text)
+        && (GroupsRegex().IsMatch(file.Text) || file.Roots.Any(root => root.FindField("groups") is not null))
+        && file.Roots.All(root => root.FindField("apiVersion") is null);
+
+    private IEnumerable<RuleFileText> ReadNested(YamlNode node) =>
+        node switch
+        {
+            YamlSequence groups when groups.Items.Exists(IsGroup) => ReadGroupList(groups),
+            YamlSequence list => list.Items.SelectMany(ReadNested),
+            YamlMapping mapping => mapping.Entries.SelectMany(entry => ReadNested(entry.Value)),
+            YamlScalar scalar when outerFile.FindEmbedded(scalar) is { } file && StartsWithGroups(file) => ReadRuleFile(file),
+            _ => [],
+        };
+
+    private static bool IsGroup(YamlNode node) =>
+        node.FindField("name") is not null
+        && node.FindField("rules") is YamlSequence rules
+        && rules.Items.Exists(rule => rule.FindField("expr") is not null);
+
+    /// <summary>A chart or a role can define further fields, so a list with errors is skipped instead of rejected.</summary>
+    private List<RuleFileText> ReadGroupList(YamlSequence groups)
+    {
+        var root = new YamlMapping(groups.Location) { Entries = { new(new(groups.Location, "groups", plain: true), groups) } };
+        var errors = new List<Finding>();
+        var files = ReadDocument(root, errors);
+        if (errors.Find(error => error.Severity == FindingSeverity.Error) is { } first)
+        {
+            outerFile.SkipReason = $"line {first.Location.Line} does not have the format of a rule file: {first.Message}";
+        }
+
+        return files;
+    }
+
+    private List<RuleFileText> ReadRuleFile(CheckoutFile file)
+    {
+        if (AlertingText.IsTemplate(file.Text) || TemplatedFieldRegex().IsMatch(file.Text))
+        {
+            outerFile.SkipReason = AlertingText.TemplateReason;
+            return [];
+        }
+
+        if (file.SyntaxErrors.Any())
+        {
+            findings.AddRange(file.SyntaxErrors);
+            return [];
+        }
+
+        findings.AddRange(file.Roots.Skip(1).Take(1).Select(PlainRuleFile.WarnAboutLaterDocument));
+        return [.. file.Roots.SelectMany(root => ReadDocument(root, findings))];
+    }
+
+    private List<RuleFileText> ReadDocument(YamlNode root, List<Finding> documentFindings)
+    {
+        if (FindSkipReason(root) is { } reason)
+        {
+            outerFile.SkipReason = reason;
+            return [];
+        }
+
+        if (PlainRuleFile.Read(root, documentFindings) is not { } file)
+        {
+            return [];
+        }
+
+        outerFile.ComparedNodes.UnionWith(PlainRuleFile.ListReplayedNodes(root));
+        return [file];
+    }
+
+    private static string? FindSkipReason(YamlNode root)
+    {
+        var nodes = CheckoutFile.ListNodes(root).ToList();
+        var expressions = nodes.Select(node => node.FindText("expr")).OfType<string>().ToList();
+        if (expressions.Exists(expression => LogQueryRegex().IsMatch(StringRegex().Replace(expression, "\"\""))))
+        {
+            return "these are Loki rules, which Prometheus cannot replay";
+        }
+
+        var texts = nodes.OfType<YamlScalar>().Select(scalar => scalar.Text);
+        var isTemplate =
+            expressions.Exists(VariableRegex().IsMatch)
+            || texts.Any(text => AlertingText.IsTemplate(text) || ForeignTemplateRegex().IsMatch(text));
+        return isTemplate ? AlertingText.TemplateReason : null;
+    }
+
+    [GeneratedRegex("""^["']?groups?["']? *:""", RegexOptions.Multiline)]
+    private static partial Regex GroupsRegex();
+
+    [GeneratedRegex("""\b(?:alert|record|expr)["']? *: *\S""")]
+    private static partial Regex RuleRegex();
+
+    [GeneratedRegex("""^[ -]*(?:(?:for|interval|name|alert|expr): *["']?(?:\{\{|\$\{))|^\{\{""", RegexOptions.Multiline)]
+    private static partial Regex TemplatedFieldRegex();
+
+    [GeneratedRegex(@"\{\{|\$[{(][A-Za-z_]|\$[A-Z]{2}")]
+    private static partial Regex VariableRegex();
+
+    /// <summary>Matches a Jinja variable, an environment variable, and a dollar sign that is escaped for Flux.</summary>
+    [GeneratedRegex(@"\{\{ *[a-z]+_\w+|\$\{[A-Z]|\$\$(?:labels|value)")]
+    private static partial Regex ForeignTemplateRegex();
+
+    [GeneratedRegex("""(?s)"(?:[^"\\]|\\.)*"|'(?:[^'\\]|\\.)*'|`[^`]*`|#[^\n]*""")]
+    private static partial Regex StringRegex();
+
+    /// <summary>Matches a log pipeline or a range after a selector that has no metric name.</summary>
+    [GeneratedRegex("""\(\s*\{(?![^}]*__name__)\s*\w[^}]*\}\s*(?:\||![=~]\s*"|\[)""")]
+    private static partial Regex LogQueryRegex();
+}

@@ -1,0 +1,63 @@
+using System.Text.RegularExpressions;
+using GitOpsOperator.Reconcile.Preview;
+using GitOpsOperator.Specs.Yaml;
+
+namespace GitOpsOperator.Monitoring.Preview;
+
+/// <summary>Recognizes rules, routes and templates in files of any format.</summary>
+public static partial class AlertingText
+{
+    public const string TemplateReason = "the preview does not render templates";
+
+    public static bool HasRules(string text) => RuleNameRegex().IsMatch(text) && ExpressionRegex().IsMatch(text);
+
+    public static bool HasRoutes(string text) => RouteRegex().IsMatch(text) && ReceiverRegex().IsMatch(text);
+
+    public static bool HasAlerting(string text) => HasRules(text) || HasRoutes(text) || OtherAlertingRegex().IsMatch(text);
+
+    /// <summary>Finds the syntax of Helm and Jinja, which differs from the templates that Prometheus and Alertmanager expand.</summary>
+    public static bool IsTemplate(string text) => TemplateRegex().IsMatch(text);
+
+    /// <summary>Documentation and CI jobs can quote rules, but no server loads them.</summary>
+    public static bool IsNeverDeployed(string path) => NeverDeployedRegex().IsMatch(path);
+
+    /// <summary>Helm values and Ansible variables are merged with defaults, so they can be incomplete and have other keys.</summary>
+    public static bool HoldsVariables(string path) => VariablesPathRegex().IsMatch(path);
+
+    public static IEnumerable<CheckoutFile> ListYamlFiles(CheckoutVersion version) =>
+        version.Files.Values.Where(file => file is { IsInScope: true, HasYamlName: true } && !IsNeverDeployed(file.Path));
+
+    public static YamlNode? FindField(this YamlNode? node, string key) => (node as YamlMapping)?[key];
+
+    public static string? FindText(this YamlNode? node, string key) => (node.FindField(key) as YamlScalar)?.Text;
+
+    [GeneratedRegex("""\b(?:alert|record)\\?["']? *[:=] *\S""", RegexOptions.IgnoreCase)]
+    private static partial Regex RuleNameRegex();
+
+    [GeneratedRegex("""\b(?:expr|expression)\\?["']? *[:=]""", RegexOptions.IgnoreCase)]
+    private static partial Regex ExpressionRegex();
+
+    [GeneratedRegex("""(?:routes?|receivers)\\?["']? *\+?[:={]""")]
+    private static partial Regex RouteRegex();
+
+    [GeneratedRegex("""\b(?:receiver|group_by|(?:webhook|slack|email|pagerduty|opsgenie)_configs)\\?["']? *[:=]""")]
+    private static partial Regex ReceiverRegex();
+
+    [GeneratedRegex(
+        """(?m)^ *kind: *["']?(?:PrometheusRule|AlertmanagerConfig)\b|\bprometheus(?:Alerts|Rules)\+?::|\binhibit_rules\b"""
+            + """|\{\{[^}\n]*\.(?:Alerts|CommonLabels|CommonAnnotations)\b|^groups:\s*\{[{%]|^ALERT \w+\s+IF """
+    )]
+    private static partial Regex OtherAlertingRegex();
+
+    [GeneratedRegex("""\{%|<%|\{\{[^}\n]*(?:\.(?:Values|Release|Chart|Files)\b|\binclude ")|\{\{-? *[`"'] *\{\{""")]
+    private static partial Regex TemplateRegex();
+
+    [GeneratedRegex(
+        @"\.(?:md|mdx|md\.gotmpl|rst|adoc|html|svg|schema\.json)\z|(?:\A|/)(?:README|NOTES\.txt\z|Makefile\z"
+            + @"|\.github/|\.gitlab-ci|\.circleci/|\.pre-commit|\.?renovate|\.git\w*\z|CODEOWNERS)"
+    )]
+    private static partial Regex NeverDeployedRegex();
+
+    [GeneratedRegex(@"values[^/]*\z|(?:\A|/)(?:group_vars|host_vars|vars|defaults|values)/")]
+    private static partial Regex VariablesPathRegex();
+}

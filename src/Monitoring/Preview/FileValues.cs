@@ -1,0 +1,128 @@
+using System.Text.RegularExpressions;
+using GitOpsOperator.Reconcile.Preview;
+using GitOpsOperator.Specs.Yaml;
+
+namespace GitOpsOperator.Monitoring.Preview;
+
+/// <param name="Field">The keys from the root, separated by dots. List indexes are omitted, so that an insertion changes no other value.</param>
+/// <param name="IsAlerting">True if the value is part of a rule or a routing configuration.</param>
+internal sealed record FileValue(string Field, string Text, bool IsAlerting);
+
+/// <summary>Lists the values of a file that no reader compares. Comments, formatting and the order of keys do not matter.</summary>
+internal sealed partial class FileValues(CheckoutFile outerFile)
+{
+    public IEnumerable<FileValue> List() => outerFile.HasYamlName ? ListFile(outerFile, "") : ListLines(outerFile.Text, "");
+
+    private IEnumerable<FileValue> ListFile(CheckoutFile file, string field)
+    {
+        if (file.SyntaxErrors.Any() || file.Roots.Any(root => root is YamlScalar))
+        {
+            return ListLines(file.Text, field);
+        }
+
+        return file.Roots.Where(root => !IsUnrelatedDocument(root)).SelectMany(root => ListNode(file, root, field, isAlerting: false));
+    }
+
+    private IEnumerable<FileValue> ListNode(CheckoutFile file, YamlNode node, string field, bool isAlerting)
+    {
+        if (IsCompared(node))
+        {
+            return [];
+        }
+
+        isAlerting |= IsRule(node) || IsRuleGroup(node) || IsRouting(node) || IsAlertingManifest(node);
+        field = FindPatchedField(node) is { } patched ? Join(field, patched) : field;
+        return node switch
+        {
+            YamlMapping { Entries.Count: > 0 } mapping => mapping
+                .Entries.OrderBy(entry => entry.Key.Text, StringComparer.Ordinal)
+                .SelectMany(entry => ListNode(file, entry.Value, Join(field, entry.Key.Text), isAlerting)),
+            YamlSequence { Items.Count: > 0 } sequence => sequence.Items.SelectMany(item => ListNode(file, item, field, isAlerting)),
+            YamlScalar scalar when !isAlerting && file.FindEmbedded(scalar) is { } embedded => ListFile(embedded, field),
+            _ => [new(field, (node as YamlScalar)?.Text ?? node.Description, isAlerting)],
+        };
+    }
+
+    /// <summary>In other formats, indentation is the only guide to the structure.</summary>
+    public static IEnumerable<FileValue> ListLines(string text, string field)
+    {
+        var isAlerting = AlertingText.HasAlerting(text);
+        var parents = new Stack<(int Indent, string Field)>([(-1, field)]);
+        foreach (var line in text.Split('\n').Select(line => line.TrimEnd()).Where(line => !CommentRegex().IsMatch(line)))
+        {
+            var indent = line.Length - line.TrimStart(' ', '\t', '-').Length;
+            if (KeyRegex().Match(line) is { Success: true } key)
+            {
+                while (parents.Peek().Indent >= indent)
+                {
+                    parents.Pop();
+                }
+
+                parents.Push((indent, Join(parents.Peek().Field, key.Groups[1].Value)));
+            }
+
+            yield return new(parents.Peek().Field, line, isAlerting);
+        }
+    }
+
+    private bool IsCompared(YamlNode node)
+    {
+        var kind = node.FindText("kind") ?? node.FindField("target").FindText("kind") ?? "";
+        var patchesComparedKind = outerFile.ComparedKinds.Count > 0 && ComparedFieldRegex().IsMatch(FindPatchedField(node) ?? "");
+        return outerFile.ComparedNodes.Contains(node) || outerFile.ComparedKinds.Contains(kind) || patchesComparedKind;
+    }
+
+    /// <summary>Unit tests, dashboards and schemas use the same keys as rules.</summary>
+    private static bool IsUnrelatedDocument(YamlNode root) =>
+        (Has(root, "tests") && (Has(root, "rule_files") || Has(root, "suite")))
+        || Has(root, "panels")
+        || (Has(root, "rows") && Has(root, "title"))
+        || root.FindText("kind") is "CustomResourceDefinition";
+
+    private static bool IsRule(YamlNode node) =>
+        (Has(node, "expr") && (Has(node, "alert") || Has(node, "record"))) || Has(node, "noDataState");
+
+    private static bool IsRuleGroup(YamlNode node) =>
+        Has(node, "name") && node.FindField("rules") is YamlSequence rules && rules.Items.Exists(IsRule);
+
+    private static bool IsRouting(YamlNode node) =>
+        Has(node.FindField("route"), "receiver") || (Has(node, "route") && node.FindField("receivers") is YamlSequence);
+
+    private static bool IsAlertingManifest(YamlNode node)
+    {
+        var kind = node.FindText("kind") ?? "";
+        var name = node.FindField("metadata").FindText("name") ?? "";
+        var holdsConfiguration = kind is "SealedSecret" or "ExternalSecret" && name.Contains("alertmanager", StringComparison.Ordinal);
+        return AlertingKindRegex().IsMatch(kind) || holdsConfiguration;
+    }
+
+    /// <summary>Returns the field that a JSON patch or a Helm parameter of Argo CD sets.</summary>
+    private static string? FindPatchedField(YamlNode node)
+    {
+        if (Has(node, "op"))
+        {
+            return node.FindText("path")?.Trim('/').Replace('/', '.');
+        }
+
+        return Has(node, "value") ? node.FindText("name") : null;
+    }
+
+    private static bool Has(YamlNode? node, string key) => node.FindField(key) is not null;
+
+    private static string Join(string field, string key) => field.Length == 0 ? key : $"{field}.{key}";
+
+    [GeneratedRegex(@"\A\s*(?:#|//|\z)")]
+    private static partial Regex CommentRegex();
+
+    [GeneratedRegex("""\A[\s-]*(?:(?:export|local|variable) +)?["']?([\w.-]+)["']? *(?:\+?[:=]|\{\z)""")]
+    private static partial Regex KeyRegex();
+
+    [GeneratedRegex(@"\Aspec\.(?:groups|route|receivers|inhibitRules|muteTimeIntervals)\b")]
+    private static partial Regex ComparedFieldRegex();
+
+    [GeneratedRegex(
+        @"\A(?:(?:Prometheus|VM|Alerting|Recording)Rule|(?:VM)?AlertmanagerConfig"
+            + @"|PrometheusServiceLevel|ServiceLevelObjective|Silence)\z"
+    )]
+    private static partial Regex AlertingKindRegex();
+}

@@ -1,0 +1,143 @@
+using System.Text.Json.Nodes;
+using GitOpsOperator.TestKit;
+using Microsoft.AspNetCore.Http;
+
+namespace GitOpsOperator.Operator.Tests.Preview;
+
+/// <summary><c>preview</c> gives each changed file one outcome, and a team can fail its job on the result.</summary>
+[Tier(Tier.Test)]
+public sealed class ChangeOutcomeTests : IAsyncLifetime
+{
+    private const string Groups = "[{name: a, rules: [{alert: New, expr: up == 1}]}]";
+    private const string Routing = """
+        route:
+          receiver: chat
+          routes:
+          - {receiver: pager, matchers: [severity=critical], group_by: [job]}
+          - {receiver: mail, matchers: [severity=info], active_time_intervals: [office]}
+        receivers:
+        - {name: chat, slack_configs: [{api_url: '${SLACK_URL}'}]}
+        - {name: pager, webhook_configs: [{url: 'http://pager.example/s3cret'}]}
+        - name: mail
+        inhibit_rules: []
+        time_intervals: [{name: always, time_intervals: [{}]}, {name: office, time_intervals: [{weekdays: [monday]}]}]
+        """;
+
+    private static readonly string Rules = PreviewCheckout.RuleFile("alert: Down, expr: up == 0");
+
+    private MockPrometheus _mock = null!;
+    private PreviewCheckout _checkout = null!;
+
+    public async ValueTask InitializeAsync()
+    {
+        _mock = await MockPrometheus.StartAsync();
+        _mock.Counts["up == 1"] = 2;
+        _checkout = new($"http://127.0.0.1:{_mock.Port}", ("rules.yml", Rules), ("alertmanager.yml", Routing));
+    }
+
+    public ValueTask DisposeAsync()
+    {
+        _checkout.Dispose();
+        return _mock.DisposeAsync();
+    }
+
+    [Theory]
+    [InlineData("alertmanager.yml", "webhook_configs", "webhook_config", ":8:1: error: .*webhook_config not found")]
+    [InlineData("alertmanager.yml", "severity=info", "severity=~(", "error parsing regexp")]
+    [InlineData("alertmanager.yml", "route:", "rout:", ":1:1: error: .*rout not found")]
+    [InlineData("alertmanager.yml", "name: mail", "name: [", "invalid YAML")]
+    [InlineData("alertmanager.yml", "http://pager", "htp://pager", "unsupported scheme")]
+    [InlineData("rules.yml", "groups:", "team: a\ngroups:", ":1:1: error: team: unknown field")]
+    [InlineData("rules.yml", "groups:", "grups:", "grups: unknown field")]
+    [InlineData("rules.yml", "up == 0", "rate(up) >", ":4:.*promtool")]
+    public async Task Invalid_file_exits_with_4_without_a_request(string path, string correct, string mistake, string expected)
+    {
+        _checkout.Write(path, (path == "rules.yml" ? Rules : Routing).Replace(correct, mistake));
+
+        var (code, output, _) = await _checkout.RunAsync("--validate-only");
+
+        Assert.Matches(expected, output);
+        Assert.DoesNotContain("s3cret", output);
+        Assert.Equal((4, 0), (code, _mock.Requests.Count));
+    }
+
+    [Theory]
+    [InlineData("[job]", "[job], mute_time_intervals: [always]", "muting (mute_time_intervals) changes for pager.")]
+    [InlineData("monday", "sunday", "muting (active_time_intervals) changes for mail.")]
+    [InlineData("  routes:", "  group_by: [a]\n  routes:", "grouping (group_by) changes for chat, mail.")]
+    [InlineData("rules: []", "rules: [{target_matchers: [severity=critical]}]", "inhibition (inhibit_rules) changes for pager.")]
+    [InlineData("rules: []", "rules: [{target_match: {job: a}}]", "inhibition (inhibit_rules) changes for pager, mail, chat.")]
+    [InlineData("s3cret", "other", "the integrations change for pager.")]
+    public async Task Change_of_notifications_names_its_receivers(string before, string after, string expected)
+    {
+        var (code, output, _) = await _checkout.Write("alertmanager.yml", Routing.Replace(before, after)).RunAsync();
+
+        Assert.Equal(
+            $"Not previewed: alertmanager.yml: {expected}",
+            Assert.Single(output.Split('\n'), line => line.StartsWith("Not", StringComparison.Ordinal))
+        );
+        Assert.DoesNotContain("No rule has changed", output);
+        Assert.Equal(1, code);
+    }
+
+    [Fact]
+    public async Task Each_changed_file_has_one_outcome()
+    {
+        _checkout
+            .Write("a.json", """{"groups": [{"name": "a", "rules": [{"alert": "Json", "expr": "up == 1"}]}]}""")
+            .Write("b.yaml", $"namespace: a\ngroups: []\n---\nnamespace: b\ngroups: {Groups}")
+            .Write("c.yaml", $"custom_groups: {Groups}")
+            .Write("d.yaml", "groups: " + Groups.Replace("up == 1", """'rate({app="a"} |= "b" [5m])'"""))
+            .Write("e.yaml", "rule_files: [rules.yml]\ntests: []");
+
+        var result = JsonNode.Parse((await _checkout.RunAsync("--output=json")).Output)!;
+
+        Assert.Equal(
+            ["replayed", "replayed", "replayed", "notPreviewed", "unrelated"],
+            result["files"]!.AsArray().Select(file => $"{file!["outcome"]}")
+        );
+        Assert.Contains("Loki", $"{result["files"]![3]!["reason"]}");
+        Assert.Equal([(2, 1), (2, 5), (2, 1)], result["rules"]!.AsArray().Select(rule => ((int)rule!["firings"]!, (int)rule["line"]!)));
+    }
+
+    [Theory, InlineData(false, 0), InlineData(true, 1)]
+    public async Task Mimir_key_is_a_warning_only_on_Prometheus(bool isPrometheus, int expected)
+    {
+        _mock.Intercept = context =>
+            isPrometheus ? context.Response.WriteAsJsonAsync(new { data = new { yaml = "global:\n  a: b" } }) : null;
+
+        var (code, output, _) = await _checkout.Write("rules.yml", $"namespace: a\n{Rules}").RunAsync();
+
+        Assert.Equal((expected, isPrometheus), (code, output.Contains("warning: namespace: Prometheus rejects", StringComparison.Ordinal)));
+    }
+
+    [Theory, InlineData("renamed.yml", 0), InlineData("rules.yaml", 1), InlineData("disabled/rules.yml", 1)]
+    public async Task Moved_rule_file_is_reported_if_rule_files_may_miss_it(string path, int expected)
+    {
+        _checkout.Git.Commit("Load", ("prometheus.yml", "rule_files: [/etc/rules/*.yml]"));
+        _checkout.Git.Commit("Move", ("rules.yml", null), (path, Rules));
+
+        Assert.Equal(expected, (await _checkout.RunAsync("--base=HEAD~")).Code);
+    }
+
+    [Theory]
+    [InlineData("up == 1", "--max-firings=2", 1)]
+    [InlineData("up == 1", "--max-firings=1", 4)]
+    [InlineData("typo == 1", "--max-firings=5", 4)]
+    [InlineData("up == 1", "--fail-on-warnings", 1)]
+    [InlineData("typo == 1", "--fail-on-warnings", 4)]
+    [InlineData("typo == 1", "--base=main", 1)]
+    public async Task Requested_limit_fails_the_command_but_keeps_the_comment(string expression, string flag, int expected)
+    {
+        _checkout.Write("new rules.yml", PreviewCheckout.RuleFile($"alert: New, expr: {expression}"));
+
+        var (code, output, _) = await _checkout.RunAsync(flag, "--output=markdown", "--file-url=https://git.example/blob/a/");
+
+        Assert.Contains("[New](https://git.example/blob/a/new%20rules.yml#L4)", output);
+        Assert.Equal(expected, code);
+    }
+
+    [Fact]
+    public async Task Validation_without_its_program_does_not_pass() =>
+        Assert.Equal(2, (await _checkout.Write("a.yml", $"groups: {Groups}").RunAsync("--validate-only", "--promtool", "missing")).Code);
+}
