@@ -45,6 +45,9 @@ runs:
     - uses: actions/setup-dotnet@a98b56852c35b8e3190ac28c8c2271da59106c68 # v6.0.0
       with:
         dotnet-version: 10.0.x
+      env:
+        # The user of a self-hosted runner usually cannot write to the default folder.
+        DOTNET_INSTALL_DIR: ${{ runner.tool_cache }}/dotnet
     - shell: bash
       run: bash "$GITHUB_ACTION_PATH/scripts/ci-install.sh" "$PREVIEW_PROGRAMS"
       env:
@@ -56,7 +59,8 @@ runs:
         path: ${{ steps.programs.outputs.folder }}
         key: ${{ steps.programs.outputs.key }}
     # A push only fills the cache of its branch, which all pull requests for that branch can read.
-    - if: github.event_name != 'push'
+    # A merge queue has only pull requests that have already passed.
+    - if: github.event_name != 'push' && github.event_name != 'merge_group'
       shell: bash
       run: PATH=$PREVIEW_PROGRAMS/cli:$PREVIEW_PROGRAMS/tools:$PATH bash "$GITHUB_ACTION_PATH/scripts/ci-preview.sh" github
       env:

@@ -94,16 +94,16 @@ validate() {
 preview() {
   local flags name variable
   read -rd '' -a flags <<<"${PREVIEW_ARGUMENTS:-}" || true
-  if [ "$is_trusted" != true ]; then
-    gitops-operator preview "$path" --base "$base" --validate-only "${flags[@]}"
-    return
-  fi
   case ${PREVIEW_FAIL_ON_WARNINGS:-false} in
     true) flags+=(--fail-on-warnings) ;;
     false) ;;
     *) echo "invalid value for fail-on-warnings (PREVIEW_FAIL_ON_WARNINGS): use true or false" >&2 && return 2 ;;
   esac
   [ -z "${PREVIEW_MAX_FIRINGS:-}" ] || flags+=(--max-firings "$PREVIEW_MAX_FIRINGS")
+  if [ "$is_trusted" != true ]; then
+    gitops-operator preview "$path" --base "$base" --validate-only "${flags[@]}"
+    return
+  fi
   for name in {prometheus,alertmanager}-{url,token,password}; do
     variable=PREVIEW_${name^^}
     variable=${variable/-/_}
@@ -143,6 +143,9 @@ send_comment() {
 provider=${1:-}
 case $provider in
   github)
+    if [ "${GITHUB_EVENT_NAME:-}" = pull_request_target ]; then
+      echo "cannot preview on pull_request_target, which checks out the base. Use the pull_request event" >&2 && exit 2
+    fi
     base=origin/${GITHUB_BASE_REF:?missing base branch. Run this action on the pull_request event}
     base_refspec=+refs/heads/$GITHUB_BASE_REF:refs/remotes/$base
     blob_url=$GITHUB_SERVER_URL/$GITHUB_REPOSITORY/blob

@@ -5,7 +5,6 @@ using GitOpsOperator.Domains.Etcd.Steps;
 using GitOpsOperator.Drift.Comparison;
 using GitOpsOperator.Reconcile.Commands;
 using GitOpsOperator.Reconcile.Drifts;
-using GitOpsOperator.Reconcile.Restarts;
 
 namespace GitOpsOperator.Domains.Etcd;
 

@@ -45,11 +45,11 @@ public static partial class AlertingText
 
     [GeneratedRegex(
         """(?m)^ *kind: *["']?(?:PrometheusRule|AlertmanagerConfig)\b|\bprometheus(?:Alerts|Rules)\+?::|\binhibit_rules\b"""
-            + """|\{\{[^}\n]*\.(?:Alerts|CommonLabels|CommonAnnotations)\b|^groups:\s*\{[{%]|^ALERT \w+\s+IF """
+            + """|\{\{[^}\n]*\.(?:Alerts|CommonLabels|CommonAnnotations|GroupLabels|ExternalURL)\b|^groups:\s*\{[{%]|^ALERT \w+\s+IF """
     )]
     private static partial Regex OtherAlertingRegex();
 
-    [GeneratedRegex("""\{%|<%|\{\{[^}\n]*(?:\.(?:Values|Release|Chart|Files)\b|\binclude ")|\{\{-? *[`"'] *\{\{""")]
+    [GeneratedRegex("""\{%|<%|\{\{[^}\n]*(?:\.(?:Values|Release|Chart|Files)\.|\binclude ")|\{\{-? *[`"'] *\{\{""")]
     private static partial Regex TemplateRegex();
 
     [GeneratedRegex(

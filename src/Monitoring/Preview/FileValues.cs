@@ -4,13 +4,32 @@ using GitOpsOperator.Specs.Yaml;
 
 namespace GitOpsOperator.Monitoring.Preview;
 
-/// <param name="Field">The keys from the root, separated by dots. List indexes are omitted, so that an insertion changes no other value.</param>
+/// <param name="Field">The keys from the root. List indexes are omitted, so that an insertion changes no other value.</param>
 /// <param name="IsAlerting">True if the value is part of a rule or a routing configuration.</param>
 internal sealed record FileValue(string Field, string Text, bool IsAlerting);
 
 /// <summary>Lists the values of a file that no reader compares. Comments, formatting and the order of keys do not matter.</summary>
 internal sealed partial class FileValues(CheckoutFile outerFile)
 {
+    private readonly List<string> _comparedFields = [];
+
+    /// <summary>Describes the keys and objects around the compared rules and routes, which decide whether a server loads them.</summary>
+    public IEnumerable<string> ListPlacements()
+    {
+        foreach (var root in outerFile.ComparedNodes.Count > 0 ? outerFile.Roots : [])
+        {
+            _comparedFields.Clear();
+            var identity = string.Join(
+                ' ',
+                ListNode(outerFile, root, "", isAlerting: false).Where(value => IdentityRegex().IsMatch(value.Field))
+            );
+            foreach (var field in _comparedFields)
+            {
+                yield return $"{identity} {field}";
+            }
+        }
+    }
+
     public IEnumerable<FileValue> List() => outerFile.HasYamlName ? ListFile(outerFile, "") : ListLines(outerFile.Text, "");
 
     private IEnumerable<FileValue> ListFile(CheckoutFile file, string field)
@@ -27,6 +46,7 @@ internal sealed partial class FileValues(CheckoutFile outerFile)
     {
         if (IsCompared(node))
         {
+            _comparedFields.AddRange(node is YamlScalar ? [] : [field]);
             return [];
         }
 
@@ -110,6 +130,9 @@ internal sealed partial class FileValues(CheckoutFile outerFile)
     private static bool Has(YamlNode? node, string key) => node.FindField(key) is not null;
 
     private static string Join(string field, string key) => field.Length == 0 ? key : $"{field}.{key}";
+
+    [GeneratedRegex(@"\A(?:kind|metadata\.(?:name|namespace|labels\.(?!.*(?:version|chart)\z).*))\z")]
+    private static partial Regex IdentityRegex();
 
     [GeneratedRegex(@"\A\s*(?:#|//|\z)")]
     private static partial Regex CommentRegex();

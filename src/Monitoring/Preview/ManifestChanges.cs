@@ -102,7 +102,7 @@ public sealed class ManifestChanges(CheckoutComparison checkout, DocumentKind ki
     private static bool IsSuccessor(ClusterDocument manifest, ClusterDocument removed) =>
         manifest.Key.Name == removed.Key.Name || manifest.DesiredFields.SequenceEqual(removed.DesiredFields);
 
-    private static bool HaveSameSelection(ClusterDocument before, ClusterDocument after) =>
+    public static bool HaveSameSelection(ClusterDocument before, ClusterDocument after) =>
         before.Key.Namespace == after.Key.Namespace
         && before.Labels.RemoveRange(VersionLabels).SequenceEqual(after.Labels.RemoveRange(VersionLabels));
 

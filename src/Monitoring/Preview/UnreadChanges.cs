@@ -69,7 +69,9 @@ public sealed partial class UnreadChanges
         var after = ListRelevantValues(_checkout.After, path);
         if (before.SequenceEqual(after))
         {
-            return null;
+            return ChangesPlacement(files)
+                ? "the object or key that holds the rules or routes changes. Check that the server still loads them"
+                : null;
         }
 
         var fields = before.Except(after).Concat(after.Except(before)).Select(value => value.Field).Except([""]).ToList();
@@ -79,12 +81,18 @@ public sealed partial class UnreadChanges
         return $"{subject} can affect alerts, but {ExplainSkip(files[^1])}";
     }
 
+    private static bool ChangesPlacement(List<CheckoutFile> versions) =>
+        versions.ConvertAll(file => new FileValues(file).ListPlacements().ToHashSet()) is [var before, var after]
+        && !before.IsSubsetOf(after)
+        && !after.IsSubsetOf(before);
+
     private static string ExplainSkip(CheckoutFile file) =>
         file switch
         {
             { SkipReason: { } reason } => reason,
             { IsInScope: false } => "the file is outside the previewed path, and a source that may include it was not rendered",
-            _ when !file.HasYamlName || AlertingText.IsTemplate(file.Text) => AlertingText.TemplateReason,
+            { HasYamlName: false } => "the preview does not read this type of file",
+            _ when AlertingText.IsTemplate(file.Text) => AlertingText.TemplateReason,
             _ when file.Roots.Any(root => root.FindText("kind") is "PrometheusRule" or "AlertmanagerConfig") =>
                 "no rendered source includes this manifest. Run validate to see why",
             _ => "the preview cannot evaluate it",
@@ -112,10 +120,14 @@ public sealed partial class UnreadChanges
         var isRenderedVariable = file.ComparedKinds.Count > 0 && FluxVariableRegex().IsMatch(value.Field);
         var isVariable = AlertingText.HoldsVariables(file.Path) || value.Field.Contains(".values", StringComparison.Ordinal);
         var isEncrypted = file.Text.StartsWith("$ANSIBLE_VAULT", StringComparison.Ordinal);
-        return (SettingRegex().IsMatch(value.Field) && !isRenderedVariable && !SourceCodeRegex().IsMatch(file.Path))
+        return (SettingRegex().IsMatch(value.Field) && !isRenderedVariable && !IsApplicationFile(file))
             || (isVariable && ThresholdRegex().IsMatch(value.Field))
             || (isEncrypted && file.Path.Contains("alert", StringComparison.Ordinal));
     }
+
+    /// <summary>Applications use the word "alert" for other things.</summary>
+    private static bool IsApplicationFile(CheckoutFile file) =>
+        SourceCodeRegex().IsMatch(file.Path) && !(file.HasYamlName && MonitoringWordRegex().IsMatch($"{file.Path} {file.Text}"));
 
     private static bool IsPackageVersion(FileValue value) =>
         PackageVersionRegex().IsMatch(value.Field)
@@ -139,8 +151,14 @@ public sealed partial class UnreadChanges
     [GeneratedRegex("(?<!failure|success|healthy)threshold", RegexOptions.IgnoreCase)]
     private static partial Regex ThresholdRegex();
 
-    [GeneratedRegex(@"\.(?:[cm]?[jt]sx?|s?css|vue|go|py|rb|rs|java|kt|cs|php|lock)\z|package(?:-lock)?\.json\z")]
+    [GeneratedRegex(@"\.(?:[cm]?[jt]sx?|s?css|vue|go|py|rb|rs|java|kt|cs|php|lock|json|xml|properties)\z|\b(?:locales?|i18n)/")]
     private static partial Regex SourceCodeRegex();
+
+    [GeneratedRegex(
+        @"prometheus|alertmanager|monitoring|rule_files|threshold|/spec/|(?:values|vars|alerts)\.json",
+        RegexOptions.IgnoreCase
+    )]
+    private static partial Regex MonitoringWordRegex();
 
     [GeneratedRegex(@"\A(?:data|spec\.postBuild\.substitute)\.\w+\z")]
     private static partial Regex FluxVariableRegex();

@@ -14,12 +14,18 @@ public sealed record AlertPreview(ImmutableArray<RulePreview> Rules, ImmutableAr
     /// <summary>The first reason why a server could not be queried, or null.</summary>
     public string? ServerError { get; init; }
 
-    public bool IsEmpty => Rules.IsEmpty && Rerouted.IsEmpty && Notes.IsEmpty;
+    public ImmutableArray<(string Metric, string Warning)> RecordingWarnings { get; init; } = [];
+
+    /// <summary>True if a search for reasons why a rule cannot fire has ended early.</summary>
+    public bool HasSkippedChecks { get; init; }
+
+    public bool IsEmpty => RecordingWarnings.IsEmpty && Rules.IsEmpty && Rerouted.IsEmpty && Notes.IsEmpty;
 
     public AlertPreview Concat(AlertPreview other) =>
         new([.. Rules, .. other.Rules], [.. Rerouted, .. other.Rerouted], [.. Notes.Union(other.Notes)])
         {
             History = other.Rules.IsEmpty ? History : other.History,
+            RecordingWarnings = [.. RecordingWarnings, .. other.RecordingWarnings],
         };
 }
 

@@ -44,12 +44,8 @@ public sealed record AlertRule(string Name, ClusterKey? Resource, string Express
 /// <param name="Limit">The maximum number of active alerts, or 0 for no limit.</param>
 public sealed record RuleEvaluation(TimeSpan Interval, TimeSpan QueryOffset, TimeSpan For, TimeSpan KeepFiringFor, int Limit);
 
-public sealed record RecordingRule(
-    string Metric,
-    string Definition,
-    IReadOnlyDictionary<string, string> FixedLabels,
-    Func<RecordingRule, bool> Reads
-);
+/// <param name="Rule">The expression and settings, in the form that can be replayed.</param>
+public sealed record RecordingRule(string Metric, AlertRule Rule, IReadOnlyDictionary<string, string> FixedLabels);
 
 /// <param name="Relabel">
 /// Adds the external labels and applies the relabeling rules. Returns null for a dropped alert, and throws

@@ -6,6 +6,7 @@ public sealed class PreviewEngine(Func<AlertDestination, IReadOnlyList<RouteChan
     private readonly QueryBudget _budget = new(limits, time);
     private TimeSpan _routingTime;
     private bool _hasPredictedRerouting;
+    private bool _hasSkippedChecks;
     private string? _serverError;
 
     /// <summary>Receives the number of the current rule and the number of all rules.</summary>
@@ -43,6 +44,7 @@ public sealed class PreviewEngine(Func<AlertDestination, IReadOnlyList<RouteChan
             }
         }
 
+        var recordingWarnings = await CheckRecordingsAsync(changes, cancellationToken);
         var rerouted = compared.FindAll(IsRerouted);
         var notes = inputNotes.Union(compared.SelectMany(alert => alert.Before.Caveats.Concat(alert.After.Caveats))).ToList();
         if (compared.Count > 0 && rerouted.Count == 0 && notes.Count == 0)
@@ -55,7 +57,34 @@ public sealed class PreviewEngine(Func<AlertDestination, IReadOnlyList<RouteChan
             notes.Add("some unchanged rules could not be replayed, so their receivers are predicted from their labels");
         }
 
-        return new([.. rules], [.. rerouted], [.. notes]) { History = limits.History, ServerError = _serverError };
+        return new([.. rules], [.. rerouted], [.. notes])
+        {
+            History = limits.History,
+            ServerError = _serverError,
+            RecordingWarnings = [.. recordingWarnings],
+            HasSkippedChecks = _hasSkippedChecks,
+        };
+    }
+
+    /// <summary>A typo in a recording rule silences every alert that reads its metric.</summary>
+    private async Task<List<(string Metric, string Warning)>> CheckRecordingsAsync(
+        IReadOnlyList<RuleChange> changes,
+        CancellationToken cancellationToken
+    )
+    {
+        var warnings = new List<(string, string)>();
+        foreach (var change in changes)
+        {
+            foreach (var recording in change.ListCheckableRecordings())
+            {
+                var history = await ReplayAsync(change, recording.Rule, change.After, cancellationToken);
+                warnings.AddRange(
+                    history.MissingMetrics.Select(metric => (recording.Metric, $"no series match {metric}. Check the spelling"))
+                );
+            }
+        }
+
+        return warnings;
     }
 
     private static bool IsRerouted(ReroutedAlert alert) =>
@@ -168,6 +197,7 @@ public sealed class PreviewEngine(Func<AlertDestination, IReadOnlyList<RouteChan
     {
         var (warnings, notes, failure) = await change.Replayer.DiagnoseAsync(rule, outcome.HasFired, _budget, cancellationToken);
         RecordServerError(failure);
+        _hasSkippedChecks |= failure is not null;
         var history = outcome.History;
         return outcome with
         {

@@ -18,6 +18,7 @@ public static class PreviewMessages
             select (alert.Alert, Warning: DescribeUndelivered(alert.Cluster, alert.After, maxNames));
         return ruleWarnings
             .Concat(routeWarnings)
+            .Concat(preview.RecordingWarnings.Select(entry => (Alert: entry.Metric, entry.Warning)))
             .GroupBy(entry => entry.Warning, entry => entry.Alert)
             .Select(alerts => $"{JoinNames(alerts, maxNames)}: {alerts.Key}.");
     }

@@ -33,17 +33,25 @@ public sealed class RuleChange(ClusterKey? cluster, AlertRuleSet before, AlertRu
 
     internal string? FindChangedInput(AlertRule rule) => _changedRecordings.FirstOrDefault(rule.Reads)?.Metric;
 
+    /// <summary>Lists the new and changed recording rules whose inputs already have stored samples.</summary>
+    internal IEnumerable<RecordingRule> ListCheckableRecordings() =>
+        after.Recordings.Intersect(_changedRecordings).Where(recording => FindChangedInput(recording.Rule) is null);
+
+    private static (string, string) Identify(RecordingRule recording) => (recording.Metric, recording.Rule.Definition);
+
     /// <summary>Lists both versions of each changed recording rule, and the recording rules that depend on them.</summary>
     private static List<RecordingRule> FindChangedRecordings(ImmutableArray<RecordingRule> before, ImmutableArray<RecordingRule> after)
     {
-        var differences = before.Select(rule => (rule.Metric, rule.Definition)).ToHashSet();
-        differences.SymmetricExceptWith(after.Select(rule => (rule.Metric, rule.Definition)));
+        // Several environments can have copies of a rule, so their number matters.
+        var counts = before.CountBy(Identify).ToHashSet();
+        counts.SymmetricExceptWith(after.CountBy(Identify));
+        var differences = counts.Select(count => count.Key).ToHashSet();
         var changedRules = new List<RecordingRule>();
-        var newRules = before.Concat(after).Where(rule => differences.Contains((rule.Metric, rule.Definition))).ToList();
+        var newRules = before.Concat(after).Where(rule => differences.Contains(Identify(rule))).ToList();
         while (newRules.Count > 0)
         {
             changedRules.AddRange(newRules);
-            newRules = [.. after.Except(changedRules).Where(rule => newRules.Any(rule.Reads))];
+            newRules = [.. after.Except(changedRules).Where(recording => newRules.Any(recording.Rule.Reads))];
         }
 
         return [.. changedRules.OrderBy(rule => rule.Metric, StringComparer.Ordinal)];

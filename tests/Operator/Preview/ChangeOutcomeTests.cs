@@ -1,5 +1,4 @@
 using System.Text.Json.Nodes;
-using GitOpsOperator.TestKit;
 using Microsoft.AspNetCore.Http;
 
 namespace GitOpsOperator.Operator.Tests.Preview;
@@ -48,6 +47,7 @@ public sealed class ChangeOutcomeTests : IAsyncLifetime
     [InlineData("alertmanager.yml", "name: mail", "name: [", "invalid YAML")]
     [InlineData("alertmanager.yml", "http://pager", "htp://pager", "unsupported scheme")]
     [InlineData("rules.yml", "groups:", "team: a\ngroups:", ":1:1: error: team: unknown field")]
+    [InlineData("alertmanager.yml", "api_url", "title: '{{ .Status }', api_url", "invalid template")]
     [InlineData("rules.yml", "groups:", "grups:", "grups: unknown field")]
     [InlineData("rules.yml", "up == 0", "rate(up) >", ":4:.*promtool")]
     public async Task Invalid_file_exits_with_4_without_a_request(string path, string correct, string mistake, string expected)
@@ -135,6 +135,45 @@ public sealed class ChangeOutcomeTests : IAsyncLifetime
 
         Assert.Contains("[New](https://git.example/blob/a/new%20rules.yml#L4)", output);
         Assert.Equal(expected, code);
+    }
+
+    [Theory]
+    [InlineData($"custom: {Groups}", "expr", "for: 5minutes, expr")]
+    [InlineData("config: {route: {receiver: a}, receivers: [{name: a}]}", "receiver: a", "receiver: typo")]
+    public async Task Values_that_were_valid_must_stay_valid(string values, string correct, string mistake)
+    {
+        _checkout.Git.Commit("Values", ("values.yaml", values));
+
+        Assert.Equal(4, (await _checkout.Write("values.yaml", values.Replace(correct, mistake)).RunAsync("--base=HEAD")).Code);
+    }
+
+    [Theory]
+    [InlineData("", "affects 1 recorded metric")]
+    [InlineData("groups: [{name: a, rules: [{record: a:b, expr: typo}]}]", "! a:b: no series match typo")]
+    public async Task Lost_copy_or_input_of_a_recording_rule_is_reported(string text, string expected)
+    {
+        var recording = PreviewCheckout.RuleFile("record: a:b, expr: up");
+        _checkout.Git.Commit("Record", ("production/a.yml", recording), ("staging/a.yml", recording));
+
+        Assert.Contains(expected, (await _checkout.Write("production/a.yml", text).RunAsync("--base=HEAD")).Output);
+    }
+
+    [Fact]
+    public async Task Outage_fails_only_a_change_that_needs_the_server()
+    {
+        _mock.IsDown = true;
+
+        Assert.Equal(0, (await _checkout.Write("README.md", "text").RunAsync()).Code);
+        Assert.Equal(2, (await _checkout.Write("a.yml", $"groups: {Groups}").RunAsync()).Code);
+        Assert.Equal(4, (await _checkout.RunAsync("--validate-only", "--max-firings=9")).Code);
+    }
+
+    [Fact]
+    public async Task Rule_that_a_healthy_server_cannot_evaluate_exits_with_4()
+    {
+        _mock.Status = () => _mock.Queries.Last() == "up == 1" ? 422 : 200;
+
+        Assert.Equal(4, (await _checkout.Write("a.yml", $"groups: {Groups}").RunAsync()).Code);
     }
 
     [Fact]

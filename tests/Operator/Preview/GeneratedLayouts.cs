@@ -34,8 +34,8 @@ internal static class GeneratedLayouts
         ],
         [("loki.yaml", """groups: [{name: a, rules: [{alert: NAME, expr: 'rate({app="a"} |= "error" [5m]) > @'}]}]""")],
         [("manifest.yaml", $"{Header}spec: {{groups: {Groups}}}")],
-        [("map.yaml", $"apiVersion: v1\nkind: ConfigMap\ndata:\n  rules.yml: |\n    groups: {Groups}\n")],
-        [("vars/main.yml", $"monitoring_groups: {Groups}\nextra: [{Rule}]")],
+        [("map.yaml", $"apiVersion: v1\nkind: ConfigMap\nmetadata: {{labels: {{a: b@}}}}\ndata:\n  r@.yml: |\n    groups: {Groups}\n")],
+        [("vars/main.yml", $"groups_@: {Groups}\nextra: [{Rule}]")],
         [("vars/main.yml", "NAME_limit: @"), ("rules.yml.j2", "groups:\n- rules:\n  - alert: A\n    expr: up > {{ NAME_limit }}")],
         [("settings.env", "LIMIT_NAME=@"), ("rules.yml", "groups: [{name: a, rules: [{alert: A, expr: 'up > ${LIMIT_NAME}'}]}]")],
         [
@@ -52,7 +52,7 @@ internal static class GeneratedLayouts
             ),
         ],
         [("config.yml", Routing)],
-        [("secret.yaml", $"apiVersion: v1\nkind: Secret\ndata:\n  alertmanager.yaml: BASE64{Routing}")],
+        [("secret.yaml", $"apiVersion: v1\nkind: Secret\nmetadata: {{name: s@}}\ndata:\n  alertmanager.yaml: BASE64{Routing}")],
         [("slack.tmpl", """{{ define "title" }}@ {{ .CommonLabels.alertname }}{{ end }}""")],
         [
             (
@@ -91,6 +91,7 @@ internal static class GeneratedLayouts
         [("dashboard.json", """{"panels": [{"alert": {"name": "a"}, "thresholds": [@], "targets": [{"expr": "up > @"}]}]}""")],
         [("compose.yml", "services: {alertmanager: {image: 'alertmanager:0.2@'}}")],
         [("NAME.libsonnet", "// note @\n{}"), ("a.jsonnet", "(import 'NAME.libsonnet') + {alert: 'A', expr: 'up'}")],
+        [("en.json", """{"alertTitle": "@"}""")],
         [("collector.yml", "receivers:\n  otlp: {port: @}")],
         [("build/rules.yml", $"groups: {Groups}"), (".gitignore", "build/")],
         [("old/rules.yml", $"groups: {Groups}"), (".gitopsignore", "old/")],

@@ -1,4 +1,3 @@
-using GitOpsOperator.TestKit;
 using GitOpsOperator.TestKit.Runs;
 
 namespace GitOpsOperator.Operator.Tests.Preview;

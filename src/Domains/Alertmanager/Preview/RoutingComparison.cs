@@ -1,4 +1,6 @@
+using System.IO.Enumeration;
 using GitOpsOperator.Reconcile.Preview;
+using GitOpsOperator.Specs.Configuration;
 
 namespace GitOpsOperator.Domains.Alertmanager.Preview;
 
@@ -27,6 +29,11 @@ internal sealed class RoutingComparison
             {
                 _checkout.AddNotPreviewed(pair.Latest.Location.Path, change);
             }
+        }
+
+        foreach (var path in _checkout.ChangedPaths.Where(IsTemplateFile))
+        {
+            _checkout.AddNotPreviewed(path, "a notification template changes. Test it with amtool template render");
         }
 
         // Quotes alone can make a value invalid, so any edit is validated.
@@ -59,6 +66,12 @@ internal sealed class RoutingComparison
         var routes = live ?? (bases is [var unchanged] ? RouteNode.ReadRoot(unchanged.After?.Settings) : null);
         return (routes, routes);
     }
+
+    private bool IsTemplateFile(string path) =>
+        _checkout.ListVersions(path).Any(file => file.Text.Contains("define \"", StringComparison.Ordinal))
+        && _pairs
+            .SelectMany(pair => (pair.Latest.Settings["templates"] as ConfigSequence ?? []).OfType<ConfigScalar>())
+            .Any(pattern => FileSystemName.MatchesSimpleExpression(Path.GetFileName(pattern.Text), Path.GetFileName(path)));
 
     private sealed record SourcePair(RoutingSource? Before, RoutingSource? After)
     {

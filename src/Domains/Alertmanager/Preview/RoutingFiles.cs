@@ -13,8 +13,11 @@ namespace GitOpsOperator.Domains.Alertmanager.Preview;
 /// <param name="Id">Identifies the configuration in both versions of the checkout.</param>
 internal sealed record RoutingSource(string Id, SourceLocation Location, ConfigMapping Settings)
 {
-    /// <summary>The text for amtool, or null for values that a chart or a role completes.</summary>
-    public string? Text { get; init; }
+    /// <summary>The text for amtool.</summary>
+    public required string Text { get; init; }
+
+    /// <summary>True for values that a chart or a role completes.</summary>
+    public bool IsPartial { get; init; }
 
     /// <summary>True for a whole configuration, as opposed to an AlertmanagerConfig or values.</summary>
     public bool IsBase { get; init; }
@@ -63,9 +66,15 @@ internal static partial class RoutingFiles
                     embedded,
                     errors
                 ),
-                YamlMapping values when HasRoute(values) => [new("", values.Location, (ConfigMapping)ConfigParser.Convert(values))],
+                YamlMapping values when HasRoute(values) => [ReadValues(values)],
                 _ => [],
             };
+    }
+
+    private static RoutingSource ReadValues(YamlMapping values)
+    {
+        var settings = (ConfigMapping)ConfigParser.Convert(values);
+        return new("", values.Location, settings) { Text = ConfigWriter.Write(settings), IsPartial = true };
     }
 
     private static bool IsConfiguration(CheckoutFile file) =>
@@ -87,6 +96,9 @@ internal static partial class RoutingFiles
             return [];
         }
 
+        var templates = new FindingList();
+        TemplateValidator.CheckReceivers(templates, root["receivers"], "receivers");
+        errors.AddRange(templates.ListFindings(null, limit: 20).Select(finding => finding with { Severity = FindingSeverity.Error }));
         file.ComparedNodes.Add(root);
         return
         [

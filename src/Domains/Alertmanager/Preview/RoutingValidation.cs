@@ -1,8 +1,8 @@
-using System.Globalization;
 using System.Text.RegularExpressions;
 using GitOpsOperator.Domains.Alertmanager.Checking;
 using GitOpsOperator.Domains.Alertmanager.Configuration;
 using GitOpsOperator.Domains.Alertmanager.Spec;
+using GitOpsOperator.Monitoring.Preview;
 using GitOpsOperator.Reconcile.Checking;
 using GitOpsOperator.Reconcile.Preview;
 
@@ -18,11 +18,7 @@ internal sealed partial class RoutingValidation(CheckoutComparison checkout, str
 
     public async Task ValidateAsync(RoutingSource source, RoutingSource? former, CancellationToken cancellationToken)
     {
-        if (source.Text is not { } text)
-        {
-            return;
-        }
-
+        var text = source.Text;
         if (amtool is null)
         {
             checkout.MissingTools.Add($"the routing configuration was not validated, because amtool is not installed. {InstallAdvice}");
@@ -35,8 +31,16 @@ internal sealed partial class RoutingValidation(CheckoutComparison checkout, str
             return;
         }
 
+        // The base is deployed, so its error comes from a placeholder, a chart's defaults, or a field that this amtool does not know.
+        var baseError = former is null ? null : (await RunAsync(former.Text, cancellationToken)).Error;
+        if (source.IsPartial && (former is null || baseError is not null || AlertingText.IsTemplate(text)))
+        {
+            checkout.AddNotPreviewed(source.Location.Path, "amtool cannot validate these values without their chart or role");
+            return;
+        }
+
         var message = SensitiveConfigValues.MaskIn(RemovePositions(error), text);
-        if (!isDone || await HasSameErrorAsync(former, error, cancellationToken))
+        if (!isDone || RemovePositions(baseError ?? "") == RemovePositions(error))
         {
             var cause = isDone ? "amtool also rejects the base" : "amtool did not finish";
             checkout.AddNotPreviewed(source.Location.Path, $"the change was not validated, because {cause}: {message}");
@@ -47,10 +51,6 @@ internal sealed partial class RoutingValidation(CheckoutComparison checkout, str
         var rule = AlertmanagerValidationRules.RefusedByAlertmanager;
         checkout.Findings.Add(new(FindingSeverity.Error, location, "", $"amtool validation failed: {message}", rule.Id));
     }
-
-    /// <summary>The base is deployed, so its error comes from a placeholder, or from a field that this amtool does not know.</summary>
-    private async Task<bool> HasSameErrorAsync(RoutingSource? former, string error, CancellationToken cancellationToken) =>
-        former?.Text is { } text && RemovePositions((await RunAsync(text, cancellationToken)).Error ?? "") == RemovePositions(error);
 
     private Task<(bool IsDone, string? Error)> RunAsync(string text, CancellationToken cancellationToken)
     {
@@ -96,7 +96,8 @@ internal sealed partial class RoutingValidation(CheckoutComparison checkout, str
     [GeneratedRegex(
         """
             (?<prefix>(?<key>url|smarthost|chat_id)["']?:[ ]+)
-            (?: "(?:[$<]|\{\{|[A-Z_]{4})[^"\n]*" | '(?:[$<]|\{\{|[A-Z_]{4})[^'\n]*' | <[^>\n]*> | (?=\$|[A-Z_]{4})(?:\$\{[^}\n]*\}|[^\s,}\]])+ )
+            (?: "(?:[$<]|\{\{|[A-Z_]{4})[^"\n]*" | '(?:[$<]|\{\{|[A-Z_]{4})[^'\n]*'
+              | <[^>\n]*> | (?=\$|[A-Z_]{4})(?:\$\{[^}\n]*\}|[^\s,}\]])+ )
             """,
         RegexOptions.IgnorePatternWhitespace
     )]

@@ -40,9 +40,14 @@ internal sealed class CheckoutRules(string imageFolder) : ICheckoutReader<RuleCh
 
         var parser = new RuleFileParser(await _settings.ReadAsync(_server, checkout, parsed, cancellationToken));
         new ManifestChanges(checkout, MonitoringKind.PrometheusRule).Report();
-        MovedRuleFiles.Report(checkout);
-        var before = ReadBase(checkout);
-        var after = ReadChange(checkout);
+        var baseFindings = checkout.Before.Manifests.Findings.ToList();
+        var before = ReadBase(checkout, baseFindings);
+        var after = ReadChange(checkout, baseFindings);
+
+        // Rules that can no longer be read are not removed.
+        before.RemoveAll(file =>
+            checkout.After.Files.GetValueOrDefault(LocateStart(file).Path) is { SkipReason: not null, ComparedNodes.Count: 0 }
+        );
         var promtool = ConfigurationTool.FindProgram("promtool", parsed.GetValue(_promtool), imageFolder);
         foreach (var file in after.ExceptBy(before.Select(file => file.Text), file => file.Text))
         {
@@ -52,17 +57,18 @@ internal sealed class CheckoutRules(string imageFolder) : ICheckoutReader<RuleCh
         IRuleReplayer replayer = _server is null
             ? new UnavailableReplayer("--validate-only is set")
             : new RuleReplayer(_server, (_, expression) => expression);
-        return new(cluster: null, parser.Parse(before), parser.Parse(after), replayer);
+        var change = new RuleChange(cluster: null, parser.Parse(before), parser.Parse(after), replayer);
+        new MovedRules(checkout).Report(change);
+        return change;
     }
 
     public void Dispose() => _server?.Dispose();
 
-    private static List<RuleFileText> ReadBase(CheckoutComparison checkout)
+    private static List<RuleFileText> ReadBase(CheckoutComparison checkout, List<Finding> findings)
     {
-        var findings = checkout.Before.Manifests.Findings.ToList();
         var files = AlertingText
             .ListYamlFiles(checkout.Before)
-            .SelectMany(file => new RuleFileFinder(file, findings).Find(wasRuleFile: false))
+            .SelectMany(file => new RuleFileFinder(file, former: null, findings).Find())
             .ToList();
         if (findings.Find(finding => finding.Severity == FindingSeverity.Error && checkout.IsChanged(finding.Location.Path)) is { } error)
         {
@@ -72,22 +78,24 @@ internal sealed class CheckoutRules(string imageFolder) : ICheckoutReader<RuleCh
         return [.. RenderManifests(checkout.Before), .. files];
     }
 
-    private List<RuleFileText> ReadChange(CheckoutComparison checkout)
+    private List<RuleFileText> ReadChange(CheckoutComparison checkout, List<Finding> baseFindings)
     {
         var findings = new List<Finding>();
         var files = AlertingText
             .ListYamlFiles(checkout.After)
-            .SelectMany(file => new RuleFileFinder(file, findings).Find(WasRuleFile(file)))
+            .SelectMany(file => new RuleFileFinder(file, checkout.Before.Files.GetValueOrDefault(file.Path), findings).Find())
             .ToList();
         checkout.Findings.AddRange(
             from finding in findings
-            where checkout.IsChanged(finding.Location.Path) && (finding.Severity == FindingSeverity.Error || _settings.IsPrometheus)
+            where
+                checkout.IsChanged(finding.Location.Path)
+                && (finding.Severity == FindingSeverity.Error || (_settings.IsPrometheus ?? IsNew(finding)))
             select finding
         );
         return [.. RenderManifests(checkout.After), .. files];
 
-        bool WasRuleFile(CheckoutFile file) =>
-            checkout.Before.Files.TryGetValue(file.Path, out var former) && RuleFileFinder.IsRuleFile(former);
+        // A repository that already uses a feature of Thanos or Mimir is not meant for Prometheus.
+        bool IsNew(Finding warning) => !baseFindings.Exists(old => old.Message == warning.Message);
     }
 
     private static IEnumerable<RuleFileText> RenderManifests(CheckoutVersion version)
@@ -122,7 +130,7 @@ internal sealed class CheckoutRules(string imageFolder) : ICheckoutReader<RuleCh
         var (isDone, error) = await ConfigurationTool.ValidateAsync(
             promtool,
             [file.Text],
-            PromtoolCheck.BuildRuleCheckArguments([]),
+            PromtoolCheck.BuildRuleCheckArguments(["promql-experimental-functions"]),
             Limits,
             cancellationToken
         );

@@ -33,8 +33,8 @@ internal sealed class RemoteSettings
 
     public IEnumerable<Option> Options => [_interval, _labels, _file];
 
-    /// <summary>True if the server has reported its configuration, which only Prometheus itself does.</summary>
-    public bool IsPrometheus { get; private set; }
+    /// <summary>True if the server has reported its configuration, which only Prometheus does. Null if it was not asked.</summary>
+    public bool? IsPrometheus { get; private set; }
 
     /// <param name="server">Null if no request may be sent.</param>
     public async Task<ServerSettings> ReadAsync(
@@ -49,7 +49,7 @@ internal sealed class RemoteSettings
             ? await DownloadAsync(server, checkout, cancellationToken)
             : Read(file) as ConfigMapping
                 ?? throw new CommandException($"{_file.Name}: the file is not a valid YAML mapping. Use the format of prometheus.yml");
-        IsPrometheus = file is null && configuration is not null;
+        IsPrometheus = file is null && server is not null ? configuration is not null : null;
         var global = configuration?["global"] as ConfigMapping ?? [];
         var labels = (global["external_labels"] as ConfigMapping ?? [])
             .ToImmutableDictionary(label => label.Key, label => GetText(label.Value) ?? "")

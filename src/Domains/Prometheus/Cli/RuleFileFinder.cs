@@ -7,14 +7,15 @@ using GitOpsOperator.Specs.Yaml;
 namespace GitOpsOperator.Domains.Prometheus.Cli;
 
 /// <summary>Finds the rule groups of one file: a rule file, a ConfigMap, Helm values or Ansible variables.</summary>
+/// <param name="former">The file at the base commit, so that a damaged file is still validated as rules.</param>
 /// <param name="findings">Receives the errors, and the warnings that apply only to a real Prometheus.</param>
-internal sealed partial class RuleFileFinder(CheckoutFile outerFile, List<Finding> findings)
+internal sealed partial class RuleFileFinder(CheckoutFile outerFile, CheckoutFile? former, List<Finding> findings)
 {
-    public static bool IsRuleFile(CheckoutFile file) => !AlertingText.HoldsVariables(file.Path) && StartsWithGroups(file);
+    private static bool IsRuleFile(CheckoutFile file) => !AlertingText.HoldsVariables(file.Path) && StartsWithGroups(file);
 
-    /// <param name="wasRuleFile">True if the base has a rule file at this path, so that a damaged file is still validated as one.</param>
-    public List<RuleFileText> Find(bool wasRuleFile)
+    public List<RuleFileText> Find()
     {
+        var wasRuleFile = former is not null && IsRuleFile(former);
         if (IsRuleFile(outerFile) || (wasRuleFile && outerFile.Roots.All(root => root.FindField("kind") is null)))
         {
             return ReadRuleFile(outerFile);
@@ -48,7 +49,7 @@ internal sealed partial class RuleFileFinder(CheckoutFile outerFile, List<Findin
         && node.FindField("rules") is YamlSequence rules
         && rules.Items.Exists(rule => rule.FindField("expr") is not null);
 
-    /// <summary>A chart or a role can define further fields, so a list with errors is skipped instead of rejected.</summary>
+    /// <summary>A chart or a role can define further fields, so errors count only if the base had none.</summary>
     private List<RuleFileText> ReadGroupList(YamlSequence groups)
     {
         var root = new YamlMapping(groups.Location) { Entries = { new(new(groups.Location, "groups", plain: true), groups) } };
@@ -56,6 +57,7 @@ internal sealed partial class RuleFileFinder(CheckoutFile outerFile, List<Findin
         var files = ReadDocument(root, errors);
         if (errors.Find(error => error.Severity == FindingSeverity.Error) is { } first)
         {
+            findings.AddRange(former is { SkipReason: null, ComparedNodes.Count: > 0 } ? errors : []);
             outerFile.SkipReason = $"line {first.Location.Line} does not have the format of a rule file: {first.Message}";
         }
 

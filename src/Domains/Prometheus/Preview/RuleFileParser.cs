@@ -21,14 +21,14 @@ internal sealed class RuleFileParser(ServerSettings settings)
             {
                 foreach (var (index, fields) in ListItems(group, "rules").Index())
                 {
-                    var rule = ParseRule(resource, group, fields);
+                    var rule = ParseRule(resource, group, fields) with { Location = locations?.Find(groupIndex, index) };
                     if (GetText(fields["record"]) is { Length: > 0 } metric)
                     {
-                        recordings.Add(new(metric, rule.Definition, ListFixedLabels(rule), rule.Reads));
+                        recordings.Add(new(metric, rule, ListFixedLabels(rule)));
                     }
                     else
                     {
-                        alerts.Add(rule with { Location = locations?.Find(groupIndex, index) });
+                        alerts.Add(rule);
                     }
                 }
             }

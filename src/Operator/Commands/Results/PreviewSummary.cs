@@ -11,11 +11,12 @@ internal sealed record PreviewSummary(Verdict Verdict, string Text)
 {
     public static PreviewSummary Create(CheckoutComparison checkout, RuleChange rules, AlertPreview preview, PreviewPolicy policy)
     {
-        if ((FindInvalidInput(checkout, preview) ?? FindIncomplete(checkout, preview)) is { } failure)
+        if (FindInvalidInput(checkout, preview) is { } invalid)
         {
-            return failure;
+            return invalid;
         }
 
+        // An outage of a server does not concern a change that needs no query.
         var changes = DescribeChanges(checkout, rules, preview).ToList();
         if (changes.Count == 0)
         {
@@ -24,11 +25,12 @@ internal sealed record PreviewSummary(Verdict Verdict, string Text)
                 : new(Verdict.Unknown, "Cannot find any rule in the checkout or at the base commit. Check the path.");
         }
 
-        if (checkout.IsOffline)
+        if (FindIncomplete(checkout, preview) is { } incomplete)
         {
-            return new(Verdict.Changes, string.Join(' ', changes.Append("Validation found no error, and nothing was replayed.")));
+            return incomplete;
         }
 
+        changes.AddRange(checkout.IsOffline ? ["Nothing was replayed."] : []);
         var violations = ListViolations(checkout, preview, policy).ToList();
         return new(violations.Count > 0 ? Verdict.Blocked : Verdict.Changes, string.Join(' ', changes.Concat(violations)));
     }
@@ -85,10 +87,20 @@ internal sealed record PreviewSummary(Verdict Verdict, string Text)
         return sentences.OfType<string>();
     }
 
+    private static bool ChangesOnlyWording(RulePreview rule) =>
+        !rule.ChangedFields.IsEmpty && rule.ChangedFields.All(change => change.Field.StartsWith("annotations.", StringComparison.Ordinal));
+
     private static IEnumerable<string> ListViolations(CheckoutComparison checkout, AlertPreview preview, PreviewPolicy policy)
     {
+        // A new wording must not fail because of an old problem.
+        preview = preview with
+        {
+            Rules = preview.Rules.RemoveAll(ChangesOnlyWording),
+        };
+        var hasUnknownCount = preview.Rules.Any(rule => rule is { IsDependent: false, After.History.Failure: not null });
+        var isIncomplete = hasUnknownCount || preview.HasSkippedChecks;
         var hasInputWarnings = checkout.Findings.Count + checkout.MissingTools.Count > 0 || checkout.NotPreviewed.Any();
-        if (policy.FailsOnWarnings && (hasInputWarnings || PreviewMessages.ListWarnings(preview, maxNames: 1).Any()))
+        if (policy.FailsOnWarnings && (hasInputWarnings || isIncomplete || PreviewMessages.ListWarnings(preview, maxNames: 1).Any()))
         {
             yield return "The preview fails because of --fail-on-warnings.";
         }
@@ -106,7 +118,7 @@ internal sealed record PreviewSummary(Verdict Verdict, string Text)
             }
         }
 
-        if (preview.Rules.Any(rule => rule.After is { History.Firings: null }))
+        if (hasUnknownCount)
         {
             yield return "The preview fails, because --max-firings cannot be checked for an unknown count.";
         }
