@@ -54,6 +54,7 @@ internal static class ValkeyReport
                         && live.Record?.Operation is not Operation.Bootstrap
                 ),
                 .. ReportSharedNode(live),
+                .. ReportSkippedCommands(live),
                 .. from member in live.Members.Where(member => !isDeleted && member.Claim is { IsTerminating: true }).Take(1)
                 select new Condition(
                     Condition.DataAtRisk,
@@ -64,6 +65,16 @@ internal static class ValkeyReport
             ],
         };
     }
+
+    private static IEnumerable<Condition> ReportSkippedCommands(ValkeyLive live) =>
+        from member in live.Members.Where(member => member.Server is { HasSkippedCommands: true }).Take(1)
+        select new Condition(
+            "Consistent",
+            false,
+            "SkippedCommands",
+            $"{live.Names.GetMember(member.Index)} could not run some commands, so it may lack writes and is promoted only with an "
+                + "approval. Check its log. To copy the primary's data again, run gitops-operator restart"
+        );
 
     /// <summary>Kubernetes does not move a pod back after a drain.</summary>
     private static IEnumerable<Condition> ReportSharedNode(ValkeyLive live) =>
@@ -158,14 +169,13 @@ internal static class ValkeyReport
 
     private static MemberReport DescribeMember(ValkeyLive live, MemberLive member)
     {
-        var isHealthy = live.IsHealthy(member) && member.Server is { HasRewriteError: false, HasSkippedCommands: false };
+        var isHealthy = live.IsHealthy(member) && member.Server is { HasRewriteError: false };
         var detail = member.Server switch
         {
             null => member.Error ?? "not running",
             { HasDiskError: true } => "cannot write to its volume",
             { HasRewriteError: true } => "cannot rewrite its append-only file",
-            { IsPrimary: false, HasSkippedCommands: true } => "could not run some replicated commands",
-            { HasSkippedCommands: true } => "could not run some commands from its append-only file or an earlier primary",
+            { HasSkippedCommands: true } when isHealthy => "could not run some commands",
             { IsLoading: true } => "loading its data",
             { Follows: ServerState.ImportedServer } => "copying the imported server",
             { Follows: var follows } when follows == member.Index => "detached",

@@ -90,7 +90,7 @@ public sealed class CombinedFaultTests
     }
 
     [Fact]
-    public void Replica_that_skipped_commands_waits_for_the_copy_of_another_one()
+    public void Replica_that_skipped_commands_does_not_block_the_copy_of_another_one()
     {
         var desired = Desire("size: 4");
         var live = Converge(desired)
@@ -205,7 +205,7 @@ public sealed class CombinedFaultTests
     [Theory]
     [InlineData(1)]
     [InlineData(2)]
-    public void Primary_that_waits_for_a_node_tries_only_a_later_change_without_an_approval(int size)
+    public void Primary_that_waits_for_a_node_gets_the_accepted_change(int size)
     {
         var (healthy, upgrade) = (Converge(Desire($"size: {size}")), Desire($"size: {size}", "version: 9.2.0"));
         static ValkeyLive Drain(ValkeyLive live) =>
@@ -213,10 +213,7 @@ public sealed class CombinedFaultTests
                 .WithMember(0, member => member with { Pod = member.Pod! with { HasNeverStarted = true } });
         var pending = Drain(RunUntil<RestartMember>(upgrade, healthy));
 
-        var digest = Simulate(upgrade, pending).Stop!.Approval!;
-
-        Assert.Empty(Simulate(upgrade, pending).Actions);
-        Assert.Contains(new RestartMember(0), Simulate(upgrade.Approve(digest), pending).Actions);
+        Assert.Contains(Simulate(upgrade, pending).Steps, step => step is { Kind: nameof(RestartMember), Reversible: false });
         Assert.Contains(new RestartMember(0), Simulate(upgrade, Drain(healthy)).Actions);
     }
 
@@ -236,13 +233,17 @@ public sealed class CombinedFaultTests
     }
 
     [Fact]
-    public void Manual_relief_of_a_full_primary_does_not_block_a_higher_limit()
+    public void Manual_relief_of_a_full_primary_stops_a_higher_limit_until_it_is_committed()
     {
         var larger = Desire("resources: {limits: {memory: 4Gi}}");
         var live = RunUntil<RestartMember>(larger, Healthy)
             .WithServer(0, server => server with { Settings = Desire("config: {maxmemory: 750Mi}").Spec.Settings, UsedMemory = 700 << 20 });
 
-        Assert.Null(Simulate(larger, live).Stop);
+        var stopped = Simulate(larger, live);
+
+        Assert.Empty(stopped.Actions);
+        Assert.Contains("raise only config.maxmemory", stopped.Stop!.Reason, StringComparison.Ordinal);
+        Assert.Null(Simulate(larger, Simulate(Desire("config: {maxmemory: 750Mi}"), live).End).Stop);
     }
 
     [Fact]
@@ -322,12 +323,15 @@ public sealed class CombinedFaultTests
     }
 
     [Fact]
-    public void Deleted_StatefulSet_of_the_primary_gets_a_lower_limit_only_with_an_approval()
+    public void Deleted_StatefulSet_of_the_primary_gets_only_a_limit_that_was_checked()
     {
         var smaller = Desire("size: 1", "resources: {limits: {memory: 600Mi}}");
         var live = RunUntil<RestartMember>(smaller, Converge(Desire("size: 1"))).WithMember(0, member => new(0) { Claim = member.Claim });
 
-        Assert.NotNull(smaller.Decide(live with { Objects = live.Objects.Remove(ObjectId.ForMember(0)) }).Blocker?.Approval);
+        live = live with { Objects = live.Objects.Remove(ObjectId.ForMember(0)) };
+
+        Assert.Null(Simulate(smaller, live).Stop);
+        Assert.NotNull(AcceptanceRules.Decide(new(Desire("size: 1", "resources: {limits: {memory: 400Mi}}"), live))?.Blocker?.Approval);
     }
 
     [Theory]

@@ -35,11 +35,10 @@ public sealed class DegradedClusterTests
         var desired = Desire($"size: {size}", $"storage: {{{storage}}}");
         var live = Crash(Converge(desired), size - 1);
         var member = live.Slots[size - 1];
-        PodLive[] pods = [member.Pod! with { IsRunning = true }, member.Pod with { MemoryLimit = "1000", TemplateMemoryLimit = "2000" }];
 
-        var blockers = pods.Select(pod => new PlanningContext(desired, live).WaitFor(member with { Pod = pod }).Blocker!);
+        var blocker = new PlanningContext(desired, live).WaitFor(member with { Pod = member.Pod! with { IsRunning = true } }).Blocker!;
 
-        Assert.All(blockers, blocker => Assert.Equal(deletes, blocker.Remediation.Contains("delete", StringComparison.Ordinal)));
+        Assert.Equal(deletes, blocker.Remediation.Contains("delete", StringComparison.Ordinal));
     }
 
     [Fact]
@@ -326,7 +325,7 @@ public sealed class DegradedClusterTests
     }
 
     [Fact]
-    public void Replicas_that_skipped_commands_copy_the_data_again()
+    public void Replicas_that_skipped_commands_are_reported_but_not_restarted()
     {
         var live = Healthy.Replicas.Aggregate(
             Healthy,
@@ -336,7 +335,11 @@ public sealed class DegradedClusterTests
         var forecast = Simulate(Desire(), live);
 
         Assert.Null(forecast.Stop);
-        Assert.Equal([new(1), new(2)], forecast.Actions.OfType<RestartMember>());
+        Assert.Empty(forecast.Actions);
+        Assert.Contains(
+            ValkeyReport.Create(Desired, live, Desired.Decide(live), note: null).Conditions,
+            condition => condition.Reason == "SkippedCommands"
+        );
     }
 
     [Fact]

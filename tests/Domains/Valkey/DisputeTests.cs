@@ -38,7 +38,7 @@ public sealed class DisputeTests
         var live = hasNewPodStarted ? Healthy.WithServer(0, server => server with { History = "new" }) : Crash(Healthy, 0);
         var waiting = Simulate(manual, live);
 
-        var approved = Simulate(manual.Approve(waiting.Stop!.Approval!), waiting.End);
+        var approved = Simulate(manual.Approve(waiting.Stop.FindChoice(1)!), waiting.End);
 
         Assert.Equal(hasNewPodStarted, waiting.End.Replicas.All(member => member.Server!.Follows == member.Index));
         Assert.Contains(new FailOver(1), approved.Actions);
@@ -50,7 +50,7 @@ public sealed class DisputeTests
     {
         var live = Healthy.WithServer(0, server => server with { History = "new" });
         var waiting = Simulate(Desire(), live);
-        var alternative = waiting.Stop!.Reason.Split("use the approval ")[1].Split(' ', '.')[0];
+        var alternative = waiting.Stop.FindChoice(0)!;
 
         var shrink = Simulate(Desire("size: 1"), live with { IsSettled = false });
 
@@ -76,7 +76,7 @@ public sealed class DisputeTests
         var waiting = Simulate(desired, hidden with { Record = StoreEvidence(Desire(), seen) });
 
         Assert.DoesNotContain(waiting.Actions, step => step is Promote or AttachReplica or SetFence or RemoveReplica);
-        Assert.False(Simulate(desired.Approve(waiting.Stop!.Approval!), waiting.End).End.Record!.IsDisputed);
+        Assert.False(Simulate(desired.Approve(waiting.Stop.FindChoice(1)!), waiting.End).End.Record!.IsDisputed);
         Assert.False(StoreEvidence(Desire(), Healthy with { Record = Healthy.Record! with { IsDisputed = true } }).IsDisputed);
 
         static ServerState Silence(ServerState server) => server with { Silence = TimeSpan.FromSeconds(8) };
@@ -107,7 +107,7 @@ public sealed class DisputeTests
         var waiting = Simulate(Desire(), returned);
 
         Assert.Equal(2, waiting.End.Slots[2].Server!.Follows);
-        Assert.Contains(new FailOver(1), Simulate(Desire().Approve(waiting.Stop!.Approval!), waiting.End).Actions);
+        Assert.Contains(new FailOver(1), Simulate(Desire().Approve(waiting.Stop.FindChoice(1)!), waiting.End).Actions);
     }
 
     [Fact]
@@ -158,14 +158,22 @@ public sealed class DisputeTests
     }
 
     [Fact]
-    public void Serving_primary_is_offered_before_a_former_one()
+    public void Two_primaries_stop_the_operator_until_the_user_names_one()
     {
         var live = Healthy.WithServer(1, server => server with { Follows = null, IsLinked = false, History = "old" }) with
         {
             Record = Healthy.Record! with { IsDisputed = true },
         };
 
-        Assert.Contains(new FailOver(0), Simulate(Desire().Approve(Desire().Decide(live).Blocker!.Approval!), live).Actions);
+        var stopped = Simulate(Desire(), live);
+
+        Assert.Empty(stopped.Actions);
+        Assert.Equal((ReconcileBlockers.NeedsApproval, null), (stopped.Stop?.Kind, stopped.Stop?.Approval));
+        Assert.True(StoreEvidence(Desire(), live).AwaitsApproval);
+        Assert.All(
+            [0, 1],
+            index => Assert.Contains(new FailOver(index), Simulate(Desire().Approve(stopped.Stop.FindChoice(index)!), live).Actions)
+        );
     }
 
     [Fact]
@@ -198,7 +206,7 @@ public sealed class DisputeTests
             .WithMember(0, member => member with { IsOverdue = true, Pod = member.Pod! with { IsReady = false } });
 
         Assert.DoesNotContain(Simulate(Desire(), live).Actions, step => step is SwitchOver);
-        Assert.NotNull(Simulate(Desire(), live).Stop?.Approval);
+        Assert.NotNull(Simulate(Desire(), live).Stop.FindChoice());
     }
 
     [Fact]
@@ -240,8 +248,7 @@ public sealed class DisputeTests
             {
                 Routed = 1,
             };
-        static string FindAlternative(ValkeyLive live) =>
-            Desire().Decide(live).Blocker!.Reason.Split("use the approval ")[1].Split(' ', '.')[0];
+        static string FindAlternative(ValkeyLive live) => Desire().Decide(live).Blocker.FindChoice(0)!;
 
         Assert.NotEqual(FindAlternative(PromoteManually("first")), FindAlternative(PromoteManually("second")));
     }

@@ -1,7 +1,6 @@
 using GitOpsOperator.Domains.Valkey.Live;
 using GitOpsOperator.Domains.Valkey.Observing;
 using GitOpsOperator.Domains.Valkey.Planning;
-using GitOpsOperator.Domains.Valkey.Spec;
 using GitOpsOperator.Domains.Valkey.Steps;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Reporting;
@@ -34,7 +33,7 @@ public sealed class ExternalChangeTests
         }
 
         Assert.True(live.Slots[id.Index].IsDown);
-        Assert.Null(Simulate(desired, live with { Record = live.Record! with { IsRepair = true } }).Stop);
+        Assert.Null(Simulate(desired, live).Stop);
     }
 
     [Fact]
@@ -54,29 +53,19 @@ public sealed class ExternalChangeTests
     }
 
     [Theory]
-    [InlineData(0, 768)]
-    [InlineData(2000, 768)]
-    [InlineData(700, 700)]
-    [InlineData(1, 512)]
-    public void Manual_maxmemory_is_adopted_only_within_the_smallest_limit(long manual, long expected)
+    [InlineData(0)]
+    [InlineData(700)]
+    [InlineData(1)]
+    public void Manual_maxmemory_is_corrected_while_a_higher_limit_is_pending(long mebibytes)
     {
         var larger = Desire("resources: {limits: {memory: 4Gi}}");
-        ValkeyLive Edit(ValkeyLive live, long mebibytes) =>
-            RunUntil<RestartMember>(
-                larger,
-                live.WithServer(
-                    0,
-                    server =>
-                        server with
-                        {
-                            Settings = ServerSettings.Create(name => name == ServerSettings.MaxMemory ? $"{mebibytes << 20}" : null),
-                        }
-                )
-            );
+        var edited = RunUntil<RestartMember>(larger, Healthy)
+            .WithServer(0, server => server with { Settings = server.Settings!.WithMaxMemory($"{mebibytes << 20}") });
 
-        var edited = Edit(Edit(RunUntil<RestartMember>(larger, Healthy), 750), manual);
-
-        Assert.All(edited.Members, member => Assert.Equal(expected, member.Server!.Settings!.GetMaxMemory() >> 20));
+        Assert.All(
+            RunUntil<RestartMember>(larger, edited).Members,
+            member => Assert.Equal(Desire().Spec.Settings, member.Server!.Settings)
+        );
     }
 
     [Theory]
@@ -172,15 +161,6 @@ public sealed class ExternalChangeTests
 
         Assert.NotNull(stop?.Approval);
         Assert.Contains("newer release", stop.Reason, StringComparison.Ordinal);
-    }
-
-    [Fact]
-    public void Change_is_a_repair_only_until_the_primary_runs()
-    {
-        var upgrade = Desire("size: 1", "version: 9.2.0");
-        var live = Converge(Desire("size: 1")).WithMember(0, member => new(0) { Claim = member.Claim });
-
-        Assert.False(RunUntil<RestartMember>(upgrade, live).Record!.IsRepair);
     }
 
     [Fact]

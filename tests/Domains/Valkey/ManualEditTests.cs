@@ -29,14 +29,14 @@ public sealed class ManualEditTests
     }
 
     [Fact]
-    public void Handover_corrects_a_target_that_would_evict_keys_in_report_mode()
+    public void Restart_begins_by_correcting_the_settings_in_report_mode()
     {
         var (desired, lowered) = (Desire("mode: report"), Desire("config: {maxmemory: 3Mi}").Spec.Settings);
         var live = RequestRestart(Converge(desired))
             .WithServer(1, server => server with { Settings = lowered })
             .WithServer(2, server => server with { Settings = lowered });
 
-        Assert.Equal([new ApplySettings(1), new SwitchOver(1)], Simulate(desired, live).Actions.Take(2));
+        Assert.Equal([new ApplySettings(1), new ApplySettings(2), new SwitchOver(1)], Simulate(desired, live).Actions.Take(3));
     }
 
     [Theory]
@@ -67,7 +67,7 @@ public sealed class ManualEditTests
         var forecast = Simulate(cache, responds ? live : live.WithServer(0, _ => null));
 
         Assert.Empty(forecast.Actions);
-        Assert.NotNull(forecast.Stop?.Approval);
+        Assert.Equal(responds ? ReconcileBlockers.NeedsApproval : ReconcileBlockers.Waiting, forecast.Stop?.Kind);
     }
 
     [Theory]
@@ -88,26 +88,22 @@ public sealed class ManualEditTests
     [Theory]
     [InlineData("700Mi")]
     [InlineData("2Gi")]
-    public void Commit_of_a_resize_keeps_the_running_maxmemory_until_the_template_has_the_limit(string running)
+    public void Commit_of_a_resize_keeps_the_accepted_maxmemory_until_the_template_has_the_limit(string running)
     {
         var larger = Desire("size: 1", "resources: {limits: {memory: 4Gi}}");
         var settings = Desire("resources: {limits: {memory: 4Gi}}", $"config: {{maxmemory: {running}}}").Spec.Settings;
         var live = Resize(Converge(Desire("size: 1"))).WithServer(0, server => server with { Settings = settings });
 
-        Assert.Equal(settings, RunUntil<RestartMember>(larger, live).Record!.Settings);
+        Assert.Equal(Desire().Spec.Settings, RunUntil<RestartMember>(larger, live).Record!.Settings);
     }
 
-    [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public void Primary_that_lost_its_resize_returns_with_room_for_its_data(bool isApplied)
+    [Fact]
+    public void Resized_primary_that_is_down_gets_less_memory_only_with_an_approval()
     {
-        var larger = Desire("size: 1", "resources: {limits: {memory: 4Gi}}", "config: {maxmemory: 3Gi}");
-        var live = Crash(Converge(Desire("size: 1")), 0);
-        live = live with { Record = live.Record! with { PrimaryMemory = larger.CreateRecord().GetLimits(), IsApplied = isApplied } };
+        var live = Crash(Resize(Converge(Desire("size: 1"))), 0);
 
-        Assert.Equal(3L << 30, RunUntil<RestartMember>(larger, live).Record!.Settings.GetMaxMemory());
         Assert.NotNull(Simulate(Desire("size: 1", "resources: {limits: {memory: 2Gi}}"), live).Stop?.Approval);
+        Assert.Null(Simulate(Desire("size: 1", "resources: {limits: {memory: 4Gi}}"), live).Stop);
     }
 
     [Fact]
@@ -118,17 +114,12 @@ public sealed class ManualEditTests
         Assert.Contains(Simulate(Desire("size: 1", "storage: {size: 3Gi}"), live).Actions, step => step is GrowClaim);
     }
 
-    [Theory]
-    [InlineData("mode: report")]
-    [InlineData("mode: correct")]
-    public void Deleted_cluster_returns_without_its_manual_maxmemory_only_with_an_approval(string mode)
+    [Fact]
+    public void Retired_fields_of_a_stored_record_are_discarded()
     {
-        var desired = Desire("size: 1", mode);
-        var live = Converge(desired);
-        var deletion = desired with { Document = desired.Document with { Tombstone = live.Record!.Uid } };
-        live = Simulate(deletion, live with { Record = live.Record with { PrimaryMemory = new(1L << 30, 900 << 20, 0) } }).End;
+        const string Retired = """{"IsRepair": true, "PrimaryMemory": {"Container": 9, "MaxMemory": 5, "PolicyRank": 0},""";
 
-        Assert.NotNull(Simulate(desired, ValkeyModel.Advance(live)).Stop?.Approval);
+        Assert.Equal(Healthy.Record, ValkeyRecord.Parse(Retired + Healthy.Record!.Serialize()[1..]));
     }
 
     [Fact]
@@ -176,14 +167,13 @@ public sealed class ManualEditTests
     }
 
     [Fact]
-    public void Pod_that_was_resized_down_is_reported_and_avoided_as_a_successor()
+    public void Pod_that_was_resized_down_stops_only_a_higher_maxmemory()
     {
         var live = Healthy.WithMember(1, member => member with { Pod = member.Pod! with { MemoryLimit = $"{400 << 20}" } });
 
-        Assert.Equal(ValkeyBlockers.MemoryLimit, Desire().Decide(live).Blocker?.Kind);
-        Assert.Equal(new SwitchOver(2), Simulate(Desire(), RequestRestart(live)).Actions[0]);
-        Assert.Contains("lowered its memory limit", Desire().Decide(Crash(live, 1)).Blocker?.Reason, StringComparison.Ordinal);
-        Assert.True(Simulate(Desire("config: {timeout: 60}"), live) is { End.Record.IsApplied: true, Stop: not null });
+        Assert.Null(Simulate(Desire("config: {timeout: 60}"), live).Stop);
+        Assert.Equal(ValkeyBlockers.MemoryLimit, Simulate(Desire("config: {maxmemory: 700Mi}"), live).Stop?.Kind);
+        Assert.Equal(ValkeyBlockers.MemberDown, Desire().Decide(Crash(live, 1)).Blocker?.Kind);
     }
 
     [Theory]
@@ -218,7 +208,7 @@ public sealed class ManualEditTests
     {
         var manual = Desire("failover: {mode: Manual}");
         var live = LosePrimary(Converge(manual));
-        live = live with { Record = live.Record! with { PrimaryMemory = new(1L << 30, 900 << 20, 0) }, Drifts = [CreateDrift(Settings)] };
+        live = live.WithMember(0, member => member with { IsOverdue = true }) with { Drifts = [CreateDrift(Settings)] };
 
         Assert.Contains("promoting", Simulate(manual, live).Stop!.Reason, StringComparison.Ordinal);
     }

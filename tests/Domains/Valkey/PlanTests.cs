@@ -112,7 +112,7 @@ public sealed class PlanTests
     [Theory]
     [InlineData(1, "manual")]
     [InlineData(0, "")]
-    public void Manually_promoted_member_is_offered_first_and_keeps_its_replicas(int follows, string history)
+    public void Manually_promoted_member_can_be_chosen_and_keeps_its_replicas(int follows, string history)
     {
         var live = Healthy
             .WithServer(1, server => server with { Follows = null, History = "manual" })
@@ -120,7 +120,7 @@ public sealed class PlanTests
         {
             Routed = 1,
         };
-        var approved = Desired.Approve(Desired.Decide(live).Blocker!.Approval!);
+        var approved = Desired.Approve(Desired.Decide(live).Blocker.FindChoice(1)!);
 
         Assert.Equal(new FailOver(1), ValkeyForecast.Simulate(approved, live).Actions[0]);
         Assert.Equal(1, Scene.Converge(approved, live).Primary.Index);
@@ -140,7 +140,7 @@ public sealed class PlanTests
         {
             Routed = 1,
         };
-        var approval = Desired.Decide(live).Blocker?.Approval;
+        var approval = Desired.Decide(live).Blocker.FindChoice(2);
 
         Assert.NotNull(approval);
         Assert.Contains(new FailOver(2), ValkeyForecast.Simulate(Desired.Approve(approval), live).Actions);
@@ -158,7 +158,7 @@ public sealed class PlanTests
             Routed = 1,
         };
         var blocker = Desired.Decide(live).Blocker!;
-        var approval = isRunning ? blocker.Reason.Split("use the approval ")[1][..blocker.Approval!.Length] : blocker.Approval!;
+        var approval = blocker.FindChoice(0)!;
 
         Assert.Equal(0, ValkeyForecast.Simulate(Desired.Approve(approval), live).End.Routed);
     }

@@ -243,7 +243,7 @@ public sealed class RecoveryTests
             .ListWrites(Healthy)
             .Aggregate(RunUntil<RestartMember>(huge, Converge(single)), ValkeyModel.Apply);
 
-        Assert.Null(Simulate(single, Crash(ValkeyModel.Advance(restarted), 0)).Stop);
+        Assert.Null(Simulate(single, KeepPending(ValkeyModel.Advance(restarted), 0)).Stop);
     }
 
     [Fact]
@@ -371,7 +371,7 @@ public sealed class RecoveryTests
         foreach (var limit in new[] { "16Gi", "8Gi" })
         {
             live = RunUntil<RestartMember>(Desire("size: 1", $"resources: {{limits: {{memory: {limit}}}}}"), live);
-            live = Crash(ValkeyModel.Advance(new RestartMember(0).ListWrites(live).Aggregate(live, ValkeyModel.Apply)), 0);
+            live = KeepPending(ValkeyModel.Advance(new RestartMember(0).ListWrites(live).Aggregate(live, ValkeyModel.Apply)), 0);
         }
 
         Assert.Null(Simulate(Desire("size: 1"), live).Stop);

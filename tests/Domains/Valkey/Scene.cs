@@ -1,4 +1,5 @@
 using System.Text;
+using System.Text.RegularExpressions;
 using GitOpsOperator.Domains.Valkey.Live;
 using GitOpsOperator.Domains.Valkey.Planning;
 using GitOpsOperator.Domains.Valkey.Spec;
@@ -30,6 +31,15 @@ internal static class Scene
                 Annotations = desired.Document.Annotations.SetItem(ClusterDocument.ApprovalAnnotation, digest),
             },
         };
+
+    /// <summary>Reads the approval for a member from a choice of primaries, or the first one that is offered.</summary>
+    public static string? FindChoice(this Blocker? blocker, int? index = null) =>
+        Regex.Match(blocker?.Remediation ?? "", $"data of \\w+ valkey-carts-{index}[^\"]*\"([^\"]+)") is { Success: true } match
+            ? match.Groups[1].Value
+            : blocker?.Approval;
+
+    public static ValkeyLive KeepPending(ValkeyLive live, int index) =>
+        Crash(live, index).WithMember(index, member => member with { Pod = member.Pod! with { HasNeverStarted = true } });
 
     /// <summary>Returns a converged cluster whose members have the same data.</summary>
     public static ValkeyLive Converge(ValkeyDesired desired, ValkeyLive? start = null)

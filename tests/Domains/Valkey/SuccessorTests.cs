@@ -55,9 +55,9 @@ public sealed class SuccessorTests
     {
         var live = LosePrimary(Healthy).WithServer(1, server => server with { History = "newer" });
         var blocker = Desired.Decide(live).Blocker!;
-        var alternative = blocker.Reason.Split("use the approval ")[1][..blocker.Approval!.Length];
+        var alternative = blocker.FindChoice(1)!;
 
-        Assert.Contains(new FailOver(2), Simulate(Desired.Approve(blocker.Approval), live).Actions);
+        Assert.Contains(new FailOver(2), Simulate(Desired.Approve(blocker.FindChoice(2)!), live).Actions);
         Assert.Contains(new FailOver(1), Simulate(Desired.Approve(alternative), live).Actions);
     }
 
@@ -111,34 +111,37 @@ public sealed class SuccessorTests
     }
 
     [Fact]
-    public void Replica_that_skipped_commands_is_reported_and_promoted_only_with_an_approval()
+    public void Replica_that_skipped_commands_is_promoted_only_with_an_approval()
     {
         var damaged = Healthy.WithServer(2, server => server with { HasSkippedCommands = true });
         var failed = LosePrimary(damaged);
         var blocker = Desired.Decide(failed).Blocker!;
-        var alternative = blocker.Reason.Split("use the approval ")[1][..blocker.Approval!.Length];
+        var alternative = blocker.FindChoice(1)!;
 
-        Assert.False(damaged.IsHealthy(damaged.Slots[2]));
-        Assert.Contains(new FailOver(2), Simulate(Desired.Approve(blocker.Approval), failed).Actions);
+        Assert.Contains(new FailOver(2), Simulate(Desired.Approve(blocker.FindChoice(2)!), failed).Actions);
         Assert.Contains(new FailOver(1), Simulate(Desired.Approve(alternative), failed).Actions);
     }
 
     [Fact]
-    public void Primary_that_skipped_commands_is_neither_healthy_nor_converged()
+    public void Primary_that_skipped_commands_gets_a_warning()
     {
         var live = Healthy.WithServer(0, server => server with { HasSkippedCommands = true });
 
-        Assert.False(ValkeyReport.Create(Desired, live, Desired.Decide(live), note: null).Members[0].Healthy);
-        Assert.Equal(ValkeyBlockers.MemberDown, Desired.Decide(live).Blocker?.Kind);
+        Assert.Contains(
+            ValkeyReport.Create(Desired, live, Desired.Decide(live), note: null).Conditions,
+            condition => condition.Reason == "SkippedCommands"
+        );
+        Assert.Null(Desired.Decide(live).Blocker);
     }
 
     [Fact]
-    public void History_with_the_latest_contact_is_offered_first_whatever_its_offset()
+    public void Higher_offset_of_another_history_is_not_recommended()
     {
         var live = LosePrimary(Healthy)
             .WithServer(2, server => server with { History = "older", Offset = 2_000_000, Silence = TimeSpan.FromMinutes(1) });
 
-        Assert.Contains(new FailOver(1), Simulate(Desired.Approve(Desired.Decide(live).Blocker!.Approval!), live).Actions);
+        Assert.Empty(Simulate(Desired, live).Actions);
+        Assert.Null(Desired.Decide(live).Blocker!.Approval);
     }
 
     [Fact]
@@ -158,7 +161,7 @@ public sealed class SuccessorTests
     {
         var manual = Desire("failover: {mode: Manual}");
         var live = LosePrimary(Converge(manual)).WithServer(2, server => server with { Offset = 100, History = history });
-        var approved = manual.Approve(manual.Decide(live).Blocker!.Approval!);
+        var approved = manual.Approve(manual.Decide(live).Blocker.FindChoice(1)!);
 
         Assert.NotNull(approved.Decide(live.WithMember(1, member => member with { CannotStoreRole = true })).Blocker?.Approval);
     }

@@ -46,15 +46,12 @@ public sealed class TemplateGuardTests
     [Theory]
     [InlineData(0, new[] { 0, 1, 2 })]
     [InlineData(1, new[] { 1, 2 })]
-    public void Member_that_stays_down_withholds_a_fix_only_until_an_approval(int first, int[] down)
+    public void Member_that_stays_down_stops_the_rollout(int first, int[] down)
     {
         var starting = Restart(down.Aggregate(Healthy, Crash), first);
         var live = Crash(ValkeyModel.Advance(starting), first);
-        var approval = Changed.Decide(live).Blocker?.Approval;
 
-        Assert.Null(Changed.Decide(starting).Blocker?.Approval);
-        Assert.NotNull(approval);
-        Assert.Contains(new RestartMember(2), Simulate(Changed.Approve(approval), live).Actions);
+        AssertStopped(Changed, live);
     }
 
     [Fact]
@@ -78,7 +75,7 @@ public sealed class TemplateGuardTests
                 var forecast = Simulate(single, live);
                 Assert.False(forecast.End.Primary.Server!.IsFenced);
                 Assert.Empty(forecast.Actions.OfType<RestartMember>());
-                Assert.Null(Simulate(single.Approve(forecast.Stop!.Approval!), live).Stop);
+                AssertStopped(single, forecast.End);
                 Assert.Null(Simulate(Desire("size: 1"), live).Stop);
             }
         );
@@ -94,7 +91,7 @@ public sealed class TemplateGuardTests
         var decision = Changed.Decide(live);
 
         Assert.Equal(isBroken, decision is Decision<ValkeyStep>.Blocked);
-        Assert.Equal(new Decision<ValkeyStep>.Act(new RestartMember(0)), Changed.Approve(decision.Blocker?.Approval ?? "").Decide(live));
+        Assert.Equal(!isBroken, decision is Decision<ValkeyStep>.Act(RestartMember(0)));
     }
 
     [Fact]
@@ -111,10 +108,9 @@ public sealed class TemplateGuardTests
     {
         var live = Crash(Crash(ValkeyModel.Advance(Restart(Healthy, 1)), 1), 0).WithServer(2, server => server with { IsLinked = false });
         var blocker = Changed.Decide(live).Blocker!;
-        var alternative = blocker.Remediation.Split('"')[^2];
 
         Assert.Contains(new FailOver(2), Simulate(Changed.Approve(blocker.Approval!), live).Actions);
-        Assert.Equal(new Decision<ValkeyStep>.Act(new RestartMember(0)), Changed.Approve(alternative).Decide(live));
+        AssertStopped(Changed, live);
     }
 
     [Fact]
@@ -156,7 +152,7 @@ public sealed class TemplateGuardTests
         var live = Crash(RunUntil<WriteRecord>(Changed, RunUntil<AddReplica>(Changed, Converge(Desire("size: 1")))), 1)
             .WithMember(0, member => member with { IsOverdue = true, Pod = member.Pod! with { IsReady = false } });
 
-        Assert.NotNull(Changed.Decide(live with { IsSettled = true }).Blocker?.Approval);
+        AssertStopped(Changed, live with { IsSettled = true });
     }
 
     [Fact]
@@ -170,7 +166,7 @@ public sealed class TemplateGuardTests
     [Theory]
     [InlineData(2)]
     [InlineData(3)]
-    public void Fix_for_a_sidecar_does_not_wait_for_a_member_on_a_failed_node(int size)
+    public void Fix_for_a_sidecar_stops_at_a_member_on_a_failed_node(int size)
     {
         var desired = Desire($"size: {size}", "version: 9.1.1");
         var live = Converge(Desire($"size: {size}"));
@@ -189,21 +185,27 @@ public sealed class TemplateGuardTests
                     )
             )
             .WithServer(size - 1, _ => null);
-        var approval = Simulate(desired, live).Stop?.Approval;
+        var stopped = Simulate(desired, live);
 
-        Assert.NotNull(approval);
-        Assert.True(Simulate(desired.Approve(approval), live).End.Primary.Pod!.IsReady);
+        AssertStopped(desired, stopped.End);
+        Assert.DoesNotContain(new RestartMember(0), stopped.Actions);
     }
 
     [Fact]
-    public void Template_that_skips_commands_stops_the_rollout()
+    public void Template_that_skips_commands_gets_the_primary_role_only_with_an_approval()
     {
-        var live = ValkeyModel
-            .Advance(ValkeyModel.Advance(Restart(Healthy, 1)))
-            .WithServer(1, server => server with { HasSkippedCommands = true });
+        var live = RunUntil<SwitchOver>(Changed, Healthy).WithServer(1, Skip).WithServer(2, Skip);
+        var stopped = Simulate(Changed, live);
 
-        Assert.Empty(Simulate(Changed, live).Actions);
+        Assert.Empty(stopped.Actions);
+        Assert.Null(Simulate(Changed.Approve(stopped.Stop!.Approval!), live).Stop);
+        Assert.Null(Simulate(Desire(), live).Stop);
+
+        static ServerState Skip(ServerState server) => server with { RunId = "observed", HasSkippedCommands = true };
     }
+
+    private static void AssertStopped(ValkeyDesired desired, ValkeyLive live) =>
+        Assert.Contains("revert the change", desired.Decide(live).Blocker?.Remediation, StringComparison.Ordinal);
 
     private static ValkeyLive Restart(ValkeyLive live, int index) =>
         new RestartMember(index).ListWrites(live).Aggregate(RunUntil<RestartMember>(Changed, live), ValkeyModel.Apply);

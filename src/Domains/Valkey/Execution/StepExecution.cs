@@ -127,12 +127,9 @@ internal sealed class StepExecution(DomainServices services, KubernetesView view
     private Task ApplyAsync(IKubernetesObject<V1ObjectMeta> item, CancellationToken cancellationToken) =>
         _objects.RevertAsync(item, [], desired.Owner, cancellationToken);
 
-    /// <summary>
-    /// An eviction respects the disruption budget, so it cannot coincide with a node drain. A replica that skipped commands is ready, but
-    /// the budget must not prevent its repair.
-    /// </summary>
+    /// <summary>An eviction respects the disruption budget, so it cannot coincide with a node drain.</summary>
     private Task DeletePodAsync(ObjectKey key, MemberLive member, CancellationToken cancellationToken) =>
-        member is { Pod.IsReady: true, Server: not { IsPrimary: false, HasSkippedCommands: true } }
+        member is { Pod.IsReady: true }
             ? _objects.EvictAsync(key, desired.Owner, member.Pod.Uid, cancellationToken)
             : _objects.DeleteAsync(Kinds.Pods, key, desired.Owner, member.Pod!.Uid, cancellationToken);
 

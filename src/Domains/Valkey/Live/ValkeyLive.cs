@@ -139,7 +139,7 @@ internal sealed record ValkeyLive(ClusterKey Cluster)
 
     public bool IsHealthy(MemberLive member) =>
         member is { Pod: { IsReady: true, IsTerminating: false }, Server.HasDiskError: false }
-        && (member.Index == Primary.Index ? HasPrimary : IsSynchronized(member) && !member.Server.HasSkippedCommands);
+        && (member.Index == Primary.Index ? HasPrimary : IsSynchronized(member));
 
     /// <summary>Returns true if a member has its role and no data to load, but is still unhealthy.</summary>
     public bool IsStalled(MemberLive member) =>
@@ -222,8 +222,6 @@ internal sealed record MemberLive(int Index)
     public bool IsDown => IsOutOfService && Server is null;
 
     public bool HasEndangeredFiles => Claim is { IsTerminating: true } || Server is { HasRewriteError: true };
-
-    public MemoryLimits? FindLimits() => Server?.Settings is { } settings ? MemoryLimits.Create(Pod?.MemoryLimit, settings) : null;
 }
 
 /// <param name="Hash">The hash of the settings that the pod was created from.</param>
@@ -235,9 +233,6 @@ internal sealed record PodLive(string Uid, string? Hash, bool IsRunning, bool Is
 
     /// <summary>The limit that the pod's replacement gets, which a resize does not change.</summary>
     public string? TemplateMemoryLimit { get; init; }
-
-    /// <summary>True if a resize or a webhook has lowered the memory limit.</summary>
-    public bool IsShrunk => ServerSettings.ParseMaxMemory(MemoryLimit) < ServerSettings.ParseMaxMemory(TemplateMemoryLimit);
 
     public string? PasswordSecret { get; init; }
 

@@ -47,10 +47,10 @@ internal sealed record ValkeyRecord
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? HeldMaxMemory { get; init; }
 
-    /// <summary>True if the pod template was accepted since the primary's server last ran, so it may be the fix.</summary>
+    /// <summary>Part of format 1, but unused. <see cref="Parse"/> discards it.</summary>
     [JsonPropertyName("IsRepair")]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
-    public bool IsRepair { get; init; }
+    public bool RetiredRepairFlag { get; init; }
 
     /// <summary>The number of members. Their indexes start at 0 and have no gaps.</summary>
     [JsonPropertyName("Size")]
@@ -81,10 +81,10 @@ internal sealed record ValkeyRecord
     [JsonPropertyName("IsDeleted")]
     public bool IsDeleted { get; init; }
 
-    /// <summary>The limits with which the primary was last observed. Its data may need that much memory.</summary>
+    /// <inheritdoc cref="RetiredRepairFlag"/>
     [JsonPropertyName("PrimaryMemory")]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
-    public MemoryLimits? PrimaryMemory { get; init; }
+    public ImmutableSortedDictionary<string, long>? RetiredMemoryLimits { get; init; }
 
     /// <inheritdoc cref="ValkeyLive.IsPrimaryAhead"/>
     [JsonPropertyName("IsPrimaryAhead")]
@@ -110,12 +110,6 @@ internal sealed record ValkeyRecord
     [JsonIgnore]
     public ServerSettings Settings => HeldMaxMemory is null ? Spec.Settings : Spec.Settings.WithMaxMemory(HeldMaxMemory);
 
-    /// <summary>Returns the limits that a new pod starts with.</summary>
-    public MemoryLimits GetLimits() => MemoryLimits.Create(Spec.FormatMemoryLimit(), Settings);
-
-    /// <summary>Returns the limits that the data is known to fit.</summary>
-    public MemoryLimits FindPrimaryLimits() => PrimaryMemory ?? GetLimits();
-
     /// <summary>Returns true if a primary with this version prevents a return to the current one.</summary>
     public bool IsPermanentUpgrade(Version version) =>
         HighestVersion is not null && HighestVersion < new Version(version.Major, version.Minor);
@@ -138,7 +132,11 @@ internal sealed record ValkeyRecord
                 Spec.Size: >= 1 and <= ValkeyNames.MaxMembers
             } record
         && record.Primary < record.Size
-            ? record
+            ? record with
+            {
+                RetiredRepairFlag = false,
+                RetiredMemoryLimits = null,
+            }
             : null;
 
     /// <summary>Returns the hash of the pod template, which is the same for all members.</summary>

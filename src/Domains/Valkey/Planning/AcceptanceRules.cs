@@ -27,8 +27,7 @@ internal static class AcceptanceRules
         if (record.Spec == desired.Spec)
         {
             // A change can wait for days, while the data grows or the primary fails over.
-            var staysUnchanged = context.KeepsDrift && !context.Live.Members.Any(context.NeedsRestart);
-            return staysUnchanged ? null : DataChecks.Check(context, desired.Spec);
+            return context.KeepsDrift ? null : DataChecks.Check(context, desired.Spec);
         }
 
         var accepted = record with
@@ -37,9 +36,7 @@ internal static class AcceptanceRules
             Commit = desired.Commit,
             Path = path,
             IsApplied = false,
-            IsRepair = record.IsRepair || (!IsPrimaryRunning(context.Live) && record.ChangesPods(desired.Spec)),
             HeldMaxMemory = DataChecks.FindHeldMaxMemory(context, desired.Spec),
-            PrimaryMemory = record.FindPrimaryLimits(),
             Held = null,
             Operation = context.IsNew && desired.Spec.Import is { } source ? new Operation.Bootstrap(source) : record.Operation,
         };
@@ -66,23 +63,11 @@ internal static class AcceptanceRules
             return new(record with { HighestVersion = version }, $"the primary runs {version}");
         }
 
-        if (live.HasPrimary && IsPrimaryRunning(live) && live.Primary.FindLimits() is { } limits && limits != record.PrimaryMemory)
-        {
-            return new(record with { PrimaryMemory = limits }, "the primary runs with other memory limits");
-        }
-
         // The release waits for a restarting member, so that the settings are applied in the order of the plan.
         var isRestarting = !live.Members.All(member => live.IsHealthy(member) || member.HasLastingFailure);
-        var held = record.HeldMaxMemory is null ? null : DataChecks.FindHeldMaxMemory(context, record.Spec);
-        if (held != record.HeldMaxMemory && !(held is null && isRestarting))
-        {
-            return new(record with { HeldMaxMemory = held }, "the members get another maxmemory");
-        }
-
-        return record.IsRepair && IsPrimaryRunning(live) ? new(record with { IsRepair = false }, "the primary runs again") : null;
+        var mayRaise = record.HeldMaxMemory is not null && !isRestarting && DataChecks.FindHeldMaxMemory(context, record.Spec) is null;
+        return mayRaise ? new(record with { HeldMaxMemory = null }, "the members get a higher maxmemory") : null;
     }
-
-    private static bool IsPrimaryRunning(ValkeyLive live) => live.Primary.Pod is { IsRunning: true, IsTerminating: false };
 
     private static Decision<ValkeyStep>? Refuse(PlanningContext context)
     {

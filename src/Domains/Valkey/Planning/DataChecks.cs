@@ -75,26 +75,14 @@ internal static class DataChecks
     public static Decision<ValkeyStep> WaitForRewrite(PlanningContext context, MemberLive member) =>
         new Progress($"{context.GetName(member)} to rewrite its append-only file");
 
-    /// <summary>
-    /// Replicas must hold whatever the primary accepts, so maxmemory stays until all have the spec's memory. If a user has relieved the
-    /// primary manually, its value counts instead, as far as every running pod can hold it.
-    /// </summary>
+    /// <summary>Replicas must hold whatever the primary accepts, so maxmemory falls before the restarts and rises after them.</summary>
     public static string? FindHeldMaxMemory(PlanningContext context, ValkeySpec spec)
     {
-        if (context.IsNew || FitsAllMembers(context, spec))
-        {
-            return null;
-        }
-
-        var primary = context.Record.FindPrimaryLimits();
-        var smallestLimit = context
-            .Live.Members.Where(member => member.Pod is { IsRunning: true })
-            .Select(member => ServerSettings.ParseMaxMemory(member.Pod!.MemoryLimit))
-            .Append(primary.Container)
-            .Min();
         var current = context.Record.Settings.GetMaxMemory();
-        var held = Math.Clamp(primary.MaxMemory, Math.Min(current, smallestLimit / 2), Math.Max(current, smallestLimit / 4 * 3));
-        return held < spec.Settings.GetMaxMemory() ? $"{held}" : null;
+        // A pod that has not started may fit no node, and its revert must not count as a lower maxmemory.
+        var awaitsStart = context is { Record.HeldMaxMemory: not null, Live.Primary.Pod: null or { HasNeverStarted: true } };
+        var mayRaise = context.IsNew || (!awaitsStart && FitsAllMembers(context, spec));
+        return mayRaise || spec.Settings.GetMaxMemory() <= current ? null : $"{current}";
     }
 
     /// <summary>A missing pod returns with the template of its StatefulSet, whose limit the spec or another pod may show.</summary>
@@ -126,9 +114,7 @@ internal static class DataChecks
                 };
         var limit = next.Settings.GetMaxMemory();
         var isDataKnown = FailoverRules.HasUndisputedPrimary(context);
-        var mayEvict = isDataKnown
-            ? context.Live.WouldLackMemory(next.Settings)
-            : next.GetLimits().MayLoseDataOf(context.Record.FindPrimaryLimits());
+        var mayEvict = isDataKnown ? context.Live.WouldLackMemory(next.Settings) : MayHoldLessData(context, next);
         if (!mayEvict)
         {
             return null;
@@ -137,6 +123,10 @@ internal static class DataChecks
         var loss = isDataKnown
             ? $"maxmemory ({ByteSize.Format(limit)}) leaves no room for new data, so the primary may evict keys or reject writes"
             : "the new memory settings cannot be compared with the data, so the primary may evict keys, reject writes or fail to start";
+        if (isDataKnown && next.HeldMaxMemory is not null)
+        {
+            loss += ". To avoid this, raise only config.maxmemory, and raise the memory limit in a later commit";
+        }
 
         // Drift does not survive a restart, so an approval to revert it ends with the primary's process.
         var process = context.Record.IsApplied && context.Accepted == spec ? context.Live.Primary.Server?.RunId : null;
@@ -145,6 +135,14 @@ internal static class DataChecks
             $"maxmemory {spec.FormatMemoryLimit()} {spec.Settings.FindValue(ServerSettings.MaxMemory)} {spec.Settings.RankPolicy()}";
         return context.RequireApproval(new(action, occasion, loss));
     }
+
+    private static bool MayHoldLessData(PlanningContext context, ValkeyRecord next) =>
+        next.Settings.GetMaxMemory() < context.Record.Settings.GetMaxMemory()
+        || next.Settings.RankPolicy() != context.Record.Settings.RankPolicy()
+        || (
+            context.Live.Primary.Pod is { HasNeverStarted: false } pod
+            && ServerSettings.ParseMaxMemory(next.Spec.FormatMemoryLimit()) < ServerSettings.ParseMaxMemory(pod.MemoryLimit)
+        );
 
     /// <summary>A member already holds its data with its current limit.</summary>
     private static double GetHeadroom(MemberLive member, Quantity limit) =>

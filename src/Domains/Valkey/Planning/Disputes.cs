@@ -25,7 +25,7 @@ internal static class Disputes
         HasDetachedData(live)
         && live.Replicas.Any(member => member.Server is { IsLoading: false } server && server.Follows == live.Primary.Index);
 
-    public static bool HasDetachedData(ValkeyLive live) =>
+    private static bool HasDetachedData(ValkeyLive live) =>
         live is { Record.IsDisputed: true, Primary.Server: { IsPrimary: true } primary }
         && live.Replicas.Any(member =>
             member.Server is { } server

@@ -35,7 +35,7 @@ internal static class EvidenceRules
 
         if (FailoverRules.Decide(context) is { } failover)
         {
-            var beginsWait = failover.Blocker?.Approval is not null && !record.AwaitsApproval;
+            var beginsWait = failover.Blocker?.NeedsApproval() == true && !record.AwaitsApproval;
             return beginsWait ? Store(record with { AwaitsApproval = true }, "a failover needs an approval") : null;
         }
 

@@ -51,15 +51,10 @@ internal static class FailoverRules
         };
         if (candidates.Find(member => doubt is null || RequireApproval(context, member, doubt) is null) is not { } candidate)
         {
-            // Only a user can choose between members whose offsets are not comparable.
-            var alternatives =
-                from other in candidates.DistinctBy(member => (member.Server!.History, member.Server.HasSkippedCommands)).Skip(1)
-                let digest = RequireApproval(context, other, doubt!)!.Blocker!.Approval
-                select $". To promote {DescribeCandidate(context, other)} instead, use the approval {digest}";
             var excluded =
                 from other in ranked.Except(candidates)
                 select $". {DescribeCandidate(context, other)} cannot be promoted until it can write to its volume";
-            return RequireApproval(context, best, doubt + string.Concat(alternatives.Concat(excluded)));
+            return RequestChoice(context, candidates, doubt + string.Concat(excluded));
         }
 
         // The next pass chooses again, from offsets that can no longer change. A member that already serves needs its replicas, and
@@ -91,34 +86,38 @@ internal static class FailoverRules
             );
     }
 
-    /// <summary>Returns the members with data, best first. An approval for any of them remains valid if their order changes.</summary>
+    /// <summary>Returns the members with data. The order is meaningful only within one replication stream.</summary>
     private static List<MemberLive> ListCandidates(ValkeyLive live) =>
         [
             .. Successors
                 .Rank(live, live.Members.Where(member => member.Server is { IsLoading: false } and ({ Offset: not null } or { Keys: > 0 })))
                 .OrderBy(member => member.IsUnfitForPromotion)
-                .ThenByDescending(member => IsManualPrimary(live, member))
-                .ThenBy(member => Disputes.HasDetachedData(live) && member.Server!.History == live.Primary.Server?.History)
-                .ThenBy(member => IsFormerPrimary(live, member))
                 .ThenByDescending(member => member.Server!.IsPrimary)
-                .ThenBy(member => ListSameHistory(live, member).Min(server => server.Silence))
                 .ThenByDescending(member => member.Server!.Offset)
                 .ThenByDescending(member => member.Server!.Offset is null ? member.Server.Keys : 0),
         ];
 
-    private static bool IsManualPrimary(ValkeyLive live, MemberLive member) =>
-        member.Server!.IsPrimary && member == Disputes.FindManualPrimary(live);
+    /// <summary>Offsets of different replication streams are not comparable, so the operator recommends none of them.</summary>
+    private static Decision<ValkeyStep>? RequestChoice(PlanningContext context, List<MemberLive> candidates, string doubt)
+    {
+        var choices = candidates.DistinctBy(member => (member.Server!.History, member.Server.HasSkippedCommands)).ToList();
+        if (choices is [var only])
+        {
+            return RequireApproval(context, only, doubt);
+        }
+
+        var offers =
+            from member in choices
+            let blocker = RequireApproval(context, member, doubt)!.Blocker!
+            let role = member.Server!.IsPrimary ? "primary" : "replica"
+            orderby member.Index != context.Live.Routed, member.Index
+            select $"To keep the data of {role} {DescribeCandidate(context, member)}: {blocker.Remediation}";
+        var reason = $"cannot choose a primary: {doubt}. All writes that the chosen member lacks are lost";
+        return new Blocked(ReconcileBlockers.NeedsApproval, reason, $"Compare the members, and approve one. {string.Join(". ", offers)}");
+    }
 
     private static string DescribeCandidate(PlanningContext context, MemberLive member) =>
         $"{context.GetName(member)} ({Plural.Format(member.Server!.Keys, "key")})";
-
-    /// <summary>The offset of such a member counts writes that the cluster has discarded.</summary>
-    private static bool IsFormerPrimary(ValkeyLive live, MemberLive member) =>
-        member.Server!.IsPrimary && ListSameHistory(live, member).Count() == 1;
-
-    /// <summary>A restarted primary begins a new history at offset 0, so only the last contact shows which history is newer.</summary>
-    private static IEnumerable<ServerState> ListSameHistory(ValkeyLive live, MemberLive member) =>
-        live.Members.Select(other => other.Server).OfType<ServerState>().Where(server => server.History == member.Server!.History);
 
     /// <summary>Returns the reason why the failover needs an approval, or null if the candidate is provably the best.</summary>
     private static string? FindDoubt(PlanningContext context, MemberLive best)

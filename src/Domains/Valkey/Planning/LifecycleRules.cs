@@ -154,13 +154,11 @@ internal static class LifecycleRules
             return DataChecks.RewriteFiles(context, failing);
         }
 
-        // A change that is otherwise complete is recorded first, so that its approvals expire.
-        var shrunk = context.Live.Members.FirstOrDefault(member => member.Pod is { IsShrunk: true });
-        if (shrunk is not null && context.Record is { IsApplied: true } or { HeldMaxMemory: not null })
+        if (context.Record.HeldMaxMemory is not null)
         {
             return new Blocked(
                 ValkeyBlockers.MemoryLimit,
-                $"a resize or a webhook has lowered the memory limit of {context.GetName(shrunk)}, so its data may not fit",
+                "cannot raise maxmemory, because a resize or a webhook has lowered the memory limit of a pod",
                 "Exempt the pods from that change and run gitops-operator restart, or commit the lower limit"
             );
         }
@@ -199,15 +197,6 @@ internal static class LifecycleRules
                 ValkeyBlockers.Tombstone,
                 "the tombstone names another cluster",
                 (Remedy)$"Remove the annotation. To delete this cluster, set {new BlockerFix.DeleteCluster(context.Record.Uid)}"
-            );
-        }
-
-        if (context.Live.Primary.Server is { HasSkippedCommands: true })
-        {
-            return new Blocked(
-                ValkeyBlockers.MemberDown,
-                "the primary could not run some commands, so it may lack writes",
-                "Check its log and the data, and follow \"Repair a member\" in docs/valkey/failover.md"
             );
         }
 

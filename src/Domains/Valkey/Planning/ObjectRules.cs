@@ -19,15 +19,13 @@ internal static class ObjectRules
             select (id.GetTarget(context.Live.Names), (ValkeyStep)new ApplyObject(id))
         );
 
-    /// <summary>A plan expects each restarted member to read the accepted settings, so a restart restores them in every mode.</summary>
     public static Decision<ValkeyStep>? Revert(PlanningContext context) =>
         ChooseFirstAllowed(
             context,
             from fact in context.Live.Drifts
             where fact.Reverts && !IsProtected(context, fact.Target)
             where
-                context.Desired.Mode == DriftMode.Correct
-                || (fact.Target == Settings.GetTarget(context.Live.Names) && context.Live.Members.Any(context.NeedsRestart))
+                context.Desired.Mode == DriftMode.Correct || (fact.Target == Settings.GetTarget(context.Live.Names) && !context.KeepsDrift)
             select (fact.Target, (ValkeyStep)new RevertDrift(fact.Target))
         );
 
@@ -130,9 +128,15 @@ internal static class ObjectRules
             return DataChecks.Check(context, context.Accepted) ?? DataChecks.FitFilesIntoMemory(context, primary);
         }
 
-        return target == Settings.GetTarget(live.Names) && live.Objects.ContainsKey(Settings)
-            ? DataChecks.Check(context, context.Accepted)
-            : null;
+        if (target != Settings.GetTarget(live.Names) || !live.Objects.ContainsKey(Settings))
+        {
+            return null;
+        }
+
+        // The data of a primary that does not respond may depend on a manual edit.
+        return context.Record.IsApplied && live.Primary is { Server: null, Pod.IsRunning: true }
+            ? context.WaitFor(live.Primary)
+            : DataChecks.Check(context, context.Accepted);
     }
 
     private static bool NeedsApply(PlanningContext context, ObjectId id)

@@ -19,14 +19,11 @@ internal sealed record PlanningContext(ValkeyDesired Desired, ValkeyLive Live, F
 
     public bool IsNew => Record.Operation is Operation.Bootstrap;
 
-    /// <summary>True if settings that differ from the accepted spec are only reported.</summary>
-    public bool KeepsDrift => Desired.Mode == DriftMode.Report && Record.IsApplied;
+    /// <summary>With mode: report, manual server settings stay until a commit or a restart is pending.</summary>
+    public bool KeepsDrift => Desired.Mode == DriftMode.Report && Record.IsApplied && !Live.Members.Any(NeedsRestart);
 
     /// <summary>True if the last step has failed, and accepting a larger volume may help.</summary>
     public bool MayLackSpace => Live.FailedStep is not (null or nameof(WriteRecord) or nameof(GrowClaim));
-
-    /// <summary>True to find out what an approval of the <see cref="TemplateGuard"/> would change.</summary>
-    public bool TrustsTemplate { get; init; }
 
     public bool HasTemplateFailed => TemplateGuard.FindFailure(this) is not null;
 
@@ -37,8 +34,7 @@ internal sealed record PlanningContext(ValkeyDesired Desired, ValkeyLive Live, F
     public bool IsOutdated(MemberLive member) => member.Pod is { } pod && pod.Hash != Record.ComputeTemplateHash();
 
     public bool NeedsRestart(MemberLive member) =>
-        member.Pod is { IsTerminating: false } pod
-        && (IsOutdated(member) || pod.IsRestartDue || RunsWithManualEdit(member) || NeedsFullCopy(member));
+        member.Pod is { IsTerminating: false } pod && (IsOutdated(member) || pod.IsRestartDue || RunsWithManualEdit(member));
 
     /// <summary>Returns null if the effect is approved. The newest revision counts too, so that no wave delays a failover.</summary>
     public Decision<ValkeyStep>? RequireApproval(DataEffect effect)
@@ -78,24 +74,11 @@ internal sealed record PlanningContext(ValkeyDesired Desired, ValkeyLive Live, F
                 "Check the pod's finalizers and its node. Repair a failed node, or shut it down and delete its Node object"
             ),
             { Server.HasDiskError: true } => new Blocked(ValkeyBlockers.MemberDown, $"{name} cannot write to its volume", RepairVolume),
-            { Server: { IsPrimary: false, HasSkippedCommands: true, HasContact: true } } when !NeedsFullCopy(member) => new Blocked(
-                ValkeyBlockers.MemberDown,
-                $"{name} could not run some replicated commands, so its data may differ",
-                "Check its log. Revert any change that caused this"
-                    + SuggestPodDeletion(member, $", or delete pod {Live.Names.GetPod(member.Index)} to copy the data again")
-            ),
-            _ when NeedsFullCopy(member) => new Progress($"the restart of {name}, which could not run some replicated commands"),
             { Server: not null, IsOverdue: false } => new Progress($"{name} to synchronize and become ready"),
             { Server: { IsPrimary: false, HasContact: false } } => new Blocked(
                 ValkeyBlockers.MemberDown,
                 $"{name} does not synchronize with the primary",
                 inspectPod
-            ),
-            { IsDown: true, Pod: { IsShrunk: true, HasNeverStarted: false } } => new Blocked(
-                ValkeyBlockers.MemberDown,
-                $"{name} is down, and a resize or a webhook has lowered its memory limit: {member.Error}",
-                $"If it runs out of memory, exempt pod {Live.Names.GetPod(member.Index)} from that change"
-                    + SuggestPodDeletion(member, ", and delete it")
             ),
             { IsOverdue: true, Server: null, Pod.IsRunning: true } => new Blocked(
                 ValkeyBlockers.MemberDown,
@@ -117,13 +100,6 @@ internal sealed record PlanningContext(ValkeyDesired Desired, ValkeyLive Live, F
         Live.MayLoseDataInRestart(member)
             ? ". Keep the pod, because it may have the only copy of the data. See \"Repair a member\" in docs/valkey/failover.md"
             : advice;
-
-    /// <summary>A restarted replica copies all data again. Another template than the primary's may itself be the cause.</summary>
-    private bool NeedsFullCopy(MemberLive member) =>
-        member.Server is { HasSkippedCommands: true }
-        && Live.HasPrimary
-        && Live.IsSynchronized(member)
-        && member.Pod?.Hash == Live.Primary.Pod?.Hash;
 
     private bool RunsWithManualEdit(MemberLive member) =>
         Desired.Mode == DriftMode.Correct

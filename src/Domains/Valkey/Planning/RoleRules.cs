@@ -86,7 +86,9 @@ internal static class RoleRules
         && Successors
             .Rank(live, live.Replicas)
             .FirstOrDefault(member =>
-                live.IsHealthy(member) && !member.IsUnfitForPromotion && !live.WouldLackMemory(member.Server!.Settings!)
+                live.IsHealthy(member)
+                && member is { IsUnfitForPromotion: false, Server.HasSkippedCommands: false }
+                && !live.WouldLackMemory(member.Server!.Settings!)
             )
             is { } target
             ? new Act(new SwitchOver(target.Index))

@@ -211,10 +211,14 @@ internal static class RolloutRules
 
     private static Decision<ValkeyStep> HandOver(PlanningContext context, MemberLive target)
     {
-        // An approval of evictions covers only the accepted settings, and mode: report keeps others.
-        if (target.Server!.Settings is { } own && context.Live.WouldLackMemory(own) && context.Record.Settings.ListChangesFrom(own).Any())
+        var loss =
+            $"{context.GetName(target)} could not run some commands, so a handover may lose writes. "
+            + "To copy the data again instead, delete its pod while the primary serves";
+        if (
+            target.Server!.HasSkippedCommands && context.RequireApproval(new("skipped commands", target.Server.RunId, loss)) is { } approval
+        )
         {
-            return new Act(new ApplySettings(target.Index));
+            return approval;
         }
 
         return context.Live.HandoverError is { } error

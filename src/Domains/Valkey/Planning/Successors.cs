@@ -15,7 +15,6 @@ internal static class Successors
             .ThenBy(member => member.Pod is { IsStranded: true } or { IsTerminating: true } or { HasUnreadySidecar: true })
             .ThenBy(member => member.FailedHandovers)
             .ThenBy(member => member.Server?.Version)
-            .ThenBy(member => member.Pod is { IsShrunk: true })
             .ThenByDescending(member => member.Server?.Settings?.GetMaxMemory())
             .ThenBy(member => member.Pod?.Hash != live.Objects.GetValueOrDefault(ObjectId.ForMember(live.Primary.Index)))
             .ThenBy(member => member.HasEndangeredFiles);

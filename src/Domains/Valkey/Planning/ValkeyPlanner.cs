@@ -30,11 +30,11 @@ internal static class ValkeyPlanner
             new("retry-evidence", EvidenceRules.Decide),
             new("await-repair", context => Wait(context, AwaitRepair(context))),
             new("bootstrap", context => BootstrapRules.Decide(context) as Decision<ValkeyStep>.Act),
-            new("await-primary", context => Wait(context, TemplateGuard.OfferApproval(context, FailoverRules.Decide(context)))),
+            new("await-primary", context => Wait(context, TemplateGuard.AddAdvice(context, FailoverRules.Decide(context)))),
             new("refuse", AcceptanceRules.Decide),
             new("roll-out", context => RolloutRules.Decide(context) as Decision<ValkeyStep>.Act),
             new("await-bootstrap", context => Wait(context, BootstrapRules.Decide(context))),
-            new("await-members", context => Wait(context, TemplateGuard.OfferApproval(context, RolloutRules.Decide(context)))),
+            new("await-members", context => Wait(context, TemplateGuard.AddAdvice(context, RolloutRules.Decide(context)))),
             new("retry-volumes", ObjectRules.ExpandVolumes),
             new("finish", LifecycleRules.Finish)
         );
@@ -53,7 +53,7 @@ internal static class ValkeyPlanner
     private static Decision<ValkeyStep>? AwaitRepair(PlanningContext context)
     {
         var repair = ObjectRules.Apply(context) ?? ObjectRules.Revert(context) ?? RolloutRules.ReplaceFailedPod(context);
-        if (repair is null || FailoverRules.Decide(context)?.Blocker is not { Approval: not null } failover)
+        if (repair is null || FailoverRules.Decide(context)?.Blocker is not { } failover || !failover.NeedsApproval())
         {
             return repair;
         }
@@ -66,20 +66,22 @@ internal static class ValkeyPlanner
         AddRefusal(context, decision) switch
         {
             null => null,
-            { Blocker.Approval: not null } approval => approval,
+            { Blocker: { } blocker } approval when blocker.NeedsApproval() => approval,
             var wait => ObjectRules.ExpandVolumes(context) ?? wait,
         };
 
     /// <summary>The manifest in Git may be the fix for the wait, so the status shows what keeps it from being accepted.</summary>
     private static Decision<ValkeyStep>? AddRefusal(PlanningContext context, Decision<ValkeyStep>? wait)
     {
-        var isPending = wait is not null && !context.TrustsTemplate && context.Accepted != context.Desired.Spec;
+        var isPending = wait is not null && context.Accepted != context.Desired.Spec;
         if (!isPending || AcceptanceRules.Decide(context) is not { Blocker: { } refusal } refused)
         {
             return wait;
         }
 
-        return wait!.Blocker is { Approval: not null } blocker ? AddNote(blocker, "the manifest in Git is not accepted", refusal) : refused;
+        return wait!.Blocker is { } blocker && blocker.NeedsApproval()
+            ? AddNote(blocker, "the manifest in Git is not accepted", refusal)
+            : refused;
     }
 
     private static Decision<ValkeyStep>.Blocked AddNote(Blocker blocker, string subject, Blocker other) =>

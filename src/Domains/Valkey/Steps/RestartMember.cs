@@ -41,12 +41,6 @@ internal sealed record RestartMember(int Index) : ValkeyStep
             : description;
     }
 
-    public override ImmutableArray<Write> ListWrites(ValkeyLive live)
-    {
-        // The checks before this step have shown that the primary's data fits a lower limit.
-        var record = live.Record!;
-        var lowersLimit = Index == record.Primary && record.GetLimits().Container < record.FindPrimaryLimits().Container;
-        Write[] limits = lowersLimit ? [new Write.Store(record with { PrimaryMemory = record.GetLimits() })] : [];
-        return [new Write.Apply(ObjectId.ForMember(Index)), new Write.DeletePod(Index), .. limits];
-    }
+    public override ImmutableArray<Write> ListWrites(ValkeyLive live) =>
+        [new Write.Apply(ObjectId.ForMember(Index)), new Write.DeletePod(Index)];
 }

@@ -107,7 +107,7 @@ internal sealed class ModeledOperator(Safeguard removed)
             (next, index) => next.WithMember(index, member => Observe(member, world))
         );
         var decision = Desired.Decide(live);
-        var digest = decision.Blocker?.Approval;
+        var digest = decision.Blocker.FindChoice();
         var writes =
             ((digest is null ? decision : Desired.Approve(digest).Decide(live)) as Decision<ValkeyStep>.Act)?.Step.ListWrites(live) ?? [];
         var sent = writes.Where(write =>
