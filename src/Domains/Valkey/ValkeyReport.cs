@@ -102,6 +102,12 @@ internal static class ValkeyReport
                 "The client Service selects a member that is not ready or rejects writes"
             ),
             { Record: null } => new("Ready", null, "NoRecord", "The primary is unknown"),
+            { Primary.Reply: { AffectsAllClients: true } reply } when live.Routed == live.Primary.Index => new(
+                "Ready",
+                false,
+                "ErrorReply",
+                $"The primary is running, but {reply}"
+            ),
             { Primary: { Server: null, Pod.IsReady: true } }
                 when !live.Record.IsFenced || live.Replicas.Any(member => member.Pod is { IsReady: true }) => new(
                 "Ready",
@@ -189,7 +195,7 @@ internal static class ValkeyReport
             detail
         )
         {
-            IsResponsive = member.Server is not null,
+            IsResponsive = member.Server is not null || member.Reply is not null,
             Figures = member.Server is { } server ? ListFigures(server) : [],
         };
     }

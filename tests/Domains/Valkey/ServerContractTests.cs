@@ -1,7 +1,10 @@
 using System.Diagnostics;
+using System.Net.Sockets;
 using GitOpsOperator.Domains.Valkey.Access;
 using GitOpsOperator.Domains.Valkey.Live;
+using GitOpsOperator.Domains.Valkey.Planning;
 using GitOpsOperator.Domains.Valkey.Spec;
+using GitOpsOperator.Domains.Valkey.Steps;
 using GitOpsOperator.TestKit;
 
 namespace GitOpsOperator.Domains.Valkey.Tests;
@@ -110,6 +113,41 @@ public sealed class ServerContractTests : IAsyncDisposable
         );
     }
 
+    [Fact]
+    public async Task Connection_limit_is_reported_at_once_with_the_reply_of_the_server()
+    {
+        var port = LoopbackPorts.Free();
+        using var server = await StartAsync(port, "maxclients 1");
+        var (desired, error) = (Scene.Desire(), await WaitForErrorAsync(port));
+        var live = Scene.Converge(desired).WithMember(0, member => member with { Server = null, Error = error });
+
+        var report = ValkeyReport.Create(desired, live, desired.Decide(live), note: null);
+
+        Assert.Contains("ERR max number of clients reached", report.Blocker?.Reason, StringComparison.Ordinal);
+        Assert.Contains("leaks the connections", report.Blocker?.Remediation, StringComparison.Ordinal);
+        Assert.Equal("ErrorReply", report.Outage?.Reason);
+    }
+
+    [Fact]
+    public async Task Primary_that_runs_a_script_is_replaced_only_after_the_grace_period()
+    {
+        var port = LoopbackPorts.Free();
+        using var server = await StartAsync(port, "busy-reply-threshold 10");
+        await server.SendAsync(["CONFIG", "SET", "requirepass", "secret"], Token);
+        using var client = new TcpClient();
+        await client.ConnectAsync("127.0.0.1", port, Token);
+        await client.GetStream().WriteAsync("AUTH secret\r\nEVAL 'while true do end' 0\r\n"u8.ToArray(), Token);
+        var (desired, error) = (Scene.Desire(), await WaitForErrorAsync(port));
+        var live = Scene.LosePrimary(Scene.Converge(desired)).WithMember(0, member => member with { Error = error });
+
+        var waiting = ValkeyForecast.Simulate(desired, live);
+        var overdue = ValkeyForecast.Simulate(desired, live.WithMember(0, member => member with { IsOverdue = true }));
+
+        Assert.Empty(waiting.Actions);
+        Assert.Contains("BUSY", waiting.Stop?.Reason, StringComparison.Ordinal);
+        Assert.Contains(new FailOver(2), overdue.Actions);
+    }
+
     public async ValueTask DisposeAsync()
     {
         foreach (var server in _servers)
@@ -150,6 +188,27 @@ public sealed class ServerContractTests : IAsyncDisposable
         } while (line?.Contains("Ready to accept", StringComparison.Ordinal) == false);
 
         return await ServerConnection.OpenAsync(connections: null, new("127.0.0.1", port), user: null, password: null, Token);
+    }
+
+    private static async Task<string> WaitForErrorAsync(int port)
+    {
+        while (true)
+        {
+            try
+            {
+                using var connection = await ServerConnection.OpenAsync(
+                    connections: null,
+                    new("127.0.0.1", port),
+                    user: "default",
+                    password: "secret",
+                    Token
+                );
+            }
+            catch (IOException error)
+            {
+                return error.Message;
+            }
+        }
     }
 
     private static async Task<ServerState> WaitAsync(ServerConnection server, Func<ServerState, bool> condition)

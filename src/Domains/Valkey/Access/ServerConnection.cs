@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using GitOpsOperator.Domains.Valkey.Live;
 using GitOpsOperator.Reconcile.Connecting;
 using StackExchange.Redis;
 using StackExchange.Redis.Configuration;
@@ -34,6 +35,7 @@ internal sealed class ServerConnection(ConnectionMultiplexer multiplexer, Stream
             stream = connections is null
                 ? await PodConnections.ConnectDirectlyAsync(address, cancellationToken)
                 : await connections.OpenAsync(address, cancellationToken);
+            await ServerProbe.CheckAsync(stream, user, password, cancellationToken);
             var options = new ConfigurationOptions
             {
                 EndPoints = { address },
@@ -87,7 +89,8 @@ internal sealed class ServerConnection(ConnectionMultiplexer multiplexer, Stream
         }
         catch (Exception error) when (error is RedisException or TimeoutException)
         {
-            throw new IOException($"{command[0]} failed: {(error is RedisServerException ? error.Message : "no response")}", error);
+            var cause = error is RedisServerException ? $"{new ErrorReply(error.Message)}" : "no response";
+            throw new IOException($"{command[0]} failed: {cause}", error);
         }
     }
 

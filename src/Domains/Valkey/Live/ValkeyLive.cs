@@ -193,6 +193,8 @@ internal sealed record MemberLive(int Index)
     /// <summary>The reason why the server's state is unknown.</summary>
     public string? Error { get; init; }
 
+    public ErrorReply? Reply => Server is null && Pod is { IsRunning: true } ? ErrorReply.Find(Error) : null;
+
     /// <summary>True if the server has been unreachable, crashing or stalled for the grace period, or its copies keep failing.</summary>
     public bool IsOverdue { get; init; }
 
@@ -219,7 +221,7 @@ internal sealed record MemberLive(int Index)
     public bool IsOutOfService => IsOverdue && Pod is not { IsReady: true, IsTerminating: false };
 
     /// <summary>True if established connections do not work either.</summary>
-    public bool IsDown => IsOutOfService && Server is null;
+    public bool IsDown => IsOutOfService && Server is null && Reply is null;
 
     public bool HasEndangeredFiles => Claim is { IsTerminating: true } || Server is { HasRewriteError: true };
 }

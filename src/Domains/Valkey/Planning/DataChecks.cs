@@ -2,6 +2,7 @@ using GitOpsOperator.Domains.Valkey.Live;
 using GitOpsOperator.Domains.Valkey.Spec;
 using GitOpsOperator.Domains.Valkey.Steps;
 using GitOpsOperator.Reconcile.Deciding;
+using GitOpsOperator.Reconcile.Members;
 using GitOpsOperator.Reconcile.Reporting;
 using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Domains.Valkey.Steps.ValkeyStep>;
 
@@ -21,16 +22,19 @@ internal static class DataChecks
             return new Refused(ValkeyBlockers.Downgrade, reason, $"Set spec.version to {highest} or later");
         }
 
-        // A starting member loads all data, whatever maxmemory is.
+        // A starting member loads all data, whatever maxmemory is. A cache evicts keys before the first restart.
+        var mostData = CanEvict(context, spec) ? spec.Settings.GetMaxMemory() : long.MaxValue;
         if (
             spec.Resources.Limits.TryGetValue("memory", out var limit)
-            && context.Live.Members.Any(member => member.Server?.UsedMemory * GetHeadroom(member, limit) >= (double)limit.Units)
+            && context.Live.Members.Any(member => Exceeds(member, limit, mostData))
         )
         {
             return new Refused(
                 ValkeyBlockers.MemoryLimit,
                 $"cannot restart members with a memory limit of {limit}, because their data would not fit",
-                "Set a limit that holds the data. To use a lower one, first delete keys or lower config.maxmemory"
+                CanEvict(context, spec)
+                    ? "Raise the limit, or set config.maxmemory below 90% of it"
+                    : "Set a limit that holds the data, or delete keys. For a cache, set config.maxmemory-policy to allkeys-lru"
             );
         }
 
@@ -40,7 +44,17 @@ internal static class DataChecks
     /// <summary>Returns null if the member can load its files or is down. <see cref="Check"/> covers a primary that is down.</summary>
     public static Decision<ValkeyStep>? FitFilesIntoMemory(PlanningContext context, MemberLive member)
     {
-        if (!context.Accepted.Resources.Limits.TryGetValue("memory", out var limit) || member.Claim is null)
+        if (!context.Accepted.Resources.Limits.TryGetValue("memory", out var limit))
+        {
+            return null;
+        }
+
+        if (Exceeds(member, limit) || Exceeds(context.Live.Primary, limit))
+        {
+            return Check(context, context.Accepted) ?? new Progress($"the primary to evict keys until the data fits {limit}");
+        }
+
+        if (member.Claim is null)
         {
             return null;
         }
@@ -133,8 +147,25 @@ internal static class DataChecks
         var occasion = $"{context.Record.AppliedCount}{process}";
         var action =
             $"maxmemory {spec.FormatMemoryLimit()} {spec.Settings.FindValue(ServerSettings.MaxMemory)} {spec.Settings.RankPolicy()}";
-        return context.RequireApproval(new(action, occasion, loss));
+        var approval = context.RequireApproval(new(action, occasion, loss));
+        // The approval to lose all keys in the restart covers their eviction too.
+        var restartsEmpty =
+            next is { Size: 1, Spec: { Size: 1, Storage: MemberStorage.Ephemeral } }
+            && context.Live.Primary.Pod is { } pod
+            && pod.Hash != next.ComputeTemplateHash();
+        return approval is not null && restartsEmpty ? PodStartChecks.RequireApprovalForLoss(context, context.Live.Primary) : approval;
     }
+
+    /// <summary>A volatile policy runs out of keys with an expiry, which shows only once the primary has the settings.</summary>
+    private static bool CanEvict(PlanningContext context, ValkeySpec spec)
+    {
+        var rank = spec.Settings.RankPolicy();
+        var isExhausted = context.Live.Primary.Server is { IsFull: true, Settings: { } current } && current.RankPolicy() >= rank;
+        return rank > 0 && !context.IsNew && !isExhausted;
+    }
+
+    private static bool Exceeds(MemberLive member, Quantity limit, long mostData = long.MaxValue) =>
+        member.Server is { } server && Math.Min(server.UsedMemory, mostData) * GetHeadroom(member, limit) >= (double)limit.Units;
 
     private static bool MayHoldLessData(PlanningContext context, ValkeyRecord next) =>
         next.Settings.GetMaxMemory() < context.Record.Settings.GetMaxMemory()

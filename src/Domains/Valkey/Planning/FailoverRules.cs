@@ -74,6 +74,12 @@ internal static class FailoverRules
             return !server.IsLoading;
         }
 
+        // A primary sends no pings during a script, but acknowledges the script's writes when it ends.
+        if (primary is { Reply: not null, IsOverdue: false })
+        {
+            return false;
+        }
+
         // A missing pod proves nothing while a replica is still linked, because the pod may have been deleted by force.
         // The silence of a replica without a link proves nothing either, because it may be waiting for its copy.
         var hasTerminated = primary.Pod is not { IsRunning: true };

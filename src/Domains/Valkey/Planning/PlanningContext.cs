@@ -74,6 +74,11 @@ internal sealed record PlanningContext(ValkeyDesired Desired, ValkeyLive Live, F
                 "Check the pod's finalizers and its node. Repair a failed node, or shut it down and delete its Node object"
             ),
             { Server.HasDiskError: true } => new Blocked(ValkeyBlockers.MemberDown, $"{name} cannot write to its volume", RepairVolume),
+            { Reply: { } reply } when reply.IsConnectionLimit || member.IsOverdue => new Blocked(
+                ValkeyBlockers.MemberDown,
+                $"cannot query {name}: {member.Error}",
+                SuggestFix(member, reply)
+            ),
             { Server: not null, IsOverdue: false } => new Progress($"{name} to synchronize and become ready"),
             { Server: { IsPrimary: false, HasContact: false } } => new Blocked(
                 ValkeyBlockers.MemberDown,
@@ -95,6 +100,16 @@ internal sealed record PlanningContext(ValkeyDesired Desired, ValkeyLive Live, F
             _ => new Progress($"{name} to start"),
         };
     }
+
+    private string SuggestFix(MemberLive member, ErrorReply reply) =>
+        reply switch
+        {
+            { IsConnectionLimit: true } =>
+                "Restart the application that holds or leaks the connections. Then set config.timeout, or raise config.maxclients",
+            { IsBusy: true } => "Wait for the script, or stop it with SCRIPT KILL or FUNCTION KILL"
+                + SuggestPodDeletion(member, $". If that fails, delete pod {Live.Names.GetPod(member.Index)}"),
+            _ => $"Check the log of pod {Live.Names.GetPod(member.Index)}, and revert any manual change of the server",
+        };
 
     private string SuggestPodDeletion(MemberLive member, string advice) =>
         Live.MayLoseDataInRestart(member)

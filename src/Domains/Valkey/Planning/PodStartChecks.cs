@@ -29,12 +29,17 @@ internal static class PodStartChecks
     public static Decision<ValkeyStep>? WaitForDryRun(PlanningContext context) =>
         context.Live.PodCheck is { Warning: { } doubt, IsPending: true } ? new Progress($"a result, because {doubt}") : null;
 
+    public static Decision<ValkeyStep>? RequireApprovalForLoss(PlanningContext context, MemberLive member)
+    {
+        var loss = $"restarting {context.GetName(member)} may delete the only copy of its data";
+        return context.RequireApproval(new("restart", $"{member.Pod!.Uid} {context.Record.AppliedCount}", loss));
+    }
+
     private static Decision<ValkeyStep>? ProtectOnlyCopy(PlanningContext context, MemberLive member)
     {
         if (context.Live.MayLoseDataInRestart(member))
         {
-            var loss = $"restarting {context.GetName(member)} may delete the only copy of its data";
-            return context.RequireApproval(new("restart", $"{member.Pod!.Uid} {context.Record.AppliedCount}", loss));
+            return RequireApprovalForLoss(context, member);
         }
 
         // The first rewrite after appendonly was enabled creates the only current file, and delays the shutdown.

@@ -130,6 +130,11 @@ internal static class ValkeyModel
             server = server with { History = source.History, Offset = source.Offset, Keys = source.Keys, UsedMemory = source.UsedMemory };
         }
 
+        if (live.Primary.Server is { IsPrimary: true, IsFull: false, Settings: { } settings } && settings.RankPolicy() > 0)
+        {
+            server = server with { UsedMemory = Math.Min(server.UsedMemory, settings.GetMaxMemory()) };
+        }
+
         var followsPrimary = live.HasPrimary && server.Follows == live.Primary.Index;
         var isLinked = followsPrimary || server.Follows == ServerState.ImportedServer;
         return member with

@@ -1,0 +1,60 @@
+using System.Text;
+using GitOpsOperator.Domains.Valkey.Live;
+
+namespace GitOpsOperator.Domains.Valkey.Access;
+
+/// <summary>Sends the first commands of a connection, because the client library discards the errors of its handshake.</summary>
+internal static class ServerProbe
+{
+    private const int MaxReplyLength = 2048;
+
+    /// <exception cref="IOException">The server runs a script, has no free connection, or has closed the connection.</exception>
+    public static async Task CheckAsync(Stream stream, string? user, string? password, CancellationToken cancellationToken)
+    {
+        // A server reports a running script only to a client that has authenticated.
+        string[][] commands = password is null
+            ?
+            [
+                ["PING"],
+            ]
+            :
+            [
+                ["AUTH", user ?? "default", password],
+                ["PING"],
+            ];
+        await stream.WriteAsync(Encoding.UTF8.GetBytes(string.Concat(commands.Select(Encode))), cancellationToken);
+        await stream.FlushAsync(cancellationToken);
+        foreach (var _ in commands)
+        {
+            // Other errors, such as LOADING, do not prevent the operator's queries.
+            var reply = new ErrorReply((await ReadLineAsync(stream, cancellationToken)).TrimStart('-'));
+            if (reply.AffectsAllClients)
+            {
+                throw new IOException($"{reply}");
+            }
+        }
+    }
+
+    private static string Encode(string[] command) =>
+        $"*{command.Length}\r\n" + string.Concat(command.Select(word => $"${Encoding.UTF8.GetByteCount(word)}\r\n{word}\r\n"));
+
+    /// <summary>Reads without a buffer, because the library uses the stream next.</summary>
+    private static async Task<string> ReadLineAsync(Stream stream, CancellationToken cancellationToken)
+    {
+        var line = new byte[MaxReplyLength];
+        for (var length = 0; length < line.Length; length++)
+        {
+            if (await stream.ReadAsync(line.AsMemory(length, 1), cancellationToken) == 0)
+            {
+                throw new IOException("the server has closed the connection");
+            }
+
+            if (line[length] == '\n')
+            {
+                return Encoding.UTF8.GetString(line, 0, length).TrimEnd('\r', '.');
+            }
+        }
+
+        throw new IOException("the server does not use the Valkey protocol");
+    }
+}
