@@ -44,7 +44,7 @@ internal sealed class RuleReplayer(IQueryTransport transport, Func<AlertRule, st
         }
 
         var gaps = await FindGapsAsync(_queries, budget.Start - TimeSpan.FromHours(1), budget.End, cancellationToken);
-        return await new SilentRuleCheck(_queries, budget, gaps, expression => restrict(rule, expression)).RunAsync(
+        return await new IneffectiveRuleCheck(_queries, budget, gaps, expression => restrict(rule, expression)).RunAsync(
             facts,
             hasFired,
             cancellationToken

@@ -5,7 +5,7 @@ namespace GitOpsOperator.Operator.Tests.Preview;
 
 /// <summary>Explains rules that never fire on a real Prometheus, which is down from minute 150 to minute 170.</summary>
 [Tier(Tier.Test)]
-public sealed class SilentRuleTests(SilentRuleTests.History history) : IClassFixture<SilentRuleTests.History>
+public sealed class IneffectiveRuleTests(IneffectiveRuleTests.History history) : IClassFixture<IneffectiveRuleTests.History>
 {
     [Theory]
     [InlineData("retired > 5", "no longer has samples")]

@@ -5,7 +5,7 @@ namespace GitOpsOperator.Domains.Prometheus.Preview;
 
 /// <summary>Searches for reasons why a rule cannot fire although its selectors have series. Use one instance for each rule.</summary>
 /// <param name="restrict">Restricts an expression to the series that the rule may read.</param>
-internal sealed class SilentRuleCheck(HistoryQueries queries, QueryBudget budget, DataGaps gaps, Func<string, string> restrict)
+internal sealed class IneffectiveRuleCheck(HistoryQueries queries, QueryBudget budget, DataGaps gaps, Func<string, string> restrict)
 {
     /// <summary>For a week, the probes are five minutes apart, which is how long a query finds a sample.</summary>
     private const int MaxProbes = 2016;
@@ -111,9 +111,9 @@ internal sealed class SilentRuleCheck(HistoryQueries queries, QueryBudget budget
             return Freshness.Current;
         }
 
-        var longestPause = steps.Zip(steps.Skip(1), (step, next) => next - step - 1).DefaultIfEmpty().Max();
+        var maxPause = steps.Zip(steps.Skip(1), (step, next) => next - step - 1).DefaultIfEmpty().Max();
         var wasSteady = steps.Count == 0 ? !hasFired : steps.Count * 2 >= end;
-        return wasSteady && absentSteps > longestPause * 2 ? Freshness.Stopped : Freshness.Intermittent;
+        return wasSteady && absentSteps > maxPause * 2 ? Freshness.Stopped : Freshness.Intermittent;
     }
 
     private async Task CheckRangesAsync(ExpressionFacts facts, CancellationToken cancellationToken)
