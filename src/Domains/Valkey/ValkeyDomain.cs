@@ -103,15 +103,17 @@ internal sealed class ValkeyDomain : ClusterDomain<ValkeyDesired, ValkeyLive, Va
 
         // Without a primary, a slow API server must not delay the failover.
         var queries = new ServerQueries(Services, View, live.Names);
-        var (password, error) = live.HasPrimary ? await queries.TryReadClientPasswordAsync(record.Spec, cancellationToken) : default;
+        var (passwords, error) = live.HasPrimary ? await queries.TryReadClientPasswordsAsync(record.Spec, cancellationToken) : default;
+        var access = new AccessDrift(live, record, passwords);
         return live with
         {
             PasswordError = error,
+            Slots = access.MarkOutdated(desired.Mode),
             Drifts =
             [
                 .. await DriftDetector.DetectAsync(ListExpectedObjects(desired, live), cancellationToken),
                 .. new ValkeyStateDrift(desired, live, record, _roles.GetOrAdd(live.Cluster, _ => new())).Detect(),
-                .. PasswordDrift.Detect(live, record, password),
+                .. access.Detect(),
             ],
         };
     }

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Net.Sockets;
 using GitOpsOperator.Domains.Valkey.Access;
+using GitOpsOperator.Domains.Valkey.Execution;
 using GitOpsOperator.Domains.Valkey.Live;
 using GitOpsOperator.Domains.Valkey.Planning;
 using GitOpsOperator.Domains.Valkey.Spec;
@@ -63,7 +64,9 @@ public sealed class ServerContractTests : IAsyncDisposable
         Assert.Contains(
             "NOREPLICAS",
             (
-                await Assert.ThrowsAsync<IOException>(() => replica.SendAsync(["EVAL", "return server.call('INCR', 'count')", "0"], Token))
+                await Assert.ThrowsAsync<ErrorReplyException>(() =>
+                    replica.SendAsync(["EVAL", "return server.call('INCR', 'count')", "0"], Token)
+                )
             ).Message,
             StringComparison.Ordinal
         );
@@ -83,18 +86,52 @@ public sealed class ServerContractTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task Server_reports_every_setting_in_the_form_that_the_operator_sends()
+    public async Task Table_has_the_settings_defaults_and_ranges_of_a_real_server()
     {
-        using var server = await StartAsync(LoopbackPorts.Free(), "appendonly no");
-        var settings = ServerSettings.Create(_ => null);
+        using var server = await StartAsync(LoopbackPorts.Free(), "save ''");
+        var reported = (await server.SendAsync(["CONFIG", "GET", "*"], Token)).ToDictionary();
 
-        await server.SendAsync(
-            ["CONFIG", "SET", .. settings.ListValues().SelectMany(setting => new[] { setting.Name, setting.Value })],
-            Token
-        );
+        Assert.All(reported.Keys, name => Assert.NotNull(SettingDefinition.Find(name)));
+        foreach (var setting in SettingDefinition.All.Where(setting => setting.Kind != SettingKind.Owned))
+        {
+            Assert.All(setting.Names, name => Assert.Equal(setting.Default, setting.Format.NormalizeObserved($"{reported[name]}")));
+            var error = await Record.ExceptionAsync(() => server.SendAsync(["CONFIG", "SET", setting.Name, setting.Default], Token));
+            Assert.Equal((setting.Name, setting.Kind == SettingKind.Restart), (setting.Name, error is not null));
+        }
 
-        var reported = (await server.SendAsync(["CONFIG", "GET", .. ServerSettings.Names], Token)).ToDictionary();
-        Assert.Equal(settings, ServerSettings.Create(name => $"{reported[name]}"));
+        string[] values = ["-1", "0", "1", "100", "5000", "2147483648", "yes", "no"];
+        foreach (var setting in SettingDefinition.All.Where(setting => setting is { Kind: SettingKind.Live, Name: not "io-threads" }))
+        {
+            foreach (var value in values.Select(setting.Format.Normalize).OfType<string>().Append(setting.Default))
+            {
+                await server.SendAsync(["CONFIG", "SET", setting.Name, value], Token);
+                Assert.Equal((setting.Name, value), (setting.Name, (await ReadSettingsAsync(server)).FindValue(setting.Name)));
+            }
+        }
+    }
+
+    [Theory]
+    [InlineData("maxmemory", "500m")]
+    [InlineData("maxmemory", "500MB")]
+    [InlineData("maxmemory-clients", "10%")]
+    [InlineData("io-threads", "2")]
+    [InlineData("notify-keyspace-events", "mEKnxg")]
+    [InlineData("notify-keyspace-events", "KEA")]
+    [InlineData("slowlog-max-len", "500")]
+    [InlineData("loglevel", "Verbose")]
+    [InlineData("latency-tracking-info-percentiles", "90 99.95")]
+    [InlineData("client-output-buffer-limit", "pubsub 64mb 16k 30")]
+    public async Task Setting_means_the_same_to_the_server_and_returns_to_its_default(string name, string value)
+    {
+        var (defaults, settings) = (Scene.Desire().Spec.Settings, Scene.Desire($"config: {{{name}: '{value}'}}").Spec.Settings);
+        using var server = await StartAsync(LoopbackPorts.Free(), $"{settings.Text}save ''");
+        Assert.Equal(settings, await ReadSettingsAsync(server));
+
+        await server.SendAsync(ServerWriter.CreateSetCommand(defaults, settings), Token);
+        Assert.Equal(defaults, await ReadSettingsAsync(server));
+
+        await server.SendAsync(["CONFIG", "SET", name, value], Token);
+        Assert.Equal(settings, await ReadSettingsAsync(server));
     }
 
     [Fact]
@@ -119,7 +156,9 @@ public sealed class ServerContractTests : IAsyncDisposable
         var port = LoopbackPorts.Free();
         using var server = await StartAsync(port, "maxclients 1");
         var (desired, error) = (Scene.Desire(), await WaitForErrorAsync(port));
-        var live = Scene.Converge(desired).WithMember(0, member => member with { Server = null, Error = error });
+        var live = Scene
+            .Converge(desired)
+            .WithMember(0, member => member with { Server = null, Error = error.Message, Reply = error.Reply });
 
         var report = ValkeyReport.Create(desired, live, desired.Decide(live), note: null);
 
@@ -138,7 +177,9 @@ public sealed class ServerContractTests : IAsyncDisposable
         await client.ConnectAsync("127.0.0.1", port, Token);
         await client.GetStream().WriteAsync("AUTH secret\r\nEVAL 'while true do end' 0\r\n"u8.ToArray(), Token);
         var (desired, error) = (Scene.Desire(), await WaitForErrorAsync(port));
-        var live = Scene.LosePrimary(Scene.Converge(desired)).WithMember(0, member => member with { Error = error });
+        var live = Scene
+            .LosePrimary(Scene.Converge(desired))
+            .WithMember(0, member => member with { Error = error.Message, Reply = error.Reply });
 
         var waiting = ValkeyForecast.Simulate(desired, live);
         var overdue = ValkeyForecast.Simulate(desired, live.WithMember(0, member => member with { IsOverdue = true }));
@@ -190,7 +231,13 @@ public sealed class ServerContractTests : IAsyncDisposable
         return await ServerConnection.OpenAsync(connections: null, new("127.0.0.1", port), user: null, password: null, Token);
     }
 
-    private static async Task<string> WaitForErrorAsync(int port)
+    private static async Task<ServerSettings> ReadSettingsAsync(ServerConnection server)
+    {
+        var reported = (await server.SendAsync(["CONFIG", "GET", .. ServerSettings.Names], Token)).ToDictionary();
+        return ServerSettings.Create(name => $"{reported[name]}");
+    }
+
+    private static async Task<ErrorReplyException> WaitForErrorAsync(int port)
     {
         while (true)
         {
@@ -204,9 +251,9 @@ public sealed class ServerContractTests : IAsyncDisposable
                     Token
                 );
             }
-            catch (IOException error)
+            catch (ErrorReplyException error)
             {
-                return error.Message;
+                return error;
             }
         }
     }

@@ -157,23 +157,22 @@ public sealed class ValkeyTests(ITestOutputHelper output)
     }
 
     [Fact]
-    public async Task Lower_memory_limit_compacts_the_files_and_a_rotated_password_or_a_hidden_outage_is_reported()
+    public async Task Lower_memory_limit_compacts_the_files_and_a_hidden_outage_is_reported()
     {
         const string Auth = "auth: {secretName: own}";
+        const string Config = "config: {auto-aof-rewrite-percentage: 0, lazyfree-lazy-user-del: no}";
         await using var run = await ValkeyRun.StartAsync();
         await run.KubectlAsync("create", "secret", "generic", "own", "--from-literal=password=first");
-        await run.CommitAsync(run.Carts.WriteManifest(1, fields: Auth));
-        await run.Carts.AdministerAsync(0, "CONFIG", "SET", "auto-aof-rewrite-percentage", "0");
+        await run.CommitAsync(run.Carts.WriteManifest(1, "256Mi", Auth, Config));
         await run.Carts.AdministerAsync(0, "SETRANGE", "large", "70000000", "x");
-        await run.Carts.AdministerAsync(0, "CONFIG", "SET", "lazyfree-lazy-user-del", "no");
         await run.Carts.AdministerAsync(0, "DEL", "large");
 
-        await run.CommitAsync(run.Carts.WriteManifest(1, "64Mi", Auth));
+        await run.CommitAsync(run.Carts.WriteManifest(1, "64Mi", Auth, Config));
 
         Assert.Matches(@"used_memory_peak:\d{7}\s", await run.Carts.AdministerAsync(0, "INFO", "memory"));
 
         await run.KubectlAsync("patch", "secret", "own", "--type=merge", "-p", """{"data": {"password": "c2Vjb25k"}}""");
-        await run.WaitForTextAsync(run.Carts.StatusPath.Replace("status/", "drift/", StringComparison.Ordinal), "accepted by all members");
+        await run.WaitUntilAsync("the new password", async () => await run.Carts.AdministerAsync(0, "AUTH", "default", "second") == "OK");
 
         await run.KubectlAsync("label", "pdb", "valkey-carts", "--overwrite", $"{ObjectLabels.Cluster}=other");
         await run.WaitAsync(ReconcileBlockers.ForeignObjects.Id);

@@ -1,6 +1,5 @@
 using System.Net;
 using System.Net.Sockets;
-using GitOpsOperator.Domains.Valkey.Live;
 using GitOpsOperator.Reconcile.Connecting;
 using StackExchange.Redis;
 using StackExchange.Redis.Configuration;
@@ -87,10 +86,13 @@ internal sealed class ServerConnection(ConnectionMultiplexer multiplexer, Stream
             // The library treats an error among the replies as a protocol failure, and discards its text.
             throw new RejectedChangeException(error);
         }
+        catch (RedisServerException error)
+        {
+            throw new ErrorReplyException($"{command[0]} failed: {error.Message}", new(error.Message));
+        }
         catch (Exception error) when (error is RedisException or TimeoutException)
         {
-            var cause = error is RedisServerException ? $"{new ErrorReply(error.Message)}" : "no response";
-            throw new IOException($"{command[0]} failed: {cause}", error);
+            throw new IOException($"{command[0]} failed: no response", error);
         }
     }
 

@@ -8,19 +8,18 @@ internal static class ServerProbe
 {
     private const int MaxReplyLength = 2048;
 
+    private static readonly string[] Ping = ["PING"];
+
     /// <exception cref="IOException">The server runs a script, has no free connection, or has closed the connection.</exception>
     public static async Task CheckAsync(Stream stream, string? user, string? password, CancellationToken cancellationToken)
     {
         // A server reports a running script only to a client that has authenticated.
         string[][] commands = password is null
-            ?
-            [
-                ["PING"],
-            ]
+            ? [Ping]
             :
             [
                 ["AUTH", user ?? "default", password],
-                ["PING"],
+                Ping,
             ];
         await stream.WriteAsync(Encoding.UTF8.GetBytes(string.Concat(commands.Select(Encode))), cancellationToken);
         await stream.FlushAsync(cancellationToken);
@@ -30,7 +29,7 @@ internal static class ServerProbe
             var reply = new ErrorReply((await ReadLineAsync(stream, cancellationToken)).TrimStart('-'));
             if (reply.AffectsAllClients)
             {
-                throw new IOException($"{reply}");
+                throw new ErrorReplyException($"{reply}", reply);
             }
         }
     }

@@ -15,13 +15,16 @@ internal sealed class ServerQueries(DomainServices services, KubernetesView view
 {
     public const string Fence = "min-replicas-to-write";
 
+    private const string PreviousPasswordKey = "previous-password";
     private const string AnnouncedHost = "replica-announce-ip";
 
     private TimeSpan Deadline => services.Connections is null ? TimeSpan.FromSeconds(2) : PodConnections.Deadline;
 
     private SecretReader Secrets => new(services.Kubernetes, "gitops-operator-valkey");
 
-    public string InternalPassword => ReadGeneratedKey(ValkeyNames.InternalPasswordKey);
+    public string InternalPassword => ReadKey(GeneratedSecret, names.Secret, ValkeyNames.InternalPasswordKey);
+
+    private V1Secret? GeneratedSecret => view.Secrets!.Find(names.Cluster.Namespace, names.Secret);
 
     /// <summary>Connects to the pod's IP address, because DNS caches keep the address of a replaced pod for up to 30 seconds.</summary>
     public Task<ServerConnection> ConnectAsync(MemberLive member, CancellationToken cancellationToken)
@@ -41,7 +44,7 @@ internal sealed class ServerQueries(DomainServices services, KubernetesView view
         );
     }
 
-    public Task<(ServerState? State, string? Error)> QueryMemberAsync(
+    public Task<(ServerState? State, IOException? Error)> QueryMemberAsync(
         MemberLive member,
         ImportSource? import,
         CancellationToken cancellationToken
@@ -60,10 +63,10 @@ internal sealed class ServerQueries(DomainServices services, KubernetesView view
 
                 var state = (await connection.ReadInfoAsync(token)).ToState(names, member.Index, import);
                 var clients = state.IsPrimary ? "" : $"{await connection.SendAsync(["CLIENT", "LIST", "USER", "default"], token)}";
-                var user = (await connection.SendAsync(["ACL", "GETUSER", "default"], token)).ToDictionary();
+                var users = await connection.SendAsync(["ACL", "LIST"], token);
                 return state with
                 {
-                    PasswordHashes = new((string[])user["passwords"]!),
+                    Users = new((string[])users!),
                     IsFenced = $"{config.GetValueOrDefault(Fence)}" != "0",
                     RequiresSeveralReplicas = $"{config.GetValueOrDefault(Fence)}" is not ("0" or "1"),
                     Settings = ServerSettings.Create(name => config.GetValueOrDefault(name)?.ToString()),
@@ -75,7 +78,7 @@ internal sealed class ServerQueries(DomainServices services, KubernetesView view
             cancellationToken
         );
 
-    public Task<(ServerState? State, string? Error)> QuerySourceAsync(ImportSource source, CancellationToken cancellationToken) =>
+    public Task<(ServerState? State, IOException? Error)> QuerySourceAsync(ImportSource source, CancellationToken cancellationToken) =>
         QueryAsync(
             async token =>
             {
@@ -98,30 +101,30 @@ internal sealed class ServerQueries(DomainServices services, KubernetesView view
 
     /// <exception cref="IOException">The Secret or its key is missing.</exception>
     /// <exception cref="HttpIOException">The API server is unavailable.</exception>
-    public async Task<string?> ReadPasswordAsync(string? name, CancellationToken cancellationToken)
-    {
-        if (name is null)
-        {
-            return null;
-        }
+    public async Task<string?> ReadPasswordAsync(string? name, CancellationToken cancellationToken) =>
+        name is null ? null : ReadKey(await RequireSecretAsync(name, cancellationToken), name, ValkeyNames.PasswordKey);
 
-        var (secret, error) = await ReadSecretAsync(name, cancellationToken);
-        return (secret, error) is (null, null)
-            ? throw new HttpIOException(HttpRequestError.Unknown, $"cannot read Secret {name}: the API server is unavailable")
-            : ReadKey(secret ?? throw new IOException(error), name, ValkeyNames.PasswordKey);
+    /// <summary>Reads the password that a member would start with, and the previous one during a rotation.</summary>
+    /// <exception cref="IOException">The Secret or its key is missing.</exception>
+    public async Task<string[]> ReadClientPasswordsAsync(ValkeySpec spec, CancellationToken cancellationToken)
+    {
+        var name = spec.PasswordSecret ?? names.Secret;
+        var secret = spec.PasswordSecret is null ? GeneratedSecret : await RequireSecretAsync(name, cancellationToken);
+        var password = ReadKey(secret, name, ValkeyNames.PasswordKey);
+        return secret!.Data.TryGetValue(PreviousPasswordKey, out var previous) && previous is { Length: > 0 }
+            ? [password, Encoding.UTF8.GetString(previous)]
+            : [password];
     }
 
-    /// <summary>Reads the password that a member would start with.</summary>
-    /// <exception cref="IOException">The Secret or its key is missing.</exception>
-    public async Task<string> ReadClientPasswordAsync(ValkeySpec spec, CancellationToken cancellationToken) =>
-        await ReadPasswordAsync(spec.PasswordSecret, cancellationToken) ?? ReadGeneratedKey(ValkeyNames.PasswordKey);
-
     /// <summary>Returns neither a password nor an error after a transient failure. Each step that starts a pod reads it again.</summary>
-    public async Task<(string? Password, string? Error)> TryReadClientPasswordAsync(ValkeySpec spec, CancellationToken cancellationToken)
+    public async Task<(string[]? Passwords, string? Error)> TryReadClientPasswordsAsync(
+        ValkeySpec spec,
+        CancellationToken cancellationToken
+    )
     {
         try
         {
-            return (await ReadClientPasswordAsync(spec, cancellationToken), null);
+            return (await ReadClientPasswordsAsync(spec, cancellationToken), null);
         }
         catch (IOException error)
         {
@@ -145,14 +148,22 @@ internal sealed class ServerQueries(DomainServices services, KubernetesView view
         return result.Secret == unavailable ? default : result;
     }
 
-    private string ReadGeneratedKey(string key) => ReadKey(view.Secrets!.Find(names.Cluster.Namespace, names.Secret), names.Secret, key);
+    private async Task<V1Secret> RequireSecretAsync(string name, CancellationToken cancellationToken) =>
+        await ReadSecretAsync(name, cancellationToken) switch
+        {
+            (null, null) => throw new HttpIOException(
+                HttpRequestError.Unknown,
+                $"cannot read Secret {name}: the API server is unavailable"
+            ),
+            var (secret, error) => secret ?? throw new IOException(error),
+        };
 
     private static string ReadKey(V1Secret? secret, string name, string key) =>
         secret?.Data?.TryGetValue(key, out var value) == true && value.Length > 0
             ? Encoding.UTF8.GetString(value)
             : throw new IOException($"missing or empty key {key} in Secret {name}");
 
-    private async Task<(ServerState? State, string? Error)> QueryAsync(
+    private async Task<(ServerState? State, IOException? Error)> QueryAsync(
         Func<CancellationToken, Task<ServerState>> queryAsync,
         CancellationToken cancellationToken
     )
@@ -163,7 +174,7 @@ internal sealed class ServerQueries(DomainServices services, KubernetesView view
         }
         catch (IOException error)
         {
-            return (null, error.Message);
+            return (null, error);
         }
     }
 

@@ -54,7 +54,11 @@ internal sealed class ServerWriter(DomainServices services, ServerQueries querie
             Write.SetFence { IsFenced: var isFenced } => server.SendTogetherAsync([SetFence(isFenced), StoreOnVolume], cancellationToken),
 
             Write.SetSettings { Settings: var settings } => server.SendAsync(
-                ["CONFIG", "SET", .. settings.ListValues().SelectMany(setting => new[] { setting.Name, setting.Value })],
+                CreateSetCommand(settings, live.Slots[write.Index].Server!.Settings!),
+                cancellationToken
+            ),
+            Write.SetAccess => server.SendAsync(
+                ServerUsers.CreateSetCommand(await queries.ReadClientPasswordsAsync(record.Spec, cancellationToken)),
                 cancellationToken
             ),
             Write.HandOver { Target: var target } => HandOverAsync(write.Index, target, cancellationToken),
@@ -64,6 +68,13 @@ internal sealed class ServerWriter(DomainServices services, ServerQueries querie
             _ => throw new ArgumentOutOfRangeException(nameof(write)),
         };
         await sending;
+    }
+
+    /// <summary>Also resets the settings that the manifest omits. The server applies all values or none.</summary>
+    public static string[] CreateSetCommand(ServerSettings settings, ServerSettings observed)
+    {
+        var names = settings.ListValues().Concat(observed.ListValues()).Select(setting => setting.Name).Distinct();
+        return ["CONFIG", "SET", .. names.SelectMany(name => new[] { name, settings.FindValue(name) })];
     }
 
     public void Dispose()

@@ -44,7 +44,7 @@ internal sealed class StepExecution(DomainServices services, KubernetesView view
             if (step is RestartMember or AddReplica)
             {
                 // The new pod could not start without its password.
-                await queries.ReadClientPasswordAsync(_record!.Spec, cancellationToken);
+                await queries.ReadClientPasswordsAsync(_record!.Spec, cancellationToken);
             }
 
             var writes = step.ListWrites(live);

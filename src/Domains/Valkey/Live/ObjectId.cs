@@ -92,6 +92,7 @@ internal readonly record struct ObjectId(ObjectType Type, int Index = 0)
                     JsonSerializer.Serialize(spec.Resources),
                     JsonSerializer.Serialize(spec.Pods),
                     JsonSerializer.Serialize(restore),
+                    .. spec.StartSettings is null ? Array.Empty<string>() : [spec.StartSettings.Text],
                 ],
                 _ => [],
             };

@@ -43,7 +43,10 @@ internal sealed record ServerState(string RunId, int? Follows, Version Version)
     /// <summary>True if a command from the primary or from the append-only file has failed. The offset advances anyway.</summary>
     public bool HasSkippedCommands { get; init; }
 
-    public PasswordHashes? PasswordHashes { get; init; }
+    public ServerUsers? Users { get; init; }
+
+    /// <summary>True if the passwords or permissions for applications must be applied.</summary>
+    public bool HasOutdatedAccess { get; init; }
 
     public bool IsHandingOver { get; init; }
 

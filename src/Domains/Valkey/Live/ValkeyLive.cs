@@ -193,7 +193,8 @@ internal sealed record MemberLive(int Index)
     /// <summary>The reason why the server's state is unknown.</summary>
     public string? Error { get; init; }
 
-    public ErrorReply? Reply => Server is null && Pod is { IsRunning: true } ? ErrorReply.Find(Error) : null;
+    /// <summary>The error with which a running server has answered the query, or null.</summary>
+    public ErrorReply? Reply { get; init; }
 
     /// <summary>True if the server has been unreachable, crashing or stalled for the grace period, or its copies keep failing.</summary>
     public bool IsOverdue { get; init; }

@@ -40,7 +40,7 @@ internal sealed class ManifestPrerequisites(DomainServices services, KubernetesV
         // The API server accepts a pod whose Secret does not exist.
         if (
             desired.Spec.PasswordSecret is not null
-            && await queries.TryReadClientPasswordAsync(desired.Spec, cancellationToken) is (null, var error)
+            && await queries.TryReadClientPasswordsAsync(desired.Spec, cancellationToken) is (null, var error)
         )
         {
             return error is null

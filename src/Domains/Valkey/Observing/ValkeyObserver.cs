@@ -32,16 +32,20 @@ internal sealed class ValkeyObserver(DomainServices services, KubernetesView vie
 
         // The address comes from the record, so a pull request cannot make the operator contact a server.
         var import = (live.Record?.Operation as Operation.Bootstrap)?.Import;
-        var source = import switch
+        var (source, sourceError) = import switch
         {
             null => default,
             _ when !desired.Document.Policy.AllowsImport($"redis://{import}", isMerged: true) => (
                 null,
-                "allow.importFrom does not list it"
+                new IOException("allow.importFrom does not list it")
             ),
             _ => await queries.QuerySourceAsync(import, cancellationToken),
         };
-        live = live with { Source = source, Slots = [.. await Task.WhenAll(live.Slots.Select(slot => ObserveMemberAsync(slot.Index)))] };
+        live = live with
+        {
+            Source = (source, sourceError?.Message),
+            Slots = [.. await Task.WhenAll(live.Slots.Select(slot => ObserveMemberAsync(slot.Index)))],
+        };
         return _timers.GetOrAdd(live.Cluster, _ => new(services.Time, services.Settle, services.Grace)).Apply(live);
 
         async Task<MemberLive> ObserveMemberAsync(int index)
@@ -53,7 +57,7 @@ internal sealed class ValkeyObserver(DomainServices services, KubernetesView vie
             }
 
             var (server, error) = await queries.QueryMemberAsync(member, import, cancellationToken);
-            return member with { Server = server, Error = error };
+            return member with { Server = server, Error = error?.Message, Reply = (error as ErrorReplyException)?.Reply };
         }
     }
 

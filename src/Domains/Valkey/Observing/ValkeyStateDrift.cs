@@ -8,7 +8,7 @@ namespace GitOpsOperator.Domains.Valkey.Observing;
 /// <summary>Compares the settings and roles of the running servers with the accepted manifest.</summary>
 internal sealed class ValkeyStateDrift(ValkeyDesired desired, ValkeyLive live, ValkeyRecord record, RoleMemory roles)
 {
-    private const string Servers = "valkey/members";
+    public const string Servers = "valkey/members";
     private const string Role = "role";
 
     public ImmutableArray<DriftFact> Detect() =>
@@ -44,7 +44,7 @@ internal sealed class ValkeyStateDrift(ValkeyDesired desired, ValkeyLive live, V
 
         (string Name, string Live, string Git)[] values =
         [
-            .. record.Spec.Settings.ListChangesFrom(settings),
+            .. record.Spec.Settings.DescribeChangesFrom(settings),
             (Role, DescribeRole(server.Follows), DescribeRole(member.Index == record.Primary ? null : record.Primary)),
             (ServerQueries.Fence, DescribeFence(server), record.IsFenced ? "1" : "0"),
         ];

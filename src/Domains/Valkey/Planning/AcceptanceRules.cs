@@ -83,6 +83,15 @@ internal static class AcceptanceRules
             );
         }
 
+        if (!context.IsNew && context.Desired.Spec.CountDatabases() < context.Accepted.CountDatabases())
+        {
+            return new Refused(
+                ValkeyBlockers.HasData,
+                "cannot reduce the number of databases, because a member could no longer load its files",
+                $"Set config.databases to at least {context.Accepted.CountDatabases()}"
+            );
+        }
+
         if (!CanChangeSource(context))
         {
             return new Refused(

@@ -23,10 +23,10 @@ internal static class DataChecks
         }
 
         // A starting member loads all data, whatever maxmemory is. A cache evicts keys before the first restart.
-        var mostData = CanEvict(context, spec) ? spec.Settings.GetMaxMemory() : long.MaxValue;
+        var maxData = CanEvict(context, spec) ? spec.Settings.GetMaxMemory() : long.MaxValue;
         if (
             spec.Resources.Limits.TryGetValue("memory", out var limit)
-            && context.Live.Members.Any(member => Exceeds(member, limit, mostData))
+            && context.Live.Members.Any(member => Exceeds(member, limit, maxData))
         )
         {
             return new Refused(
@@ -164,8 +164,8 @@ internal static class DataChecks
         return rank > 0 && !context.IsNew && !isExhausted;
     }
 
-    private static bool Exceeds(MemberLive member, Quantity limit, long mostData = long.MaxValue) =>
-        member.Server is { } server && Math.Min(server.UsedMemory, mostData) * GetHeadroom(member, limit) >= (double)limit.Units;
+    private static bool Exceeds(MemberLive member, Quantity limit, long maxData = long.MaxValue) =>
+        member.Server is { } server && Math.Min(server.UsedMemory, maxData) * GetHeadroom(member, limit) >= (double)limit.Units;
 
     private static bool MayHoldLessData(PlanningContext context, ValkeyRecord next) =>
         next.Settings.GetMaxMemory() < context.Record.Settings.GetMaxMemory()

@@ -79,6 +79,11 @@ internal static class RolloutRules
             : null;
     }
 
+    public static Decision<ValkeyStep>? ApplyAccess(PlanningContext context) =>
+        context.Live.Members.FirstOrDefault(member => member.Server is { HasOutdatedAccess: true }) is { } outdated
+            ? new Act(new ApplyAccess(outdated.Index))
+            : null;
+
     /// <summary>Kubernetes ignores the tag of an image that has a digest.</summary>
     public static Decision<ValkeyStep>? CheckVersions(PlanningContext context) =>
         context.Live.Members.FirstOrDefault(member =>

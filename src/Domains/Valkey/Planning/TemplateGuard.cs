@@ -14,7 +14,8 @@ internal static class TemplateGuard
         var live = context.Live;
         var updated = live.Slots.Where(member => HasCurrentTemplate(context, member)).ToList();
         var hasWorked = updated.Exists(member => live.IsHealthy(member) || WaitsOnlyForOthers(live, member));
-        return hasWorked ? null : updated.Find(member => !context.NeedsRestart(member));
+        var failure = hasWorked ? null : updated.Find(member => !context.NeedsRestart(member));
+        return failure is null || HasEarlierApproval(context) ? null : failure;
     }
 
     public static Decision<ValkeyStep>? AddAdvice(PlanningContext context, Decision<ValkeyStep>? decision)
@@ -44,4 +45,9 @@ internal static class TemplateGuard
             && !context.Live.Terminating.Contains(id)
             && context.Live.FindTemplate(member) == context.Record.ComputeTemplateHash();
     }
+
+    /// <summary>Earlier releases offered this approval, and a committed one remains valid.</summary>
+    private static bool HasEarlierApproval(PlanningContext context) =>
+        context.RequireApproval(new("spread template", $"{context.Record.ComputeTemplateHash()} {context.Record.AppliedCount}", Loss: ""))
+            is null;
 }

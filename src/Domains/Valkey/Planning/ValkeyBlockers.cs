@@ -29,7 +29,7 @@ public static class ValkeyBlockers
     /// <remarks>Follow the message. To finish the import, stop all writers and remove <c>spec.importFrom</c>.</remarks>
     public static readonly BlockerRule Importing = new("valkey-importing");
 
-    /// <summary>A member is down, has skipped commands, cannot synchronize or cannot write to its volume.</summary>
+    /// <summary>A member is down, replies with an error, cannot synchronize or cannot write to its volume.</summary>
     /// <remarks>Fix the cause in the message. To replace a replica while the primary is healthy, delete its PVC and its pod.</remarks>
     public static readonly BlockerRule MemberDown = new("valkey-member-down");
 

@@ -88,6 +88,7 @@ internal static class ValkeyModel
                 LacksCurrentFiles = server is { LacksCurrentFiles: true, HasRewriteError: true },
             },
             Write.HandOver { Target: var target } => server with { Follows = target, IsLinked = true, Silence = TimeSpan.Zero },
+            Write.SetAccess => server with { HasOutdatedAccess = false },
             Write.AbortHandover => server with { IsHandingOver = false, Follows = null },
             Write.RewriteFiles => server with { MemoryToLoad = 0, HasRewriteError = false, LacksCurrentFiles = false },
             Write.Disconnect => server with { HasStrandedClients = false },

@@ -26,6 +26,7 @@ internal static class ValkeyPlanner
             new("revert", context => ObjectRules.Revert(context) is var revert && ObjectRules.MayGoFirst(context, revert) ? revert : null),
             new("repair-pod", context => RolloutRules.ReplaceFailedPod(context) as Decision<ValkeyStep>.Act),
             new("volumes", context => context.Live.FailedStep == nameof(GrowClaim) ? null : ObjectRules.ExpandVolumes(context)),
+            new("access", RolloutRules.ApplyAccess),
             new("settings", RolloutRules.ApplySettings),
             new("retry-evidence", EvidenceRules.Decide),
             new("await-repair", context => Wait(context, AwaitRepair(context))),

@@ -97,6 +97,11 @@ internal static class ValkeyPod
             RenderSecretVariable(ValkeyNames.PasswordVariable, spec.PasswordSecret ?? names.Secret, ValkeyNames.PasswordKey),
             RenderSecretVariable("MEMBER_INTERNAL_PASSWORD", names.Secret, ValkeyNames.InternalPasswordKey),
         ];
+        if (spec.StartSettings is { } settings)
+        {
+            container.Env.Add(new() { Name = "MEMBER_SETTINGS", Value = settings.Text });
+        }
+
         container.ReadinessProbe = new()
         {
             Exec = new() { Command = RenderCommand("ready.sh") },

@@ -15,9 +15,12 @@ digest=$(printf %s "$MEMBER_PASSWORD" | sha256sum)
 {
   cat /config/valkey.conf
   echo
+  echo "${MEMBER_SETTINGS:-}"
   # No edit of the ConfigMap may hide the data from a member that has a stored role.
   printf '%s\n' "dir /data" "appendonly yes" "appenddirname appendonlydir" "appendfilename appendonly.aof"
-  echo "user default on #${digest%% *} ~* &* +@all -@admin"
+  echo "user default on #${digest%% *} ~* &* +@all -@admin" \
+    "+role +lastsave +client|list +slowlog|get +slowlog|len +commandlog|get +commandlog|len" \
+    "+latency|latest +latency|history +latency|histogram +latency|doctor"
   echo "user operator on >$MEMBER_INTERNAL_PASSWORD ~* &* +@all"
   [ "$MEMBER_MEMORY_LIMIT" = 0 ] || echo "client-output-buffer-limit replica $((MEMBER_MEMORY_LIMIT / 4)) 0 0"
   echo 'save ""'

@@ -18,68 +18,87 @@ internal sealed record ServerSettings([property: JsonPropertyName("Text")] strin
     /// an error that makes its followers, including itself, discard their offsets. The priority keeps the Sentinels of an imported
     /// server from choosing the member. The preamble lets a replica keep a full copy as its append-only file, so that it survives a crash.
     /// </summary>
-    private static readonly (string Name, string Default)[] Fixed =
+    private static readonly string[] Fixed =
     [
-        ("appendonly", "yes"),
-        ("aof-use-rdb-preamble", "yes"),
-        ("repl-diskless-load", "disabled"),
-        ("repl-diskless-sync-delay", "0"),
-        ("repl-ping-replica-period", "1"),
-        ("replica-serve-stale-data", "yes"),
-        ("min-replicas-max-lag", "5"),
-        ("replica-priority", "0"),
+        "appendonly",
+        "aof-use-rdb-preamble",
+        "repl-diskless-load",
+        "repl-diskless-sync-delay",
+        "repl-ping-replica-period",
+        "replica-serve-stale-data",
+        "min-replicas-max-lag",
+        "replica-priority",
     ];
 
-    private static readonly (string Name, string Default)[] Supported =
-    [
-        .. Fixed,
-        (MaxMemory, "0"),
-        (Backlog, $"{MaxBacklog}"),
-        (Policy, "noeviction"),
-        ("appendfsync", "everysec"),
-        ("timeout", "0"),
-        ("tcp-keepalive", "300"),
-    ];
+    /// <summary>Records store these settings in this order, followed by the other settings that differ from their defaults.</summary>
+    private static readonly string[] AlwaysListed = [.. Fixed, MaxMemory, Backlog, Policy, "appendfsync", "timeout", "tcp-keepalive"];
 
-    public static IEnumerable<string> Names => Supported.Select(setting => setting.Name);
+    /// <summary>The start of every text whose fixed settings are unchanged.</summary>
+    private static readonly string FixedText = string.Concat(Fixed.Select(name => $"{name} {FindDefault(name)}\n"));
 
-    public static bool IsFixed(string name) => Fixed.Any(setting => setting.Name == name);
+    public static ImmutableArray<string> Names { get; } =
+    [.. AlwaysListed.Union(SettingDefinition.Compared.Keys.Order(StringComparer.Ordinal))];
+
+    public static ServerSettings None { get; } = new("");
+
+    public static bool IsFixed(string name) => Fixed.Contains(name);
 
     /// <param name="findValue">Returns the value of a setting, or null for its default.</param>
     public static ServerSettings Create(Func<string, string?> findValue) =>
-        new(string.Concat(Supported.Select(setting => $"{setting.Name} {findValue(setting.Name) ?? setting.Default}\n")));
+        new(
+            string.Concat(
+                from name in Names
+                let setting = SettingDefinition.Compared[name]
+                let value = setting.Format.NormalizeObserved(findValue(name) ?? setting.Default)
+                where value != setting.Default || AlwaysListed.Contains(name)
+                select $"{name} {value}\n"
+            )
+        );
 
     public IEnumerable<(string Name, string Value)> ListValues() =>
         from line in Text.Split('\n', StringSplitOptions.RemoveEmptyEntries)
         let words = line.Split(' ', 2)
         select (words[0], words[^1]);
 
-    public IEnumerable<(string Name, string Before, string After)> ListChangesFrom(ServerSettings previous) =>
-        from before in previous.ListValues()
-        join after in ListValues() on before.Name equals after.Name
-        where before.Value != after.Value
-        select (after.Name, before.Value, after.Value);
+    public IEnumerable<(string Name, string Before, string After)> ListChangesFrom(ServerSettings previous)
+    {
+        var (before, after) = (previous.ListValues().ToList(), ListValues().ToList());
+        var names = after.Except(before).Concat(before.Except(after)).Select(setting => setting.Name).Distinct();
+        return names
+            .Select(name => (Name: name, Before: previous.FindValue(name), After: FindValue(name)))
+            .Where(change => change.Before != change.After);
+    }
 
-    public string? FindValue(string name) => ListValues().FirstOrDefault(setting => setting.Name == name).Value;
+    /// <summary>Lists the changes with readable sizes, unless the rounding would hide the difference.</summary>
+    public IEnumerable<(string Name, string Before, string After)> DescribeChangesFrom(ServerSettings previous) =>
+        from change in ListChangesFrom(previous)
+        let format = SettingDefinition.Find(change.Name)?.Format ?? new("")
+        let readable = (change.Name, Before: format.Display(change.Before), After: format.Display(change.After))
+        select readable.Before == readable.After ? change : readable;
 
-    /// <summary>The replication backlog counts toward maxmemory, so it gets at most 5% of it.</summary>
-    public ServerSettings WithMaxMemory(string bytes) =>
-        Create(name =>
+    public string FindValue(string name) => ListValues().FirstOrDefault(setting => setting.Name == name).Value ?? FindDefault(name);
+
+    /// <summary>A backlog that the manifest has set is kept.</summary>
+    public ServerSettings WithMaxMemory(string bytes)
+    {
+        var hasDefaultBacklog = FindValue(Backlog) == ComputeBacklog(FindValue(MaxMemory));
+        return Replace(name =>
             name switch
             {
                 MaxMemory => bytes,
-                Backlog => $"{Math.Clamp(ParseMaxMemory(bytes) / 20, MinBacklog, MaxBacklog)}",
-                _ => FindValue(name),
+                Backlog when hasDefaultBacklog => ComputeBacklog(bytes),
+                _ => null,
             }
         );
+    }
 
-    public bool HasChangedFixed() => Fixed.Except(ListValues()).Any();
+    public bool HasChangedFixed() => !Text.StartsWith(FixedText, StringComparison.Ordinal);
 
-    public ServerSettings RestoreFixed() => Create(name => IsFixed(name) ? null : FindValue(name));
+    public ServerSettings RestoreFixed() => Replace(name => IsFixed(name) ? FindDefault(name) : null);
 
     /// <summary>Ranks the policy by the keys that it may evict: none, those with an expiry, or all.</summary>
     public int RankPolicy() =>
-        FindValue(Policy)?.Split('-')[0] switch
+        FindValue(Policy).Split('-')[0] switch
         {
             "allkeys" => 2,
             "volatile" => 1,
@@ -91,4 +110,12 @@ internal sealed record ServerSettings([property: JsonPropertyName("Text")] strin
 
     public static long ParseMaxMemory(string? digits) =>
         long.TryParse(digits, CultureInfo.InvariantCulture, out var bytes) && bytes > 0 ? bytes : long.MaxValue;
+
+    private ServerSettings Replace(Func<string, string?> findValue) =>
+        new(string.Concat(ListValues().Select(setting => $"{setting.Name} {findValue(setting.Name) ?? setting.Value}\n")));
+
+    /// <summary>The replication backlog counts toward maxmemory, so it gets at most 5% of it.</summary>
+    private static string ComputeBacklog(string maxMemory) => $"{Math.Clamp(ParseMaxMemory(maxMemory) / 20, MinBacklog, MaxBacklog)}";
+
+    private static string FindDefault(string name) => SettingDefinition.Find(name)?.Default ?? "";
 }

@@ -10,7 +10,14 @@ internal static class SpecChanges
         ListValues(before)
             .Zip(ListValues(after), (old, next) => (old.Name, Before: $"{old.Value ?? "none"}", After: $"{next.Value ?? "none"}"))
             .Where(change => change.Before != change.After)
-            .Concat(after.Settings.ListChangesFrom(before.Settings));
+            .Concat(after.Settings.DescribeChangesFrom(before.Settings))
+            .Concat(
+                from change in (after.StartSettings ?? ServerSettings.None).DescribeChangesFrom(before.StartSettings ?? ServerSettings.None)
+                select change with
+                {
+                    Name = $"{change.Name} (needs a restart)",
+                }
+            );
 
     private static (string Name, object? Value)[] ListValues(ValkeySpec spec) =>
         [

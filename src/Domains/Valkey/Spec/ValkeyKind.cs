@@ -39,6 +39,7 @@ internal sealed class ValkeyKind : DocumentKind
     {
         var storage = StorageReader.Read(spec);
         var resources = ResourcesReader.Read(spec);
+        var config = new SettingsReader(spec.GetEntries("config"));
         var pods = PodSettingsReader.Read(spec, ValkeyFields.Table, ValkeyFields.PodTemplate);
         if (spec.GetInteger("size") is not { } size || !System.Version.TryParse(spec["version"].Text, out var version) || storage is null)
         {
@@ -57,7 +58,8 @@ internal sealed class ValkeyKind : DocumentKind
             Storage = storage,
             Resources = resources,
             Pods = pods,
-            Settings = ReadSettings(spec.GetSection("config"), resources),
+            Settings = config.ReadLiveSettings(resources),
+            StartSettings = config.ReadStartSettings(),
             PasswordSecret = spec.GetSection("auth")?["secretName"].Text,
             Clients = spec.GetSection("networkPolicy")?["clients"] is { Exists: true } clients ? $"{clients}" : null,
             HasManualFailover = failover?["mode"].Text == "Manual",
@@ -71,24 +73,6 @@ internal sealed class ValkeyKind : DocumentKind
                 : null,
             Mode = LifecycleReader.ReadMode(spec),
         };
-    }
-
-    private static ServerSettings ReadSettings(SpecSection? config, ResourceRequirements resources)
-    {
-        var limit = resources.Limits.TryGetValue("memory", out var memory) ? memory.Units : 0;
-        var maxMemory = config?.GetQuantity(ServerSettings.MaxMemory)?.Units;
-        if (limit > 0 && maxMemory >= limit)
-        {
-            config!.AddError(
-                ServerSettings.MaxMemory,
-                $"must be below the memory limit of {memory}. Omit it to use 60% of the limit",
-                ValkeyFields.Config
-            );
-        }
-
-        return ServerSettings
-            .Create(name => name == ServerSettings.Backlog || ServerSettings.IsFixed(name) ? null : config?[name].ScalarText)
-            .WithMaxMemory($"{maxMemory ?? (limit * 60 / 100)}");
     }
 
     private static void Validate(SpecSection section, ValkeySpec spec)

@@ -31,6 +31,11 @@ internal sealed record ValkeySpec
     [JsonPropertyName("Settings")]
     public required ServerSettings Settings { get; init; }
 
+    /// <summary>The settings that a server reads only when it starts, or null. They are part of the pod template.</summary>
+    [JsonPropertyName("StartSettings")]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public ServerSettings? StartSettings { get; init; }
+
     /// <summary>The Secret with the password for applications, or null if the operator generates the password.</summary>
     [JsonPropertyName("PasswordSecret")]
     public string? PasswordSecret { get; init; }
@@ -53,6 +58,9 @@ internal sealed record ValkeySpec
 
     [JsonPropertyName("Mode")]
     public DriftMode? Mode { get; init; }
+
+    public int CountDatabases() =>
+        int.TryParse(StartSettings?.FindValue("databases"), CultureInfo.InvariantCulture, out var count) ? count : 16;
 
     public string FormatMemoryLimit() => Resources.Limits.TryGetValue("memory", out var limit) ? $"{limit.Units}" : "0";
 }

@@ -11,11 +11,11 @@ internal sealed record RestartMember(int Index) : ValkeyStep
         var description = DescribeHarmless(
             before,
             Index,
-            $"restart {before.Names.GetMember(Index)} with {before.Record!.Spec.Version}"
+            $"restart {before.Names.GetMember(Index)} {DescribeReason(before.Slots[Index], before.Record!)}"
         ) with
         {
             Risk = RiskClass.Availability,
-            IsDisruptive = before.Record.Operation is not Operation.Bootstrap && !before.Slots[Index].IsOutOfService,
+            IsDisruptive = before.Record!.Operation is not Operation.Bootstrap && !before.Slots[Index].IsOutOfService,
         };
 
         description = before.Record switch
@@ -40,6 +40,15 @@ internal sealed record RestartMember(int Index) : ValkeyStep
             ? AddPrimaryRisks(description, before, before.Record.Spec.Version, before.Record.Settings)
             : description;
     }
+
+    private static string DescribeReason(MemberLive member, ValkeyRecord record) =>
+        member switch
+        {
+            _ when member.Server?.Version != record.Spec.Version => $"with {record.Spec.Version}",
+            _ when member.Pod?.Hash != record.ComputeTemplateHash() => "to apply the new pod settings",
+            { Pod.IsRestartDue: true } => "as requested",
+            _ => "to restore its pod",
+        };
 
     public override ImmutableArray<Write> ListWrites(ValkeyLive live) =>
         [new Write.Apply(ObjectId.ForMember(Index)), new Write.DeletePod(Index)];

@@ -41,6 +41,9 @@ internal abstract record Write
 
     public sealed record SetSettings(int Index, ServerSettings Settings) : ToServer(Index);
 
+    /// <summary>Sets the passwords and permissions for applications.</summary>
+    public sealed record SetAccess(int Index) : ToServer(Index);
+
     /// <summary>Pauses writes until the target has caught up, and then swaps the two roles without storing them.</summary>
     public sealed record HandOver(int Index, int Target) : ToServer(Index);
 

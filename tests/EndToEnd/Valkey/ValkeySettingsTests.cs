@@ -1,0 +1,70 @@
+namespace GitOpsOperator.EndToEnd.Tests.Valkey;
+
+public sealed class ValkeySettingsTests
+{
+    [Fact]
+    public async Task Settings_apply_from_Git_and_manual_changes_are_reverted()
+    {
+        await using var run = await ValkeyRun.StartAsync();
+        await run.CommitAsync(run.Carts.WriteManifest(2));
+        await run.Carts.StartWritingAsync();
+
+        await run.CommitAsync(run.Carts.WriteManifest(2, fields: "config: {notify-keyspace-events: Ex, maxmemory: 100mb, databases: 32}"));
+
+        Assert.Equal("OK", await run.Carts.SendAsync("SELECT", "31"));
+        Assert.EndsWith("xE", await run.Carts.AdministerAsync(0, "CONFIG", "GET", "notify-keyspace-events"));
+        Assert.Empty(await run.Carts.FindLostWritesAsync());
+
+        run.Sandbox.MayHaveDrift = true;
+        await run.Carts.AdministerAsync(0, "CONFIG", "SET", "maxclients", "500");
+        await run.Carts.AdministerAsync(0, "ACL", "SETUSER", "default", "+config");
+        await run.KubectlAsync("annotate", "pod", run.Carts.GetPod(0), "example.com/wake=1");
+        await run.WaitForTextAsync("drift/default/valkey-carts.yaml", "maxclients");
+        await run.WaitForTextAsync("drift/default/valkey-carts.yaml", "users.default");
+        await run.WaitUntilAsync(
+            "the corrections",
+            async () =>
+                await run.Carts.AdministerAsync(0, "CONFIG", "GET", "maxclients") == "maxclients\n10000"
+                && await run.Carts.AdministerAsync(0, "ACL", "DRYRUN", "default", "CONFIG", "GET", "primaryauth") != "OK"
+        );
+    }
+
+    [Fact]
+    public async Task Full_cache_gets_less_memory_with_one_approval()
+    {
+        const string Cache = "config: {maxmemory-policy: allkeys-lru}";
+        await using var run = await ValkeyRun.StartAsync();
+        await run.CommitAsync(run.Carts.WriteManifest(2, "256Mi", Cache));
+        await run.Carts.SendAsync("EVAL", "for key = 1, 10000 do server.call('SETRANGE', key, 10000, 'x') end", "0");
+        var smaller = run.Carts.WriteManifest(2, "96Mi", Cache);
+
+        var status = await run.CommitAsync(smaller, "needs-approval");
+        await run.CommitAsync(ValkeyRun.Annotate(smaller, "approve", status.Blocked!.Remediation));
+
+        Assert.Matches(@"\A[3-5]\d{3}\z", await run.Carts.SendAsync("DBSIZE"));
+    }
+
+    [Fact]
+    public async Task Rotated_password_applies_without_a_restart()
+    {
+        await using var run = await ValkeyRun.StartAsync();
+        await run.CommitAsync(run.Carts.WriteManifest(1));
+        var process = await ReadRunIdAsync();
+        Assert.Contains("cmd=client|list", await run.Carts.SendAsync("CLIENT", "LIST"));
+        Assert.DoesNotContain("cmdstat_acl|setuser", await run.Carts.SendAsync("INFO", "commandstats"));
+
+        await PatchSecretAsync("""{"password": "bmV3", "previous-password": "b2xk"}""");
+        await run.WaitUntilAsync("both passwords", async () => await AcceptsAsync("new") && await AcceptsAsync("old"));
+        await PatchSecretAsync("""{"previous-password": null}""");
+        await run.WaitUntilAsync("only the new password", async () => await AcceptsAsync("new") && !await AcceptsAsync("old"));
+
+        Assert.Equal(process, await ReadRunIdAsync());
+
+        Task<string> PatchSecretAsync(string data) =>
+            run.KubectlAsync("patch", "secret", "valkey-carts-auth", "--type=merge", "-p", $"{{\"data\": {data}}}");
+
+        async Task<bool> AcceptsAsync(string password) => await run.Carts.AdministerAsync(0, "AUTH", "default", password) == "OK";
+
+        async Task<string> ReadRunIdAsync() => (await run.Carts.SendAsync("INFO", "server")).Split("run_id:")[1][..40];
+    }
+}
