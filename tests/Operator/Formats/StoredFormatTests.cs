@@ -37,6 +37,7 @@ public sealed class StoredFormatTests
         ["trust-history"] = (typeof(TrustHistory), TrustHistory.Json),
         ["valkey-operation"] = (typeof(Domains.Valkey.Live.Operation), null),
         ["valkey-record"] = (typeof(Domains.Valkey.Live.ValkeyRecord), null),
+        ["valkey-spec"] = (typeof(Domains.Valkey.Spec.ValkeySpec), null),
         ["waiting-review"] = (typeof(WaitingReviews.PlanGroup), null),
     };
 

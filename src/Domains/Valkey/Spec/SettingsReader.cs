@@ -1,4 +1,3 @@
-using GitOpsOperator.Reconcile.Members;
 using GitOpsOperator.Specs.Reading;
 using GitOpsOperator.Specs.Yaml;
 
