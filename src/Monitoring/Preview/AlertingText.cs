@@ -40,7 +40,7 @@ public static partial class AlertingText
     [GeneratedRegex("""(?:routes?|receivers)\\?["']? *\+?[:={]""")]
     private static partial Regex RouteRegex();
 
-    [GeneratedRegex("""\b(?:receiver|group_by|(?:webhook|slack|email|pagerduty|opsgenie)_configs)\\?["']? *[:=]""")]
+    [GeneratedRegex("""(?<![\w/])(?:receiver|group_by|(?:webhook|slack|email|pagerduty|opsgenie)_configs)\\?["']? *[:=]""")]
     private static partial Regex ReceiverRegex();
 
     [GeneratedRegex(

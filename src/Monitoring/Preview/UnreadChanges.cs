@@ -12,7 +12,7 @@ public sealed partial class UnreadChanges
 
     private readonly CheckoutComparison _checkout;
     private readonly List<CheckoutFile> _alertingFiles;
-    private readonly HashSet<string> _mountedNames;
+    private readonly FileMounts _mounts;
     private readonly TemplateInputs _inputs;
 
     public UnreadChanges(CheckoutComparison checkout)
@@ -26,12 +26,8 @@ public sealed partial class UnreadChanges
         _alertingFiles = files.FindAll(file => file.ComparedNodes.Count > 0 || unreadTexts.GetValueOrDefault(file) is { Length: > 0 });
         _inputs = new(unreadTexts.Values.Distinct(), files);
 
-        // A name such as values.yaml identifies no file.
-        var otherNames = files.ExceptBy(_alertingFiles.Select(file => file.Path), file => file.Path).Select(file => file.Name);
-        _mountedNames =
-        [
-            .. _alertingFiles.Where(file => checkout.ListVersions(file.Path).Count() == 2).Select(file => file.Name).Except(otherNames),
-        ];
+        var alertingPaths = _alertingFiles.Select(file => file.Path).Distinct().ToList();
+        _mounts = new(alertingPaths.FindAll(ExistsInBothVersions), files.Select(file => file.Path).Except(alertingPaths));
     }
 
     public void Report()
@@ -42,19 +38,28 @@ public sealed partial class UnreadChanges
             if (FindReason(path) is { } reason)
             {
                 _checkout.AddNotPreviewed(path, reason);
+                _checkout.HasUnreadRules |= ChangesUnreadRules(path);
             }
         }
 
-        foreach (var path in _alertingFiles.Select(file => file.Path).Where(EntersOrLeavesBuild))
+        foreach (var path in _checkout.After.Files.Keys.Where(EntersOrLeavesBuild))
         {
             _checkout.AddNotPreviewed(path, "a build starts or stops including this file");
         }
     }
 
     private bool EntersOrLeavesBuild(string path) =>
-        _checkout.ListVersions(path).Count() == 2
+        ExistsInBothVersions(path)
         && _checkout.Versions.All(version => version.BuildError is null)
-        && _checkout.Before.BuildInputs.Contains(path) != _checkout.After.BuildInputs.Contains(path);
+        && _checkout.Before.BuildInputs.Contains(path) != _checkout.After.BuildInputs.Contains(path)
+        && (_alertingFiles.Exists(file => file.Path == path) || ListRelevantValues(_checkout.After, path).Count > 0);
+
+    private bool ExistsInBothVersions(string path) => _checkout.Versions.All(version => version.Files.ContainsKey(path));
+
+    private bool ChangesUnreadRules(string path) =>
+        ListRelevantValues(_checkout.After, path)
+            .Except(ListRelevantValues(_checkout.Before, path))
+            .Any(value => _inputs.Includes(value.Field) || (value.IsAlerting && AlertingText.HasRules(_checkout.After.Files[path].Text)));
 
     private string? FindReason(string path)
     {
@@ -107,12 +112,12 @@ public sealed partial class UnreadChanges
 
         var installsRules = RulePackageRegex().IsMatch(file.Text);
         var values = new FileValues(file).List().Where(value => IsRelevant(file, value) || (installsRules && IsPackageVersion(value)));
-        return [.. values, .. file.ComparedNodes.Count > 0 ? [] : _inputs.ListIncluded(file)];
+        return [.. values, .. _mounts.ListGeneratedObjects(file), .. file.ComparedNodes.Count > 0 ? [] : _inputs.ListIncluded(file)];
     }
 
     private bool IsRelevant(CheckoutFile file, FileValue value)
     {
-        if (value.IsAlerting || _inputs.Includes(value.Field) || _mountedNames.Overlaps(value.Text.Split(['/', ':', '=', ' ', '"'])))
+        if (value.IsAlerting || _inputs.Includes(value.Field) || _mounts.IsMount(file, value))
         {
             return true;
         }
@@ -142,13 +147,14 @@ public sealed partial class UnreadChanges
             alert(?!_?manager) | alert_?manager[._]?(?:config|ya?ml|files|enabled|template|route|receivers)
             | (?:prometheus|default|custom|additional|extra|recording|create|inhibit|monitoring\.|metrics\.)_?rules?
             | rule_?(?:files|selector|namespace_?selector|query_?offset) | external_?labels | evaluation_?interval | time_?intervals
-            | enforcedNamespaceLabel | \bslos?\b | \bspec\.groups\.
+            | enforcedNamespaceLabel | \bslos?\b | \bspec\.groups\. | (?:\Aspec|alertmanagerSpec)\.(?:configSecret|useExistingSecret)\z
+            | \b(?:kube(?:ApiServer|ControllerManager|Etcd|Proxy|Scheduler|StateMetrics|let)|nodeExporter)\.enabled\z
             """,
         RegexOptions.IgnoreCase | RegexOptions.IgnorePatternWhitespace
     )]
     private static partial Regex SettingRegex();
 
-    [GeneratedRegex("(?<!failure|success|healthy)threshold", RegexOptions.IgnoreCase)]
+    [GeneratedRegex("(?<!failure|success|healthy|autoscaling.*|keda.*)threshold", RegexOptions.IgnoreCase)]
     private static partial Regex ThresholdRegex();
 
     [GeneratedRegex(@"\.(?:[cm]?[jt]sx?|s?css|vue|go|py|rb|rs|java|kt|cs|php|lock|json|xml|properties)\z|\b(?:locales?|i18n)/")]

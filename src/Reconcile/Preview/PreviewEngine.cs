@@ -78,6 +78,12 @@ public sealed class PreviewEngine(Func<AlertDestination, IReadOnlyList<RouteChan
             foreach (var recording in change.ListCheckableRecordings())
             {
                 var history = await ReplayAsync(change, recording.Rule, change.After, cancellationToken);
+                _hasSkippedChecks |= history is { Failure: not null, MissingMetrics: [] };
+                if (history.Failure is { Kind: ReplayFailureKind.EvaluationError } failure)
+                {
+                    warnings.Add((recording.Metric, failure.Reason));
+                }
+
                 warnings.AddRange(
                     history.MissingMetrics.Select(metric => (recording.Metric, $"no series match {metric}. Check the spelling"))
                 );

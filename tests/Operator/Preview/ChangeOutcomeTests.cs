@@ -158,6 +158,27 @@ public sealed class ChangeOutcomeTests : IAsyncLifetime
         Assert.Contains(expected, (await _checkout.Write("production/a.yml", text).RunAsync("--base=HEAD")).Output);
     }
 
+    [Theory]
+    [InlineData("up === 0\n    labels:\n      name: '{{ $labels.name }}'", "--base=main")]
+    [InlineData("up > {{ limit }}", "--max-firings=9")]
+    public async Task Template_hides_neither_an_error_nor_an_unknown_count(string expression, string flag)
+    {
+        _checkout.Write("a.yml", $"groups:\n- name: a\n  rules:\n  - alert: A\n    expr: {expression}");
+
+        Assert.Equal(4, (await _checkout.RunAsync(flag)).Code);
+    }
+
+    [Fact]
+    public async Task Chart_with_rules_that_leaves_its_build_is_reported()
+    {
+        const string Release = "apiVersion: a/v1\nkind: Release\nmetadata: {name: a}\nspec: {values: {defaultRules: {create: true}}}";
+        _checkout.Git.Commit("Chart", ("app/release.yaml", Release), ("app/kustomization.yaml", "resources: [release.yaml]"));
+
+        var (_, output, _) = await _checkout.Write("app/kustomization.yaml", "resources: []").RunAsync("--base=HEAD");
+
+        Assert.Contains("Not previewed: app/release.yaml: a build starts or stops", output);
+    }
+
     [Fact]
     public async Task Outage_fails_only_a_change_that_needs_the_server()
     {

@@ -52,6 +52,8 @@ internal static class GeneratedLayouts
             ),
         ],
         [("config.yml", Routing)],
+        [("values.yaml", "kubeEtcd: {enabled: @}\nalertmanager: {alertmanagerSpec: {configSecret: s@}}")],
+        [("compose.yml", "services: {a: {volumes: ['./rules:/etc/r@']}}"), ("rules/a.yml", $"groups: {Groups}")],
         [("secret.yaml", $"apiVersion: v1\nkind: Secret\nmetadata: {{name: s@}}\ndata:\n  alertmanager.yaml: BASE64{Routing}")],
         [("slack.tmpl", """{{ define "title" }}@ {{ .CommonLabels.alertname }}{{ end }}""")],
         [
@@ -77,7 +79,7 @@ internal static class GeneratedLayouts
         ],
         [
             ("../../base/NAME/generated.yml", $"groups: {Groups}"),
-            ("kustomization.yaml", "configMapGenerator: [{name: NAME, files: [../../base/NAME/generated.yml]}]"),
+            ("kustomization.yaml", "configMapGenerator: [{name: NAME-@, files: [../../base/NAME/generated.yml]}]"),
         ],
     ];
 
@@ -92,13 +94,13 @@ internal static class GeneratedLayouts
         [("compose.yml", "services: {alertmanager: {image: 'alertmanager:0.2@'}}")],
         [("NAME.libsonnet", "// note @\n{}"), ("a.jsonnet", "(import 'NAME.libsonnet') + {alert: 'A', expr: 'up'}")],
         [("en.json", """{"alertTitle": "@"}""")],
-        [("collector.yml", "receivers:\n  otlp: {port: @}")],
+        [("collector.yml", "receivers:\n  otlp/receiver: {port: @}")],
         [("build/rules.yml", $"groups: {Groups}"), (".gitignore", "build/")],
         [("old/rules.yml", $"groups: {Groups}"), (".gitopsignore", "old/")],
         [("broken.yaml", $"{Header.Replace('@', '1')}spec: ["), ("notes.txt", "@")],
         [
             ("Chart.yaml", Chart),
-            ("values.yaml", "image: {tag: v@}\nprobe: {failureThreshold: @}\nlimit: 5"),
+            ("values.yaml", "image: {tag: v@}\nprobe: {failureThreshold: @}\nautoscaling: {cpuThreshold: @}\nlimit: 5"),
             ("templates/rule.yaml", Header.Replace('@', '1') + "spec: {alert: A, expr: up > {{ .Values.limit }} }"),
             ("templates/pod.yaml", "kind: Pod\nimage: {{ .Values.image.tag }}-@"),
         ],

@@ -5,7 +5,7 @@ using GitOpsOperator.Specs.Yaml;
 
 namespace GitOpsOperator.Domains.Prometheus.Cli;
 
-/// <summary>Reports an unchanged rule that has moved to a place where another server may load it, or none.</summary>
+/// <summary>Reports a rule that has moved to a place where another server may load it, or none.</summary>
 internal sealed class MovedRules(CheckoutComparison checkout)
 {
     private readonly List<string> _patterns = [.. ListPatterns(checkout.After)];
@@ -14,7 +14,7 @@ internal sealed class MovedRules(CheckoutComparison checkout)
     {
         var moves =
             from removed in ListOnlyIn(change.Before, change.After)
-            join added in ListOnlyIn(change.After, change.Before) on removed.Definition equals added.Definition
+            join added in ListOnlyIn(change.After, change.Before) on GetName(removed) equals GetName(added)
             where MayChangeServer(removed, added)
             select (From: GetPath(removed), To: GetPath(added));
         foreach (var move in moves)
@@ -32,6 +32,7 @@ internal sealed class MovedRules(CheckoutComparison checkout)
 
         // The folders in a pattern are those of the server, so they cannot be compared with the repository's.
         return Path.GetDirectoryName(GetPath(removed)) != Path.GetDirectoryName(GetPath(added))
+            || Path.GetExtension(GetPath(removed)) != Path.GetExtension(GetPath(added))
             || _patterns.Exists(pattern => Matches(pattern, removed) != Matches(pattern, added));
     }
 
@@ -47,7 +48,10 @@ internal sealed class MovedRules(CheckoutComparison checkout)
     private static IEnumerable<AlertRule> ListAll(AlertRuleSet rules) =>
         rules.Rules.Concat(rules.Recordings.Select(recording => recording.Rule));
 
-    private static string Identify(AlertRule rule) => $"{rule.Resource?.Name ?? GetPath(rule)} {rule.Definition}";
+    private static string Identify(AlertRule rule) => $"{rule.Resource?.Name ?? GetPath(rule)} {GetName(rule)}";
+
+    /// <summary>A recording rule has no alert name.</summary>
+    private static string GetName(AlertRule rule) => rule.Name.Length > 0 ? rule.Name : rule.Definition;
 
     private static string GetPath(AlertRule rule) => rule.Location?.Path ?? "";
 
@@ -56,6 +60,7 @@ internal sealed class MovedRules(CheckoutComparison checkout)
         where file.Text.Contains("rule_files", StringComparison.Ordinal)
         from root in file.Roots
         where root.FindField("tests") is null
-        from pattern in ((root.FindField("rule_files") as YamlSequence)?.Items ?? []).OfType<YamlScalar>()
+        from node in CheckoutFile.ListNodes(root)
+        from pattern in ((node.FindField("rule_files") as YamlSequence)?.Items ?? []).OfType<YamlScalar>()
         select Path.GetFileName(pattern.Text);
 }

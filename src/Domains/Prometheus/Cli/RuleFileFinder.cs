@@ -121,7 +121,10 @@ internal sealed partial class RuleFileFinder(CheckoutFile outerFile, CheckoutFil
     [GeneratedRegex("""\b(?:alert|record|expr)["']? *: *\S""")]
     private static partial Regex RuleRegex();
 
-    [GeneratedRegex("""^[ -]*(?:(?:for|interval|name|alert|expr): *["']?(?:\{\{|\$\{))|^\{\{""", RegexOptions.Multiline)]
+    [GeneratedRegex(
+        """^[ -]*(?:(?:for|interval|name|alert|expr): *["']?(?:\{\{(?![^}\n]*(?:\$|\.Labels))|\$\{))|^\{\{""",
+        RegexOptions.Multiline
+    )]
     private static partial Regex TemplatedFieldRegex();
 
     [GeneratedRegex(@"\{\{|\$[{(][A-Za-z_]|\$[A-Z]{2}")]

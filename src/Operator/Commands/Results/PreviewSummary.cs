@@ -97,12 +97,15 @@ internal sealed record PreviewSummary(Verdict Verdict, string Text)
         {
             Rules = preview.Rules.RemoveAll(ChangesOnlyWording),
         };
-        var hasUnknownCount = preview.Rules.Any(rule => rule is { IsDependent: false, After.History.Failure: not null });
+        var hasUnknownCount =
+            checkout.HasUnreadRules || preview.Rules.Any(rule => rule is { IsDependent: false, After.History.Failure: not null });
         var isIncomplete = hasUnknownCount || preview.HasSkippedChecks;
         var hasInputWarnings = checkout.Findings.Count + checkout.MissingTools.Count > 0 || checkout.NotPreviewed.Any();
         if (policy.FailsOnWarnings && (hasInputWarnings || isIncomplete || PreviewMessages.ListWarnings(preview, maxNames: 1).Any()))
         {
-            yield return "The preview fails because of --fail-on-warnings.";
+            yield return checkout.IsOffline && hasUnknownCount
+                ? "The preview fails, because --fail-on-warnings needs a replay. Ask a maintainer to run it with access to the server."
+                : "The preview fails because of --fail-on-warnings.";
         }
 
         if (policy.MaxFirings is not { } limit)

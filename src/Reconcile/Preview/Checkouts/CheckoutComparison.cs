@@ -20,6 +20,9 @@ public sealed class CheckoutComparison(CheckoutVersion before, CheckoutVersion a
     /// <summary>True if any routing configuration differs, even if its effect is unknown.</summary>
     public bool ChangesRoutes { get; set; }
 
+    /// <summary>True if a rule that cannot be replayed, or one of its variables, has changed.</summary>
+    public bool HasUnreadRules { get; set; }
+
     /// <summary>False if neither version has anything to do with alerting, which suggests a wrong path.</summary>
     public bool HasAlertingFiles { get; set; }
 
