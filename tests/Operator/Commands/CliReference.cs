@@ -74,18 +74,14 @@ internal static partial class CliReference
             - If several codes apply, the command returns the first one in this order: 2, 4, 5, 1, 3.
             - Commands that only display state, such as `status` and `explain`, return 0 even if a cluster is unhealthy.
 
-            | Code | Meaning | Meaning for each command |
-            |---|---|---|
+            | Code | Meaning |
+            |---|---|
 
             """
         );
         foreach (var code in Enum.GetValues<ExitCode>())
         {
-            var users = Commands
-                .Cast<OperatorCommand>()
-                .Where(command => command.Exits.ContainsKey(code))
-                .Select(command => $"`{command.Name}` {command.Exits[code]}");
-            text.Append($"| {(int)code} | {Meaning(code)} | {(code == ExitCode.Error ? "every command" : string.Join("<br>", users))} |\n");
+            text.Append($"| {(int)code} | {Meaning(code)} |\n");
         }
 
         text.Append("\nIf a signal kills a command, the exit code is 128 plus the signal number.\n");
@@ -129,6 +125,9 @@ internal static partial class CliReference
         {
             text.Append($"\n[Common options](#common-options): {string.Join(", ", accepted)}.\n");
         }
+
+        var exits = ((OperatorCommand)command).Exits.Select(exit => $"- {(int)exit.Key}: {exit.Value}\n");
+        text.Append($"\n[Exit codes](#exit-codes):\n\n{string.Concat(exits)}");
     }
 
     private static string Row(Option option)

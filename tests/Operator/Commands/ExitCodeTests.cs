@@ -33,7 +33,7 @@ public sealed partial class ExitCodeTests : IDisposable
 
     [Theory]
     [MemberData(nameof(Names))]
-    public async Task Command_help_and_the_reference_table_list_the_same_exit_codes(string name)
+    public async Task Command_help_and_the_reference_list_the_same_exit_codes(string name)
     {
         using var help = new StringWriter();
         Assert.Equal(0, await CommandLine.RunAsync([name, "--help"], Modules.Create, new() { Output = help }));
@@ -42,7 +42,7 @@ public sealed partial class ExitCodeTests : IDisposable
         var documented = ExitCodesRegex().Match(Blank().Replace(help.ToString(), " "));
         Assert.True(documented.Success, $"{name} --help says no exit codes:\n{help}");
         var inHelp = documented.Groups["code"].Captures.Select(code => int.Parse(code.Value, CultureInfo.InvariantCulture));
-        Assert.Equal(InTable(name), inHelp);
+        Assert.Equal(ListDocumentedCodes(name), inHelp);
     }
 
     [Fact]
@@ -130,19 +130,11 @@ public sealed partial class ExitCodeTests : IDisposable
         }
     }
 
-    private static int[] InTable(string name)
+    private static int[] ListDocumentedCodes(string name)
     {
         var page = File.ReadAllText(Checkout.File("docs", "cli.md"));
-        return
-        [
-            .. Row()
-                .Matches(page)
-                .Where(row =>
-                    row.Groups["commands"].Value == "every command"
-                    || row.Groups["commands"].Value.Contains($"`{name}` ", StringComparison.Ordinal)
-                )
-                .Select(row => int.Parse(row.Groups["code"].Value, CultureInfo.InvariantCulture)),
-        ];
+        var section = page.Split("\n## `gitops-operator ").Single(text => text.Split(' ', '`')[0] == name);
+        return [.. ListedCodeRegex().Matches(section).Select(item => int.Parse(item.Groups["code"].Value, CultureInfo.InvariantCulture))];
     }
 
     /// <summary>Runs the program in a separate process, as a script would.</summary>
@@ -155,8 +147,11 @@ public sealed partial class ExitCodeTests : IDisposable
     [GeneratedRegex(@"Exit codes:( (?<code>\d):( [^\s:]+(?!\S))+)+")]
     private static partial Regex ExitCodesRegex();
 
-    [GeneratedRegex(@"^\| (?<code>\d) \| [^|]+ \| (?<commands>[^|]+) \|$", RegexOptions.Multiline)]
+    [GeneratedRegex(@"^\| (?<code>\d) \| [^|]+ \|$", RegexOptions.Multiline)]
     private static partial Regex Row();
+
+    [GeneratedRegex(@"^- (?<code>\d): ", RegexOptions.Multiline)]
+    private static partial Regex ListedCodeRegex();
 
     [GeneratedRegex(@"\s+")]
     private static partial Regex Blank();
