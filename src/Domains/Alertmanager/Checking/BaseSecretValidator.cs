@@ -10,15 +10,10 @@ internal static class BaseSecretValidator
 {
     private static readonly ReadingLimits Limits = new();
 
-    /// <summary>Returns the server's base configuration, or null if the files do not determine it.</summary>
-    public static string? FindConfiguration(AlertmanagerDocument server, IEnumerable<SourceFile> files) =>
+    /// <summary>Returns the server's base configuration, or null if the Secrets do not determine it.</summary>
+    public static string? FindConfiguration(AlertmanagerDocument server, IEnumerable<SecretManifest> secrets) =>
         UsesBaseSecret(server)
-            ? SecretManifest.FindValue(
-                SecretManifest.ReadAll(files),
-                server.Key.Namespace,
-                server.BaseSecret,
-                ConfigurationFiles.ConfigurationKey
-            )
+            ? SecretManifest.FindValue(secrets, server.Key.Namespace, server.BaseSecret, ConfigurationFiles.ConfigurationKey)
             : null;
 
     public static IEnumerable<Finding> Check(IReadOnlyCollection<AlertmanagerDocument> servers, IEnumerable<SourceFile> files) =>

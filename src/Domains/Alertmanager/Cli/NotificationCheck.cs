@@ -3,6 +3,7 @@ using GitOpsOperator.Domains.Alertmanager.Assembling;
 using GitOpsOperator.Domains.Alertmanager.Checking;
 using GitOpsOperator.Domains.Alertmanager.Spec;
 using GitOpsOperator.Monitoring.Reporting;
+using GitOpsOperator.Monitoring.Spec;
 using GitOpsOperator.Reconcile.Checking;
 using GitOpsOperator.Reconcile.Modules;
 
@@ -35,13 +36,19 @@ internal sealed class NotificationCheck(string defaultAmtool) : IDocumentCheck
             .Concat(BaseSecretValidator.Check(servers, files))
             .Select(finding => IsInvalidTemplate(finding) ? finding with { Severity = FindingSeverity.Error } : finding)
             .ToList();
+        if (servers.Count == 0)
+        {
+            return new([.. findings], []);
+        }
+
+        var secrets = SecretManifest.ReadAll(files);
         var skippedChecks = new List<string>();
         var location = parsed.GetValue(_amtool);
         var standalone = await StandaloneTool.FindAsync("amtool", location, defaultAmtool, cancellationToken);
         using var amtool = new AmtoolCheck(location ?? defaultAmtool, standalone);
         foreach (var server in servers.Where(server => !server.AwaitsSpec))
         {
-            var result = await CheckServerAsync(server, files, amtool, cancellationToken);
+            var result = await CheckServerAsync(server, secrets, amtool, cancellationToken);
             findings.AddRange(result.Findings);
             skippedChecks.AddRange(result.SkippedChecks);
         }
@@ -51,7 +58,7 @@ internal sealed class NotificationCheck(string defaultAmtool) : IDocumentCheck
 
     private async Task<DocumentCheckResult> CheckServerAsync(
         AlertmanagerDocument server,
-        IReadOnlyCollection<SourceFile> files,
+        List<SecretManifest> secrets,
         AmtoolCheck amtool,
         CancellationToken cancellationToken
     )
@@ -61,7 +68,7 @@ internal sealed class NotificationCheck(string defaultAmtool) : IDocumentCheck
             return new([], [$"Not checked: the configuration of {server.Key}, because {reason}."]);
         }
 
-        var baseText = BaseSecretValidator.FindConfiguration(server, files);
+        var baseText = BaseSecretValidator.FindConfiguration(server, secrets);
         var objects = new AssumedObjects(server, baseText);
 
         // Certificates are not part of the configuration, and placeholders would fail their checks.

@@ -37,9 +37,10 @@ internal sealed class PrometheusCheck : IDocumentCheck
         var (findings, skippedChecks) = await ExpressionCheck.CheckAsync(state, promtool, cancellationToken);
         var invalidRules = findings.Select(finding => finding.Subject).ToHashSet();
         var assembly = new PrometheusAssembly(promtool, referenced: null);
+        var secrets = new Lazy<List<SecretManifest>>(() => SecretManifest.ReadAll(files));
         foreach (var server in state.Documents.OfType<PrometheusDocument>().Where(server => !server.AwaitsSpec))
         {
-            var fragments = ReadFragments(server, files);
+            var fragments = ReadFragments(server, secrets);
             skippedChecks = skippedChecks.AddRange(
                 from fragment in fragments
                 where fragment.Value is null
@@ -53,14 +54,13 @@ internal sealed class PrometheusCheck : IDocumentCheck
         return new(findings, skippedChecks);
     }
 
-    private static Dictionary<string, string?> ReadFragments(PrometheusDocument server, IEnumerable<SourceFile> files)
+    private static Dictionary<string, string?> ReadFragments(PrometheusDocument server, Lazy<List<SecretManifest>> secrets)
     {
         var spec = server.Prometheus.Spec;
         var fields = RenderingInput.FragmentFields.RemoveAll(field => !spec[field].Exists);
-        var secrets = fields.IsEmpty ? [] : SecretManifest.ReadAll(files);
         return fields.ToDictionary(
             field => field,
-            field => SecretManifest.FindValue(secrets, server.Key.Namespace, spec[field]["name"].Text, spec[field]["key"].Text)
+            field => SecretManifest.FindValue(secrets.Value, server.Key.Namespace, spec[field]["name"].Text, spec[field]["key"].Text)
         );
     }
 

@@ -31,8 +31,8 @@ internal sealed class SettingsReader
             _config!.AddError(ServerSettings.MaxMemory, message, ValkeyFields.Config);
         }
 
-        var defaults = ServerSettings.Create(_ => null).WithMaxMemory(maxMemory ?? $"{limit * 60 / 100}");
-        var settings = ServerSettings.Create(name => _values.GetValueOrDefault(name) ?? defaults.FindValue(name));
+        var defaults = ServerSettings.Create(_ => null).WithMaxMemory(maxMemory ?? $"{limit * 60 / 100}").ListValues().ToDictionary();
+        var settings = ServerSettings.Create(name => _values.GetValueOrDefault(name) ?? defaults.GetValueOrDefault(name));
         if (
             _values.TryGetValue(ServerSettings.Backlog, out var backlog)
             && ServerSettings.ParseMaxMemory(backlog) > settings.GetMaxMemory() / 4
