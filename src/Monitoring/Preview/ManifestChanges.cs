@@ -76,6 +76,7 @@ public sealed class ManifestChanges(CheckoutComparison checkout, DocumentKind ki
         checkout.HasAlertingFiles = true;
         if (checkout.ChangedPaths.Any(path => !AlertingText.IsNeverDeployed(path)))
         {
+            checkout.HasUnreadRules = true;
             checkout.AddNotPreviewed(
                 error.Location.Path,
                 $"no manifest was compared, because of an error on line {error.Location.Line}: {error.Message}"

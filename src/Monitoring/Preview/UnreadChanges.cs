@@ -141,14 +141,17 @@ public sealed partial class UnreadChanges
     private static string JoinAlertingValues(CheckoutFile file) =>
         string.Join('\n', new FileValues(file).List().Where(value => value.IsAlerting).Select(value => value.Text));
 
-    /// <summary>Matches the settings of servers and charts that select, generate, label or route alerts.</summary>
+    /// <summary>
+    /// Matches the settings of servers and charts that select, generate, label or route alerts. In kube-prometheus-stack, the switch of a
+    /// Kubernetes component also removes its rules.
+    /// </summary>
     [GeneratedRegex(
         """
             alert(?!_?manager) | alert_?manager[._]?(?:config|ya?ml|files|enabled|template|route|receivers)
             | (?:prometheus|default|custom|additional|extra|recording|create|inhibit|monitoring\.|metrics\.)_?rules?
             | rule_?(?:files|selector|namespace_?selector|query_?offset) | external_?labels | evaluation_?interval | time_?intervals
             | enforcedNamespaceLabel | \bslos?\b | \bspec\.groups\. | (?:\Aspec|alertmanagerSpec)\.(?:configSecret|useExistingSecret)\z
-            | \b(?:kube(?:ApiServer|ControllerManager|Etcd|Proxy|Scheduler|StateMetrics|let)|nodeExporter)\.enabled\z
+            | (?:\A|values\w*\.|stack\.)(?-i:kube(?!RBAC)[A-Z]\w+|kubelet|nodeExporter)\.enabled\z
             """,
         RegexOptions.IgnoreCase | RegexOptions.IgnorePatternWhitespace
     )]

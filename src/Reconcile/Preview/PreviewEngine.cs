@@ -52,6 +52,11 @@ public sealed class PreviewEngine(Func<AlertDestination, IReadOnlyList<RouteChan
             notes.Add("the existing alerting rules keep their receivers");
         }
 
+        if (_hasSkippedChecks)
+        {
+            notes.Add("some checks of the changed rules did not finish, so a warning may be missing");
+        }
+
         if (_hasPredictedRerouting)
         {
             notes.Add("some unchanged rules could not be replayed, so their receivers are predicted from their labels");

@@ -180,6 +180,31 @@ public sealed class ChangeOutcomeTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Rule_behind_an_old_build_error_does_not_pass_the_limit()
+    {
+        _checkout.Git.Commit("Broken", ("app/kustomization.yaml", "resources: [missing.yaml]"), ("app/limits.env", "LIMIT=1"));
+
+        Assert.Equal(1, (await _checkout.Write("app/limits.env", "LIMIT=2").RunAsync("--base=HEAD")).Code);
+        Assert.Equal(4, (await _checkout.RunAsync("--base=HEAD", "--max-firings=9")).Code);
+    }
+
+    [Fact]
+    public async Task Skipped_check_of_a_recording_rule_is_reported()
+    {
+        _checkout.Write("a.yml", PreviewCheckout.RuleFile("record: a:b, expr: typo"));
+
+        Assert.Contains("Some checks of the changed rules did not finish", (await _checkout.RunAsync("--max-queries=0")).Output);
+    }
+
+    [Fact]
+    public async Task Requoted_configuration_does_not_pass_without_amtool()
+    {
+        _checkout.Write("alertmanager.yml", Routing.Replace("name: mail", "name: 'mail'"));
+
+        Assert.Equal(2, (await _checkout.RunAsync("--validate-only", "--amtool", "missing")).Code);
+    }
+
+    [Fact]
     public async Task Outage_fails_only_a_change_that_needs_the_server()
     {
         _mock.IsDown = true;

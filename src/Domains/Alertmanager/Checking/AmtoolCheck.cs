@@ -17,7 +17,7 @@ public sealed class AmtoolCheck : IDisposable
     /// The limits for one amtool run. Validating thousands of receivers takes about a second. The memory limit is less than half of the
     /// operator container's memory.
     /// </summary>
-    private static readonly ParsingLimits Limits = new(TimeSpan.FromSeconds(20), 192 << 20);
+    internal static readonly ParsingLimits Limits = new(TimeSpan.FromSeconds(20), 192 << 20);
 
     private readonly ConcurrentDictionary<(AlertmanagerVersion, string), ToolResult> _cache = [];
     private readonly SemaphoreSlim _concurrencyLimit = new(2);

@@ -14,8 +14,6 @@ internal sealed partial class RoutingValidation(CheckoutComparison checkout, str
 {
     public const string InstallAdvice = "Install it from an Alertmanager release, and add it to PATH or set --amtool";
 
-    private static readonly ParsingLimits Limits = new(TimeSpan.FromSeconds(20), 192 << 20);
-
     public async Task ValidateAsync(RoutingSource source, RoutingSource? former, CancellationToken cancellationToken)
     {
         var text = source.Text;
@@ -59,7 +57,7 @@ internal sealed partial class RoutingValidation(CheckoutComparison checkout, str
             amtool!,
             [CheckableText.Create(completed) ?? completed],
             ["check-config"],
-            Limits,
+            AmtoolCheck.Limits,
             cancellationToken
         );
 

@@ -16,6 +16,11 @@ internal sealed record PreviewSummary(Verdict Verdict, string Text)
             return invalid;
         }
 
+        if (checkout is { IsOffline: true, MissingTools.Count: > 0 })
+        {
+            return new(Verdict.Unknown, $"The validation is incomplete: {checkout.MissingTools.First()}.");
+        }
+
         // An outage of a server does not concern a change that needs no query.
         var changes = DescribeChanges(checkout, rules, preview).ToList();
         if (changes.Count == 0)
@@ -25,9 +30,9 @@ internal sealed record PreviewSummary(Verdict Verdict, string Text)
                 : new(Verdict.Unknown, "Cannot find any rule in the checkout or at the base commit. Check the path.");
         }
 
-        if (FindIncomplete(checkout, preview) is { } incomplete)
+        if ((checkout.ServerErrors.FirstOrDefault() ?? preview.ServerError) is { } error)
         {
-            return incomplete;
+            return new(Verdict.Unknown, $"The preview is incomplete, because {error}.");
         }
 
         changes.AddRange(checkout.IsOffline ? ["Nothing was replayed."] : []);
@@ -59,17 +64,6 @@ internal sealed record PreviewSummary(Verdict Verdict, string Text)
 
     private static RulePreview? FindFailedRule(AlertPreview preview, ReplayFailureKind kind) =>
         preview.Rules.FirstOrDefault(rule => rule.After?.History.Failure?.Kind == kind);
-
-    private static PreviewSummary? FindIncomplete(CheckoutComparison checkout, AlertPreview preview)
-    {
-        if (checkout is { IsOffline: true, MissingTools.Count: > 0 })
-        {
-            return new(Verdict.Unknown, $"The validation is incomplete: {checkout.MissingTools.First()}.");
-        }
-
-        var error = checkout.ServerErrors.FirstOrDefault() ?? preview.ServerError;
-        return error is null ? null : new(Verdict.Unknown, $"The preview is incomplete, because {error}.");
-    }
 
     private static IEnumerable<string> DescribeChanges(CheckoutComparison checkout, RuleChange rules, AlertPreview preview)
     {
