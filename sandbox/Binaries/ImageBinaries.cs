@@ -60,6 +60,15 @@ internal sealed class ImageBinaries(string folder, IReadOnlyDictionary<string, s
             ["/bin/valkey-server"]
         ),
 
+        // Debian has one release of the exporter at a time, which rarely matches the operator's default tag.
+        ["redis_exporter"] = new(
+            "redis_exporter",
+            root => new Dictionary<string, string> { ["/redis_exporter"] = Path.Combine(root, "redis_exporter") },
+            ["/redis_exporter"],
+            [],
+            AcceptsAnyTag: true
+        ),
+
         // These images use the node's /usr, which provides shells and utilities for probes, init containers and tests.
         ["debian"] = new(null, _ => new Dictionary<string, string>(), [], ["/bin/sh"]),
         ["busybox"] = new(null, _ => new Dictionary<string, string>(), [], ["/bin/sh"]),
@@ -94,11 +103,11 @@ internal sealed class ImageBinaries(string folder, IReadOnlyDictionary<string, s
             return new ImageContent(product.Files(""), NoVariables, product.Entrypoint, product.Command);
         }
 
-        var version = Version(tag);
+        var installed = Versions(product.Folder);
+        var version = product.AcceptsAnyTag && installed.Count > 0 ? installed[^1] : Version(tag);
         var root = Path.Combine(folder, product.Folder, version);
         if (!File.Exists(Path.Combine(root, product.Folder)))
         {
-            var installed = Versions(product.Folder);
             throw new UnknownImageException(
                 $"image {image}: no {name} {version} in {Path.Combine(folder, product.Folder)}. In that directory, there is "
                     + $"{(installed.Count == 0 ? "no version. Run scripts/binaries.sh" : string.Join(", ", installed))}"
@@ -158,6 +167,7 @@ internal sealed class ImageBinaries(string folder, IReadOnlyDictionary<string, s
         string? Folder,
         Func<string, Dictionary<string, string>> Files,
         IReadOnlyList<string> Entrypoint,
-        IReadOnlyList<string> Command
+        IReadOnlyList<string> Command,
+        bool AcceptsAnyTag = false
     );
 }

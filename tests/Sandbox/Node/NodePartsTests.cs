@@ -118,6 +118,20 @@ public sealed class NodePartsTests : IDisposable
         Assert.Equal(templates.FullName, images.Resolve("alertmanager:v0.33.1").Files["/usr/share"]);
     }
 
+    [Fact]
+    public void Exporter_image_runs_the_installed_release_for_any_tag()
+    {
+        const string Image = "docker.io/oliver006/redis_exporter:v1.80.0";
+        var images = new ImageBinaries(_folder.FullName);
+        Assert.Throws<UnknownImageException>(() => images.Resolve(Image));
+
+        var program = Path.Combine(_folder.CreateSubdirectory("redis_exporter/1.86.0").FullName, "redis_exporter");
+        File.WriteAllText(program, "");
+
+        var content = images.Resolve(Image);
+        Assert.Equal(program, content.Files[Assert.Single(content.Entrypoint)]);
+    }
+
     private static Dictionary<string, byte[]> Files(params (string Name, string Text)[] files) =>
         files.ToDictionary(file => file.Name, file => System.Text.Encoding.UTF8.GetBytes(file.Text));
 }
