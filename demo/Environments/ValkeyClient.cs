@@ -17,6 +17,11 @@ internal sealed class ValkeyClient(SandboxEnvironment environment, string name, 
 
     public IReadOnlyCollection<AcknowledgedWrite> Writes => _writes;
 
+    /// <summary>The file with the CAs that the client trusts, or null if it connects without TLS.</summary>
+    public string? TrustFile { get; set; }
+
+    private string[] TrustArguments => TrustFile is null ? [] : ["--cacert", TrustFile];
+
     private string Service => $"valkey-{name}.default.svc";
 
     /// <param name="fields">Fields of the spec that add to the defaults or replace them, in YAML's flow style.</param>
@@ -40,15 +45,18 @@ internal sealed class ValkeyClient(SandboxEnvironment environment, string name, 
         return int.Parse(member.Split('-')[^1], CultureInfo.InvariantCulture);
     }
 
-    public Task<string> SendAsync(params string[] command) => RunCliAsync(Service, "default", "password", command);
+    public async Task<string> SendAsync(params string[] command) =>
+        await SendAsAsync("default", await ReadPasswordAsync("password"), command);
 
-    public Task<string> AdministerAsync(int index, params string[] command) =>
-        RunCliAsync(GetHost(index), "operator", "internal-password", command);
+    public Task<string> SendAsAsync(string user, string password, params string[] command) => RunCliAsync(Service, user, password, command);
+
+    public async Task<string> AdministerAsync(int index, params string[] command) =>
+        await RunCliAsync(GetHost(index), "operator", await ReadPasswordAsync("internal-password"), command);
 
     public async Task StartWritingAsync()
     {
         _writer = environment.StartSandboxCommand(
-            ["valkey-write", "--host", Service, "--password", await ReadPasswordAsync("password")],
+            ["valkey-write", "--host", Service, "--password", await ReadPasswordAsync("password"), .. TrustArguments],
             RecordWrite
         );
         await WaitForWritesAsync();
@@ -87,23 +95,12 @@ internal sealed class ValkeyClient(SandboxEnvironment environment, string name, 
         }
     }
 
-    private async Task<string> RunCliAsync(string host, string user, string key, string[] command) =>
-        (
-            await environment.ExecuteAsync(
-                [
-                    environment.ValkeyCli!,
-                    "-h",
-                    host,
-                    "--user",
-                    user,
-                    "--pass",
-                    await ReadPasswordAsync(key),
-                    "--no-auth-warning",
-                    .. command,
-                ],
-                cancellationToken
-            )
-        ).Trim();
+    private async Task<string> RunCliAsync(string host, string user, string password, string[] command)
+    {
+        string[] transport = TrustFile is null ? [] : ["--tls", "-p", "6380", .. TrustArguments];
+        string[] login = ["-h", host, "--user", user, "--pass", password, "--no-auth-warning"];
+        return (await environment.ExecuteAsync([environment.ValkeyCli!, .. transport, .. login, .. command], cancellationToken)).Trim();
+    }
 
     private async Task<string> ReadPasswordAsync(string key) =>
         Encoding.UTF8.GetString(

@@ -17,3 +17,4 @@ spec:
               app.kubernetes.io/name: valkey
       ports:
         - {protocol: TCP, port: 6379}
+        - {protocol: TCP, port: 6380}

@@ -1,6 +1,9 @@
 using System.CommandLine;
 using System.Diagnostics;
+using System.Net.Security;
 using System.Net.Sockets;
+using System.Security.Authentication;
+using System.Security.Cryptography.X509Certificates;
 using System.Text;
 
 namespace GitOpsOperator.Sandbox.Cli;
@@ -15,6 +18,7 @@ internal static class ValkeyWriteCommand
     {
         var host = new Option<string>("--host") { Description = "Host name of the client Service", Required = true };
         var password = new Option<string>("--password") { Description = "Password of the default user", Required = true };
+        var trust = new Option<string>("--cacert") { Description = "File with the trusted CAs. Selects TLS on port 6380" };
         var command = new Command(
             "valkey-write",
             "Add numbers to the set \"writes\" until interrupted. Prints the number, millisecond and server of each acknowledged write."
@@ -22,48 +26,88 @@ internal static class ValkeyWriteCommand
         {
             host,
             password,
+            trust,
         };
-        command.SetAction((parsed, token) => RunAsync(parsed.GetRequiredValue(host), parsed.GetRequiredValue(password), token));
+        command.SetAction(
+            (parsed, token) => RunAsync(parsed.GetRequiredValue(host), parsed.GetRequiredValue(password), parsed.GetValue(trust), token)
+        );
         return command;
     }
 
-    private static async Task RunAsync(string host, string password, CancellationToken cancellationToken)
+    private static async Task RunAsync(string host, string password, string? trustFile, CancellationToken cancellationToken)
     {
         var clock = Stopwatch.StartNew();
-        var clients = new TcpClient?[2];
+        var tls = trustFile is null ? null : CreateTlsOptions(host, trustFile);
+        var connections = new Connection?[2];
         using var timer = new PeriodicTimer(TimeSpan.FromMilliseconds(20));
-        for (var number = 0; await timer.WaitForNextTickAsync(cancellationToken); number++)
+
+        // A plaintext writer and a TLS writer can share a server.
+        for (var number = tls is null ? 0 : 1_000_000_000; await timer.WaitForNextTickAsync(cancellationToken); number++)
         {
-            var client = clients[number % 2] ??= new TcpClient();
-            var reply = await SendAsync(client, host, $"AUTH {password}\r\nSADD writes {number}\r\n");
+            var connection = connections[number % 2] ??= new(host, tls);
+            var reply = await connection.SendAsync($"AUTH {password}\r\nSADD writes {number}\r\n");
             if (reply == ":1")
             {
-                Console.WriteLine($"{number} {clock.ElapsedMilliseconds} {client.Client.RemoteEndPoint}");
+                Console.WriteLine($"{number} {clock.ElapsedMilliseconds} {connection.Server}");
             }
 
             if (reply is null || number % 2 == 1)
             {
-                client.Dispose();
-                clients[number % 2] = null;
+                connection.Dispose();
+                connections[number % 2] = null;
             }
         }
     }
 
-    /// <returns>The reply to the second command, or null if the connection has failed.</returns>
-    private static async Task<string?> SendAsync(TcpClient client, string host, string commands)
+    private static SslClientAuthenticationOptions CreateTlsOptions(string host, string trustFile)
     {
-        using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(1));
-        try
+        var policy = new X509ChainPolicy { TrustMode = X509ChainTrustMode.CustomRootTrust, RevocationMode = X509RevocationMode.NoCheck };
+        policy.CustomTrustStore.ImportFromPemFile(trustFile);
+        return new() { TargetHost = host, CertificateChainPolicy = policy };
+    }
+
+    private sealed class Connection(string host, SslClientAuthenticationOptions? tls) : IDisposable
+    {
+        private readonly TcpClient _client = new() { NoDelay = true };
+        private Stream? _stream;
+
+        public string Server => $"{_client.Client.RemoteEndPoint}";
+
+        /// <returns>The reply to the second command, or null if the connection has failed.</returns>
+        public async Task<string?> SendAsync(string commands)
         {
-            await (client.Connected ? ValueTask.CompletedTask : client.ConnectAsync(host, 6379, timeout.Token));
-            await client.GetStream().WriteAsync(Encoding.UTF8.GetBytes(commands), timeout.Token);
-            using var reader = new StreamReader(client.GetStream(), leaveOpen: true);
-            await reader.ReadLineAsync(timeout.Token);
-            return await reader.ReadLineAsync(timeout.Token);
+            using var timeout = new CancellationTokenSource(TimeSpan.FromSeconds(1));
+            try
+            {
+                if (_stream is null)
+                {
+                    await _client.ConnectAsync(host, tls is null ? 6379 : 6380, timeout.Token);
+                    _stream = tls is null ? _client.GetStream() : new SslStream(_client.GetStream());
+                    await (_stream is SslStream encrypted ? encrypted.AuthenticateAsClientAsync(tls!, timeout.Token) : Task.CompletedTask);
+                }
+
+                await _stream.WriteAsync(Encoding.UTF8.GetBytes(commands), timeout.Token);
+                using var reader = new StreamReader(_stream, leaveOpen: true);
+                await reader.ReadLineAsync(timeout.Token);
+                return await reader.ReadLineAsync(timeout.Token);
+            }
+            catch (Exception error)
+                when (error
+                        is IOException
+                            or SocketException
+                            or OperationCanceledException
+                            or AuthenticationException
+                            or InvalidOperationException
+                )
+            {
+                return null;
+            }
         }
-        catch (Exception error) when (error is IOException or SocketException or OperationCanceledException or InvalidOperationException)
+
+        public void Dispose()
         {
-            return null;
+            _stream?.Dispose();
+            _client.Dispose();
         }
     }
 }

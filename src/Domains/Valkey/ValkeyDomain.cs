@@ -53,6 +53,31 @@ internal sealed class ValkeyDomain : ClusterDomain<ValkeyDesired, ValkeyLive, Va
     public override bool IsChange(ClusterDocument document) =>
         _observer.ReadObjects(document.Key).Record is { } record && record.Spec != ((ValkeyDocument)document).Spec;
 
+    public override async Task<ImmutableArray<CertificateReport>> RenewCertificatesAsync(
+        ClusterKey cluster,
+        CancellationToken cancellationToken
+    )
+    {
+        if (LoadAccepted(cluster, new(Repository: "", Commit: "")) is not { Spec.Tls: { } tls } accepted)
+        {
+            return [];
+        }
+
+        var live = _observer.ReadObjects(cluster);
+        var certificates = new MemberCertificates(new(Services, View, live.Names), live.Names, Services.Time.GetUtcNow());
+        live = live with { Certificate = await certificates.ObserveAsync(tls, cancellationToken) };
+        if (live.Certificate.IsOutdated && Services.Admission.Admit(new(cluster, Disruptive: false, Urgent: false)) is null)
+        {
+            await new StepExecution(Services, View, accepted, live).RunAsync(
+                new ApplyObject(new(ObjectType.Certificate)),
+                cancellationToken
+            );
+            live = live with { Certificate = await certificates.ObserveAsync(tls, cancellationToken) };
+        }
+
+        return ValkeyReport.ListCertificates(live);
+    }
+
     protected override ValkeyDesired BuildDesired(ClusterDocument document, DocumentSource source, ValkeyDesired? before) =>
         new((ValkeyDocument)document, source, Services.Owner)
         {
@@ -95,6 +120,10 @@ internal sealed class ValkeyDomain : ClusterDomain<ValkeyDesired, ValkeyLive, Va
             var missing = await new ManifestPrerequisites(Services, View).CheckAsync(desired, live, cancellationToken);
             live = live with { PodCheck = missing ?? await Preflight.CheckManifestAsync(pod, cancellationToken, dryRunWait) };
         }
+        else if (live.Record?.Spec.ChangesSecrets(desired.Spec) == true)
+        {
+            live = live with { PodCheck = await new ManifestPrerequisites(Services, View).CheckAsync(desired, live, cancellationToken) };
+        }
 
         if (live.Record is not { } record)
         {
@@ -102,13 +131,22 @@ internal sealed class ValkeyDomain : ClusterDomain<ValkeyDesired, ValkeyLive, Va
         }
 
         // Without a primary, a slow API server must not delay the failover.
-        var queries = new ServerQueries(Services, View, live.Names);
-        var (passwords, error) = live.HasPrimary ? await queries.TryReadClientPasswordsAsync(record.Spec, cancellationToken) : default;
-        var access = new AccessDrift(live, record, passwords);
+        var secrets = new ClusterSecrets(Services, View, live.Names);
+        var users = ValkeyUser.List(record.Spec, live.Names);
+        var passwords = live.HasPrimary
+            ? await secrets.TryReadPasswordsAsync(users, cancellationToken)
+            : [.. users.Select(user => new UserPasswords(user, Passwords: null, Error: null))];
+        var access = new AccessDrift(live, passwords);
+
+        // An expired certificate stops every member, so its renewal must not depend on a primary.
+        var mayReadCertificate =
+            live.HasPrimary || record.Spec.Tls?.MemberSecret is null || live.Members.All(member => member.Server is null);
+        var certificates = new MemberCertificates(secrets, live.Names, Services.Time.GetUtcNow());
         return live with
         {
-            PasswordError = error,
-            Slots = access.MarkOutdated(desired.Mode),
+            PasswordError = Array.Find(passwords, entry => entry is { Error: not null, User.Name: not ValkeyUser.ExporterName })?.Error,
+            Certificate = await certificates.ObserveAsync(mayReadCertificate ? record.Spec.Tls : null, cancellationToken),
+            Slots = access.MarkOutdated(),
             Drifts =
             [
                 .. await DriftDetector.DetectAsync(ListExpectedObjects(desired, live), cancellationToken),

@@ -2,6 +2,7 @@ using GitOpsOperator.Domains.Valkey.Live;
 using GitOpsOperator.Domains.Valkey.Planning;
 using GitOpsOperator.Domains.Valkey.Steps;
 using GitOpsOperator.Drift.Comparison;
+using GitOpsOperator.Reconcile.Certificates;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Reporting;
 
@@ -39,6 +40,7 @@ internal static class ValkeyReport
                     : $"{live.Members.Count(member => DescribeMember(live, member).Healthy)}/{size} healthy, {primary}",
             CurrentStep = step,
             Blocker = decision.Blocker,
+            Certificates = ListCertificates(live),
             Members =
             [
                 .. live.Members.Where(member => !isDeleted || member.Pod is not null).Select(member => DescribeMember(live, member)),
@@ -55,6 +57,7 @@ internal static class ValkeyReport
                 ),
                 .. ReportSharedNode(live),
                 .. ReportSkippedCommands(live),
+                .. ReportPreviousCertificate(live),
                 .. from member in live.Members.Where(member => !isDeleted && member.Claim is { IsTerminating: true }).Take(1)
                 select new Condition(
                     Condition.DataAtRisk,
@@ -65,6 +68,32 @@ internal static class ValkeyReport
             ],
         };
     }
+
+    public static ImmutableArray<CertificateReport> ListCertificates(ValkeyLive live)
+    {
+        if (live is not { Record.Spec.Tls: { } tls, Certificate.Stored: { } stored })
+        {
+            return [];
+        }
+
+        // Another issuer has its own schedule, so its renewal counts as late only in the last tenth of the lifetime.
+        var renewsAt = tls.MemberSecret is null
+            ? CertificateAuthority.ComputeRenewalTime(stored.NotBefore, stored.NotAfter)
+            : stored.NotAfter - ((stored.NotAfter - stored.NotBefore) / 10);
+        return [new(live.Names.Certificate, stored.NotAfter, renewsAt)];
+    }
+
+    private static IEnumerable<Condition> ReportPreviousCertificate(ValkeyLive live) =>
+        live
+            .Members.Where(member => member is { HasTls: true, Server.CertificateSerial: not null } && live.Certificate?.Stored is not null)
+            .Where(member => member.Server!.CertificateSerial!.TrimStart('0') != live.Certificate!.Stored!.Serial.TrimStart('0'))
+            .Take(1)
+            .Select(member => new Condition(
+                "CertificateLoaded",
+                false,
+                "PreviousCertificate",
+                $"{live.Names.GetMember(member.Index)} still serves its previous certificate. If this lasts five minutes, check its log"
+            ));
 
     private static IEnumerable<Condition> ReportSkippedCommands(ValkeyLive live) =>
         from member in live.Members.Where(member => member.Server is { HasSkippedCommands: true }).Take(1)

@@ -134,6 +134,16 @@ public static class ReconcileBlockers
     public static readonly BlockerRule PlanFailed = new("plan-failed");
 
     /// <summary>
+    /// A commit would make a running cluster immediately reject every plain-text client, every TLS client, or every client without a user
+    /// in <c>spec.auth</c>.
+    /// </summary>
+    /// <remarks>
+    /// First set <c>tls: {client: {mode: Allowed}}</c>, which accepts both plain text and TLS, and migrate the clients. For
+    /// <see href="../etcd/authentication.md">etcd's authentication</see>, first add a user named <c>client</c>.
+    /// </remarks>
+    public static readonly BlockerRule ClientsCutOff = new("clients-cut-off");
+
+    /// <summary>
     /// Extends a blocker with the repairs that the repository's policy forbids while the cluster uses its last accepted manifest. The user
     /// is therefore warned before such a repair is needed.
     /// </summary>

@@ -9,6 +9,8 @@ public static partial class HostName
     /// <summary>The length limit of a DNS name in characters (RFC 1035, 2.3.4).</summary>
     public const int MaxLength = 253;
 
+    public const string LabelLimit = "a DNS label must not exceed 63 characters";
+
     private const int MaxLabelLength = 63;
 
     /// <summary>Returns a DNS name or IP address in the form that certificates use, or null if the text is neither.</summary>

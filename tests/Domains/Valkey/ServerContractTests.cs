@@ -12,7 +12,7 @@ namespace GitOpsOperator.Domains.Valkey.Tests;
 
 /// <summary>Checks the behavior of real servers on which the failover rules depend.</summary>
 [Tier(Tier.Test)]
-public sealed class ServerContractTests : IAsyncDisposable
+public sealed partial class ServerContractTests : IAsyncDisposable
 {
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("valkey-contract-");
     private readonly List<Process> _servers = [];

@@ -63,6 +63,7 @@ public sealed class RealClusterTests
         await StepAsync("Create a Valkey", valkey.CreateAsync);
         await StepAsync("Check the installation", OperatorChart.CheckAsync);
         await StepAsync("Upgrade Valkey", valkey.UpgradeAsync);
+        await StepAsync("Enable TLS and renew its certificate", valkey.EnableAndRenewTlsAsync);
         await StepAsync("Expose the Service manually", valkey.ExposeServiceAsync);
         await StepAsync("Pause a replica", valkey.PauseReplicaAsync);
         await StepAsync("Drain the primary's node", valkey.DrainPrimaryNodeAsync);

@@ -11,6 +11,7 @@ internal sealed class ValkeyScenarios(ClusterRun run)
 
     private readonly HashSet<AcknowledgedWrite> _lostWithNodes = [];
     private string _tag = "9.1.0";
+    private string _features = "";
     private int _restarts;
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
@@ -46,6 +47,28 @@ internal sealed class ValkeyScenarios(ClusterRun run)
         await AssertSurvivesAsync(CommitAsync);
         Assert.NotEqual(primary, await FindPrimaryAsync());
         Assert.Equal(Enumerable.Repeat($"docker.io/valkey/valkey:{_tag}", 3), await ListMembersAsync(".spec.containers[0].image"));
+    }
+
+    /// <summary>A kubelet updates a mounted Secret by replacing a symbolic link, which the sandbox does not imitate.</summary>
+    public async Task EnableAndRenewTlsAsync()
+    {
+        _features = "tls: {client: {mode: Allowed}}";
+        await AssertSurvivesAsync(CommitAsync);
+        Assert.Equal(2, (await SendAsync("INFO replication")).AsSpan().Count("port=6380,state=online"));
+
+        var (pods, serial) = (await ListMembersAsync(".metadata.uid"), await ReadSerialAsync());
+        _features = "tls: {client: {mode: Allowed}, duration: 30d}";
+        await AssertSurvivesAsync(async () =>
+        {
+            await CommitAsync();
+            await run.Watchdog.PollAsync("the new certificate", _ => ReadSerialAsync(), served => served != serial, Token);
+        });
+        Assert.Equal(pods, await ListMembersAsync(".metadata.uid"));
+
+        static async Task<string> ReadSerialAsync() =>
+            (await SendAsync("--tls --cacert /tls/ca.crt -p 6380 INFO tls"))
+                .Split('\n')
+                .Single(line => line.Contains("server_cert_serial", StringComparison.Ordinal));
     }
 
     public async Task ExposeServiceAsync()
@@ -149,6 +172,7 @@ internal sealed class ValkeyScenarios(ClusterRun run)
               storage: {size: 1Gi}
               resources: {limits: {memory: 256Mi} }
               podAnnotations: {restarts: "{{_restarts}}"}
+              {{_features}}
             """
         );
         await run.UntilAsync(

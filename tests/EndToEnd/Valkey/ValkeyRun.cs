@@ -1,3 +1,5 @@
+using System.Text;
+using System.Text.Json;
 using GitOpsOperator.Demo;
 using GitOpsOperator.Demo.Environments;
 
@@ -65,6 +67,25 @@ internal sealed class ValkeyRun(SandboxRun sandbox) : IAsyncDisposable
     /// <summary>Returns a file of the status branch as soon as it contains the text.</summary>
     public Task<string> WaitForTextAsync(string file, string expected) =>
         sandbox.UntilFileAsync(file, expected, text => text?.Contains(expected, StringComparison.Ordinal) == true, Token);
+
+    /// <summary>Makes a client connect with TLS, and trust the CA of its cluster.</summary>
+    public async Task UseTlsAsync(ValkeyClient client, string cluster = "carts")
+    {
+        client.TrustFile = Path.Combine(sandbox.Folder, $"{cluster}-ca.crt");
+        await File.WriteAllTextAsync(client.TrustFile, await ReadSecretAsync($"valkey-{cluster}-certificate", "ca.crt"), Token);
+    }
+
+    public async Task<string> ReadSecretAsync(string name, string key)
+    {
+        var path = $"jsonpath={{.data.{key.Replace(".", @"\.", StringComparison.Ordinal)}}}";
+        return Encoding.UTF8.GetString(Convert.FromBase64String(await KubectlAsync("get", "secret", name, "-o", path)));
+    }
+
+    public Task<string> PatchSecretAsync(string name, params (string Key, string Value)[] entries)
+    {
+        var data = entries.ToDictionary(entry => entry.Key, entry => Encoding.UTF8.GetBytes(entry.Value));
+        return KubectlAsync("patch", "secret", name, "--type=merge", "-p", JsonSerializer.Serialize(new { data }));
+    }
 
     public Task<string> KubectlAsync(params string[] arguments) => sandbox.KubectlAsync(arguments, Token);
 

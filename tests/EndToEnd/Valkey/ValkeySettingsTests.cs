@@ -16,15 +16,28 @@ public sealed class ValkeySettingsTests
         Assert.Empty(await run.Carts.FindLostWritesAsync());
 
         run.Sandbox.MayHaveDrift = true;
-        await run.Carts.AdministerAsync(0, "CONFIG", "SET", "maxclients", "500");
+        await run.Carts.AdministerAsync(
+            0,
+            "CONFIG",
+            "SET",
+            "maxclients",
+            "500",
+            "primaryauth",
+            "wrong",
+            "client-output-buffer-limit",
+            "replica 0 0 0"
+        );
         await run.Carts.AdministerAsync(0, "ACL", "SETUSER", "default", "+config");
         await run.KubectlAsync("annotate", "pod", run.Carts.GetPod(0), "example.com/wake=1");
         await run.WaitForTextAsync("drift/default/valkey-carts.yaml", "maxclients");
         await run.WaitForTextAsync("drift/default/valkey-carts.yaml", "users.default");
+        await run.WaitForTextAsync("drift/default/valkey-carts.yaml", "client-output-buffer-limit");
+        Assert.DoesNotContain("wrong", await run.WaitForTextAsync("drift/default/valkey-carts.yaml", "primaryauth"));
         await run.WaitUntilAsync(
             "the corrections",
             async () =>
                 await run.Carts.AdministerAsync(0, "CONFIG", "GET", "maxclients") == "maxclients\n10000"
+                && await run.Carts.AdministerAsync(0, "CONFIG", "GET", "primaryauth") != "primaryauth\nwrong"
                 && await run.Carts.AdministerAsync(0, "ACL", "DRYRUN", "default", "CONFIG", "GET", "primaryauth") != "OK"
         );
     }
@@ -66,5 +79,56 @@ public sealed class ValkeySettingsTests
         async Task<bool> AcceptsAsync(string password) => await run.Carts.AdministerAsync(0, "AUTH", "default", password) == "OK";
 
         async Task<string> ReadRunIdAsync() => (await run.Carts.SendAsync("INFO", "server")).Split("run_id:")[1][..40];
+    }
+
+    [Fact]
+    public async Task Users_change_without_a_restart_and_survive_one_without_the_operator()
+    {
+        await using var run = await ValkeyRun.StartAsync();
+        await run.CommitAsync(run.Carts.WriteManifest(1));
+        var pod = await run.KubectlAsync("get", "pods", "-o", "jsonpath={..metadata.uid}");
+        var manifest = run.Carts.WriteManifest(
+            1,
+            fields: "auth: {users: [{name: reports, password: {secret: reports}, rules: '~report:* +@read'}]}"
+        );
+        await run.CommitAsync(manifest, "valkey-password");
+        await run.KubectlAsync("create", "secret", "generic", "reports", "--from-literal=password=first");
+        await run.WaitAsync(rule: null);
+        await run.Carts.SendAsync("SET", "report:1", "done");
+        Assert.StartsWith("NOPERM", await run.Carts.SendAsAsync("reports", "first", "GET", "cart"), StringComparison.Ordinal);
+
+        await run.PatchSecretAsync("reports", ("password", "second"));
+        await run.WaitUntilAsync("the new password", async () => await run.Carts.AdministerAsync(0, "AUTH", "reports", "second") == "OK");
+        Assert.Equal(pod, await run.KubectlAsync("get", "pods", "-o", "jsonpath={..metadata.uid}"));
+
+        await run.Sandbox.Environment.KillOperatorAsync();
+        await run.InjectAsync("delete", 0);
+        await run.Carts.StartWritingAsync();
+        Assert.Equal("done", await run.Carts.SendAsAsync("reports", "second", "GET", "report:1"));
+
+        run.Sandbox.Environment.StartOperator();
+        await run.CommitAsync(run.Carts.WriteManifest(1));
+        Assert.Equal("default\noperator", await run.Carts.AdministerAsync(0, "ACL", "USERS"));
+    }
+
+    [Fact]
+    public async Task Cache_stops_writing_files_and_keeps_its_keys_when_the_primary_returns_empty()
+    {
+        await using var run = await ValkeyRun.StartAsync();
+        await run.CommitAsync(run.Carts.WriteManifest(3, fields: "storage: {ephemeral: true}"));
+        await run.Carts.SendAsync("SET", "cart", "full");
+        await run.CommitAsync(run.Carts.WriteManifest(3, fields: "storage: {ephemeral: true, persistence: false}"));
+        await run.Carts.StartWritingAsync();
+
+        var primary = await run.Carts.FindPrimaryAsync();
+        await run.InjectAsync("kill", primary);
+        await run.WaitUntilAsync("the failover", async () => await run.Carts.FindPrimaryAsync() != primary);
+        await run.WaitForReplicasAsync(2);
+
+        Assert.Equal("full", await run.Carts.SendAsync("GET", "cart"));
+        Assert.Equal(
+            "valkey.conf",
+            (await run.KubectlAsync("exec", run.Carts.GetPod(primary), "--", "ls", "/data", "--hide=never-ready")).Trim()
+        );
     }
 }

@@ -10,6 +10,8 @@ public sealed class ValkeyStormTests(ITestOutputHelper output)
 {
     private static readonly string[] Actions = ["commit", "delete", "kill", "wipe", "stop", "partition"];
 
+    private const string Tls = "tls: {}";
+
     private int _size = 3;
 
     [Fact]
@@ -21,7 +23,8 @@ public sealed class ValkeyStormTests(ITestOutputHelper output)
             CultureInfo.InvariantCulture
         );
         await using var run = await ValkeyRun.StartAsync();
-        await run.CommitAsync(run.Carts.WriteManifest(_size));
+        await run.CommitAsync(run.Carts.WriteManifest(_size, fields: Tls));
+        await run.UseTlsAsync(run.Carts);
         await run.Carts.StartWritingAsync();
         var lostBefore = await run.Carts.FindLostWritesAsync();
         for (var (clock, round) = (Stopwatch.StartNew(), 1); clock.Elapsed.TotalMinutes < minutes; round++)
@@ -33,7 +36,7 @@ public sealed class ValkeyStormTests(ITestOutputHelper output)
             _size = action == "commit" ? random.Next(3, 5) : _size;
             await Task.WhenAll(
                 action == "commit"
-                    ? run.CommitAsync(run.Carts.WriteManifest(_size, $"{256 + round}Mi"))
+                    ? run.CommitAsync(run.Carts.WriteManifest(_size, $"{256 + round}Mi", Tls))
                     : InjectAsync(run, action, target, primary),
                 killsOperator
                     ? RestartOperatorAsync(run, TimeSpan.FromSeconds(random.NextDouble() * (action == "commit" ? 40 : 4)))

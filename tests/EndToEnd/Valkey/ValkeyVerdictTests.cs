@@ -17,6 +17,7 @@ public sealed partial class ValkeyVerdictTests
         ["importFrom: {endpoint: 'old.default.svc:6379'}"],
         ["storage: {size: 512Mi}"],
         ["auth: {secretName: missing}"],
+        ["tls: {}"],
         ["suspend: true"],
         [
             "config: {timeout: 600}",
@@ -31,7 +32,9 @@ public sealed partial class ValkeyVerdictTests
             "version: 9.1.0",
             "image: {tag: 9.1.0-trixie}",
             "resources: {limits: {memory: 300Mi}}",
-            "auth: {secretName: valkey-carts-auth}",
+            "auth: {secretName: valkey-carts-auth, users: [{name: reports, password: {secret: valkey-carts-auth}, rules: +@read}]}",
+            "tls: {client: {mode: Allowed}}",
+            "metrics: {}",
             "nodeSelector: {kubernetes.io/os: linux}",
             "affinity: {nodeAffinity: {preferredDuringSchedulingIgnoredDuringExecution: [{weight: 1, preference: {}}]}}",
             "tolerations: [{key: cache, operator: Exists}]",

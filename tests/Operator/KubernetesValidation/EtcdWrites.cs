@@ -1,8 +1,8 @@
-using GitOpsOperator.Domains.Etcd.Certificates;
 using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Domains.Etcd.Rendering;
 using GitOpsOperator.Domains.Etcd.Spec;
 using GitOpsOperator.Drift.Owners;
+using GitOpsOperator.Reconcile.Certificates;
 using GitOpsOperator.Reconcile.Members;
 using k8s;
 using k8s.Models;
@@ -19,7 +19,7 @@ internal static class EtcdWrites
     private static readonly int[] Indexes = [0, 1000];
 
     private static readonly DateTimeOffset Now = TimeProvider.System.GetUtcNow();
-    private static readonly KeyPair Authority = CertificateAuthority.Create("shown", Now);
+    private static readonly KeyPair Authority = CertificateAuthority.Create("etcd", "shown", Now);
 
     public static IEnumerable<IKubernetesObject<V1ObjectMeta>> Of(EtcdClusterDocument document)
     {

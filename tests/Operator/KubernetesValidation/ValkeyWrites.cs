@@ -12,10 +12,8 @@ internal static class ValkeyWrites
     public static IEnumerable<IKubernetesObject<V1ObjectMeta>> Of(ValkeyDocument document)
     {
         var desired = new ValkeyDesired(document, new("repository", "commit"), new("default"));
-        var rendering = new ValkeyRendering(desired, desired.CreateRecord() with { Size = document.Spec.Size });
-        return ObjectId
-            .List(document.Spec.Size)
-            .Select(id => rendering.Render(id, routed: 0, existing: null))
-            .Append(rendering.RenderRecord());
+        var record = desired.CreateRecord() with { Size = document.Spec.Size };
+        var rendering = new ValkeyRendering(desired, record);
+        return ObjectId.ListRequired(record).Select(id => rendering.Render(id, routed: 0, existing: null)).Append(rendering.RenderRecord());
     }
 }

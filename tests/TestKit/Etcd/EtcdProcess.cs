@@ -1,8 +1,8 @@
 using System.Diagnostics;
 using System.Runtime.InteropServices;
 using System.Text;
-using GitOpsOperator.Domains.Etcd.Certificates;
 using GitOpsOperator.Domains.Etcd.Live.Access;
+using GitOpsOperator.Reconcile.Certificates;
 
 namespace GitOpsOperator.TestKit.Etcd;
 

@@ -21,4 +21,5 @@ spec:
               app.kubernetes.io/name: valkey
       ports:
         - {protocol: TCP, port: 6379}
+        - {protocol: TCP, port: 6380}
 {{- end }}

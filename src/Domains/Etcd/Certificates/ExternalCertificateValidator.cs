@@ -1,5 +1,6 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using GitOpsOperator.Reconcile.Certificates;
 using k8s.Models;
 
 namespace GitOpsOperator.Domains.Etcd.Certificates;

@@ -163,16 +163,6 @@ internal static class EtcdBlockers
     public static readonly BlockerRule ClusterLost = new("cluster-lost");
 
     /// <summary>
-    /// A commit would make a running cluster immediately reject every plain-text client, every TLS client, or every client without a user
-    /// in <c>spec.auth</c>.
-    /// </summary>
-    /// <remarks>
-    /// First set <c>tls: {client: {mode: Allowed}}</c>, which accepts both plain text and TLS, and migrate the clients. For
-    /// <see href="../etcd/authentication.md">authentication</see>, first add a user named <c>client</c>.
-    /// </remarks>
-    public static readonly BlockerRule ClientsCutOff = new("clients-cut-off");
-
-    /// <summary>
     /// The Secret with an etcd user's password is missing, unreadable or has no valid password, or etcd cannot check the password.
     /// Existing users keep their credentials, and repairs continue.
     /// </summary>

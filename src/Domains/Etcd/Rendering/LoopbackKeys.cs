@@ -1,5 +1,5 @@
-using GitOpsOperator.Domains.Etcd.Certificates;
 using GitOpsOperator.Domains.Etcd.Spec;
+using GitOpsOperator.Reconcile.Certificates;
 
 namespace GitOpsOperator.Domains.Etcd.Rendering;
 
@@ -19,7 +19,7 @@ internal static class LoopbackKeys
     public static async Task WriteAsync(string folder, TimeProvider time, CancellationToken cancellationToken)
     {
         var now = time.GetUtcNow();
-        var authority = CertificateAuthority.Create("loopback", now);
+        var authority = CertificateAuthority.Create("etcd", "loopback", now);
         var pair = CertificateAuthority.Issue(authority, new(EtcdAuth.Root, ["127.0.0.1"]), Lifetime, now);
         await File.WriteAllTextAsync(Path.Combine(folder, Authority), authority.Certificate, cancellationToken);
         await File.WriteAllTextAsync(Path.Combine(folder, Certificate), pair.Certificate, cancellationToken);

@@ -1,5 +1,5 @@
 using System.Text.RegularExpressions;
-using GitOpsOperator.Domains.Etcd.Certificates;
+using GitOpsOperator.Reconcile.Certificates;
 using GitOpsOperator.Reconcile.Members;
 using GitOpsOperator.Specs.Kubernetes;
 using GitOpsOperator.Specs.Reading;
@@ -43,7 +43,7 @@ internal static partial class EtcdFormats
         {
             AllowsNumbers = true,
         },
-        Create("secret-key", EtcdPassword.IsValidKey),
+        SecretKeyFormat.Format,
         Create("account", text => AccountRegex().IsMatch(text)),
         Create("key", text => text.Length <= MaxKeyLength) with
         {

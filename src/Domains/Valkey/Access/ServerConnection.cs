@@ -22,7 +22,7 @@ internal sealed class ServerConnection(ConnectionMultiplexer multiplexer, Stream
     /// <exception cref="IOException">The server is unreachable or rejects the password.</exception>
     public static async Task<ServerConnection> OpenAsync(
         PodConnections? connections,
-        DnsEndPoint address,
+        ServerAddress address,
         string? user,
         string? password,
         CancellationToken cancellationToken
@@ -31,13 +31,19 @@ internal sealed class ServerConnection(ConnectionMultiplexer multiplexer, Stream
         Stream? stream = null;
         try
         {
+            var endpoint = new DnsEndPoint(address.Host, address.Port);
             stream = connections is null
-                ? await PodConnections.ConnectDirectlyAsync(address, cancellationToken)
-                : await connections.OpenAsync(address, cancellationToken);
+                ? await PodConnections.ConnectDirectlyAsync(endpoint, cancellationToken)
+                : await connections.OpenAsync(endpoint, cancellationToken);
+            if (address.TrustBundle is { } trustBundle)
+            {
+                stream = await ServerTls.AuthenticateAsync(stream, trustBundle, cancellationToken);
+            }
+
             await ServerProbe.CheckAsync(stream, user, password, cancellationToken);
             var options = new ConfigurationOptions
             {
-                EndPoints = { address },
+                EndPoints = { endpoint },
                 User = user,
                 Password = password,
                 Tunnel = new SingleStream(stream),
@@ -152,3 +158,6 @@ internal sealed class ServerConnection(ConnectionMultiplexer multiplexer, Stream
         ) => new(Interlocked.Exchange(ref _unused, null) ?? throw new IOException("the connection was closed"));
     }
 }
+
+/// <param name="TrustBundle">The CAs that may have signed the server's certificate, or null for a plaintext connection.</param>
+internal sealed record ServerAddress(string Host, int Port, string? TrustBundle = null);

@@ -44,6 +44,8 @@ internal sealed class ServerInfo(string text)
         return new(RunId, IsPrimary ? null : FindUpstream(names, index, import), ParseVersion(this["valkey_version"]))
         {
             IsLinked = isLinked,
+            HasTlsLink = ParseNumber(this["master_port"]) == ValkeyNames.TlsPort && names.FindIndex(this["master_host"]) is not null,
+            CertificateSerial = this["tls_server_cert_serial"],
             Silence = secondsSinceContact is >= 0 and <= int.MaxValue ? TimeSpan.FromSeconds(secondsSinceContact.Value) : TimeSpan.MaxValue,
             History = this["master_replid"] ?? RunId,
             Offset = hasOffset ? offset : null,
@@ -79,7 +81,7 @@ internal sealed class ServerInfo(string text)
         $"{this["master_host"]}:{this["master_port"]}" switch
         {
             var address when address == $"{import}" => ServerState.ImportedServer,
-            _ when ParseNumber(this["master_port"]) != ValkeyNames.Port => ServerState.UnknownServer,
+            _ when ParseNumber(this["master_port"]) is not (ValkeyNames.Port or ValkeyNames.TlsPort) => ServerState.UnknownServer,
             _ when this["master_host"] == ValkeyNames.Loopback => index,
             _ => names.FindIndex(this["master_host"]) ?? ServerState.UnknownServer,
         };

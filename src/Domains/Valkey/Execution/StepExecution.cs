@@ -1,7 +1,11 @@
 using System.Net;
+using System.Security.Cryptography;
+using System.Text;
 using GitOpsOperator.Domains.Valkey.Access;
 using GitOpsOperator.Domains.Valkey.Live;
+using GitOpsOperator.Domains.Valkey.Observing;
 using GitOpsOperator.Domains.Valkey.Rendering;
+using GitOpsOperator.Domains.Valkey.Spec;
 using GitOpsOperator.Domains.Valkey.Steps;
 using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Reconcile.Members;
@@ -44,7 +48,7 @@ internal sealed class StepExecution(DomainServices services, KubernetesView view
             if (step is RestartMember or AddReplica)
             {
                 // The new pod could not start without its password.
-                await queries.ReadClientPasswordsAsync(_record!.Spec, cancellationToken);
+                await queries.Secrets.ReadPasswordsAsync(ValkeyUser.List(_record!.Spec, live.Names)[0], cancellationToken);
             }
 
             var writes = step.ListWrites(live);
@@ -84,7 +88,7 @@ internal sealed class StepExecution(DomainServices services, KubernetesView view
         write switch
         {
             Write.Store(var record) => StoreAsync(record, cancellationToken),
-            Write.Apply({ Type: ObjectType.Secret } id) => ApplySecretAsync(id, cancellationToken),
+            Write.Apply({ Kind: V1Secret.KubeKind } id) => ApplySecretAsync(id, cancellationToken),
             Write.Apply(var id) => ApplyAsync(Render(id, live.Routed), cancellationToken),
             Write.Route => ApplyAsync(Render(new(ObjectType.ClientService), _record!.Primary), cancellationToken),
             Write.Revert(var target) => _objects.RevertAsync(RenderTarget(target), live.Drifts, desired.Owner, cancellationToken),
@@ -116,11 +120,33 @@ internal sealed class StepExecution(DomainServices services, KubernetesView view
         await _objects.WaitForCacheAsync(written, cancellationToken);
     }
 
-    /// <summary>Reads the Secret from the API server, because an outdated cache must never cause new passwords.</summary>
+    /// <summary>Reads the Secret from the API server, because an outdated cache must never cause new passwords or a new CA.</summary>
     private async Task ApplySecretAsync(ObjectId id, CancellationToken cancellationToken)
     {
-        var existing = await OwnedObjects.FindAsync(Kinds.Secrets, GetKey(live.Names.Secret), cancellationToken);
-        await ApplyAsync(Rendering.Render(id, routed: null, existing), cancellationToken);
+        var existing = await OwnedObjects.FindAsync(Kinds.Secrets, GetKey(id.GetName(live.Names)), cancellationToken);
+        var certificates = new MemberCertificates(new(services, view, live.Names), live.Names, services.Time.GetUtcNow());
+        var data = id.Type switch
+        {
+            ObjectType.Certificate => await certificates.CreateDataAsync(_record!.Spec.Tls!, cancellationToken),
+            ObjectType.Authority => existing?.Data ?? certificates.CreateAuthorityData(),
+            _ => AddPasswords(existing?.Data),
+        };
+        await ApplyAsync(Rendering.Render(id, routed: null, new V1Secret { Data = data }), cancellationToken);
+    }
+
+    /// <summary>A missing key of an existing Secret is not generated again, unless no client can have used it.</summary>
+    private Dictionary<string, byte[]> AddPasswords(IDictionary<string, byte[]>? existing)
+    {
+        var data =
+            existing?.ToDictionary() ?? new() { [ValkeyNames.PasswordKey] = Generate(), [ValkeyNames.InternalPasswordKey] = Generate() };
+        if (_record!.Spec.Metrics is not null)
+        {
+            data.TryAdd(ValkeyNames.ExporterPasswordKey, Generate());
+        }
+
+        return data;
+
+        static byte[] Generate() => Encoding.ASCII.GetBytes(RandomNumberGenerator.GetHexString(48, lowercase: true));
     }
 
     /// <summary>Without a list of differences, a revert applies the whole object.</summary>

@@ -11,6 +11,8 @@ namespace GitOpsOperator.Domains.Valkey.Live;
 internal enum ObjectType
 {
     Secret,
+    Authority,
+    Certificate,
     Settings,
     PeerService,
     ClientService,
@@ -26,6 +28,7 @@ internal readonly record struct ObjectId(ObjectType Type, int Index = 0)
     public string Kind =>
         Type switch
         {
+            ObjectType.Authority or ObjectType.Certificate => V1Secret.KubeKind,
             ObjectType.Settings => "ConfigMap",
             ObjectType.PeerService or ObjectType.ClientService => "Service",
             ObjectType.DisruptionBudget => "PodDisruptionBudget",
@@ -34,17 +37,30 @@ internal readonly record struct ObjectId(ObjectType Type, int Index = 0)
 
     public static ObjectId ForMember(int index) => new(ObjectType.StatefulSet, index);
 
-    /// <summary>Lists the objects of a cluster in the order of their creation.</summary>
+    /// <summary>Lists the objects that a cluster can have, in the order of their creation.</summary>
     public static IEnumerable<ObjectId> List(int size) =>
         Enum.GetValues<ObjectType>()
             .Where(type => type != ObjectType.StatefulSet)
             .Select(type => new ObjectId(type))
             .Concat(Enumerable.Range(0, size).Select(ForMember));
 
+    public static IEnumerable<ObjectId> ListRequired(ValkeyRecord record) =>
+        List(record.Size)
+            .Where(id =>
+                id.Type switch
+                {
+                    ObjectType.Authority => record.Spec.Tls is { MemberSecret: null },
+                    ObjectType.Certificate => record.Spec.Tls is not null,
+                    _ => true,
+                }
+            );
+
     public string GetName(ValkeyNames names) =>
         Type switch
         {
             ObjectType.Secret => names.Secret,
+            ObjectType.Authority => names.Authority,
+            ObjectType.Certificate => names.Certificate,
             ObjectType.Settings => names.Settings,
             ObjectType.PeerService => names.PeerService,
             ObjectType.StatefulSet => names.GetMember(Index),
@@ -58,7 +74,7 @@ internal readonly record struct ObjectId(ObjectType Type, int Index = 0)
         var (namespaceName, name) = (names.Cluster.Namespace, GetName(names));
         return Type switch
         {
-            ObjectType.Secret => view.Secrets!.Find(namespaceName, name),
+            ObjectType.Secret or ObjectType.Authority or ObjectType.Certificate => view.Secrets!.Find(namespaceName, name),
             ObjectType.Settings => view.ConfigMaps.Find(namespaceName, name),
             ObjectType.NetworkPolicy => view.NetworkPolicies!.Find(namespaceName, name),
             ObjectType.DisruptionBudget => view.DisruptionBudgets.Find(namespaceName, name),
@@ -74,15 +90,24 @@ internal readonly record struct ObjectId(ObjectType Type, int Index = 0)
     {
         var (type, spec) = (Type, record.Spec);
         var restore = type == ObjectType.StatefulSet && record.Operation is Operation.Bootstrap ? spec.Restore : null;
+        var tlsMode = spec.Tls is null ? null : $"{spec.TlsMode}";
         return ResultCache
             .For(spec)
-            .GetOrCompute((type, record.Size, restore, record.HeldMaxMemory), inputs: null, () => ContentDigest.Compute(ListSettings()));
+            .GetOrCompute(
+                (type, record.Size, restore, record.HeldMaxMemory),
+                inputs: null,
+                () => ContentDigest.Compute([.. ListSettings().OfType<string>()])
+            );
 
-        string[] ListSettings() =>
+        // A setting that a cluster does not use is null, so that a new field changes no existing hash.
+        string?[] ListSettings() =>
             type switch
             {
+                ObjectType.Secret => [spec.Metrics is null ? null : "metrics"],
+                ObjectType.Certificate when spec.Tls is { } tls => [JsonSerializer.Serialize(tls with { IsRequired = true })],
                 ObjectType.Settings => [record.Settings.Text],
-                ObjectType.NetworkPolicy => [spec.Clients ?? ""],
+                ObjectType.PeerService or ObjectType.ClientService => [tlsMode],
+                ObjectType.NetworkPolicy => [spec.Clients ?? "", tlsMode, spec.Metrics is null ? null : "metrics"],
                 ObjectType.DisruptionBudget => [$"{record.Size}"],
                 ObjectType.StatefulSet =>
                 [
@@ -92,7 +117,10 @@ internal readonly record struct ObjectId(ObjectType Type, int Index = 0)
                     JsonSerializer.Serialize(spec.Resources),
                     JsonSerializer.Serialize(spec.Pods),
                     JsonSerializer.Serialize(restore),
-                    .. spec.StartSettings is null ? Array.Empty<string>() : [spec.StartSettings.Text],
+                    spec.StartSettings?.Text,
+                    tlsMode,
+                    spec.Metrics is null ? null : JsonSerializer.Serialize(spec.Metrics),
+                    spec.WritesNoFiles ? "no files" : null,
                 ],
                 _ => [],
             };

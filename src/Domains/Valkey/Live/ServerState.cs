@@ -1,4 +1,5 @@
 using GitOpsOperator.Domains.Valkey.Spec;
+using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Domains.Valkey.Live;
 
@@ -45,8 +46,20 @@ internal sealed record ServerState(string RunId, int? Follows, Version Version)
 
     public ServerUsers? Users { get; init; }
 
-    /// <summary>True if the passwords or permissions for applications must be applied.</summary>
-    public bool HasOutdatedAccess { get; init; }
+    /// <summary>True if a user's passwords differ from its Secret.</summary>
+    public bool HasOutdatedPasswords { get; init; }
+
+    /// <summary>True if the users or their permissions differ from the accepted spec.</summary>
+    public bool HasOtherPermissions { get; init; }
+
+    /// <summary>True if the server replicates another member over TLS.</summary>
+    public bool HasTlsLink { get; init; }
+
+    /// <summary>The serial number of the certificate that the server has loaded.</summary>
+    public string? CertificateSerial { get; init; }
+
+    /// <summary>The manual changes to settings that the pod determines.</summary>
+    public ValueList<SettingEdit> Edits { get; init; } = [];
 
     public bool IsHandingOver { get; init; }
 
@@ -102,3 +115,5 @@ internal sealed record ServerState(string RunId, int? Follows, Version Version)
 
     public bool CanBeImported => IsPrimary && !IsIncompatible;
 }
+
+internal sealed record SettingEdit(string Name, string Found, string Expected);

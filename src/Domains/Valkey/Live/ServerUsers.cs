@@ -7,37 +7,33 @@ namespace GitOpsOperator.Domains.Valkey.Live;
 /// <summary>A response to <c>ACL LIST</c>. This is not a record, so that logs and recordings omit the hashes of passwords.</summary>
 internal sealed class ServerUsers(string[] lines)
 {
-    private const string ClientUser = "default";
-
-    /// <summary>The permissions with which the pods of earlier releases start.</summary>
-    private const string BasicRules = "on ~* &* +@all -@admin";
-
-    /// <summary>The permissions in <c>start.sh</c>. They exclude <c>CONFIG GET</c>, which reveals the internal password.</summary>
-    private const string Rules =
-        BasicRules
-        + " +role +lastsave +client|list +slowlog|get +slowlog|len +commandlog|get +commandlog|len"
-        + " +latency|latest +latency|history +latency|histogram +latency|doctor";
+    /// <summary>The permissions of the default user in the pods of earlier releases.</summary>
+    public const string BasicRules = "~* &* +@all -@admin";
 
     /// <summary>The flags that the server adds by itself.</summary>
     private static readonly string[] ImpliedFlags = ["sanitize-payload", "alldbs"];
 
-    private IEnumerable<string> ClientWords =>
-        lines.Select(line => line.Split(' ')).Where(words => words[1] == ClientUser).SelectMany(words => words[2..]);
+    private readonly Dictionary<string, string[]> _words = lines
+        .Select(line => line.Split(' '))
+        .ToDictionary(words => words[1], words => words[2..]);
 
-    public bool HasCurrentRules => HasRules(Rules);
+    /// <summary>The names of all users except the operator's own.</summary>
+    public IEnumerable<string> Names => _words.Keys.Where(name => name != ValkeyNames.InternalUser);
 
-    public bool HasEditedRules => !HasCurrentRules && !HasRules(BasicRules);
-
-    public IEnumerable<string> OtherUsers => lines.Select(line => line.Split(' ')[1]).Except([ClientUser, ValkeyNames.InternalUser]);
+    /// <summary>The names of the users whose connections belong on the primary.</summary>
+    public IEnumerable<string> Applications => Names.Where(name => name != ValkeyUser.ExporterName);
 
     /// <summary>Established connections stay authenticated.</summary>
-    public static string[] CreateSetCommand(string[] passwords) =>
-        ["ACL", "SETUSER", ClientUser, "reset", .. passwords.Select(Hash), .. Rules.Split(' ')];
+    public static string[] CreateSetCommand(ValkeyUser user, string[] passwords) =>
+        ["ACL", "SETUSER", user.Name, "reset", "on", "resetchannels", .. passwords.Select(Hash), .. user.Rules.Split(' ')];
 
-    public bool AcceptsExactly(string[] passwords) => ClientWords.Where(IsHash).ToHashSet().SetEquals(passwords.Select(Hash));
+    public bool AcceptsExactly(string user, string[] passwords) =>
+        ListWords(user).Where(IsHash).ToHashSet().SetEquals(passwords.Select(Hash));
 
-    private bool HasRules(string rules) =>
-        ClientWords.Where(word => !IsHash(word)).Except(ImpliedFlags).ToHashSet().SetEquals(rules.Split(' '));
+    public bool HasRules(string user, string rules) =>
+        string.Join(' ', ListWords(user).Where(word => !IsHash(word) && !ImpliedFlags.Contains(word))) == $"on {rules}";
+
+    private string[] ListWords(string user) => _words.GetValueOrDefault(user, []);
 
     private static bool IsHash(string word) => word.StartsWith('#');
 

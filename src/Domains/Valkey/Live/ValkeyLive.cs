@@ -1,5 +1,6 @@
 using GitOpsOperator.Domains.Valkey.Spec;
 using GitOpsOperator.Drift.Comparison;
+using GitOpsOperator.Reconcile.Certificates;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Members;
 using GitOpsOperator.Reconcile.Restarts;
@@ -52,8 +53,11 @@ internal sealed record ValkeyLive(ClusterKey Cluster)
     /// <summary>The cause of the last failed handover, while the operator pauses its attempts.</summary>
     public string? HandoverError { get; init; }
 
-    /// <summary>The reason why the accepted password cannot be read. No member can start without it.</summary>
+    /// <summary>The reason why an accepted password cannot be read. A new member would reject its user.</summary>
     public string? PasswordError { get; init; }
+
+    /// <summary>Null if the cluster has no record.</summary>
+    public CertificateLive? Certificate { get; init; }
 
     public PodCheck? PodCheck { get; init; }
 
@@ -165,6 +169,13 @@ internal sealed record ValkeyLive(ClusterKey Cluster)
     public string? FindTemplate(MemberLive member) =>
         member.Pod is { IsTerminating: false } pod ? pod.Hash : Objects.GetValueOrDefault(ObjectId.ForMember(member.Index));
 
+    /// <summary>
+    /// Returns true if one member should replicate another over TLS. A detached member does not, because a server could block in a
+    /// handshake with itself.
+    /// </summary>
+    public bool CanLinkOverTls(int index, int? follows) =>
+        follows is >= 0 and { } upstream && upstream != index && Slots[index].HasTls && Slots[upstream].HasTls;
+
     public ValkeyLive WithMember(int index, Func<MemberLive, MemberLive> change) =>
         this with
         {
@@ -216,6 +227,11 @@ internal sealed record MemberLive(int Index)
     /// <summary>Set only within a plan, for a member that was already stalled. The plan does not expect it to recover.</summary>
     public bool StaysUnhealthy { get; init; }
 
+    /// <summary>Set only within a plan, for a restarting member whose volume stores a link over TLS.</summary>
+    public bool StoresTlsLink { get; init; }
+
+    public bool HasTls => Pod is { Tls: not TlsMode.Disabled };
+
     public bool HasLastingFailure => IsOverdue || StaysUnhealthy;
 
     /// <summary>True if new clients could not connect for the grace period, so a step on the member needs no window.</summary>
@@ -238,6 +254,13 @@ internal sealed record PodLive(string Uid, string? Hash, bool IsRunning, bool Is
     public string? TemplateMemoryLimit { get; init; }
 
     public string? PasswordSecret { get; init; }
+
+    public TlsMode Tls { get; init; }
+
+    public bool WritesNoFiles { get; init; }
+
+    /// <summary>True if the pod has the start script of an earlier release, which discards the stored users.</summary>
+    public bool ForgetsUsers { get; init; }
 
     public string? Address { get; init; }
 

@@ -1,3 +1,5 @@
+using System.Collections.Immutable;
+using GitOpsOperator.Domains.Valkey.Access;
 using GitOpsOperator.Domains.Valkey.Live;
 using GitOpsOperator.Domains.Valkey.Spec;
 using GitOpsOperator.Drift.Comparison;
@@ -5,84 +7,77 @@ using GitOpsOperator.Specs.Yaml;
 
 namespace GitOpsOperator.Domains.Valkey.Observing;
 
-/// <summary>Compares the users of the running servers with the Secret, and with the permissions for applications.</summary>
-/// <param name="passwords">The passwords in the Secret, or null if they were not read.</param>
-internal sealed class AccessDrift(ValkeyLive live, ValkeyRecord record, string[]? passwords)
+/// <summary>Compares the users of the running servers with the accepted spec and its Secrets.</summary>
+internal sealed class AccessDrift(ValkeyLive live, UserPasswords[] expected)
 {
-    private string Secret => record.Spec.PasswordSecret ?? live.Names.Secret;
-
-    /// <summary>A rotation is a requested change, so it applies in every mode.</summary>
-    public ImmutableArray<MemberLive> MarkOutdated(DriftMode mode)
-    {
-        return
-        [
-            .. live.Slots.Select(member =>
-                IsOutdated(member) ? member with { Server = member.Server! with { HasOutdatedAccess = true } } : member
-            ),
-        ];
-
-        bool IsOutdated(MemberLive member) =>
-            FindUsers(member) is { } users && (!users.AcceptsExactly(passwords!) || (mode == DriftMode.Correct && !users.HasCurrentRules));
-    }
+    public ImmutableArray<MemberLive> MarkOutdated() => [.. live.Slots.Select(MarkOutdated)];
 
     public IEnumerable<DriftFact> Detect() => live.Members.SelectMany(Compare).Distinct();
 
+    private MemberLive MarkOutdated(MemberLive member)
+    {
+        if (member.Server is not { Users: { } users } server)
+        {
+            return member;
+        }
+
+        var comparable = expected.Where(entry => entry.AppliesTo(member)).ToList();
+        var marked = server with
+        {
+            HasOutdatedPasswords = comparable.Exists(entry => !users.AcceptsExactly(entry.User.Name, entry.Passwords!)),
+            HasOtherPermissions =
+                comparable.Exists(entry => !users.HasRules(entry.User.Name, entry.User.Rules)) || ListUnknown(users).Any(),
+        };
+        return member with { Server = marked };
+    }
+
     private IEnumerable<DriftFact> Compare(MemberLive member)
     {
-        if (FindUsers(member) is not { } users)
+        var facts = expected.SelectMany(entry => CompareUser(member, entry));
+        return member.Server?.Users is { } users && live.Record!.IsApplied
+            ? facts.Concat(ListUnknown(users).Select(name => CreateUserFact(member, DisplayText.Shorten(name), "absent", "present")))
+            : facts;
+    }
+
+    private IEnumerable<DriftFact> CompareUser(MemberLive member, UserPasswords entry)
+    {
+        var (user, target, path) = (entry.User, $"Secret/{entry.User.Secret}", $"data.{entry.User.Key}");
+        if (!entry.AppliesTo(member) || member.Server?.Users is not { } users)
         {
-            yield return DriftFact.CreateNotChecked($"Secret/{Secret}", ValkeyNames.PasswordPath, ExplainNotChecked());
+            yield return DriftFact.CreateNotChecked(target, path, ExplainNotChecked(entry));
             yield break;
         }
 
-        if (!users.AcceptsExactly(passwords!))
+        // A new or emptied member gets its users from the operator, so a missing user is not a manual change.
+        if (!users.AcceptsExactly(user.Name, entry.Passwords!))
         {
-            yield return new(
-                $"Secret/{Secret}",
-                ValkeyNames.PasswordPath,
-                DriftClass.Intent,
-                "the Secret's passwords",
-                "other passwords",
-                null,
-                Reverts: false,
-                "applied without a restart"
-            );
+            const string Action = "applied without a restart";
+            yield return new(target, path, DriftClass.Intent, "the Secret's passwords", "other passwords", null, Reverts: false, Action);
         }
 
-        if (users.HasEditedRules)
+        var hasEarlierDefault = user.Name == ValkeyUser.DefaultName && users.HasRules(user.Name, ServerUsers.BasicRules);
+        if (live.Record!.IsApplied && users.Names.Contains(user.Name) && !users.HasRules(user.Name, user.Rules) && !hasEarlierDefault)
         {
-            yield return CreateUserFact("default", "standard permissions", "other permissions", "corrected");
+            yield return CreateUserFact(member, user.Name, "the manifest's permissions", "other permissions");
         }
-
-        foreach (var user in users.OtherUsers)
-        {
-            yield return CreateUserFact(
-                DisplayText.Shorten(user),
-                "absent",
-                "present",
-                "not corrected: the user exists until the member restarts"
-            );
-        }
-
-        DriftFact CreateUserFact(string user, string expected, string found, string action) =>
-            new(
-                ValkeyStateDrift.Servers,
-                $"{live.Names.GetMember(member.Index)}.users.{user}",
-                DriftClass.Domain,
-                expected,
-                found,
-                null,
-                Reverts: false,
-                action
-            );
     }
 
-    /// <summary>A pod that refers to another Secret gets the password with its restart.</summary>
-    private ServerUsers? FindUsers(MemberLive member) =>
-        passwords is not null && member.Pod?.PasswordSecret == Secret ? member.Server?.Users : null;
+    private IEnumerable<string> ListUnknown(ServerUsers users) => users.Names.Except(expected.Select(entry => entry.User.Name));
 
-    private string ExplainNotChecked() =>
-        (live.HasPrimary, passwords) switch
+    private DriftFact CreateUserFact(MemberLive member, string user, string wanted, string found) =>
+        new(
+            ValkeyStateDrift.Servers,
+            $"{live.Names.GetMember(member.Index)}.users.{user}",
+            DriftClass.Domain,
+            wanted,
+            found,
+            null,
+            Reverts: false,
+            "corrected"
+        );
+
+    private string ExplainNotChecked(UserPasswords entry) =>
+        (live.HasPrimary, entry.Passwords) switch
         {
             (false, _) => "the cluster has no primary",
             (_, null) => "the password cannot be read",

@@ -2,16 +2,18 @@ using GitOpsOperator.Domains.Valkey.Access;
 using GitOpsOperator.Domains.Valkey.Live;
 using GitOpsOperator.Domains.Valkey.Planning;
 using GitOpsOperator.Domains.Valkey.Rendering;
+using GitOpsOperator.Domains.Valkey.Spec;
 using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Members;
 using GitOpsOperator.Reconcile.Modules;
 using GitOpsOperator.Reconcile.Restarts;
 using GitOpsOperator.Reconcile.Writing;
+using k8s.Models;
 
 namespace GitOpsOperator.Domains.Valkey.Observing;
 
-/// <summary>Checks the namespace and the passwords that a manifest needs before it starts pods.</summary>
+/// <summary>Checks the namespace and the Secrets that a manifest needs before it is accepted.</summary>
 internal sealed class ManifestPrerequisites(DomainServices services, KubernetesView view)
 {
     /// <summary>Returns null if nothing is missing.</summary>
@@ -22,33 +24,84 @@ internal sealed class ManifestPrerequisites(DomainServices services, KubernetesV
             return new(RefusedWrite.CreateMissingNamespaceBlocker(desired.Cluster.Namespace), null);
         }
 
-        var queries = new ServerQueries(services, view, live.Names);
+        var secrets = new ClusterSecrets(services, view, live.Names);
+        return await CheckGeneratedNamesAsync(secrets, desired, live, cancellationToken)
+            ?? await CheckPasswordsAsync(secrets, desired, live.Names, cancellationToken)
+            ?? await CheckCertificateAsync(secrets, desired.Spec.Tls, live.Names, cancellationToken);
+    }
 
-        // The cache holds only the operator's own Secrets.
-        var isForeign = live.Objects.ContainsKey(new(ObjectType.Secret)) ? false : await queries.HasForeignSecretAsync(cancellationToken);
-        if (isForeign is null)
+    /// <summary>The cache holds only the operator's own Secrets.</summary>
+    private static async Task<PodCheck?> CheckGeneratedNamesAsync(
+        ClusterSecrets secrets,
+        ValkeyDesired desired,
+        ValkeyLive live,
+        CancellationToken cancellationToken
+    )
+    {
+        var missing = ObjectId
+            .ListRequired(desired.CreateRecord())
+            .Where(id => id.Kind == V1Secret.KubeKind && !live.Objects.ContainsKey(id));
+        foreach (var name in missing.Select(id => id.GetName(live.Names)))
         {
-            return PodCheck.CreatePending($"cannot read Secret {live.Names.Secret}");
-        }
+            var isForeign = await secrets.IsForeignAsync(name, cancellationToken);
+            if (isForeign is null)
+            {
+                return PodCheck.CreatePending($"cannot read Secret {name}");
+            }
 
-        if (isForeign.Value)
-        {
-            var reason = $"Secret {live.Names.Secret} has another owner, and the operator needs that name for its internal password";
-            return new(new(ReconcileBlockers.ForeignObjects, reason, "Move your password to a Secret with another name"), null);
-        }
-
-        // The API server accepts a pod whose Secret does not exist.
-        if (
-            desired.Spec.PasswordSecret is not null
-            && await queries.TryReadClientPasswordsAsync(desired.Spec, cancellationToken) is (null, var error)
-        )
-        {
-            return error is null
-                ? PodCheck.CreatePending("cannot read its password")
-                : new(ValkeyBlockers.CreatePasswordBlocker(error), null);
+            if (isForeign.Value)
+            {
+                var reason = $"Secret {name} has another owner, and the operator needs that name";
+                return new(new(ReconcileBlockers.ForeignObjects, reason, "Move your data to a Secret with another name"), null);
+            }
         }
 
         return null;
+    }
+
+    /// <summary>The API server accepts a pod whose Secret does not exist.</summary>
+    private static async Task<PodCheck?> CheckPasswordsAsync(
+        ClusterSecrets secrets,
+        ValkeyDesired desired,
+        ValkeyNames names,
+        CancellationToken cancellationToken
+    )
+    {
+        var users = ValkeyUser
+            .List(desired.Spec with { Metrics = null }, names)
+            .Where(user => user.Name != ValkeyUser.DefaultName || desired.Spec.PasswordSecret is not null);
+        return Array.Find(await secrets.TryReadPasswordsAsync(users, cancellationToken), entry => entry.Passwords is null) switch
+        {
+            null => null,
+            { Error: { } error } => new(ValkeyBlockers.CreatePasswordBlocker(error), null),
+            _ => PodCheck.CreatePending("cannot read its password"),
+        };
+    }
+
+    private async Task<PodCheck?> CheckCertificateAsync(
+        ClusterSecrets secrets,
+        ValkeyTls? tls,
+        ValkeyNames names,
+        CancellationToken cancellationToken
+    )
+    {
+        if (tls?.MemberSecret is not { } name)
+        {
+            return null;
+        }
+
+        var certificates = new MemberCertificates(secrets, names, services.Time.GetUtcNow());
+        try
+        {
+            await certificates.ReadSourceAsync(name, cancellationToken);
+            return null;
+        }
+        catch (IOException error)
+        {
+            return error is HttpIOException
+                ? PodCheck.CreatePending("cannot read its certificate")
+                : new(certificates.CreateBlocker(tls, error.Message), null);
+        }
     }
 
     private Task<bool> IsNamespaceMissingAsync(ValkeyDesired desired, CancellationToken cancellationToken)

@@ -5,6 +5,7 @@ using GitOpsOperator.Domains.Valkey.Spec;
 using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Drift.Owners;
 using GitOpsOperator.Reconcile.Caching;
+using GitOpsOperator.Reconcile.Certificates;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Modules;
 using GitOpsOperator.Reconcile.Pods;
@@ -140,6 +141,9 @@ internal sealed class ValkeyObserver(DomainServices services, KubernetesView vie
                 MemoryLimit = ReadMemoryLimit(pod, container),
                 TemplateMemoryLimit = FindVariable(pod, ValkeyNames.MemoryLimitVariable)?.Value,
                 PasswordSecret = FindVariable(pod, ValkeyNames.PasswordVariable)?.ValueFrom?.SecretKeyRef?.Name,
+                Tls = Enum.TryParse<TlsMode>(FindVariable(pod, ValkeyNames.TlsVariable)?.Value, out var mode) ? mode : TlsMode.Disabled,
+                WritesNoFiles = FindVariable(pod, ValkeyNames.NoFilesVariable) is not null,
+                ForgetsUsers = !KeepsUsers(pod),
                 IsTerminating = pod.DeletionTimestamp() is not null,
                 IsStranded =
                     PodMessages.IsNodeUnresponsive(pod) || pod.DeletionTimestamp() < services.Time.GetUtcNow().UtcDateTime - DeletionLimit,
@@ -166,6 +170,11 @@ internal sealed class ValkeyObserver(DomainServices services, KubernetesView vie
         var text = $"{(status?.Resources?.Limits ?? requested?.Limits)?.AsReadOnly().GetValueOrDefault("memory")}";
         return Quantity.TryParse(text, out var limit) ? $"{limit.Units}" : "0";
     }
+
+    private static bool KeepsUsers(V1Pod pod) =>
+        (pod.Spec?.Containers ?? [])
+            .SelectMany(container => container.Command ?? [])
+            .Any(word => word.Contains("stored_users", StringComparison.Ordinal));
 
     private static V1EnvVar? FindVariable(V1Pod pod, string name) =>
         pod

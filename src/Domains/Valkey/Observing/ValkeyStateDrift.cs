@@ -45,6 +45,7 @@ internal sealed class ValkeyStateDrift(ValkeyDesired desired, ValkeyLive live, V
         (string Name, string Live, string Git)[] values =
         [
             .. record.Spec.Settings.DescribeChangesFrom(settings),
+            .. server.Edits.Select(edit => (edit.Name, edit.Found, edit.Expected)),
             (Role, DescribeRole(server.Follows), DescribeRole(member.Index == record.Primary ? null : record.Primary)),
             (ServerQueries.Fence, DescribeFence(server), record.IsFenced ? "1" : "0"),
         ];

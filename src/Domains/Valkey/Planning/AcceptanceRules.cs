@@ -1,5 +1,6 @@
 using GitOpsOperator.Domains.Valkey.Live;
 using GitOpsOperator.Domains.Valkey.Steps;
+using GitOpsOperator.Reconcile.Certificates;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Members;
 using GitOpsOperator.Reconcile.Reviews;
@@ -101,14 +102,31 @@ internal static class AcceptanceRules
             );
         }
 
+        if (WouldCutOffClients(context))
+        {
+            return new Refused(
+                ReconcileBlockers.ClientsCutOff,
+                "cannot switch directly between plaintext and required TLS, because neither clients nor replicas could connect",
+                "Set tls: {client: {mode: Allowed}}, wait for Converged, and switch the clients. Then commit this change again"
+            );
+        }
+
         // A rejection that concerns only a pending restart must not block repairs, such as a larger volume.
-        var changesPods = context.Desired.Spec.Size > context.Accepted.Size || context.Record.ChangesPods(context.Desired.Spec);
+        var next = context.Desired.Spec;
+        var needsCheck = next.Size > context.Accepted.Size || context.Record.ChangesPods(next) || context.Accepted.ChangesSecrets(next);
         return context.Live.PodCheck switch
         {
-            _ when !changesPods => null,
+            _ when !needsCheck => null,
             { Rejection: { } rejection } => new Blocked(rejection),
             _ => context.Live.Members.Any(member => member.IsDown) ? null : PodStartChecks.WaitForDryRun(context),
         };
+    }
+
+    private static bool WouldCutOffClients(PlanningContext context)
+    {
+        var next = context.Desired.Spec.TlsMode;
+        var inUse = context.Live.Members.Select(member => member.Pod?.Tls ?? context.Accepted.TlsMode);
+        return !context.IsNew && next != TlsMode.Allowed && inUse.Any(mode => mode != TlsMode.Allowed && mode != next);
     }
 
     /// <summary>Only the restore can replace a file that the server cannot load, so a restore cannot be cancelled.</summary>

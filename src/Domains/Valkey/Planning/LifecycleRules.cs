@@ -3,6 +3,7 @@ using GitOpsOperator.Domains.Valkey.Spec;
 using GitOpsOperator.Domains.Valkey.Steps;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Members;
+using k8s.Models;
 using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Domains.Valkey.Steps.ValkeyStep>;
 
 namespace GitOpsOperator.Domains.Valkey.Planning;
@@ -94,7 +95,7 @@ internal static class LifecycleRules
             : null;
     }
 
-    /// <summary>Keeps the record and the Secret, so that removing the tombstone starts the cluster again from its volumes.</summary>
+    /// <summary>Keeps the record and the Secrets, so that removing the tombstone starts the cluster again from its volumes.</summary>
     public static Decision<ValkeyStep>? Delete(PlanningContext context)
     {
         if (!context.Desired.Deletes(context.Live.Record))
@@ -114,7 +115,7 @@ internal static class LifecycleRules
             .List(ValkeyNames.MaxMembers)
             .Reverse()
             .Prepend(ObjectId.ForMember(live.Primary.Index))
-            .Where(id => id.Type != ObjectType.Secret && live.Objects.ContainsKey(id));
+            .Where(id => id.Kind != V1Secret.KubeKind && live.Objects.ContainsKey(id));
         if (remaining.ToList() is [var next, ..])
         {
             return live.Terminating.Contains(next)
@@ -189,6 +190,11 @@ internal static class LifecycleRules
         if (context.Live.PasswordError is { } error)
         {
             return new Blocked(ValkeyBlockers.CreatePasswordBlocker(error));
+        }
+
+        if (context.Live.Certificate?.Error is { } certificateError)
+        {
+            return new Blocked(certificateError);
         }
 
         if (context.Desired.Document.Tombstone is not null)

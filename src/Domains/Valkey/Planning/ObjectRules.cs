@@ -10,11 +10,13 @@ namespace GitOpsOperator.Domains.Valkey.Planning;
 internal static class ObjectRules
 {
     private static readonly ObjectId Settings = new(ObjectType.Settings);
+    private static readonly ObjectId Authority = new(ObjectType.Authority);
+    private static readonly ObjectId Certificate = new(ObjectType.Certificate);
 
     public static Decision<ValkeyStep>? Apply(PlanningContext context) =>
         ChooseFirstAllowed(
             context,
-            from id in ObjectId.List(context.Record.Size)
+            from id in ObjectId.ListRequired(context.Record)
             where NeedsApply(context, id)
             select (id.GetTarget(context.Live.Names), (ValkeyStep)new ApplyObject(id))
         );
@@ -128,6 +130,20 @@ internal static class ObjectRules
             return DataChecks.Check(context, context.Accepted) ?? DataChecks.FitFilesIntoMemory(context, primary);
         }
 
+        if (
+            target == Authority.GetTarget(live.Names)
+            && !live.Objects.ContainsKey(Authority)
+            && live.Certificate is { HasGeneratedCa: true }
+        )
+        {
+            return new Blocked(ValkeyBlockers.CreateAuthorityBlocker(live.Names, $"Secret {live.Names.Authority} is missing"));
+        }
+
+        if (target == Certificate.GetTarget(live.Names) && live.Certificate?.Error is { } error)
+        {
+            return new Blocked(error);
+        }
+
         if (target != Settings.GetTarget(live.Names) || !live.Objects.ContainsKey(Settings))
         {
             return null;
@@ -151,6 +167,7 @@ internal static class ObjectRules
         var awaitsRestart =
             id.Type == ObjectType.StatefulSet && !endsRestore && (context.IsOutdated(member) || (member.Pod is null && !MayRepair()));
         return hash is null
+            || (id == Certificate && context.Live.Certificate is { IsOutdated: true })
             || NeedsNewRendering(context, id)
             || (hash != id.ComputeHash(context.Record) && !awaitsRestart && !IsProtected(context, id.GetTarget(context.Live.Names)));
 

@@ -34,7 +34,8 @@ internal sealed record PlanningContext(ValkeyDesired Desired, ValkeyLive Live, F
     public bool IsOutdated(MemberLive member) => member.Pod is { } pod && pod.Hash != Record.ComputeTemplateHash();
 
     public bool NeedsRestart(MemberLive member) =>
-        member.Pod is { IsTerminating: false } pod && (IsOutdated(member) || pod.IsRestartDue || RunsWithManualEdit(member));
+        member.Pod is { IsTerminating: false } pod
+        && (IsOutdated(member) || pod.IsRestartDue || RunsWithManualEdit(member) || (pod.ForgetsUsers && Accepted.Users is not null));
 
     /// <summary>Returns null if the effect is approved. The newest revision counts too, so that no wave delays a failover.</summary>
     public Decision<ValkeyStep>? RequireApproval(DataEffect effect)

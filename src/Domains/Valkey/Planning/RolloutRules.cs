@@ -1,4 +1,5 @@
 using GitOpsOperator.Domains.Valkey.Live;
+using GitOpsOperator.Domains.Valkey.Spec;
 using GitOpsOperator.Domains.Valkey.Steps;
 using GitOpsOperator.Reconcile.Deciding;
 using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Domains.Valkey.Steps.ValkeyStep>;
@@ -36,6 +37,7 @@ internal static class RolloutRules
                 ?? RestartReplica(context)
                 ?? MovePrimary(context)
                 ?? context.WaitUntilHealthy(context.Live.Members)
+                ?? EncryptLink(context.Live)
                 ?? ObjectRules.WaitForRemoval(
                     context,
                     context.Live.Slots.Skip(context.Record.Size).Where(slot => slot is not { Pod: null, Claim.IsForeign: true })
@@ -67,9 +69,7 @@ internal static class RolloutRules
     public static Decision<ValkeyStep>? ApplySettings(PlanningContext context)
     {
         var member = context.Live.Members.FirstOrDefault(member =>
-            member.Server is { IsLoading: false, Settings: { } settings }
-            && settings != context.Record.Settings
-            && context.Record.Settings.ListChangesFrom(settings).Any()
+            member.Server is { IsLoading: false, Settings: { } settings } server && (server.Edits.Count > 0 || IsOutdated(settings))
         );
 
         // The checks cover only the recorded primary's data.
@@ -77,12 +77,20 @@ internal static class RolloutRules
         return member is not null && mayApply && DataChecks.Check(context, context.Accepted) is null
             ? new Act(new ApplySettings(member.Index))
             : null;
+
+        bool IsOutdated(ServerSettings settings) =>
+            settings != context.Record.Settings && context.Record.Settings.ListChangesFrom(settings).Any();
     }
 
-    public static Decision<ValkeyStep>? ApplyAccess(PlanningContext context) =>
-        context.Live.Members.FirstOrDefault(member => member.Server is { HasOutdatedAccess: true }) is { } outdated
-            ? new Act(new ApplyAccess(outdated.Index))
-            : null;
+    /// <summary>A changed password applies in every mode. The step also stores the member's role, so it needs an undisputed primary.</summary>
+    public static Decision<ValkeyStep>? ApplyAccess(PlanningContext context)
+    {
+        var outdated = context.Live.Members.FirstOrDefault(member =>
+            member.Server is { IsLoading: false } server
+            && (server.HasOutdatedPasswords || (server.HasOtherPermissions && !context.KeepsDrift))
+        );
+        return outdated is not null && FailoverRules.HasUndisputedPrimary(context) ? new Act(new ApplyAccess(outdated.Index)) : null;
+    }
 
     /// <summary>Kubernetes ignores the tag of an image that has a digest.</summary>
     public static Decision<ValkeyStep>? CheckVersions(PlanningContext context) =>
@@ -213,6 +221,13 @@ internal static class RolloutRules
         return WaitUntilStable(context, replicas)
             ?? (target is null ? PodStartChecks.Restart(context, primary) : HandOver(context, target));
     }
+
+    /// <summary>A member that has restarted with TLS keeps its stored link, because its primary may not have had TLS yet.</summary>
+    private static Act? EncryptLink(ValkeyLive live) =>
+        live.Replicas.FirstOrDefault(member => !member.Server!.HasTlsLink && live.CanLinkOverTls(member.Index, live.Primary.Index))
+            is { } replica
+            ? new(new AttachReplica(replica.Index))
+            : null;
 
     private static Decision<ValkeyStep> HandOver(PlanningContext context, MemberLive target)
     {

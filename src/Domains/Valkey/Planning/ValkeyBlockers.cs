@@ -1,3 +1,4 @@
+using GitOpsOperator.Domains.Valkey.Spec;
 using GitOpsOperator.Reconcile.Deciding;
 
 namespace GitOpsOperator.Domains.Valkey.Planning;
@@ -37,9 +38,13 @@ public static class ValkeyBlockers
     /// <remarks>Reduce the data or correct the limit, as the message describes.</remarks>
     public static readonly BlockerRule MemoryLimit = new("valkey-memory-limit");
 
-    /// <summary>The operator cannot read a password from the Secret that <c>spec.auth.secretName</c> names.</summary>
+    /// <summary>The operator cannot read a password from a Secret that <c>spec.auth</c> names.</summary>
     /// <remarks>Create the Secret with the key <c>password</c>, or correct the name.</remarks>
     public static readonly BlockerRule Password = new("valkey-password");
+
+    /// <summary>The CA or the Secret in <c>spec.tls.certificates</c> is unusable. The members keep their current certificate.</summary>
+    /// <remarks>Correct or restore the Secret in the message before that certificate expires.</remarks>
+    public static readonly BlockerRule Certificate = new("valkey-certificate");
 
     /// <summary>The primary has reached <c>maxmemory</c> and cannot evict keys, so it rejects new data.</summary>
     /// <remarks>Delete keys, provide more memory, or set <c>config.maxmemory-policy</c>.</remarks>
@@ -56,6 +61,13 @@ public static class ValkeyBlockers
     /// <summary>Includes a choice between several approvals, which has no single digest.</summary>
     internal static bool NeedsApproval(this Blocker blocker) => blocker.Kind == ReconcileBlockers.NeedsApproval;
 
-    internal static Blocker CreatePasswordBlocker(string error) =>
-        new(Password, error, "Provide the Secret, or correct spec.auth.secretName");
+    internal static Blocker CreatePasswordBlocker(string error) => new(Password, error, "Provide the Secret, or correct spec.auth");
+
+    internal static Blocker CreateAuthorityBlocker(ValkeyNames names, string error) =>
+        new(
+            Certificate,
+            $"cannot issue certificates, because {error}",
+            $"Restore Secret {names.Authority}. To create a new CA instead, delete it and Secret {names.Certificate}. "
+                + "Clients then cannot connect until they trust the new CA"
+        );
 }

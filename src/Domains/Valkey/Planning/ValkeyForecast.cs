@@ -112,12 +112,19 @@ internal static class ValkeyForecast
             yield return "Kubernetes cannot cancel a requested expansion, so the volumes may still grow";
         }
 
-        var isRotated =
-            steps.Any(step => step is RestartMember or SwitchOver)
-            && live.Drifts.Any(fact => fact is { Path: ValkeyNames.PasswordPath, IsDrift: true });
-        if (isRotated || record.Spec.PasswordSecret != desired.Spec.PasswordSecret)
+        if (record.Spec.PasswordSecret != desired.Spec.PasswordSecret)
         {
             yield return "clients need the new password as soon as the primary has moved or restarted";
+        }
+
+        if (record.Spec.Tls is { } current && desired.Spec.Tls is { } next && current.MemberSecret != next.MemberSecret)
+        {
+            yield return "clients that do not trust the CA of the new certificate can no longer connect";
+        }
+
+        foreach (var user in (record.Spec.Users ?? []).ExceptBy((desired.Spec.Users ?? []).Select(user => user.Name), user => user.Name))
+        {
+            yield return $"user {user.Name} is deleted, and its connections are closed";
         }
 
         if (record.Size == 1 && steps.Any(step => step is AddReplica) && live.IsNearlyFull(desired.Spec.Settings))

@@ -1,5 +1,7 @@
 using GitOpsOperator.Domains.Valkey.Live;
+using GitOpsOperator.Domains.Valkey.Spec;
 using GitOpsOperator.Domains.Valkey.Steps;
+using GitOpsOperator.Reconcile.Certificates;
 using GitOpsOperator.Reconcile.Members;
 
 namespace GitOpsOperator.Domains.Valkey.Planning;
@@ -20,6 +22,7 @@ internal static class ValkeyModel
             Write.Apply(var id) => WithoutDrift(live, id.GetTarget(live.Names)) with
             {
                 Objects = live.Objects.SetItem(id, id.ComputeHash(live.Record!)),
+                Certificate = id.Type == ObjectType.Certificate ? null : live.Certificate,
             },
             Write.Revert(var target) => WithoutDrift(live, target),
             Write.Delete(var id) when IsStranded(live, id) => live with { Terminating = live.Terminating.Add(id) },
@@ -30,7 +33,7 @@ internal static class ValkeyModel
                 member => member with { Pod = pod with { IsTerminating = true } }
             ),
             Write.DeletePod(var index) => WithoutDrift(live, $"Pod/{live.Names.GetPod(index)}")
-                .WithMember(index, member => new(index) { Claim = member.Claim }),
+                .WithMember(index, member => new(index) { Claim = member.Claim, StoresTlsLink = member.Server is { HasTlsLink: true } }),
             Write.DeleteClaim(var index) => live.WithMember(index, member => member with { Claim = null }),
             Write.ExpandClaim(var index, var size) => live.WithMember(index, member => Expand(member, size)),
             // A new primary neither repairs nor breaks the link of a stalled replica.
@@ -40,7 +43,7 @@ internal static class ValkeyModel
             ),
             Write.ToServer command => (live with { IsSettled = false }).WithMember(
                 command.Index,
-                member => member with { Server = Apply(member.Server!, command, live.Record!) }
+                member => member with { Server = Apply(member.Server!, command, live) }
             ),
             _ => throw new ArgumentOutOfRangeException(nameof(write)),
         };
@@ -58,29 +61,46 @@ internal static class ValkeyModel
     }
 
     /// <summary>Discards the failures that concern the previous spec, as <see cref="StepHistory"/> and the next observation do.</summary>
-    private static ValkeyLive Accept(ValkeyLive live, ValkeyRecord record) =>
-        live with
+    private static ValkeyLive Accept(ValkeyLive live, ValkeyRecord record)
+    {
+        var (before, after) = (live.Record?.Spec ?? record.Spec, record.Spec);
+        var changesUsers = before.Users != after.Users || before.Metrics is null != after.Metrics is null;
+        var keepsPasswords = before.PasswordSecret == after.PasswordSecret && !changesUsers;
+        var keepsCertificate = after.Tls is not null && before.Tls?.MemberSecret == after.Tls.MemberSecret;
+        return live with
         {
             Record = record,
             Source = live.Record is null || live.Record.Operation == record.Operation ? live.Source : default,
             HandoverError = null,
-            PasswordError = record.Spec.PasswordSecret == live.Record?.Spec.PasswordSecret ? live.PasswordError : null,
-            Slots = [.. live.Slots.Select(member => member with { HasAttemptedRewrite = false, FailedHandovers = 0 })],
+            PasswordError = keepsPasswords ? live.PasswordError : null,
+            Certificate = live.Certificate is { } certificate && !keepsCertificate ? certificate with { Error = null } : live.Certificate,
+            Slots = [.. live.Slots.Select(Reset)],
         };
 
-    private static ServerState Apply(ServerState server, Write.ToServer write, ValkeyRecord record) =>
+        MemberLive Reset(MemberLive member) =>
+            member with
+            {
+                HasAttemptedRewrite = false,
+                FailedHandovers = 0,
+                Server = member.Server is { } server && changesUsers ? server with { HasOtherPermissions = true } : member.Server,
+            };
+    }
+
+    private static ServerState Apply(ServerState server, Write.ToServer write, ValkeyLive live) =>
         write switch
         {
             Write.SetRole { Follows: var follows } => server with
             {
                 Follows = follows,
                 IsLinked = server.IsLinked && server.Follows == follows,
-                IsFenced = record.IsFenced,
+                HasTlsLink = live.CanLinkOverTls(write.Index, follows),
+                IsFenced = live.Record!.IsFenced,
             },
             Write.SetFence { IsFenced: var isFenced } => server with { IsFenced = isFenced, RequiresSeveralReplicas = false },
             Write.SetSettings { Settings: var settings } => server with
             {
                 Settings = settings,
+                Edits = [],
                 IsFull =
                     server is { IsFull: true, Settings: { } before }
                     && settings.GetMaxMemory() <= before.GetMaxMemory()
@@ -88,7 +108,7 @@ internal static class ValkeyModel
                 LacksCurrentFiles = server is { LacksCurrentFiles: true, HasRewriteError: true },
             },
             Write.HandOver { Target: var target } => server with { Follows = target, IsLinked = true, Silence = TimeSpan.Zero },
-            Write.SetAccess => server with { HasOutdatedAccess = false },
+            Write.SetAccess => server with { HasOutdatedPasswords = false, HasOtherPermissions = false },
             Write.AbortHandover => server with { IsHandingOver = false, Follows = null },
             Write.RewriteFiles => server with { MemoryToLoad = 0, HasRewriteError = false, LacksCurrentFiles = false },
             Write.Disconnect => server with { HasStrandedClients = false },
@@ -173,11 +193,12 @@ internal static class ValkeyModel
         var hasRole = member.Claim is { IsTerminating: false } && record.Operation is not Operation.Bootstrap;
         int? storedRole = member.Index == record.Primary ? null : record.Primary;
         var newClaim = record.Spec.Storage is MemberStorage.Persistent storage ? new ClaimLive(PlannedId, storage.Size) : null;
-        var (version, limit) = (record.Spec.Version, record.Spec.FormatMemoryLimit());
+        var (version, limit, tls) = (record.Spec.Version, record.Spec.FormatMemoryLimit(), record.Spec.TlsMode);
         if (hash != record.ComputeTemplateHash())
         {
             var twin = live.Slots.FirstOrDefault(other => other.Pod?.Hash == hash);
             (version, limit) = (twin?.Server?.Version ?? record.HighestVersion ?? version, twin?.Pod?.TemplateMemoryLimit ?? limit);
+            tls = twin?.Pod?.Tls ?? tls;
         }
 
         return new(member.Index)
@@ -186,6 +207,7 @@ internal static class ValkeyModel
             {
                 MemoryLimit = limit,
                 TemplateMemoryLimit = limit,
+                Tls = tls,
                 MountsBackup = record is { Operation: Operation.Bootstrap, Spec.Restore: not null },
             },
             Claim = hasRole ? member.Claim : newClaim,
@@ -193,6 +215,8 @@ internal static class ValkeyModel
             {
                 Settings = record.Settings,
                 IsFenced = hasRole && record.IsFenced,
+                HasTlsLink = hasRole && (tls == TlsMode.Required || (tls == TlsMode.Allowed && member.StoresTlsLink)),
+                HasOutdatedPasswords = !hasRole && ValkeyUser.List(record.Spec, live.Names).Count > 1,
             },
         };
     }

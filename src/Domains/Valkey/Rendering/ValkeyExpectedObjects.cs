@@ -2,6 +2,7 @@ using GitOpsOperator.Domains.Valkey.Live;
 using GitOpsOperator.Drift.Comparison;
 using GitOpsOperator.Reconcile.Drifts;
 using GitOpsOperator.Reconcile.Members;
+using k8s.Models;
 
 namespace GitOpsOperator.Domains.Valkey.Rendering;
 
@@ -15,7 +16,7 @@ internal sealed class ValkeyExpectedObjects(ValkeyDesired desired, ValkeyLive li
         new(
             live.Cluster,
             [
-                .. ObjectId.List(record.Size).Select(ExpectObject),
+                .. ObjectId.ListRequired(record).Select(ExpectObject),
                 .. live.Members.Select(ExpectPod),
                 .. live.Members.Select(ExpectClaim),
                 new MemberClaims($"data-valkey-{live.Cluster.Name}-", desired.Owner),
@@ -27,7 +28,12 @@ internal sealed class ValkeyExpectedObjects(ValkeyDesired desired, ValkeyLive li
         {
             Inputs = (desired, record, Routed),
             IsSameManifest = null,
-            WhenMissing = id.Type == ObjectType.Secret ? "not recreated, because the passwords would change" : "recreated",
+            WhenMissing = id.Type switch
+            {
+                ObjectType.Secret => "not recreated, because the passwords would change",
+                ObjectType.Authority => "not recreated while clients rely on it",
+                _ => "recreated",
+            },
             Interpret = fact => Interpret(id, fact),
         };
 
@@ -35,11 +41,16 @@ internal sealed class ValkeyExpectedObjects(ValkeyDesired desired, ValkeyLive li
     {
         if (fact.Path.Length == 0)
         {
-            return record.IsApplied ? fact : DriftFact.CreateNotChecked(fact.Target, "", "it is being created");
+            // A revert cannot produce the content of a Secret.
+            var missing = fact with
+            {
+                Reverts = fact.Reverts && id.Kind != V1Secret.KubeKind,
+            };
+            return record.IsApplied ? missing : DriftFact.CreateNotChecked(fact.Target, "", "it is being created");
         }
 
-        // The passwords are random, and the hash annotation depends on them.
-        return id.Type != ObjectType.Secret || fact.Path.StartsWith("metadata.labels", StringComparison.Ordinal) ? fact : null;
+        // Passwords and keys are random, and the hash annotation depends on them.
+        return id.Kind != V1Secret.KubeKind || fact.Path.StartsWith("metadata.labels", StringComparison.Ordinal) ? fact : null;
     }
 
     private ExpectedPod ExpectPod(MemberLive member) =>

@@ -1,5 +1,6 @@
 using GitOpsOperator.Domains.Valkey.Live;
 using GitOpsOperator.Domains.Valkey.Spec;
+using GitOpsOperator.Reconcile.Certificates;
 using GitOpsOperator.Reconcile.Members;
 using GitOpsOperator.Reconcile.Modules;
 using k8s.Models;
@@ -10,6 +11,8 @@ internal static class ValkeyPod
 {
     /// <summary>The ID of the user valkey in the official image.</summary>
     private const int UserId = 999;
+
+    private const string TlsVolume = "tls";
 
     public static V1PodSpec Render(ValkeyDesired desired, ValkeyRecord record, int index, Dictionary<string, string> selector)
     {
@@ -44,6 +47,22 @@ internal static class ValkeyPod
             pod.Volumes.Add(new() { Name = "data", EmptyDir = new() });
         }
 
+        if (spec.Tls is not null)
+        {
+            pod.Volumes.Add(
+                new()
+                {
+                    Name = TlsVolume,
+                    Secret = new() { SecretName = names.Certificate },
+                }
+            );
+        }
+
+        if (spec.Metrics is { } metrics)
+        {
+            pod.Containers.Add(RenderExporter(names, spec, metrics));
+        }
+
         if (record.Operation is Operation.Bootstrap && spec.Restore is { } restore)
         {
             var container = RenderContainer(ValkeyNames.RestoreContainer, "restore.sh", spec, mountedVolume: "backup");
@@ -68,6 +87,17 @@ internal static class ValkeyPod
         return pod;
     }
 
+    public static List<V1ContainerPort> ListPorts(ValkeySpec spec)
+    {
+        var (plaintext, tls) = (RenderPort("valkey", ValkeyNames.Port), RenderPort("valkey-tls", ValkeyNames.TlsPort));
+        return spec.TlsMode switch
+        {
+            TlsMode.Disabled => [plaintext],
+            TlsMode.Allowed => [plaintext, tls],
+            _ => [tls],
+        };
+    }
+
     /// <summary>A replica runs no command while it resolves its primary, and a missing name reaches the upstream resolver.</summary>
     private static void LimitLookups(V1PodDNSConfig config)
     {
@@ -81,15 +111,7 @@ internal static class ValkeyPod
     private static V1Container RenderServer(ValkeyNames names, ValkeySpec spec, int index)
     {
         var container = RenderContainer(ValkeyNames.Application, "start.sh", spec, mountedVolume: "config");
-        container.Ports =
-        [
-            new()
-            {
-                Name = "valkey",
-                ContainerPort = ValkeyNames.Port,
-                Protocol = "TCP",
-            },
-        ];
+        container.Ports = ListPorts(spec);
         container.Env =
         [
             new() { Name = "MEMBER_HOST", Value = names.GetHost(index) },
@@ -100,6 +122,24 @@ internal static class ValkeyPod
         if (spec.StartSettings is { } settings)
         {
             container.Env.Add(new() { Name = "MEMBER_SETTINGS", Value = settings.Text });
+        }
+
+        if (spec.Tls is not null)
+        {
+            container.Env.Add(new() { Name = ValkeyNames.TlsVariable, Value = $"{spec.TlsMode}" });
+            container.VolumeMounts.Add(
+                new()
+                {
+                    Name = TlsVolume,
+                    MountPath = "/tls",
+                    ReadOnlyProperty = true,
+                }
+            );
+        }
+
+        if (spec.WritesNoFiles)
+        {
+            container.Env.Add(new() { Name = ValkeyNames.NoFilesVariable, Value = "true" });
         }
 
         container.ReadinessProbe = new()
@@ -119,12 +159,7 @@ internal static class ValkeyPod
             Image = $"{spec.Repository}:{spec.Tag}",
             Command = RenderCommand(script),
             Resources = MemberResources.Render(spec.Resources),
-            SecurityContext = new()
-            {
-                AllowPrivilegeEscalation = false,
-                ReadOnlyRootFilesystem = true,
-                Capabilities = new() { Drop = ["ALL"] },
-            },
+            SecurityContext = RenderSecurityContext(),
             TerminationMessagePolicy = "FallbackToLogsOnError",
             VolumeMounts =
             [
@@ -136,6 +171,51 @@ internal static class ValkeyPod
                     ReadOnlyProperty = true,
                 },
             ],
+        };
+
+    /// <summary>The container has no probe, because an unready sidecar would remove the member from the Service.</summary>
+    private static V1Container RenderExporter(ValkeyNames names, ValkeySpec spec, ValkeyMetrics metrics)
+    {
+        var address =
+            spec.TlsMode == TlsMode.Required
+                ? $"rediss://{ValkeyNames.Loopback}:{ValkeyNames.TlsPort}"
+                : $"redis://{ValkeyNames.Loopback}:{ValkeyNames.Port}";
+        return new()
+        {
+            Name = ValkeyUser.ExporterName,
+            Image = metrics.Image,
+            Ports = [RenderPort("metrics", ValkeyNames.MetricsPort)],
+            Env =
+            [
+                new() { Name = "REDIS_ADDR", Value = address },
+                new() { Name = "REDIS_USER", Value = ValkeyUser.ExporterName },
+                RenderSecretVariable("REDIS_PASSWORD", names.Secret, ValkeyNames.ExporterPasswordKey),
+                new() { Name = "REDIS_EXPORTER_CONFIG_COMMAND", Value = "-" },
+                // That endpoint would send the password to any address that a caller names.
+                new() { Name = "REDIS_EXPORTER_DISABLE_SCRAPE_ENDPOINT", Value = "true" },
+                // The connection does not leave the pod, and a user's certificate need not name the loopback address.
+                new() { Name = "REDIS_EXPORTER_SKIP_TLS_VERIFICATION", Value = "true" },
+            ],
+            Resources = MemberResources.Render(metrics.Resources),
+            SecurityContext = RenderSecurityContext(),
+            TerminationMessagePolicy = "FallbackToLogsOnError",
+        };
+    }
+
+    private static V1SecurityContext RenderSecurityContext() =>
+        new()
+        {
+            AllowPrivilegeEscalation = false,
+            ReadOnlyRootFilesystem = true,
+            Capabilities = new() { Drop = ["ALL"] },
+        };
+
+    private static V1ContainerPort RenderPort(string name, int port) =>
+        new()
+        {
+            Name = name,
+            ContainerPort = port,
+            Protocol = "TCP",
         };
 
     private static List<string> RenderCommand(string script) => ["/bin/sh", "-c", DocumentTemplate.ReadResource(typeof(ValkeyPod), script)];

@@ -1,5 +1,3 @@
-using System.Security.Cryptography;
-using System.Text;
 using GitOpsOperator.Domains.Valkey.Live;
 using GitOpsOperator.Domains.Valkey.Spec;
 using GitOpsOperator.Drift.Cache;
@@ -32,7 +30,10 @@ internal sealed class ValkeyRendering(ValkeyDesired desired, ValkeyRecord record
     public IKubernetesObject<V1ObjectMeta> Render(ObjectId id, int? routed, IKubernetesObject<V1ObjectMeta>? existing) =>
         id.Type switch
         {
-            ObjectType.Secret => AddMetadata(id, RenderSecret(existing as V1Secret)),
+            ObjectType.Secret or ObjectType.Authority or ObjectType.Certificate => AddMetadata(
+                id,
+                new V1Secret { Data = (existing as V1Secret)?.Data }
+            ),
             ObjectType.Settings => AddMetadata(
                 id,
                 new V1ConfigMap { Data = new Dictionary<string, string> { ["valkey.conf"] = record.Settings.Text } }
@@ -46,7 +47,7 @@ internal sealed class ValkeyRendering(ValkeyDesired desired, ValkeyRecord record
                         ClusterIP = "None",
                         PublishNotReadyAddresses = true,
                         Selector = Selector,
-                        Ports = [RenderPort()],
+                        Ports = RenderPorts(),
                     },
                 }
             ),
@@ -58,7 +59,7 @@ internal sealed class ValkeyRendering(ValkeyDesired desired, ValkeyRecord record
                     {
                         Type = "ClusterIP",
                         Selector = SelectMember(routed == record.Primary ? routed : null),
-                        Ports = [RenderPort()],
+                        Ports = RenderPorts(),
                     },
                 }
             ),
@@ -141,17 +142,6 @@ internal sealed class ValkeyRendering(ValkeyDesired desired, ValkeyRecord record
         };
     }
 
-    private static V1Secret RenderSecret(V1Secret? existing)
-    {
-        string[] keys = [ValkeyNames.PasswordKey, ValkeyNames.InternalPasswordKey];
-        return new()
-        {
-            Data =
-                existing?.Data
-                ?? keys.ToDictionary(key => key, _ => Encoding.ASCII.GetBytes(RandomNumberGenerator.GetHexString(48, lowercase: true))),
-        };
-    }
-
     private V1NetworkPolicy RenderNetworkPolicy()
     {
         V1NetworkPolicyPeer[]? sources = record.Spec.Clients is { } clients
@@ -162,25 +152,41 @@ internal sealed class ValkeyRendering(ValkeyDesired desired, ValkeyRecord record
                 .. IngressRules.ParsePeers(clients),
             ]
             : null;
+        // The members still replicate over TLS during the rollout that disables it.
+        var tlsSources = record.Spec.Tls is null ? [IngressRules.SelectPods(Selector)] : sources;
+        List<V1NetworkPolicyIngressRule> rules =
+        [
+            IngressRules.AllowPort(ValkeyNames.Port, sources),
+            IngressRules.AllowPort(ValkeyNames.TlsPort, tlsSources),
+        ];
+        if (record.Spec.Metrics is not null)
+        {
+            rules.Add(IngressRules.AllowPort(ValkeyNames.MetricsPort, sources: null));
+        }
+
         return new()
         {
             Spec = new()
             {
                 PodSelector = new() { MatchLabels = Selector },
                 PolicyTypes = ["Ingress"],
-                Ingress = [IngressRules.AllowPort(ValkeyNames.Port, sources)],
+                Ingress = rules,
             },
         };
     }
 
-    private static V1ServicePort RenderPort() =>
-        new()
-        {
-            Name = "valkey",
-            Port = ValkeyNames.Port,
-            TargetPort = ValkeyNames.Port,
-            Protocol = "TCP",
-        };
+    private List<V1ServicePort> RenderPorts() =>
+        [
+            .. ValkeyPod
+                .ListPorts(record.Spec)
+                .Select(port => new V1ServicePort
+                {
+                    Name = port.Name,
+                    Port = port.ContainerPort,
+                    TargetPort = port.ContainerPort,
+                    Protocol = port.Protocol,
+                }),
+        ];
 
     private Dictionary<string, string> SelectMember(int? index) =>
         new(Selector) { [ObjectLabels.Member] = index is null ? "none" : Names.GetMember(index.Value) };

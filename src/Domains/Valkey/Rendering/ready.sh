@@ -1,8 +1,9 @@
 #!/bin/sh
 # A replica is ready only while it hears from its primary. A failed primary therefore causes pod events, which wake the operator.
 # A primary that starts without its replicas may have been replaced, so it must not count toward the disruption budget.
+[ "${MEMBER_TLS:-}" != Required ] || set -- --tls --insecure -p 6380
 info=$(
-  REDISCLI_AUTH=$MEMBER_INTERNAL_PASSWORD valkey-cli --user operator info persistence replication &
+  REDISCLI_AUTH=$MEMBER_INTERNAL_PASSWORD valkey-cli "$@" --user operator info persistence replication &
   # containerd waits for a client that outlives the probe's timeout, and the timeout command of BusyBox leaves a zombie behind.
   checks=0
   while [ $((checks += 1)) -le 20 ] && sleep 0.1 && kill -0 $! 2>/dev/null; do :; done

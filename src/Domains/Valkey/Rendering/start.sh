@@ -5,11 +5,19 @@ set -eu
 cd /data
 # A killed server leaves its temporary copies behind.
 rm -f temp-*
+# Files from a manual SAVE or CONFIG SET would make a cache look as if it had its data.
+[ -z "${MEMBER_WRITES_NO_FILES:-}" ] || rm -rf appendonlydir dump.rdb
 if [ -s valkey.conf ] && [ -s appendonlydir/appendonly.aof.manifest ]; then
   stored=$(sed -n -e '/^replicaof /p' -e '/^min-replicas-to-write /p' valkey.conf)
 else
   stored="replicaof 127.0.0.1 6379"
 fi
+case ${MEMBER_TLS:-Disabled} in
+  Disabled) stored=$(echo "$stored" | sed 's/svc 6380$/svc 6379/') ;;
+  Required) stored=$(echo "$stored" | sed 's/svc 6379$/svc 6380/') ;;
+esac
+# The operator recognizes this script by the name of the next variable.
+stored_users=$([ ! -s valkey.conf ] || sed -n -e '/^user default /d' -e '/^user operator /d' -e '/^user /p' valkey.conf)
 : "${MEMBER_PASSWORD:?the password is empty}" "${MEMBER_INTERNAL_PASSWORD:?the password is empty}"
 digest=$(printf %s "$MEMBER_PASSWORD" | sha256sum)
 {
@@ -18,6 +26,14 @@ digest=$(printf %s "$MEMBER_PASSWORD" | sha256sum)
   echo "${MEMBER_SETTINGS:-}"
   # No edit of the ConfigMap may hide the data from a member that has a stored role.
   printf '%s\n' "dir /data" "appendonly yes" "appenddirname appendonlydir" "appendfilename appendonly.aof"
+  [ -z "${MEMBER_WRITES_NO_FILES:-}" ] || printf '%s\n' "appendonly no" "repl-diskless-load flush-before-load"
+  if [ -n "${MEMBER_TLS:-}" ]; then
+    printf '%s\n' "tls-port 6380" "tls-cert-file /tls/tls.crt" "tls-key-file /tls/tls.key" "tls-ca-cert-file /tls/ca.crt" \
+      "tls-auth-clients no" "tls-auto-reload-interval 5"
+    [ "$MEMBER_TLS" != Required ] || echo "port 0"
+    case $stored in *"svc 6380"*) echo "tls-replication yes" ;; esac
+  fi
+  printf '%s\n' "$stored_users"
   echo "user default on #${digest%% *} ~* &* +@all -@admin" \
     "+role +lastsave +client|list +slowlog|get +slowlog|len +commandlog|get +commandlog|len" \
     "+latency|latest +latency|history +latency|histogram +latency|doctor"

@@ -13,12 +13,8 @@ internal sealed record ServerSettings([property: JsonPropertyName("Text")] strin
     private const long MinBacklog = 16 << 10;
     private const long MaxBacklog = 10 << 20;
 
-    /// <summary>
-    /// The settings on which the failover rules depend. With <c>replica-serve-stale-data no</c>, a detached member would reject PSYNC with
-    /// an error that makes its followers, including itself, discard their offsets. The priority keeps the Sentinels of an imported
-    /// server from choosing the member. The preamble lets a replica keep a full copy as its append-only file, so that it survives a crash.
-    /// </summary>
-    private static readonly string[] Fixed =
+    /// <summary>Records store these settings in this order, followed by the other settings that differ from their defaults.</summary>
+    private static readonly string[] AlwaysListed =
     [
         "appendonly",
         "aof-use-rdb-preamble",
@@ -28,20 +24,20 @@ internal sealed record ServerSettings([property: JsonPropertyName("Text")] strin
         "replica-serve-stale-data",
         "min-replicas-max-lag",
         "replica-priority",
+        MaxMemory,
+        Backlog,
+        Policy,
+        "appendfsync",
+        "timeout",
+        "tcp-keepalive",
     ];
-
-    /// <summary>Records store these settings in this order, followed by the other settings that differ from their defaults.</summary>
-    private static readonly string[] AlwaysListed = [.. Fixed, MaxMemory, Backlog, Policy, "appendfsync", "timeout", "tcp-keepalive"];
-
-    /// <summary>The start of every text whose fixed settings are unchanged.</summary>
-    private static readonly string FixedText = string.Concat(Fixed.Select(name => $"{name} {FindDefault(name)}\n"));
 
     public static ImmutableArray<string> Names { get; } =
     [.. AlwaysListed.Union(SettingDefinition.Compared.Keys.Order(StringComparer.Ordinal))];
 
     public static ServerSettings None { get; } = new("");
 
-    public static bool IsFixed(string name) => Fixed.Contains(name);
+    public static bool IsFixed(string name) => SettingDefinition.Compared.GetValueOrDefault(name)?.Kind == SettingKind.Fixed;
 
     /// <param name="findValue">Returns the value of a setting, or null for its default.</param>
     public static ServerSettings Create(Func<string, string?> findValue) =>
@@ -92,7 +88,8 @@ internal sealed record ServerSettings([property: JsonPropertyName("Text")] strin
         );
     }
 
-    public bool HasChangedFixed() => !Text.StartsWith(FixedText, StringComparison.Ordinal);
+    public bool HasChangedFixed() =>
+        ListValues().Any(setting => IsFixed(setting.Name) && setting.Value != SettingDefinition.Compared[setting.Name].Default);
 
     public ServerSettings RestoreFixed() => Replace(name => IsFixed(name) ? FindDefault(name) : null);
 

@@ -48,6 +48,10 @@ internal sealed partial class SettingFormat(string definition)
     public string NormalizeObserved(string text) =>
         Type == "buffers" ? ReplicaBufferRegex().Replace(text, "") : text.ReplaceLineEndings(" ");
 
+    /// <summary>Returns the part of <c>client-output-buffer-limit</c> that concerns replicas.</summary>
+    public static string FindReplicaBuffer(string limits) =>
+        ReplicaBufferRegex().Match(limits).Value.Trim().Replace("slave", "replica", StringComparison.Ordinal);
+
     public string Display(string value) =>
         (Type, ParseInteger(value)) switch
         {

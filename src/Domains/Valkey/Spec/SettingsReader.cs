@@ -72,6 +72,8 @@ internal sealed class SettingsReader
         var error = setting.Kind switch
         {
             SettingKind.Owned => $"cannot be set, because {setting.Default}. Remove the setting",
+            SettingKind.Fixed when setting.Name == "appendonly" && value != setting.Default =>
+                "cannot be set. For a cache that writes no files, set storage: {ephemeral: true, persistence: false} instead",
             SettingKind.Fixed when value != setting.Default =>
                 $"must be \"{setting.Default}\", because restarts and failovers depend on it. Remove the setting",
             _ when value is null => $"invalid value: found {node.Description}. {setting.Format.Advice}",

@@ -29,6 +29,7 @@ internal sealed record ValkeyDocument(
     public override IEnumerable<(string Field, string Image)> Images =>
         [
             ("spec.image.repository", Spec.Repository),
+            .. Spec.Metrics is { } metrics ? [("spec.metrics.image", metrics.Image)] : Array.Empty<(string, string)>(),
             .. from list in ContainerLists
             from container in Spec.Pods.ParseTemplate()[list].Items.Index()
             let image = container.Item["image"].Text

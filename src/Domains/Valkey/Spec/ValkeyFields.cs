@@ -18,6 +18,10 @@ internal static partial class ValkeyFields
         "A new Valkey can be restored or imported. A restore needs persistent storage."
     );
 
+    public static readonly Rule Tls = new("valkey-tls", "The TLS settings must be valid and must not conflict with each other.");
+
+    public static readonly Rule Users = new("valkey-users", "Each user needs a unique name, a password Secret and valid ACL rules.");
+
     private static readonly Version MinVersion = new(9, 1, 0);
 
     public static FieldTable Table =>
@@ -28,6 +32,9 @@ internal static partial class ValkeyFields
             ImageFormats.Repository,
             ImageFormats.Tag,
             ImageFormats.Digest,
+            SecretKeyFormat.Format,
+            new("user-name", UserNameRegex().IsMatch, Advice: ""),
+            new("image-reference", ImageRegex().IsMatch, Advice: ""),
             new("object-name", MetadataStyle.Object.IsValidName, Advice: ""),
             new("release", text => VersionRegex().IsMatch(text) && Version.Parse(text) >= MinVersion, Advice: "") { AllowsNumbers = true },
             new("relative-path", PathRegex().IsMatch, Advice: ""),
@@ -63,4 +70,10 @@ internal static partial class ValkeyFields
 
     [GeneratedRegex(@"\A(?>[A-Za-z0-9][-A-Za-z0-9._:]*(?:/[A-Za-z0-9][-A-Za-z0-9._:]*)*)\z")]
     private static partial Regex PathRegex();
+
+    [GeneratedRegex(@"\A[A-Za-z0-9][-A-Za-z0-9_.]{0,62}\z")]
+    private static partial Regex UserNameRegex();
+
+    [GeneratedRegex(@"\A[a-z0-9][-A-Za-z0-9_./:@]{0,400}\z")]
+    private static partial Regex ImageRegex();
 }

@@ -11,7 +11,15 @@ internal sealed class ValkeyKind : DocumentKind
     public override string Name => "Valkey";
 
     public override ImmutableArray<Rule> Rules =>
-        [ValkeyFields.Size, ValkeyFields.Release, ValkeyFields.Config, ValkeyFields.Source, .. MemberRules.All];
+        [
+            ValkeyFields.Size,
+            ValkeyFields.Release,
+            ValkeyFields.Config,
+            ValkeyFields.Source,
+            ValkeyFields.Tls,
+            ValkeyFields.Users,
+            .. MemberRules.All,
+        ];
 
     public override ClusterDocument? Read(Metadata? metadata, Fields spec)
     {
@@ -72,6 +80,10 @@ internal sealed class ValkeyKind : DocumentKind
                 }
                 : null,
             Mode = LifecycleReader.ReadMode(spec),
+            Tls = ValkeyTls.Read(spec),
+            Users = ValkeyUser.Read(spec.GetSection("auth")),
+            Metrics = ValkeyMetrics.Read(spec),
+            WritesNoFiles = spec.GetSection("storage")?["persistence"].Boolean == false,
         };
     }
 
@@ -91,6 +103,12 @@ internal sealed class ValkeyKind : DocumentKind
                 "cannot be combined with importFrom or ephemeral storage. Remove one of the fields",
                 ValkeyFields.Source
             );
+        }
+
+        if (spec is { WritesNoFiles: true, Storage: MemberStorage.Persistent })
+        {
+            const string Error = "a cache without files needs no PVC. Use {ephemeral: true, persistence: false}";
+            section.GetSection("storage")!.AddError("persistence", Error, MemberRules.StorageContradiction);
         }
 
         if (spec is { Storage: MemberStorage.Ephemeral } and ({ Size: 2 } or { Size: > 2, HasManualFailover: true }))

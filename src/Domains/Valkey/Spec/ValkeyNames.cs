@@ -6,6 +6,8 @@ internal readonly record struct ValkeyNames(ClusterKey Cluster)
     public const string Application = "valkey";
     public const string RestoreContainer = "restore";
     public const int Port = 6379;
+    public const int TlsPort = 6380;
+    public const int MetricsPort = 9121;
     public const int MaxMembers = 5;
 
     /// <summary>A detached member follows this address. A server resolves names on its main thread, so slow DNS would stall it.</summary>
@@ -15,8 +17,11 @@ internal readonly record struct ValkeyNames(ClusterKey Cluster)
     public const string RestoreClaimVariable = "RESTORE_CLAIM";
     public const string MemoryLimitVariable = "MEMBER_MEMORY_LIMIT";
     public const string PasswordVariable = "MEMBER_PASSWORD";
+    public const string TlsVariable = "MEMBER_TLS";
+    public const string NoFilesVariable = "MEMBER_WRITES_NO_FILES";
+    public const string ExporterPasswordKey = "exporter-password";
     public const string PasswordKey = "password";
-    public const string PasswordPath = $"data.{PasswordKey}";
+
     public const string InternalPasswordKey = "internal-password";
 
     public string ClientService => $"valkey-{Cluster.Name}";
@@ -28,6 +33,11 @@ internal readonly record struct ValkeyNames(ClusterKey Cluster)
     public string Record => $"{ClientService}-record";
 
     public string Secret => $"{ClientService}-auth";
+
+    /// <summary>The name avoids the suffix <c>-tls</c>, which users choose for their own Secret.</summary>
+    public string Certificate => $"{ClientService}-certificate";
+
+    public string Authority => $"{ClientService}-ca";
 
     public string GetMember(int index) => $"{ClientService}-{index}";
 

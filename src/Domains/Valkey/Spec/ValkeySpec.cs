@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization;
+using GitOpsOperator.Reconcile.Certificates;
 using GitOpsOperator.Reconcile.Members;
 
 namespace GitOpsOperator.Domains.Valkey.Spec;
@@ -58,6 +59,36 @@ internal sealed record ValkeySpec
 
     [JsonPropertyName("Mode")]
     public DriftMode? Mode { get; init; }
+
+    [JsonPropertyName("Tls")]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public ValkeyTls? Tls { get; init; }
+
+    /// <summary>The users in <c>spec.auth.users</c>, or null if there are none.</summary>
+    [JsonPropertyName("Users")]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public ValueList<ValkeyUser>? Users { get; init; }
+
+    [JsonPropertyName("Metrics")]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public ValkeyMetrics? Metrics { get; init; }
+
+    /// <summary>True for a cache that keeps its data only in memory.</summary>
+    [JsonPropertyName("WritesNoFiles")]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool WritesNoFiles { get; init; }
+
+    [JsonIgnore]
+    public TlsMode TlsMode =>
+        Tls switch
+        {
+            null => TlsMode.Disabled,
+            { IsRequired: true } => TlsMode.Required,
+            _ => TlsMode.Allowed,
+        };
+
+    /// <summary>Returns true if the other spec needs Secrets that the pod template does not reference.</summary>
+    public bool ChangesSecrets(ValkeySpec next) => Users != next.Users || Tls?.MemberSecret != next.Tls?.MemberSecret;
 
     public int CountDatabases() =>
         int.TryParse(StartSettings?.FindValue("databases"), CultureInfo.InvariantCulture, out var count) ? count : 16;

@@ -6,7 +6,7 @@ namespace GitOpsOperator.Domains.Valkey.Steps;
 internal sealed record ApplyAccess(int Index) : ValkeyStep
 {
     public override StepDescription Describe(ValkeyLive before) =>
-        DescribeHarmless(before, Index, $"apply the passwords and permissions for applications to {before.Names.GetMember(Index)}") with
+        DescribeHarmless(before, Index, $"apply the users and their passwords to {before.Names.GetMember(Index)}") with
         {
             ClientImpact = "new connections need a password from the Secret",
             Undo = "restore the Secret",

@@ -1,4 +1,6 @@
 using GitOpsOperator.Domains.Valkey.Live;
+using GitOpsOperator.Domains.Valkey.Spec;
+using GitOpsOperator.Reconcile.Certificates;
 using GitOpsOperator.Reconcile.Steps;
 
 namespace GitOpsOperator.Domains.Valkey.Steps;
@@ -21,6 +23,26 @@ internal sealed record ApplyObject(ObjectId Id) : ValkeyStep
                 Sentence = $"{description.Sentence}, which upgrades the primary to {version}",
                 IsMinor = false,
                 Undo = null,
+            };
+        }
+
+        if (Id.Type == ObjectType.Certificate)
+        {
+            return description with { Sentence = $"store a new certificate in Secret {before.Names.Certificate}", IsMinor = false };
+        }
+
+        if (
+            Id.Type == ObjectType.ClientService
+            && before.Primary.Pod is { Tls: TlsMode.Allowed }
+            && before.Record.Spec.TlsMode != TlsMode.Allowed
+        )
+        {
+            var closedPort = before.Record.Spec.Tls is null ? ValkeyNames.TlsPort : ValkeyNames.Port;
+            return description with
+            {
+                IsMinor = false,
+                Risk = RiskClass.Availability,
+                ClientImpact = ClientImpact.NoneIf($"they no longer use port {closedPort}"),
             };
         }
 

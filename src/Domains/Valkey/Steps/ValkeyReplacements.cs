@@ -34,7 +34,7 @@ internal static class ValkeyReplacements
         var names = new ValkeyNames(desired.Cluster);
         return new(
             new ValkeyRendering(desired, record).RenderStatefulSet(index, existing: null),
-            IsGenerated: name => name == names.Settings || name == names.Secret
+            IsGenerated: name => name == names.Settings || name == names.Secret || name == names.Certificate
         );
     }
 

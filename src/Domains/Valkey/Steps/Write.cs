@@ -41,7 +41,7 @@ internal abstract record Write
 
     public sealed record SetSettings(int Index, ServerSettings Settings) : ToServer(Index);
 
-    /// <summary>Sets the passwords and permissions for applications.</summary>
+    /// <summary>Sets all users except the operator's own, and stores them on the volume.</summary>
     public sealed record SetAccess(int Index) : ToServer(Index);
 
     /// <summary>Pauses writes until the target has caught up, and then swaps the two roles without storing them.</summary>

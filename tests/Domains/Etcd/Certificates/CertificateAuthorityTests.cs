@@ -1,6 +1,6 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
-using GitOpsOperator.Domains.Etcd.Certificates;
+using GitOpsOperator.Reconcile.Certificates;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Certificates;
 
@@ -12,7 +12,7 @@ public sealed class CertificateAuthorityTests
     [Fact]
     public void Issued_certificate_is_trusted_for_its_hostnames_and_key_usages()
     {
-        var authority = CertificateAuthority.Create("orders", Now);
+        var authority = CertificateAuthority.Create("etcd", "orders", Now);
 
         using var member = Open(CertificateAuthority.Issue(authority, Member, TimeSpan.FromDays(90), Now));
 
@@ -20,7 +20,7 @@ public sealed class CertificateAuthorityTests
         Assert.False(member.MatchesHostname("orders-1-0.orders-peers.default.svc"));
         Assert.Equal(["1.3.6.1.5.5.7.3.2", "1.3.6.1.5.5.7.3.1"], ListKeyUsages(member));
         Assert.True(IsTrusted(member, authority.Certificate, Now));
-        Assert.False(IsTrusted(member, CertificateAuthority.Create("orders", Now).Certificate, Now));
+        Assert.False(IsTrusted(member, CertificateAuthority.Create("etcd", "orders", Now).Certificate, Now));
         using var client = Open(CertificateAuthority.Issue(authority, new("app", []), TimeSpan.FromDays(90), Now));
         Assert.Equal(["1.3.6.1.5.5.7.3.2"], ListKeyUsages(client));
     }
@@ -46,7 +46,7 @@ public sealed class CertificateAuthorityTests
         using var weak = Open(Own(1024, Now, Now.AddDays(1)));
         Assert.Matches("1024.*2048", CertificateAuthority.FindError(weak));
 
-        var authority = CertificateAuthority.Create("orders", Now);
+        var authority = CertificateAuthority.Create("etcd", "orders", Now);
         using var leaf = Open(CertificateAuthority.Issue(authority, Member, TimeSpan.FromDays(1), Now));
         Assert.Contains("self-signed CA", CertificateAuthority.FindError(leaf), StringComparison.Ordinal);
     }
@@ -54,7 +54,7 @@ public sealed class CertificateAuthorityTests
     [Fact]
     public void Private_key_is_omitted_from_ToString_and_JSON_output()
     {
-        var pair = CertificateAuthority.Create("orders", Now);
+        var pair = CertificateAuthority.Create("etcd", "orders", Now);
 
         Assert.Equal("certificate and key", $"{pair}");
         Assert.DoesNotContain("PRIVATE", System.Text.Json.JsonSerializer.Serialize(pair), StringComparison.Ordinal);

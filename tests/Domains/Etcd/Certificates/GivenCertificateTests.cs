@@ -2,6 +2,7 @@ using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using GitOpsOperator.Domains.Etcd.Certificates;
+using GitOpsOperator.Reconcile.Certificates;
 using k8s.Models;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Certificates;
@@ -10,8 +11,8 @@ namespace GitOpsOperator.Domains.Etcd.Tests.Certificates;
 public sealed class GivenCertificateTests
 {
     private static readonly DateTimeOffset Now = new(2026, 12, 21, 12, 0, 0, TimeSpan.Zero);
-    private static readonly KeyPair Authority = CertificateAuthority.Create("company", Now);
-    private static readonly KeyPair Other = CertificateAuthority.Create("other", Now);
+    private static readonly KeyPair Authority = CertificateAuthority.Create("etcd", "company", Now);
+    private static readonly KeyPair Other = CertificateAuthority.Create("etcd", "other", Now);
     private static readonly KeyPair Member = Issue(Authority, "*.orders-peers.default.svc");
 
     [Fact]

@@ -1,7 +1,7 @@
-using GitOpsOperator.Domains.Etcd.Certificates;
 using GitOpsOperator.Domains.Etcd.Spec;
 using GitOpsOperator.Domains.Etcd.Steps;
 using GitOpsOperator.Domains.Etcd.Tests.Simulation;
+using GitOpsOperator.Reconcile.Certificates;
 using GitOpsOperator.Reconcile.Deciding;
 using SimulatedRun = GitOpsOperator.Domains.Etcd.Tests.Simulation.Simulation;
 
@@ -130,7 +130,7 @@ internal sealed class TrustedCluster : IDisposable
                 .Distinct(),
         ];
 
-    private KeyPair Company() => CertificateAuthority.Create($"company-{++_authorities}", Run.Now);
+    private KeyPair Company() => CertificateAuthority.Create("etcd", $"company-{++_authorities}", Run.Now);
 
     private void Check()
     {

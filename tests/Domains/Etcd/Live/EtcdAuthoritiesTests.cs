@@ -1,9 +1,9 @@
 using System.Collections.Immutable;
 using System.Text;
-using GitOpsOperator.Domains.Etcd.Certificates;
 using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Domains.Etcd.Spec;
 using GitOpsOperator.Domains.Etcd.Tests.Planning;
+using GitOpsOperator.Reconcile.Certificates;
 using k8s.Models;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Live;
@@ -13,10 +13,10 @@ public sealed class EtcdAuthoritiesTests
 {
     private static readonly DateTimeOffset Now = new(2026, 12, 23, 12, 0, 0, TimeSpan.Zero);
     private static readonly EtcdTls Tls = new();
-    private static readonly KeyPair First = CertificateAuthority.Create("orders", Now.AddDays(-100));
-    private static readonly KeyPair Second = CertificateAuthority.Create("orders", Now.AddDays(-10));
-    private static readonly KeyPair Company = CertificateAuthority.Create("company", Now.AddDays(-50));
-    private static readonly KeyPair Other = CertificateAuthority.Create("company", Now.AddDays(-40));
+    private static readonly KeyPair First = CertificateAuthority.Create("etcd", "orders", Now.AddDays(-100));
+    private static readonly KeyPair Second = CertificateAuthority.Create("etcd", "orders", Now.AddDays(-10));
+    private static readonly KeyPair Company = CertificateAuthority.Create("etcd", "company", Now.AddDays(-50));
+    private static readonly KeyPair Other = CertificateAuthority.Create("etcd", "company", Now.AddDays(-40));
 
     /// <summary>
     /// Secrets from the first operator release have no trust history. The trust bundle must exactly match the bundle that the first release
@@ -123,7 +123,7 @@ public sealed class EtcdAuthoritiesTests
     [InlineData(1, false)]
     public void CA_that_is_not_valid_yet_is_rotated_only_if_it_was_created_with_a_wrong_clock(int storedHoursLater, bool isDue)
     {
-        var authority = CertificateAuthority.Create("orders", Now.AddHours(1));
+        var authority = CertificateAuthority.Create("etcd", "orders", Now.AddHours(1));
         var secret = Secret(authority);
         secret.Metadata.ManagedFields = [new() { Time = Now.AddHours(storedHoursLater).UtcDateTime }];
 

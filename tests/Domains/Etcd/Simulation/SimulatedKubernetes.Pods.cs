@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
-using GitOpsOperator.Domains.Etcd.Certificates;
 using GitOpsOperator.Domains.Etcd.Live;
+using GitOpsOperator.Reconcile.Certificates;
 using k8s.Models;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Simulation;
@@ -87,7 +87,7 @@ internal sealed partial class SimulatedKubernetes
     /// <summary>Creates a Secret with a user-provided CA, replacing any Secret of the same name.</summary>
     public void MakeIssuer(string secret)
     {
-        var pair = CertificateAuthority.Create(secret, _time.GetUtcNow());
+        var pair = CertificateAuthority.Create("etcd", secret, _time.GetUtcNow());
         Delete(Secrets, secret);
         _writes.Create(
             Secrets,

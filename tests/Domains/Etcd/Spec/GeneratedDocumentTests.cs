@@ -2,13 +2,13 @@ using System.Collections.Immutable;
 using System.Security.Cryptography.X509Certificates;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
-using GitOpsOperator.Domains.Etcd.Certificates;
 using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Domains.Etcd.Planning;
 using GitOpsOperator.Domains.Etcd.Rendering;
 using GitOpsOperator.Domains.Etcd.Spec;
 using GitOpsOperator.Domains.Etcd.Tests.Planning;
 using GitOpsOperator.Drift.Owners;
+using GitOpsOperator.Reconcile.Certificates;
 using GitOpsOperator.TestKit.Documents;
 using k8s;
 using k8s.Models;
@@ -24,7 +24,7 @@ public sealed partial class GeneratedDocumentTests
     /// <summary>The tests share one generator, because generating a manifest is slower than checking any of the properties.</summary>
     private static readonly DocumentGenerator Generator = EtcdDocuments.Generator();
 
-    private static readonly KeyPair Authority = CertificateAuthority.Create("orders", DateTimeOffset.UnixEpoch);
+    private static readonly KeyPair Authority = CertificateAuthority.Create("etcd", "orders", DateTimeOffset.UnixEpoch);
 
     [Theory]
     [InlineData(Few)]

@@ -3,9 +3,9 @@ using System.Net.Sockets;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Amazon.Runtime;
-using GitOpsOperator.Domains.Etcd.Certificates;
 using GitOpsOperator.Domains.Etcd.Spec;
 using GitOpsOperator.Domains.Etcd.Stores;
+using GitOpsOperator.Reconcile.Certificates;
 using GitOpsOperator.Sandbox.Objects;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Time.Testing;
@@ -154,8 +154,8 @@ public sealed class SnapshotStoreTests : IAsyncLifetime
     public async Task Store_with_a_private_CA_is_trusted_only_with_that_CA()
     {
         var now = TimeProvider.System.GetUtcNow();
-        var own = CertificateAuthority.Create("own", now);
-        var other = CertificateAuthority.Create("other", now);
+        var own = CertificateAuthority.Create("etcd", "own", now);
+        var other = CertificateAuthority.Create("etcd", "other", now);
         var leaf = CertificateAuthority.Issue(own, new("", ["127.0.0.1"]), TimeSpan.FromDays(1), now);
         using var certificate = X509Certificate2.CreateFromPem(leaf.Certificate, leaf.Key);
         await using var server = await ObjectServer.StartAsync(

@@ -2,11 +2,11 @@ using System.Net;
 using System.Net.Http.Json;
 using System.Text;
 using System.Text.Json.Nodes;
-using GitOpsOperator.Domains.Etcd.Certificates;
 using GitOpsOperator.Domains.Etcd.Live.Access;
 using GitOpsOperator.Domains.Etcd.Spec;
 using GitOpsOperator.Domains.Etcd.Steps;
 using GitOpsOperator.Domains.Etcd.Tests.Planning;
+using GitOpsOperator.Reconcile.Certificates;
 using GitOpsOperator.TestKit;
 using GitOpsOperator.TestKit.Etcd;
 
@@ -21,7 +21,7 @@ public sealed class GatewayProcessTests
     private static readonly EtcdRole Role = new("patroni", [new(PermissionType.ReadWrite, KeyRange.FromPrefix("/service/"))]);
     private static readonly EtcdUser Patroni = new("patroni", [Role.Name]);
 
-    private readonly KeyPair _authority = CertificateAuthority.Create("orders", TimeProvider.System.GetUtcNow());
+    private readonly KeyPair _authority = CertificateAuthority.Create("etcd", "orders", TimeProvider.System.GetUtcNow());
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
 

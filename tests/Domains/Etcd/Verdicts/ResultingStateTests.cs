@@ -1,8 +1,8 @@
-using GitOpsOperator.Domains.Etcd.Certificates;
 using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Domains.Etcd.Tests.Planning;
 using GitOpsOperator.Domains.Etcd.Tests.Simulation;
 using GitOpsOperator.Drift.Owners;
+using GitOpsOperator.Reconcile.Certificates;
 using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Reconcile.Reporting;
 using GitOpsOperator.Reconcile.Steps;

@@ -230,6 +230,7 @@ public sealed class AdmissionPoliciesTests
     [InlineData("prom-agent-edge")]
     [InlineData("alertmanager-main-generated")]
     [InlineData("valkey-carts-auth")]
+    [InlineData("valkey-carts-certificate")]
     public void Secrets_generated_by_the_operator_need_no_namespace_annotation(string secret) =>
         Assert.Empty(Refusals(secret, allowed: ""));
 

@@ -1,6 +1,6 @@
 using System.Net.Security;
 using System.Security.Cryptography.X509Certificates;
-using GitOpsOperator.Domains.Etcd.Certificates;
+using GitOpsOperator.Reconcile.Certificates;
 
 namespace GitOpsOperator.Domains.Etcd.Live.Access;
 

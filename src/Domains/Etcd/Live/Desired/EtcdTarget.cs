@@ -1,6 +1,6 @@
-using GitOpsOperator.Domains.Etcd.Certificates;
 using GitOpsOperator.Domains.Etcd.Spec;
 using GitOpsOperator.Drift.Owners;
+using GitOpsOperator.Reconcile.Certificates;
 using GitOpsOperator.Reconcile.Members;
 using k8s.Models;
 

@@ -1,7 +1,7 @@
 using System.Text.Json.Serialization;
-using GitOpsOperator.Domains.Etcd.Certificates;
 using GitOpsOperator.Domains.Etcd.Spec;
 using GitOpsOperator.Reconcile.Approvals;
+using GitOpsOperator.Reconcile.Certificates;
 
 namespace GitOpsOperator.Domains.Etcd.Live;
 

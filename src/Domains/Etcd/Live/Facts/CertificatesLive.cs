@@ -1,5 +1,5 @@
 using System.Text.Json.Serialization;
-using GitOpsOperator.Domains.Etcd.Certificates;
+using GitOpsOperator.Reconcile.Certificates;
 
 namespace GitOpsOperator.Domains.Etcd.Live;
 

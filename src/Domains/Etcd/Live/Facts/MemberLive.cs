@@ -1,6 +1,6 @@
 using System.Text.Json.Serialization;
-using GitOpsOperator.Domains.Etcd.Certificates;
 using GitOpsOperator.Domains.Etcd.Spec;
+using GitOpsOperator.Reconcile.Certificates;
 using GitOpsOperator.Reconcile.Members;
 
 namespace GitOpsOperator.Domains.Etcd.Live;

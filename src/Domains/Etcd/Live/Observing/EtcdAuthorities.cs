@@ -1,6 +1,7 @@
 using System.Security.Cryptography.X509Certificates;
 using GitOpsOperator.Domains.Etcd.Certificates;
 using GitOpsOperator.Domains.Etcd.Spec;
+using GitOpsOperator.Reconcile.Certificates;
 using k8s.Models;
 
 namespace GitOpsOperator.Domains.Etcd.Live;
@@ -111,7 +112,7 @@ internal sealed class EtcdAuthorities
         }
 
         var possibleIssuers = trust.KnownCas.Where(ca => trust.Issuers.IsEmpty || trust.Issuers.Contains(ca.KeyId));
-        var isLost = possibleIssuers.Any(ca => CertificateAuthority.ContainsGeneratedCa(ca.Pem, _names.Cluster.Name));
+        var isLost = possibleIssuers.Any(ca => CertificateAuthority.ContainsGeneratedCa(ca.Pem, "etcd", _names.Cluster.Name));
         var authority = WithSigningError(trust, isLost ? $"Secret {_names.Authority} is missing" : null);
         return isLost ? authority with { Rotation = trust.History?.Rotation } : authority with { IsAbsent = true };
     }

@@ -1,9 +1,9 @@
 using System.Runtime.CompilerServices;
-using GitOpsOperator.Domains.Etcd.Certificates;
 using GitOpsOperator.Domains.Etcd.Live.Access;
 using GitOpsOperator.Domains.Etcd.Spec;
 using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Drift.Owners;
+using GitOpsOperator.Reconcile.Certificates;
 using k8s.Models;
 
 namespace GitOpsOperator.Domains.Etcd.Live;

@@ -1,6 +1,6 @@
-using GitOpsOperator.Domains.Etcd.Certificates;
 using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Drift.Owners;
+using GitOpsOperator.Reconcile.Certificates;
 using GitOpsOperator.Specs.Kubernetes;
 using k8s;
 using k8s.Models;

@@ -3,6 +3,7 @@ using GitOpsOperator.Domains.Etcd.Rendering;
 using GitOpsOperator.Domains.Etcd.Spec;
 using GitOpsOperator.Domains.Etcd.Steps;
 using GitOpsOperator.Reconcile.Approvals;
+using GitOpsOperator.Reconcile.Certificates;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Members;
 using static GitOpsOperator.Domains.Etcd.Planning.CommonDecisions;

@@ -1,5 +1,6 @@
 using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Domains.Etcd.Spec;
+using GitOpsOperator.Reconcile.Certificates;
 using GitOpsOperator.Reconcile.Deciding;
 using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Domains.Etcd.Steps.EtcdStep>;
 
@@ -66,7 +67,7 @@ internal static class VersionChangeRules
         }
 
         return new(
-            EtcdBlockers.ClientsCutOff,
+            ReconcileBlockers.ClientsCutOff,
             $"changing spec.tls.client directly from {opposite} to {desired} would disconnect all existing clients. "
                 + "No changes from this commit are applied",
             "First set tls: {client: {mode: Allowed}}, which accepts both plain text and TLS. When all members use that mode and all "

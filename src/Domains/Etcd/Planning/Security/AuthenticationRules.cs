@@ -133,7 +133,7 @@ internal static class AuthenticationRules
         if (previous.Tls?.Certificates is not null)
         {
             return new(
-                EtcdBlockers.ClientsCutOff,
+                ReconcileBlockers.ClientsCutOff,
                 "cannot enable spec.auth while applications use certificates from spec.tls.certificates. These certificates do not "
                     + "identify etcd users, so the applications would lose access. No changes from this commit are applied",
                 "First, remove spec.tls.certificates and switch the applications to the operator-issued certificate in Secret "
@@ -147,7 +147,7 @@ internal static class AuthenticationRules
         return keepsClientAccess
             ? null
             : new(
-                EtcdBlockers.ClientsCutOff,
+                ReconcileBlockers.ClientsCutOff,
                 $"spec.auth grants no permissions to the user \"{EtcdAuth.Client}\", so applications that connect with Secret "
                     + $"{context.Names.ClientCertificate} would lose access. No changes from this commit are applied",
                 $"Add {{name: {EtcdAuth.Client}, roles: [{EtcdAuth.Root}]}} to spec.auth.users. You can remove this user once "

@@ -1,8 +1,8 @@
-using GitOpsOperator.Domains.Etcd.Certificates;
 using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Domains.Etcd.Rendering;
 using GitOpsOperator.Domains.Etcd.Spec;
 using GitOpsOperator.Domains.Etcd.Steps;
+using GitOpsOperator.Reconcile.Certificates;
 
 namespace GitOpsOperator.Domains.Etcd.Planning;
 

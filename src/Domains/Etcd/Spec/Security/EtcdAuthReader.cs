@@ -1,3 +1,4 @@
+using GitOpsOperator.Reconcile.Certificates;
 using GitOpsOperator.Specs.Kubernetes;
 using GitOpsOperator.Specs.Reading;
 using GitOpsOperator.Specs.Yaml;

@@ -19,12 +19,6 @@ public sealed record EtcdPassword(
     /// </summary>
     internal const int MaxUsers = 32;
 
-    private const int MaxKeyLength = 253;
-
     /// <summary>Represents a password in etcd that does not match the manifest's Secret, or that has not been compared with it.</summary>
     public static readonly EtcdPassword Unverified = new("", "");
-
-    /// <summary>Returns whether Kubernetes allows the text as a key in a Secret.</summary>
-    internal static bool IsValidKey(string text) =>
-        text.Length is > 0 and <= MaxKeyLength && text.All(letter => char.IsAsciiLetterOrDigit(letter) || letter is '-' or '_' or '.');
 }

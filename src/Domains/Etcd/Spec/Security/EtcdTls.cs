@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization;
+using GitOpsOperator.Reconcile.Certificates;
 using GitOpsOperator.Specs.Reading;
 
 namespace GitOpsOperator.Domains.Etcd.Spec;
@@ -90,17 +91,3 @@ public sealed record ExternalCertificates(
     [property: JsonPropertyName("MemberSecret")] string MemberSecret,
     [property: JsonPropertyName("ClientSecret")] string ClientSecret
 );
-
-/// <summary>Specifies whether connections use mutual TLS.</summary>
-[JsonConverter(typeof(JsonStringEnumConverter<TlsMode>))]
-public enum TlsMode
-{
-    /// <summary>Connections use plaintext.</summary>
-    Disabled,
-
-    /// <summary>Both TLS and plaintext connections are accepted.</summary>
-    Allowed,
-
-    /// <summary>Only TLS connections are accepted.</summary>
-    Required,
-}

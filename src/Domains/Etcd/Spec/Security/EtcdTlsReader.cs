@@ -1,3 +1,4 @@
+using GitOpsOperator.Reconcile.Certificates;
 using GitOpsOperator.Specs.Kubernetes;
 using GitOpsOperator.Specs.Reading;
 using GitOpsOperator.Specs.Yaml;
@@ -6,8 +7,6 @@ namespace GitOpsOperator.Domains.Etcd.Spec;
 
 internal static class EtcdTlsReader
 {
-    private const string LabelLimit = "a DNS label must not exceed 63 characters";
-
     /// <summary>The fields that apply only to certificates that the operator issues.</summary>
     private static readonly string[] IssuanceFields = ["issuer", "duration", "subjectAltNames", "rotate"];
 
@@ -25,7 +24,7 @@ internal static class EtcdTlsReader
             Issuer = tls.GetSection("issuer")?["secret"].Text,
             Certificates = ReadCertificates(tls, metadata),
             Duration = tls.GetDuration("duration") ?? EtcdTls.DefaultDuration,
-            SubjectAltNames = ReadSubjectAltNames(tls),
+            SubjectAltNames = SubjectAltNamesReader.Read(tls, EtcdValidationRules.Tls),
             Rotate = tls["rotate"].Text,
             Overlap = tls.GetDuration("overlap"),
             ClusterDomain = ReadDomain(tls, metadata) ?? EtcdTls.DefaultClusterDomain,
@@ -86,48 +85,6 @@ internal static class EtcdTlsReader
         return secret;
     }
 
-    private static string? ReadSubjectAltNames(SpecSection tls)
-    {
-        var names = tls["subjectAltNames"].Texts.ToList();
-        foreach (var name in names)
-        {
-            CheckSubjectAltName(tls, name);
-        }
-
-        return names.Count == 0 ? null : string.Join(',', names);
-    }
-
-    private static void CheckSubjectAltName(SpecSection tls, string name)
-    {
-        var normalized = HostName.Normalize(name);
-        if (normalized is null)
-        {
-            var advice = tls.GetAdvice("subjectAltNames");
-            tls.AddError(
-                "subjectAltNames",
-                $"{DisplayText.Quote(name)} is neither a DNS name nor an IP address: {advice}",
-                EtcdValidationRules.Tls
-            );
-        }
-        else if (HostName.HasLongLabel(normalized))
-        {
-            tls.Warn(
-                "subjectAltNames",
-                $"{DisplayText.Quote(name)} is omitted from certificates, because {LabelLimit}. Use a shorter name",
-                EtcdValidationRules.Tls
-            );
-        }
-        else if (!name.Contains(':', StringComparison.Ordinal) && !normalized.Equals(name, StringComparison.OrdinalIgnoreCase))
-        {
-            tls.Warn(
-                "subjectAltNames",
-                $"{DisplayText.Quote(name)} is interpreted as the IP address {normalized}. "
-                    + $"If you meant this address, write it as {normalized}",
-                EtcdValidationRules.Tls
-            );
-        }
-    }
-
     private static string? ReadDomain(SpecSection tls, Metadata? metadata)
     {
         if (tls["clusterDomain"].Text is not { } domain || !MetadataStyle.Object.IsValidName(domain))
@@ -140,7 +97,7 @@ internal static class EtcdTlsReader
         {
             tls.Warn(
                 "clusterDomain",
-                $"certificates use {EtcdTls.DefaultClusterDomain} instead of this domain, because {LabelLimit}. To fix this, "
+                $"certificates use {EtcdTls.DefaultClusterDomain} instead of this domain, because {HostName.LabelLimit}. To fix this, "
                     + $"{tls.GetAdvice("clusterDomain")}",
                 EtcdValidationRules.Tls
             );

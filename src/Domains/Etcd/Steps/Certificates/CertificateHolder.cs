@@ -1,7 +1,7 @@
-using GitOpsOperator.Domains.Etcd.Certificates;
 using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Domains.Etcd.Rendering;
 using GitOpsOperator.Domains.Etcd.Spec;
+using GitOpsOperator.Reconcile.Certificates;
 
 namespace GitOpsOperator.Domains.Etcd.Steps;
 

@@ -1,6 +1,6 @@
-using GitOpsOperator.Domains.Etcd.Certificates;
 using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Domains.Etcd.Rendering;
+using GitOpsOperator.Reconcile.Certificates;
 using GitOpsOperator.Reconcile.Steps;
 using GitOpsOperator.Reconcile.Writing;
 
@@ -40,7 +40,7 @@ public abstract partial record EtcdStep
                 return new StepOutcome.NotYet($"Secret {name} already exists");
             }
 
-            var authority = CertificateAuthority.Create(execution.Live.Cluster.Name, execution.Now);
+            var authority = CertificateAuthority.Create("etcd", execution.Live.Cluster.Name, execution.Now);
             var trust = $"{authority.Certificate}\n{desired.Transport.Trust}";
             var secret = EtcdRendering.RenderAuthoritySecret(desired, authority, trust, previous: null, desired.Spec.Tls?.Rotate);
             await objects.ApplyAsync(objects.Kinds.Secrets, secret, cancellationToken);

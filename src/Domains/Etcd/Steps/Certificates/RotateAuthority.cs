@@ -1,6 +1,6 @@
-using GitOpsOperator.Domains.Etcd.Certificates;
 using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Domains.Etcd.Rendering;
+using GitOpsOperator.Reconcile.Certificates;
 using GitOpsOperator.Reconcile.Steps;
 using GitOpsOperator.Reconcile.Writing;
 
@@ -40,7 +40,7 @@ public abstract partial record EtcdStep
                 return new StepOutcome.NotYet($"the CA in Secret {names.Authority} changed after this step was planned");
             }
 
-            var newCa = CertificateAuthority.Create(execution.Live.Cluster.Name, execution.Now);
+            var newCa = CertificateAuthority.Create("etcd", execution.Live.Cluster.Name, execution.Now);
             var trust = $"{newCa.Certificate}\n{desired.Transport.Trust}";
             var rendered = EtcdRendering.RenderAuthoritySecret(desired, newCa, trust, previousCa, desired.Spec.Tls?.Rotate);
             await objects.ApplyAsync(objects.Kinds.Secrets, rendered, cancellationToken);

@@ -1,9 +1,9 @@
-using GitOpsOperator.Domains.Etcd.Certificates;
 using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Domains.Etcd.Live.Access;
 using GitOpsOperator.Domains.Etcd.Rendering;
 using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Drift.Owners;
+using GitOpsOperator.Reconcile.Certificates;
 using GitOpsOperator.Reconcile.Writing;
 using k8s.Models;
 

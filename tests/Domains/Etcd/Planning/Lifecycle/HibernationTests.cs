@@ -4,6 +4,7 @@ using GitOpsOperator.Domains.Etcd.Rendering;
 using GitOpsOperator.Domains.Etcd.Reporting;
 using GitOpsOperator.Domains.Etcd.Spec;
 using GitOpsOperator.Domains.Etcd.Steps;
+using GitOpsOperator.Reconcile.Certificates;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Steps;
 
@@ -142,7 +143,7 @@ public sealed class HibernationTests
 
         var refused = Assert.IsType<Decision<EtcdStep>.Refused>(Scene.Next(Tls(Sleeping, new()), asleep));
 
-        Assert.Equal(EtcdBlockers.ClientsCutOff, refused.Cause.Kind);
+        Assert.Equal(ReconcileBlockers.ClientsCutOff, refused.Cause.Kind);
     }
 
     [Theory]

@@ -3,13 +3,13 @@ using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using k8s.Models;
 
-namespace GitOpsOperator.Domains.Etcd.Certificates;
+namespace GitOpsOperator.Reconcile.Certificates;
 
 /// <summary>
 /// Reads and writes certificate Secrets of type <c>kubernetes.io/tls</c>
 /// (https://kubernetes.io/docs/concepts/configuration/secret/#tls-secrets). As in cert-manager, <c>ca.crt</c> holds the trust bundle.
 /// </summary>
-internal static class CertificateSecret
+public static class CertificateSecret
 {
     public const string Type = "kubernetes.io/tls";
     public const string CertificateKey = "tls.crt";

@@ -1,4 +1,6 @@
-namespace GitOpsOperator.Domains.Etcd.Certificates;
+using System.Text.Json.Serialization;
+
+namespace GitOpsOperator.Reconcile.Certificates;
 
 /// <summary>
 /// A certificate and its private key in PEM format. <c>ToString</c> omits both, so the key cannot leak into logs, status or recordings.
@@ -11,7 +13,8 @@ public sealed class KeyPair(string certificate, string key)
     /// <summary>
     /// The private key in unencrypted PKCS#8 format. etcd does not support encrypted keys (https://etcd.io/docs/latest/op-guide/security/).
     /// </summary>
-    internal string Key => key;
+    [JsonIgnore]
+    public string Key => key;
 
     public override string ToString() => "certificate and key";
 }

@@ -1,14 +1,14 @@
 using System.Runtime.CompilerServices;
 using k8s.Models;
 
-namespace GitOpsOperator.Domains.Etcd.Certificates;
+namespace GitOpsOperator.Reconcile.Certificates;
 
 /// <param name="KeyId">The CA's key ID. Empty if the certificate is unreadable or is not a usable CA.</param>
 /// <param name="Pem">The CA's certificate. Empty if the certificate is unreadable or is not a usable CA.</param>
 /// <param name="Error">
 /// The reason why the CA cannot sign certificates, or null if the CA is usable. The text has no trailing period.
 /// </param>
-internal sealed record LoadedAuthority(string KeyId, string Pem, DateTimeOffset NotBefore, DateTimeOffset NotAfter, string? Error)
+public sealed record LoadedAuthority(string KeyId, string Pem, DateTimeOffset NotBefore, DateTimeOffset NotAfter, string? Error)
 {
     /// <summary>
     /// Caches parsed CAs, because parsing takes milliseconds and every reconcile pass reads the CA. Entries never become stale, because

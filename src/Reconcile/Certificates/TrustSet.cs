@@ -1,7 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
 
-namespace GitOpsOperator.Domains.Etcd.Certificates;
+namespace GitOpsOperator.Reconcile.Certificates;
 
 /// <summary>The key IDs of CAs, in the order of their trust bundle. Annotations and recordings store them separated by commas.</summary>
 [JsonConverter(typeof(TrustSetConverter))]

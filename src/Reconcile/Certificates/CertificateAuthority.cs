@@ -2,10 +2,10 @@ using System.Net;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 
-namespace GitOpsOperator.Domains.Etcd.Certificates;
+namespace GitOpsOperator.Reconcile.Certificates;
 
 /// <summary>Creates a cluster's CA and issues certificates from it (RFC 5280). All generated keys use ECDSA with the P-256 curve.</summary>
-internal static class CertificateAuthority
+public static class CertificateAuthority
 {
     /// <summary>
     /// The lifetime of a CA, which exceeds any reasonable rotation interval. The certificates that the CA issues are renewed long before
@@ -18,8 +18,6 @@ internal static class CertificateAuthority
 
     private const double LifetimeFractionBeforeRenewal = 2.0 / 3;
 
-    private const string NamePrefix = "etcd CA ";
-
     /// <summary>The maximum length of a common name (ub-common-name in RFC 5280, appendix A.1).</summary>
     private const int MaxCommonNameLength = 64;
 
@@ -31,14 +29,15 @@ internal static class CertificateAuthority
     public static DateTimeOffset ComputeRenewalTime(DateTimeOffset notBefore, DateTimeOffset notAfter) =>
         notBefore + ((notAfter - notBefore) * LifetimeFractionBeforeRenewal);
 
+    /// <param name="product">The name of the software, with which the subject starts.</param>
     /// <param name="name">
     /// The cluster's name. The subject also contains a timestamp, which distinguishes successive CAs of the same cluster.
     /// </param>
-    public static KeyPair Create(string name, DateTimeOffset now)
+    public static KeyPair Create(string product, string name, DateTimeOffset now)
     {
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         var generation = now.ToString("yyyyMMddHHmmss", CultureInfo.InvariantCulture);
-        var request = new CertificateRequest(BuildSubject($"{NamePrefix}{generation} {name}"), key, HashAlgorithmName.SHA256);
+        var request = new CertificateRequest(BuildSubject($"{product} CA {generation} {name}"), key, HashAlgorithmName.SHA256);
         request.CertificateExtensions.Add(X509BasicConstraintsExtension.CreateForCertificateAuthority(pathLengthConstraint: 0));
         request.CertificateExtensions.Add(
             new X509KeyUsageExtension(X509KeyUsageFlags.KeyCertSign | X509KeyUsageFlags.CrlSign, critical: true)
@@ -48,14 +47,15 @@ internal static class CertificateAuthority
         return new(certificate.ExportCertificatePem(), key.ExportPkcs8PrivateKeyPem());
     }
 
-    public static bool ContainsGeneratedCa(string? trustBundle, string name) =>
+    public static bool ContainsGeneratedCa(string? trustBundle, string product, string name) =>
         TrustBundle
             .Read(trustBundle)
             .Any(entry =>
             {
                 using var authority = X509Certificate2.CreateFromPem(entry.Pem);
                 var subject = authority.GetNameInfo(X509NameType.SimpleName, forIssuer: false);
-                return subject.StartsWith(NamePrefix, StringComparison.Ordinal) && subject.EndsWith($" {name}", StringComparison.Ordinal);
+                return subject.StartsWith($"{product} CA ", StringComparison.Ordinal)
+                    && subject.EndsWith($" {name}", StringComparison.Ordinal);
             });
 
     /// <summary>

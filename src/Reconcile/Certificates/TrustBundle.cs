@@ -1,12 +1,12 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 
-namespace GitOpsOperator.Domains.Etcd.Certificates;
+namespace GitOpsOperator.Reconcile.Certificates;
 
 /// <summary>
 /// Reads concatenated CA certificates in PEM format. CAs are identified by key ID, because several CAs can have the same name.
 /// </summary>
-internal static class TrustBundle
+public static class TrustBundle
 {
     /// <summary>Returns the CAs in the bundle, or an empty list if the text is not a valid bundle.</summary>
     public static IReadOnlyList<(string KeyId, string Pem)> Read(string? text)

@@ -1,8 +1,8 @@
-namespace GitOpsOperator.Domains.Etcd.Certificates;
+namespace GitOpsOperator.Reconcile.Certificates;
 
-/// <param name="CommonName">The etcd user name of the certificate's holder. Empty if the holder is not an etcd user.</param>
+/// <param name="CommonName">The user name of the certificate's holder. Empty if the holder is not a user.</param>
 /// <param name="Names">The DNS names and IP addresses of the server. Empty for a client-only certificate.</param>
-internal sealed record LeafRequest(string CommonName, ImmutableArray<string> Names)
+public sealed record LeafRequest(string CommonName, ImmutableArray<string> Names)
 {
     /// <summary>
     /// Additional subject alternative names to include in every new certificate. Certificates from earlier operator releases may lack these

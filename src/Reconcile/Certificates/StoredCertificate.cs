@@ -2,13 +2,13 @@ using System.Runtime.CompilerServices;
 using System.Security.Cryptography.X509Certificates;
 using k8s.Models;
 
-namespace GitOpsOperator.Domains.Etcd.Certificates;
+namespace GitOpsOperator.Reconcile.Certificates;
 
 /// <summary>The public attributes of the certificate in a Secret.</summary>
 /// <param name="Issuer">The key ID of the issuing CA.</param>
 /// <param name="Names">The subject alternative names, in the format of <see cref="LeafRequest.AllNames"/>.</param>
 /// <param name="Trusted">The CAs in the Secret's trust bundle.</param>
-internal sealed record StoredCertificate(
+public sealed record StoredCertificate(
     string Serial,
     string Issuer,
     string Names,

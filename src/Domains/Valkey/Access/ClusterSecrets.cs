@@ -1,0 +1,91 @@
+using GitOpsOperator.Domains.Valkey.Live;
+using GitOpsOperator.Domains.Valkey.Spec;
+using GitOpsOperator.Drift.Cache;
+using GitOpsOperator.Drift.Owners;
+using GitOpsOperator.Reconcile.Certificates;
+using GitOpsOperator.Reconcile.Modules;
+using GitOpsOperator.Reconcile.References;
+using k8s.Models;
+
+namespace GitOpsOperator.Domains.Valkey.Access;
+
+/// <summary>Reads a cluster's generated Secrets from the watch cache, and the user's Secrets from the API server.</summary>
+internal sealed class ClusterSecrets(DomainServices services, KubernetesView view, ValkeyNames names)
+{
+    public string InternalPassword => ReadKey(FindGenerated(names.Secret), names.Secret, ValkeyNames.InternalPasswordKey);
+
+    public string TrustBundle => ReadKey(FindGenerated(names.Certificate), names.Certificate, CertificateSecret.TrustKey);
+
+    public V1Secret? FindGenerated(string name) => view.Secrets!.Find(names.Cluster.Namespace, name);
+
+    /// <exception cref="IOException">The Secret is missing or forbidden.</exception>
+    /// <exception cref="HttpIOException">The API server is unavailable.</exception>
+    public async Task<V1Secret> RequireAsync(string name, CancellationToken cancellationToken) =>
+        await ReadAsync(name, cancellationToken) switch
+        {
+            (null, null) => throw new HttpIOException(
+                HttpRequestError.Unknown,
+                $"cannot read Secret {name}: the API server is unavailable"
+            ),
+            var (secret, error) => secret ?? throw new IOException(error),
+        };
+
+    /// <exception cref="IOException">The Secret or its key is missing.</exception>
+    public async Task<string?> ReadPasswordAsync(string? name, CancellationToken cancellationToken) =>
+        name is null ? null : ReadKey(await RequireAsync(name, cancellationToken), name, ValkeyNames.PasswordKey);
+
+    /// <summary>Reads the user's password, and the previous one during a rotation.</summary>
+    /// <exception cref="IOException">The Secret or its key is missing.</exception>
+    public async Task<string[]> ReadPasswordsAsync(ValkeyUser user, CancellationToken cancellationToken)
+    {
+        var secret = user.Secret == names.Secret ? FindGenerated(user.Secret) : await RequireAsync(user.Secret, cancellationToken);
+        var password = ReadKey(secret, user.Secret, user.Key);
+        return CertificateSecret.ReadText(secret!, $"previous-{user.Key}") is { } previous ? [password, previous] : [password];
+    }
+
+    public Task<UserPasswords[]> TryReadPasswordsAsync(IEnumerable<ValkeyUser> users, CancellationToken cancellationToken)
+    {
+        return Task.WhenAll(users.Select(TryReadAsync));
+
+        async Task<UserPasswords> TryReadAsync(ValkeyUser user)
+        {
+            try
+            {
+                return new(user, await ReadPasswordsAsync(user, cancellationToken), Error: null);
+            }
+            catch (IOException error)
+            {
+                return new(user, Passwords: null, error is HttpIOException ? null : error.Message);
+            }
+        }
+    }
+
+    /// <summary>Returns null if the API server is unavailable.</summary>
+    public async Task<bool?> IsForeignAsync(string name, CancellationToken cancellationToken) =>
+        await ReadAsync(name, cancellationToken) switch
+        {
+            (null, null) => null,
+            var (secret, _) => secret is not null && !Ownership.IsOwned(secret.Metadata, services.Owner),
+        };
+
+    /// <summary>Returns neither a Secret nor an error if the API server is unavailable.</summary>
+    private async Task<(V1Secret? Secret, string? Error)> ReadAsync(string name, CancellationToken cancellationToken)
+    {
+        var unavailable = new V1Secret { Metadata = new() { Name = name } };
+        var reader = new SecretReader(services.Kubernetes, "gitops-operator-valkey");
+        var result = await reader.ReadAsync(names.Cluster.Namespace, name, cancellationToken, lastSecret: unavailable);
+        return result.Secret == unavailable ? default : result;
+    }
+
+    private static string ReadKey(V1Secret? secret, string name, string key) =>
+        (secret is null ? null : CertificateSecret.ReadText(secret, key))
+        ?? throw new IOException($"missing or empty key {key} in Secret {name}");
+}
+
+/// <summary>After a transient failure, it has neither passwords nor an error.</summary>
+internal sealed record UserPasswords(ValkeyUser User, string[]? Passwords, string? Error)
+{
+    /// <summary>A pod that refers to another Secret gets the default user's password with its restart.</summary>
+    public bool AppliesTo(MemberLive member) =>
+        Passwords is not null && (User.Name != ValkeyUser.DefaultName || member.Pod?.PasswordSecret == User.Secret);
+}

@@ -1,0 +1,146 @@
+using System.Diagnostics.CodeAnalysis;
+using System.Text.RegularExpressions;
+using GitOpsOperator.Reconcile.Modules;
+using GitOpsOperator.Specs.Reading;
+using GitOpsOperator.Specs.Yaml;
+
+namespace GitOpsOperator.Domains.Valkey.Spec;
+
+/// <summary>Converts a user's ACL rules to the form that <c>ACL LIST</c> returns, so that another spelling is not drift.</summary>
+internal static partial class AccessRules
+{
+    /// <summary>Read-only commands in <c>@admin</c>. <c>CONFIG GET</c> is absent, because it reveals the internal password.</summary>
+    private static readonly string[] Diagnostics =
+    [
+        "role",
+        "lastsave",
+        "client|list",
+        "slowlog|get",
+        "slowlog|len",
+        "commandlog|get",
+        "commandlog|len",
+        "latency|latest",
+        "latency|history",
+        "latency|histogram",
+        "latency|doctor",
+    ];
+
+    private static readonly string[] Paragraphs = CommentRegex()
+        .Replace(DocumentTemplate.ReadResource(typeof(AccessRules), "valkey-commands.txt"), "")
+        .Split("\n\n");
+
+    public static string[] OrdinaryNames { get; } = SplitWords(Paragraphs[0]);
+
+    public static string[] AdminNames { get; } = SplitWords(Paragraphs[1]);
+
+    /// <summary>Returns the first error with its fix, or null if the rules are valid.</summary>
+    public static string? FindError(string rules)
+    {
+        var words = ListWords(rules);
+        if (words.Select(FindWordError).FirstOrDefault(error => error is not null) is { } invalid)
+        {
+            return invalid;
+        }
+
+        if (words.Where(IsKeyRule).CountBy(GetPattern).Any(pattern => pattern.Value > 1))
+        {
+            return "a key pattern appears twice. Use ~PATTERN once to permit both reads and writes";
+        }
+
+        return words.Exists(word => word[0] == '+') ? null : "the rules permit no command. Add a category, such as +@read";
+    }
+
+    /// <summary>Also withdraws the administrative commands, with which an application could change roles or read passwords.</summary>
+    public static string Normalize(string rules)
+    {
+        var words = ListWords(rules);
+        var commands = words.FindAll(word => word[0] is '+' or '-');
+        var diagnostics = Diagnostics.Where(name => Grants(commands, name)).Select(name => $"+{name}");
+        List<string> keys = words.Contains("~*") ? ["~*"] : words.FindAll(IsKeyRule);
+        List<string> channels = words.Contains("&*") ? ["&*"] : ["resetchannels", .. words.Where(word => word[0] == '&').Distinct()];
+        return string.Join(' ', [.. keys, .. channels, .. RemoveOverridden([.. commands, "-@admin", .. diagnostics])]);
+    }
+
+    private static string? FindWordError(string word)
+    {
+        if (word[0] is not ('+' or '-'))
+        {
+            // The word may be a password, so the message does not quote it.
+            return PatternRegex().IsMatch(word)
+                ? null
+                : "invalid rule. Use ~KEYS, %R~KEYS, %W~KEYS, &CHANNELS, +COMMAND, -COMMAND, +@CATEGORY or -@CATEGORY, without quotes, "
+                    + "backslashes or parentheses. Store the password in a Secret";
+        }
+
+        var name = word[1..];
+        if (AdminNames.Contains(name))
+        {
+            var isPermitted = word[0] == '-' || Diagnostics.Contains(name);
+            return isPermitted
+                ? null
+                : $"cannot permit {name}, because only the operator may administer the servers. "
+                    + $"Remove it, or name some of these commands: {string.Join(", ", Diagnostics)}";
+        }
+
+        if (OrdinaryNames.Contains(name))
+        {
+            return null;
+        }
+
+        var fix = NearestName.Find(name, [.. OrdinaryNames, .. AdminNames]) is { } nearest
+            ? $"Did you mean \"{nearest}\"?"
+            : "Use a name from ACL CAT or COMMAND LIST";
+        return $"unknown command or category {DisplayText.Quote(name)}. {fix}";
+    }
+
+    /// <summary>The last matching rule decides. Every diagnostic command is in both <c>@admin</c> and <c>@dangerous</c>.</summary>
+    private static bool Grants(List<string> commands, string diagnostic)
+    {
+        string[] names = [diagnostic, diagnostic.Split('|')[0], "@all", "@admin", "@dangerous"];
+        return commands.FindLast(rule => names.Contains(rule[1..])) is ['+', ..];
+    }
+
+    /// <summary>The server forgets a rule when a later one names the same command, its parent command or <c>@all</c>.</summary>
+    private static List<string> RemoveOverridden(string[] commands)
+    {
+        List<string> kept = ["-@all"];
+        foreach (var rule in commands)
+        {
+            var name = rule[1..];
+            kept.RemoveAll(earlier => name == "@all" || earlier[1..] == name || earlier[1..].Split('|')[0] == name);
+            kept.Add(rule);
+        }
+
+        return kept;
+    }
+
+    /// <summary>Ignores the flags that a line copied from <c>ACL LIST</c> contains.</summary>
+    private static List<string> ListWords(string rules) =>
+        [.. SplitWords(rules).Where(word => word is not ("on" or "resetchannels" or "sanitize-payload" or "alldbs")).Select(ResolveAlias)];
+
+    [SuppressMessage("Globalization", "CA1308:Normalize strings to uppercase", Justification = "The server reports lowercase names.")]
+    private static string ResolveAlias(string word) =>
+        word switch
+        {
+            "allkeys" => "~*",
+            "allchannels" => "&*",
+            "allcommands" => "+@all",
+            "nocommands" => "-@all",
+            ['%', 'R', 'W', '~', ..] => word[3..],
+            ['+' or '-', ..] => word.ToLowerInvariant(),
+            _ => word,
+        };
+
+    private static bool IsKeyRule(string word) => word[0] is '~' or '%';
+
+    private static string GetPattern(string keyRule) => keyRule.Split('~', 2)[1];
+
+    private static string[] SplitWords(string text) => text.Split(default(char[]), StringSplitOptions.RemoveEmptyEntries);
+
+    /// <summary>A member stores the rules in its configuration file, where quotes and backslashes have a meaning.</summary>
+    [GeneratedRegex("""\A(?:(?:%[RW])?~|&)[!-~-["'\\()]]+\z""")]
+    private static partial Regex PatternRegex();
+
+    [GeneratedRegex("#.*\n")]
+    private static partial Regex CommentRegex();
+}

@@ -1,0 +1,67 @@
+using System.Collections.Immutable;
+using System.Text.Json.Serialization;
+using GitOpsOperator.Reconcile.Certificates;
+using GitOpsOperator.Specs.Kubernetes;
+using GitOpsOperator.Specs.Reading;
+
+namespace GitOpsOperator.Domains.Valkey.Spec;
+
+/// <param name="IsRequired">False if the members also accept plaintext connections.</param>
+/// <param name="MemberSecret">The Secret with the user's certificate, or null if the operator issues the certificate.</param>
+/// <param name="SubjectAltNames">Additional names, separated by commas.</param>
+internal sealed record ValkeyTls(
+    [property: JsonPropertyName("IsRequired")] bool IsRequired,
+    [property: JsonPropertyName("MemberSecret")] string? MemberSecret,
+    [property: JsonPropertyName("Duration")] TimeSpan Duration,
+    [property: JsonPropertyName("SubjectAltNames")] string? SubjectAltNames,
+    [property: JsonPropertyName("ClusterDomain")] string ClusterDomain
+)
+{
+    private static readonly string[] IssuanceFields = ["duration", "subjectAltNames", "clusterDomain"];
+
+    public static ValkeyTls? Read(SpecSection spec)
+    {
+        if (spec.GetSection("tls") is not { } tls)
+        {
+            return null;
+        }
+
+        var memberSecret = tls.GetSection("certificates")?["memberSecret"].Text;
+        foreach (var field in IssuanceFields.Where(field => memberSecret is not null && tls.Has(field)))
+        {
+            tls.AddError(
+                field,
+                "applies only to certificates that the operator issues. Remove it, or remove tls.certificates",
+                ValkeyFields.Tls
+            );
+        }
+
+        return new(
+            IsRequired: tls.GetSection("client")?["mode"].Text != nameof(TlsMode.Allowed),
+            memberSecret,
+            tls.GetDuration("duration") ?? TimeSpan.FromDays(90),
+            SubjectAltNamesReader.Read(tls, ValkeyFields.Tls),
+            tls["clusterDomain"].Text ?? "cluster.local"
+        );
+    }
+
+    /// <summary>Lists the DNS names and addresses of an issued certificate, which all members share.</summary>
+    public ImmutableArray<string> ListNames(ValkeyNames names)
+    {
+        var service = $"{names.ClientService}.{names.Cluster.Namespace}";
+        var members = $"*.{names.PeerService}.{names.Cluster.Namespace}.svc";
+        string[] requested =
+        [
+            names.ClientService,
+            service,
+            $"{service}.svc",
+            $"{service}.svc.{ClusterDomain}",
+            members,
+            $"{members}.{ClusterDomain}",
+            "localhost",
+            ValkeyNames.Loopback,
+            .. SubjectAltNames?.Split(',') ?? [],
+        ];
+        return [.. requested.Select(HostName.Normalize).OfType<string>().Where(name => !HostName.HasLongLabel(name))];
+    }
+}

@@ -1,0 +1,71 @@
+using System.Text.Json.Serialization;
+using GitOpsOperator.Specs;
+using GitOpsOperator.Specs.Kubernetes;
+
+namespace GitOpsOperator.Domains.Valkey.Spec;
+
+/// <param name="Rules">The permissions, as <see cref="AccessRules.Normalize"/> returns them.</param>
+/// <param name="Key">The key of the password in the Secret.</param>
+internal sealed record ValkeyUser(
+    [property: JsonPropertyName("Name")] string Name,
+    [property: JsonPropertyName("Rules")] string Rules,
+    [property: JsonPropertyName("Secret")] string Secret,
+    [property: JsonPropertyName("Key")] string Key
+)
+{
+    public const string DefaultName = "default";
+    public const string ExporterName = "exporter";
+
+    /// <summary>The permissions with which <c>start.sh</c> creates the default user.</summary>
+    private static readonly string DefaultRules = AccessRules.Normalize("~* &* +@all");
+
+    private static readonly string ExporterRules = AccessRules.Normalize(
+        "+info +ping +select +client|setname +slowlog|get +slowlog|len +commandlog|len +latency|latest +latency|histogram"
+    );
+
+    /// <summary>Lists all users of a cluster except the operator's own.</summary>
+    public static List<ValkeyUser> List(ValkeySpec spec, ValkeyNames names)
+    {
+        List<ValkeyUser> users =
+        [
+            new(DefaultName, DefaultRules, spec.PasswordSecret ?? names.Secret, ValkeyNames.PasswordKey),
+            .. spec.Users ?? [],
+        ];
+        if (spec.Metrics is not null)
+        {
+            users.Add(new(ExporterName, ExporterRules, names.Secret, ValkeyNames.ExporterPasswordKey));
+        }
+
+        return users;
+    }
+
+    /// <summary>Reads <c>spec.auth.users</c>. Returns null if there are none.</summary>
+    public static ValueList<ValkeyUser>? Read(SpecSection? auth)
+    {
+        var users = new List<ValkeyUser>();
+        foreach (var user in auth?.GetSections("users") ?? [])
+        {
+            if (user["name"].Text is not { } name || user["rules"].Text is not { } rules || user.GetSection("password") is not { } password)
+            {
+                continue;
+            }
+
+            if (name is DefaultName or ExporterName or ValkeyNames.InternalUser || users.Exists(other => other.Name == name))
+            {
+                user.AddError("name", "the name is reserved or already listed. Choose another name", ValkeyFields.Users);
+            }
+
+            if (AccessRules.FindError(rules) is { } error)
+            {
+                user.AddError("rules", error, ValkeyFields.Users);
+                continue;
+            }
+
+            users.Add(
+                new(name, AccessRules.Normalize(rules), password["secret"].Text ?? "", password["key"].Text ?? ValkeyNames.PasswordKey)
+            );
+        }
+
+        return users.Count == 0 ? null : [.. users.OrderBy(user => user.Name, StringComparer.Ordinal)];
+    }
+}

@@ -1,0 +1,48 @@
+using GitOpsOperator.Specs;
+using GitOpsOperator.Specs.Kubernetes;
+using GitOpsOperator.Specs.Reading;
+using GitOpsOperator.Specs.Yaml;
+
+namespace GitOpsOperator.Reconcile.Certificates;
+
+public static class SubjectAltNamesReader
+{
+    /// <summary>Returns the names separated by commas, or null if there are none.</summary>
+    public static string? Read(SpecSection tls, Rule rule)
+    {
+        var names = tls["subjectAltNames"].Texts.ToList();
+        foreach (var name in names)
+        {
+            CheckName(tls, name, rule);
+        }
+
+        return names.Count == 0 ? null : string.Join(',', names);
+    }
+
+    private static void CheckName(SpecSection tls, string name, Rule rule)
+    {
+        var normalized = HostName.Normalize(name);
+        if (normalized is null)
+        {
+            var advice = tls.GetAdvice("subjectAltNames");
+            tls.AddError("subjectAltNames", $"{DisplayText.Quote(name)} is neither a DNS name nor an IP address: {advice}", rule);
+        }
+        else if (HostName.HasLongLabel(normalized))
+        {
+            tls.Warn(
+                "subjectAltNames",
+                $"{DisplayText.Quote(name)} is omitted from certificates, because {HostName.LabelLimit}. Use a shorter name",
+                rule
+            );
+        }
+        else if (!name.Contains(':', StringComparison.Ordinal) && !normalized.Equals(name, StringComparison.OrdinalIgnoreCase))
+        {
+            tls.Warn(
+                "subjectAltNames",
+                $"{DisplayText.Quote(name)} is interpreted as the IP address {normalized}. "
+                    + $"If you meant this address, write it as {normalized}",
+                rule
+            );
+        }
+    }
+}

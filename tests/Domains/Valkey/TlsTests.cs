@@ -1,0 +1,70 @@
+using GitOpsOperator.Domains.Valkey.Live;
+using GitOpsOperator.Domains.Valkey.Planning;
+using GitOpsOperator.Domains.Valkey.Steps;
+using GitOpsOperator.Reconcile.Deciding;
+using GitOpsOperator.Specs;
+using static GitOpsOperator.Domains.Valkey.Planning.ValkeyForecast;
+using static GitOpsOperator.Domains.Valkey.Tests.Scene;
+
+namespace GitOpsOperator.Domains.Valkey.Tests;
+
+public sealed class TlsTests
+{
+    private static readonly ValkeyDesired Plaintext = Desire();
+    private static readonly ValkeyDesired Allowed = Desire("tls: {client: {mode: Allowed}}");
+    private static readonly ValkeyDesired Required = Desire("tls: {}");
+
+    [Fact]
+    public void Switch_that_would_cut_off_clients_is_refused()
+    {
+        var halfway = RunUntil<SwitchOver>(Allowed, Converge(Plaintext));
+
+        Assert.Equal(ReconcileBlockers.ClientsCutOff, Simulate(Required, Converge(Plaintext)).Stop?.Kind);
+        Assert.Equal(ReconcileBlockers.ClientsCutOff, Simulate(Plaintext, Converge(Required)).Stop?.Kind);
+        Assert.Equal(ReconcileBlockers.ClientsCutOff, Simulate(Required, halfway).Stop?.Kind);
+        Assert.Null(Simulate(Plaintext, halfway).Stop);
+    }
+
+    [Fact]
+    public void Allowed_mode_encrypts_every_link_after_one_rollout()
+    {
+        var forecast = Simulate(Allowed, Converge(Plaintext));
+
+        Assert.Equal(3, forecast.Actions.OfType<RestartMember>().Count());
+        Assert.All(forecast.End.Replicas, replica => Assert.True(replica.Server!.HasTlsLink));
+        Assert.Null(Simulate(Required, forecast.End).Stop);
+    }
+
+    [Fact]
+    public void Due_certificate_is_replaced_without_a_restart()
+    {
+        var live = Converge(Required) with { Certificate = new(Stored: null) { IsOutdated = true } };
+
+        Assert.Equal(new ApplyObject(new(ObjectType.Certificate)), Assert.Single(Simulate(Required, live).Actions));
+    }
+
+    [Fact]
+    public void Lost_CA_is_replaced_only_after_its_certificate_is_deleted()
+    {
+        var live = Converge(Required);
+        live = live with { Objects = live.Objects.Remove(new(ObjectType.Authority)) };
+
+        Assert.Equal(
+            ValkeyBlockers.Certificate,
+            Simulate(Required, live with { Certificate = new(Stored: null) { HasGeneratedCa = true } }).Stop?.Kind
+        );
+        Assert.Null(Simulate(Required, live with { Objects = live.Objects.Remove(new(ObjectType.Certificate)) }).Stop);
+    }
+
+    [Theory]
+    [InlineData("tls: {certificates: {memberSecret: own}, duration: 30d}", "only to certificates that the operator issues")]
+    [InlineData("tls: {subjectAltNames: ['a b']}", "neither a DNS name")]
+    [InlineData("tls: {client: {mode: Disabled}}", "remove spec.tls")]
+    [InlineData("storage: {size: 9Gi, persistence: false}", "needs no PVC")]
+    [InlineData("config: {appendonly: no}", "persistence: false")]
+    public void Contradiction_is_refused_with_its_fix(string field, string fix) =>
+        Assert.Contains(
+            Read(field).Findings,
+            finding => finding.Severity == FindingSeverity.Error && finding.Message.Contains(fix, StringComparison.Ordinal)
+        );
+}

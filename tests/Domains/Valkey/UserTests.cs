@@ -1,0 +1,63 @@
+using GitOpsOperator.Domains.Valkey.Planning;
+using GitOpsOperator.Domains.Valkey.Spec;
+using GitOpsOperator.Domains.Valkey.Steps;
+using static GitOpsOperator.Domains.Valkey.Tests.Scene;
+
+namespace GitOpsOperator.Domains.Valkey.Tests;
+
+public sealed class UserTests
+{
+    [Theory]
+    [InlineData("reports", "~* +gett", "Did you mean \"get\"")]
+    [InlineData("reports", "~* +@raed", "Did you mean \"@read\"")]
+    [InlineData("reports", ">s3cret ~* +get", "Store the password in a Secret")]
+    [InlineData("reports", "~a\"b +get", "without quotes")]
+    [InlineData("reports", "~* +config|get", "only the operator")]
+    [InlineData("reports", "%R~a %W~a +get", "appears twice")]
+    [InlineData("reports", "~*", "permit no command")]
+    [InlineData("operator", "~* +get", "reserved")]
+    public void Refusal_names_its_reason(string name, string rules, string reason)
+    {
+        var state = Read(WriteUser(name, rules));
+
+        Assert.Empty(state.Documents);
+        Assert.Contains(reason, Assert.Single(state.Findings).Message);
+        Assert.DoesNotContain("s3cret", state.Findings[0].Message);
+    }
+
+    [Theory]
+    [InlineData("+@all", true)]
+    [InlineData("+@read +client|list", true)]
+    [InlineData("+@read +@connection", false)]
+    [InlineData("+@all -@dangerous", false)]
+    public void Diagnostic_command_is_permitted_if_the_rules_include_it(string rules, bool isPermitted) =>
+        Assert.Equal(isPermitted, AccessRules.Normalize(rules).Contains("+client|list", StringComparison.Ordinal));
+
+    [Theory]
+    [InlineData(false, 0)]
+    [InlineData(true, 3)]
+    public void First_user_restarts_only_pods_that_would_forget_it(bool forgetsUsers, int restarts)
+    {
+        var live = Converge(Desire());
+        live = live.Members.Aggregate(
+            live,
+            (next, member) => next.WithMember(member.Index, _ => member with { Pod = member.Pod! with { ForgetsUsers = forgetsUsers } })
+        );
+
+        var forecast = ValkeyForecast.Simulate(Desire(WriteUser("reports", "~* +@read")), live);
+
+        Assert.Empty(ValkeyForecast.Simulate(Desire(), live).Actions);
+        Assert.Equal(3, forecast.Actions.OfType<ApplyAccess>().Count());
+        Assert.Equal(restarts, forecast.Actions.OfType<RestartMember>().Count());
+    }
+
+    [Fact]
+    public void Plan_warns_about_a_deleted_user() =>
+        Assert.Contains(
+            "user reports is deleted, and its connections are closed",
+            ValkeyForecast.ComputePlan(Desire(), Converge(Desire(WriteUser("reports", "+get")))).Warnings
+        );
+
+    private static string WriteUser(string name, string rules) =>
+        $"auth: {{users: [{{name: {name}, password: {{secret: own}}, rules: '{rules}'}}]}}";
+}
