@@ -41,7 +41,7 @@ render "" {definitions,service-account,rbac,deployment,service,network-policy,di
 render "$servers" prometheus/{definitions,rbac,network-policy}.yaml {alertmanager,valkey}/{rbac,network-policy}.yaml
 render config.prometheus.kubeletService=kube-system/kubelet prometheus/kubelet.yaml
 render admissionPolicy.enabled=true admission/policy.yaml
-render monitoring.enabled=true monitoring/{pod-monitor,operator-rules,etcd-rules}.yaml
+render monitoring.enabled=true monitoring/{pod-monitor,operator-rules,etcd-rules,valkey-rules}.yaml
 render "$servers,config.namespaces={$namespace}" namespaced/{rbac,access,access-etcd-tls,access-prometheus,access-alertmanager,access-valkey}.yaml
 
 cp "$chart/files/dashboard.json" "$folder/monitoring/"

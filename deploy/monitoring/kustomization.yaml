@@ -6,6 +6,7 @@ resources:
   - pod-monitor.yaml
   - operator-rules.yaml
   - etcd-rules.yaml
+  - valkey-rules.yaml
 
 # Grafana's sidecar loads dashboards from ConfigMaps that have the label below. You can also import dashboard.json manually.
 configMapGenerator:

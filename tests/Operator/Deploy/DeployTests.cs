@@ -345,6 +345,7 @@ public sealed partial class DeployTests : IDisposable
     [Tier(Tier.Long)]
     [InlineData("operator")]
     [InlineData("etcd")]
+    [InlineData("valkey")]
     public async Task Alert_rules_pass_promtool_tests_that_cover_every_alert(string name)
     {
         var rules = KubernetesYaml.Deserialize<Dictionary<string, object>>(
