@@ -38,7 +38,7 @@ render() {
 
 servers=config.prometheus.enabled=true,config.alertmanager.enabled=true,config.valkey.enabled=true
 render "" {definitions,service-account,rbac,deployment,service,network-policy,disruption-budget,etcd-tls/rbac}.yaml
-render "$servers" prometheus/{definitions,rbac,network-policy}.yaml {alertmanager,valkey}/{rbac,network-policy}.yaml
+render "$servers" {prometheus,valkey}/{definitions,rbac,network-policy}.yaml alertmanager/{rbac,network-policy}.yaml
 render config.prometheus.kubeletService=kube-system/kubelet prometheus/kubelet.yaml
 render admissionPolicy.enabled=true admission/policy.yaml
 render monitoring.enabled=true monitoring/{pod-monitor,operator-rules,etcd-rules,valkey-rules}.yaml

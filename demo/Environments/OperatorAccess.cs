@@ -20,6 +20,7 @@ internal static partial class OperatorAccess
         "prometheus/definitions.yaml",
         "prometheus/rbac.yaml",
         "alertmanager/rbac.yaml",
+        "valkey/definitions.yaml",
         "valkey/rbac.yaml",
     ];
 

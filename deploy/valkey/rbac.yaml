@@ -10,6 +10,15 @@ rules:
   - apiGroups: [""]
     resources: [secrets]
     verbs: [list, watch, get, create, patch]
+
+  # The operator maintains a custom resource that shows the status of each Valkey (see definitions.yaml). It deletes the resource when the
+  # cluster no longer exists.
+  - apiGroups: [gitops-operator.dev]
+    resources: [valkeys]
+    verbs: [list, watch, create, patch, delete]
+  - apiGroups: [gitops-operator.dev]
+    resources: [valkeys/status]
+    verbs: [patch]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRoleBinding

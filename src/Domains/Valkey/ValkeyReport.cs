@@ -33,6 +33,7 @@ internal static class ValkeyReport
             Revision = desired.Commit,
             Path = desired.Document.Entry.Path,
             Desired = isDeleted ? "deleted" : $"{Plural.Format(desired.Spec.Size, "member")} of {desired.Spec.Version}",
+            Spec = desired.Document.WrittenSpec,
             Phase = phase,
             Summary =
                 isDeleted && phase == ClusterPhase.Converged

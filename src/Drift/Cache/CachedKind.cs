@@ -45,7 +45,7 @@ public sealed class CachedKind<T> : ICachedKind
 
     public Task Synced => _synced.Task;
 
-    /// <summary>False if the API server does not serve this kind, for example because its CRD is not installed.</summary>
+    /// <summary>False if this optional kind is unavailable, because its CRD or the permission to list it is missing.</summary>
     public bool Served => _sources?.All(source => source.Served) ?? true;
 
     public ViewAge? Age => _sources?.Select(source => source.Age).MaxBy(age => age.Age);

@@ -53,7 +53,7 @@ public static class CustomResourceRenderer
             ["members"] = new JsonArray([.. report.Members.Select(RenderMember)]),
             ["conditions"] = new JsonArray([.. ListConditions(report).Select(condition => RenderCondition(condition, before, now))]),
         };
-        var versions = report.Members.Select(member => member.Version).Where(version => version != "unknown").Distinct();
+        var versions = report.Members.Select(member => member.Version).Where(version => version is not ("" or "unknown")).Distinct();
         AddText(status, "version", string.Join(", ", versions.Order(StringComparer.Ordinal)));
         AddText(status, "revision", report.Revision);
         AddText(status, "since", DriftTime.ToText(report.Since));

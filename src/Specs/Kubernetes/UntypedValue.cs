@@ -1,3 +1,5 @@
+using System.Buffers;
+using System.Text;
 using System.Text.Json;
 using GitOpsOperator.Specs.Yaml;
 
@@ -6,6 +8,17 @@ namespace GitOpsOperator.Specs.Kubernetes;
 /// <summary>Converts YAML without a schema to JSON. The type of each scalar is inferred according to YAML 1.2.</summary>
 public static class UntypedValue
 {
+    public static string ToJson(YamlNode node)
+    {
+        var buffer = new ArrayBufferWriter<byte>();
+        using (var json = new Utf8JsonWriter(buffer))
+        {
+            Write(json, node);
+        }
+
+        return Encoding.UTF8.GetString(buffer.WrittenSpan);
+    }
+
     public static void Write(Utf8JsonWriter json, YamlNode node)
     {
         switch (node)

@@ -219,7 +219,7 @@ public sealed class FencingTests
         var harmful = late.Except(interrupted)
             .Where(entry =>
                 entry.GetProperty("verb").GetString() != "update"
-                && entry.GetProperty("resource").GetString()!.Split('/')[0] is not ("etcdclusters" or "managedprometheuses")
+                && entry.GetProperty("resource").GetString()!.Split('/')[0] is not ("etcdclusters" or "managedprometheuses" or "valkeys")
                 && (entry.GetProperty("verb").GetString(), entry.GetProperty("resource").GetString())
                     is not
                     ("patch", "persistentvolumeclaims")

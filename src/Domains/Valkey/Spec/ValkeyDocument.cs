@@ -13,6 +13,9 @@ internal sealed record ValkeyDocument(
 {
     private static readonly string[] ContainerLists = ["containers", "initContainers"];
 
+    /// <summary>The manifest's spec as JSON, for the custom resource. Null if the manifest was rebuilt from the record.</summary>
+    public string? WrittenSpec { get; init; }
+
     public bool Suspend { get; init; }
 
     public bool DeleteVolumes { get; init; }

@@ -10,6 +10,8 @@ internal sealed class ValkeyKind : DocumentKind
 
     public override string Name => "Valkey";
 
+    public override ProjectedKind Projected => new(Domain, Name, "valkeys");
+
     public override ImmutableArray<Rule> Rules =>
         [
             ValkeyFields.Size,
@@ -37,6 +39,7 @@ internal sealed class ValkeyKind : DocumentKind
         Validate(section, parsed);
         return new ValkeyDocument(metadata.Key, metadata.Location, metadata.BlobId, metadata.Labels, metadata.Annotations, parsed)
         {
+            WrittenSpec = UntypedValue.ToJson(spec.Mapping),
             Suspend = section["suspend"].Boolean ?? false,
             DeleteVolumes = deleteVolumes,
             Tombstone = mayBeDeleted ? metadata.Annotations.GetValueOrDefault(ClusterDocument.TombstoneAnnotation) : null,

@@ -10,6 +10,12 @@ public sealed record ApiResource(string Kind, string Group, string Version, stri
     /// </summary>
     public bool MayBeMissing { get; init; }
 
+    /// <summary>
+    /// True if the operator can work without the permission to list this kind. The API server checks permissions before it looks up the
+    /// kind, so an installation that has neither the CRD nor its RBAC rule returns 403 instead of 404.
+    /// </summary>
+    public bool MayBeForbidden { get; init; }
+
     public bool IsClusterScoped { get; init; }
 
     /// <param name="namespace">The namespace, or null for all namespaces or a cluster-scoped kind.</param>

@@ -45,7 +45,7 @@ public sealed partial class Reflector<T>(
     /// </summary>
     public Task Synced => _synced.Task;
 
-    /// <summary>False if the API server does not serve this kind, for example because its CRD is not installed.</summary>
+    /// <summary>False if this optional kind is unavailable, because its CRD or the permission to list it is missing.</summary>
     public bool Served => _served;
 
     public CollectionSnapshot Snapshot => _snapshot;
@@ -90,9 +90,23 @@ public sealed partial class Reflector<T>(
             {
                 // A list request returns 404 only if the API server does not serve the kind. If there are no objects, the response is an
                 // empty list, even for a namespace that does not exist.
+                missingKinds.Report(collection.Resource, MissingPause);
                 MarkKindMissing();
                 failures = 0;
                 await Task.Delay(MissingPause, time, cancellationToken);
+            }
+            catch (ApiResponseException exception)
+                when (exception.Code == HttpStatusCode.Forbidden && collection.Resource.MayBeForbidden && _resumeVersion is null)
+            {
+                if (_served)
+                {
+                    LogOptionalForbidden(collection, exception.Message);
+                }
+
+                // The permission often follows within seconds, because an installation applies its objects one at a time.
+                MarkKindMissing();
+                failures++;
+                await PauseAsync(failures, cancellationToken);
             }
             catch (Exception exception) when (cancellationToken.IsCancellationRequested && ApiErrors.IsTransient(exception))
             {
@@ -127,8 +141,6 @@ public sealed partial class Reflector<T>(
 
     private void MarkKindMissing()
     {
-        missingKinds.Report(collection.Resource, MissingPause);
-
         // During startup, an API server returns 404 until it has loaded the CRDs. Discard the cached objects only after a second 404.
         var wasMissing = !_served;
         // Set _served before the collection is marked as synced, because waiting tasks read _served as soon as they resume.
@@ -258,4 +270,11 @@ public sealed partial class Reflector<T>(
             + "Run `gitops-operator check` to find out which RBAC manifest to apply"
     )]
     private partial void LogForbidden(ApiCollection collection, string reason);
+
+    [LoggerMessage(
+        Level = LogLevel.Warning,
+        Message = "{Collection}: cannot list these optional objects: {Reason}. The operator continues without them. "
+            + "Run `gitops-operator check` to find out which RBAC manifest to apply"
+    )]
+    private partial void LogOptionalForbidden(ApiCollection collection, string reason);
 }

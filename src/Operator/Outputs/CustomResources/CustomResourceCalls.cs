@@ -9,7 +9,11 @@ namespace GitOpsOperator.Operator.Outputs.CustomResources;
 
 internal sealed class CustomResourceCalls(IKubernetes client, ProjectedKind kind)
 {
-    public ApiResource Resource => ApiResources.CreateCustom(kind.Name, ProjectedKind.Group, ProjectedKind.Version, kind.Plural);
+    public ApiResource Resource =>
+        ApiResources.CreateCustom(kind.Name, ProjectedKind.Group, ProjectedKind.Version, kind.Plural) with
+        {
+            MayBeForbidden = true,
+        };
 
     public Task<CustomObject> ApplyAsync(CustomObject desired, CancellationToken cancellationToken) =>
         client.CustomObjects.PatchNamespacedCustomObjectAsync<CustomObject>(
