@@ -52,6 +52,14 @@ public sealed class UserTests
     }
 
     [Fact]
+    public void Plan_gives_the_users_to_a_member_that_returns_with_the_change()
+    {
+        var forecast = ValkeyForecast.Simulate(Desire(WriteUser("reports", "+get"), "version: 9.1.1"), Crash(Converge(Desire()), 2));
+
+        Assert.Equal([0, 1, 2], forecast.Actions.OfType<ApplyAccess>().Select(step => step.Index));
+    }
+
+    [Fact]
     public void Plan_warns_about_a_deleted_user() =>
         Assert.Contains(
             "user reports is deleted, and its connections are closed",

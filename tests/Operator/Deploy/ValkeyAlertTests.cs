@@ -10,7 +10,7 @@ public sealed partial class ValkeyAlertTests : IAsyncDisposable
 {
     private const string ExporterUser =
         "exporter on >secret -@all +info +ping +select +client|setname +slowlog|get +slowlog|len +commandlog|len "
-        + "+latency|latest +latency|histogram";
+        + "+latency|latest +latency|histogram +command|info";
 
     private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("valkey-alerts-");
     private readonly List<Process> _processes = [];

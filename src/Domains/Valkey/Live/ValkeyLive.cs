@@ -230,6 +230,9 @@ internal sealed record MemberLive(int Index)
     /// <summary>Set only within a plan, for a restarting member whose volume stores a link over TLS.</summary>
     public bool StoresTlsLink { get; init; }
 
+    /// <summary>Set only within a plan, for a member that was unreachable when the users changed.</summary>
+    public bool StoresOtherUsers { get; init; }
+
     public bool HasTls => Pod is { Tls: not TlsMode.Disabled };
 
     public bool HasLastingFailure => IsOverdue || StaysUnhealthy;

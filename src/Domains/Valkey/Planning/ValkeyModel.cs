@@ -33,7 +33,16 @@ internal static class ValkeyModel
                 member => member with { Pod = pod with { IsTerminating = true } }
             ),
             Write.DeletePod(var index) => WithoutDrift(live, $"Pod/{live.Names.GetPod(index)}")
-                .WithMember(index, member => new(index) { Claim = member.Claim, StoresTlsLink = member.Server is { HasTlsLink: true } }),
+                .WithMember(
+                    index,
+                    member =>
+                        new(index)
+                        {
+                            Claim = member.Claim,
+                            StoresTlsLink = member.Server is { HasTlsLink: true },
+                            StoresOtherUsers = member.StoresOtherUsers,
+                        }
+                ),
             Write.DeleteClaim(var index) => live.WithMember(index, member => member with { Claim = null }),
             Write.ExpandClaim(var index, var size) => live.WithMember(index, member => Expand(member, size)),
             // A new primary neither repairs nor breaks the link of a stalled replica.
@@ -82,6 +91,7 @@ internal static class ValkeyModel
             {
                 HasAttemptedRewrite = false,
                 FailedHandovers = 0,
+                StoresOtherUsers = changesUsers && member.Server is null,
                 Server = member.Server is { } server && changesUsers ? server with { HasOtherPermissions = true } : member.Server,
             };
     }
@@ -216,7 +226,7 @@ internal static class ValkeyModel
                 Settings = record.Settings,
                 IsFenced = hasRole && record.IsFenced,
                 HasTlsLink = hasRole && (tls == TlsMode.Required || (tls == TlsMode.Allowed && member.StoresTlsLink)),
-                HasOutdatedPasswords = !hasRole && ValkeyUser.List(record.Spec, live.Names).Count > 1,
+                HasOutdatedPasswords = hasRole ? member.StoresOtherUsers : ValkeyUser.List(record.Spec, live.Names).Count > 1,
             },
         };
     }

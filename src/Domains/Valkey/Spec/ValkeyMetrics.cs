@@ -10,7 +10,7 @@ internal sealed record ValkeyMetrics(
     [property: JsonPropertyName("Resources")] ResourceRequirements Resources
 )
 {
-    private const string DefaultImage = "docker.io/oliver006/redis_exporter:v1.80.0";
+    private const string DefaultImage = "docker.io/oliver006/redis_exporter:v1.86.0";
 
     public static ValkeyMetrics? Read(SpecSection spec) =>
         spec.GetSection("metrics") is { } metrics ? new(metrics["image"].Text ?? DefaultImage, ResourcesReader.Read(metrics)) : null;

@@ -20,7 +20,7 @@ internal sealed record ValkeyUser(
     private static readonly string DefaultRules = AccessRules.Normalize("~* &* +@all");
 
     private static readonly string ExporterRules = AccessRules.Normalize(
-        "+info +ping +select +client|setname +slowlog|get +slowlog|len +commandlog|len +latency|latest +latency|histogram"
+        "+info +ping +select +command|info +client|setname +slowlog|get +slowlog|len +commandlog|len +latency|latest +latency|histogram"
     );
 
     /// <summary>Lists all users of a cluster except the operator's own.</summary>
