@@ -17,6 +17,13 @@ internal sealed class ValkeyRun(SandboxRun sandbox) : IAsyncDisposable
     /// <param name="assets">The folder of a real kube-apiserver, if the test needs one.</param>
     public static async Task<ValkeyRun> StartAsync(string? assets = null)
     {
+        var run = await StartWithoutOperatorAsync(assets);
+        run.Sandbox.Environment.StartOperator();
+        return run;
+    }
+
+    public static async Task<ValkeyRun> StartWithoutOperatorAsync(string? assets = null)
+    {
         await SandboxSupport.SkipUnlessAvailableAsync();
         Assert.SkipUnless(Directory.Exists(Path.Combine(Binaries.Folder, "valkey-server")), "Valkey is missing. Run make binaries");
         var folder = Directory.CreateTempSubdirectory("valkey-").FullName;
@@ -30,7 +37,6 @@ internal sealed class ValkeyRun(SandboxRun sandbox) : IAsyncDisposable
             Token
         );
 
-        sandbox.Environment.StartOperator();
         return new(sandbox);
     }
 
