@@ -58,7 +58,8 @@ internal sealed class ValkeyDomain : ClusterDomain<ValkeyDesired, ValkeyLive, Va
         CancellationToken cancellationToken
     )
     {
-        if (LoadAccepted(cluster, new(Repository: "", Commit: "")) is not { Spec.Tls: { } tls } accepted)
+        var source = new DocumentSource(KnownOrigins.GetValueOrDefault(cluster)?.Repository ?? "", Commit: "");
+        if (LoadAccepted(cluster, source) is not { Spec.Tls: { } tls } accepted)
         {
             return [];
         }
@@ -66,7 +67,10 @@ internal sealed class ValkeyDomain : ClusterDomain<ValkeyDesired, ValkeyLive, Va
         var live = _observer.ReadObjects(cluster);
         var certificates = new MemberCertificates(new(Services, View, live.Names), live.Names, Services.Time.GetUtcNow());
         live = live with { Certificate = await certificates.ObserveAsync(tls, cancellationToken) };
-        if (live.Certificate.IsOutdated && Services.Admission.Admit(new(cluster, Disruptive: false, Urgent: false)) is null)
+        if (
+            live is { Obstacle: null, Certificate.IsOutdated: true }
+            && Services.Admission.Admit(new(cluster, Disruptive: false, Urgent: false)) is null
+        )
         {
             await new StepExecution(Services, View, accepted, live).RunAsync(
                 new ApplyObject(new(ObjectType.Certificate)),
@@ -138,7 +142,7 @@ internal sealed class ValkeyDomain : ClusterDomain<ValkeyDesired, ValkeyLive, Va
             : [.. users.Select(user => new UserPasswords(user, Passwords: null, Error: null))];
         var access = new AccessDrift(live, passwords);
 
-        // An expired certificate stops every member, so its renewal must not depend on a primary.
+        // An expired certificate keeps the replicas from connecting, so its renewal must not depend on a primary.
         var mayReadCertificate =
             live.HasPrimary || record.Spec.Tls?.MemberSecret is null || live.Members.All(member => member.Server is null);
         var certificates = new MemberCertificates(secrets, live.Names, Services.Time.GetUtcNow());

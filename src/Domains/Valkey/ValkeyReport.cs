@@ -177,6 +177,12 @@ internal static class ValkeyReport
                 "DiskError",
                 "The primary rejects writes, because it cannot write to its volume"
             ),
+            { Primary.Server.HasExpiredCertificate: true } => new(
+                "Ready",
+                false,
+                "CertificateExpired",
+                "Clients cannot connect with TLS, because the primary's certificate has expired"
+            ),
             { Primary.Server.IsFull: true } => new(
                 "Ready",
                 false,

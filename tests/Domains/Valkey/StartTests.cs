@@ -33,6 +33,20 @@ public sealed class StartTests
         );
     }
 
+    [Theory]
+    [InlineData("{ephemeral: true}", false)]
+    [InlineData("{size: 2Gi}", true)]
+    public void Last_member_with_data_is_promoted_without_an_approval_only_in_a_cache(string storage, bool needsApproval)
+    {
+        var desired = Desire($"storage: {storage}");
+        var live = Wipe(Wipe(Converge(desired), 0), 1).WithServer(2, server => server with { IsLinked = false });
+
+        var forecast = Simulate(desired, live);
+
+        Assert.Equal(needsApproval, forecast.Stop?.Approval is not null);
+        Assert.Equal(!needsApproval, forecast.Actions.Contains(new FailOver(2)));
+    }
+
     [Fact]
     public void New_cluster_does_not_serve_with_a_wrong_image_and_accepts_its_correction()
     {

@@ -1,3 +1,4 @@
+using GitOpsOperator.Domains.Valkey.Access;
 using GitOpsOperator.Domains.Valkey.Live;
 using GitOpsOperator.Domains.Valkey.Planning;
 using GitOpsOperator.Domains.Valkey.Steps;
@@ -23,6 +24,7 @@ public sealed class TlsTests
         Assert.Equal(ReconcileBlockers.ClientsCutOff, Simulate(Plaintext, Converge(Required)).Stop?.Kind);
         Assert.Equal(ReconcileBlockers.ClientsCutOff, Simulate(Required, halfway).Stop?.Kind);
         Assert.Null(Simulate(Plaintext, halfway).Stop);
+        Assert.Equal(ReconcileBlockers.ClientsCutOff, Simulate(Required, RunUntil<RestartMember>(Plaintext, Converge(Allowed))).Stop?.Kind);
     }
 
     [Fact]
@@ -41,6 +43,16 @@ public sealed class TlsTests
         var live = Converge(Required) with { Certificate = new(Stored: null) { IsOutdated = true } };
 
         Assert.Equal(new ApplyObject(new(ObjectType.Certificate)), Assert.Single(Simulate(Required, live).Actions));
+    }
+
+    [Fact]
+    public void Expired_certificate_is_an_outage()
+    {
+        var info = new ServerInfo("run_id:a\r\nrole:master\r\ntls_server_cert_serial:4F\r\ntls_server_cert_expires_in_seconds:0");
+        var isExpired = info.ToState(new(Required.Cluster), index: 0, import: null).HasExpiredCertificate;
+        var live = Converge(Required).WithServer(0, server => server with { HasExpiredCertificate = isExpired });
+
+        Assert.Equal("CertificateExpired", ValkeyReport.Create(Required, live, Required.Decide(live), note: null).Outage?.Reason);
     }
 
     [Fact]

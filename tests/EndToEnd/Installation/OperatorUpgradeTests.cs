@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using GitOpsOperator.Demo;
 using GitOpsOperator.Demo.Environments;
 using GitOpsOperator.EndToEnd.Tests.Valkey;
@@ -6,7 +7,7 @@ namespace GitOpsOperator.EndToEnd.Tests.Installation;
 
 /// <summary>Replaces a released operator with this one. It builds the release, unless <c>TEST_RELEASED_OPERATOR</c> names its program.</summary>
 [Tier(Tier.Nightly)]
-public sealed class OperatorUpgradeTests
+public sealed partial class OperatorUpgradeTests
 {
     private const string Release = "00829e0a";
 
@@ -79,6 +80,14 @@ public sealed class OperatorUpgradeTests
     private static async Task<string[]> ReadPodsAndRecordsAsync(ValkeyRun run) =>
         [
             await run.KubectlAsync("get", "pods", "-o", "jsonpath={.items[*].metadata.uid} {..restartCount}"),
-            await run.KubectlAsync("get", "configmap", "valkey-carts-record", "orders-record", "-o", "jsonpath={.items[*].data}"),
+            CommitRegex()
+                .Replace(
+                    await run.KubectlAsync("get", "configmap", "valkey-carts-record", "orders-record", "-o", "jsonpath={.items[*].data}"),
+                    ""
+                ),
         ];
+
+    /// <summary>A record names the commit and the blob of its manifest, which the comment changes.</summary>
+    [GeneratedRegex(@"\b[0-9a-f]{40}\b")]
+    private static partial Regex CommitRegex();
 }

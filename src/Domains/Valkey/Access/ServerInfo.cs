@@ -46,6 +46,8 @@ internal sealed class ServerInfo(string text)
             IsLinked = isLinked,
             HasTlsLink = ParseNumber(this["master_port"]) == ValkeyNames.TlsPort && names.FindIndex(this["master_host"]) is not null,
             CertificateSerial = this["tls_server_cert_serial"],
+            HasExpiredCertificate =
+                this["tls_server_cert_serial"] is not (null or "none") && ParseNumber(this["tls_server_cert_expires_in_seconds"]) <= 0,
             Silence = secondsSinceContact is >= 0 and <= int.MaxValue ? TimeSpan.FromSeconds(secondsSinceContact.Value) : TimeSpan.MaxValue,
             History = this["master_replid"] ?? RunId,
             Offset = hasOffset ? offset : null,

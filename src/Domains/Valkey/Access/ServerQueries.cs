@@ -50,7 +50,7 @@ internal sealed class ServerQueries(DomainServices services, KubernetesView view
                 }
 
                 var state = (await connection.ReadInfoAsync(token)).ToState(names, member.Index, import);
-                var clients = state.IsPrimary ? "" : $"{await connection.SendAsync(["CLIENT", "LIST", "TYPE", "normal"], token)}";
+                var clients = state.IsPrimary ? "" : $"{await connection.SendAsync(["CLIENT", "LIST"], token)}";
                 var users = new ServerUsers((string[])(await connection.SendAsync(["ACL", "LIST"], token))!);
                 var settings = new PodDeterminedSettings(member.Pod!, config);
                 return state with

@@ -58,6 +58,9 @@ internal sealed record ServerState(string RunId, int? Follows, Version Version)
     /// <summary>The serial number of the certificate that the server has loaded.</summary>
     public string? CertificateSerial { get; init; }
 
+    /// <summary>True if TLS clients reject the server. Its probe and its established connections keep working.</summary>
+    public bool HasExpiredCertificate { get; init; }
+
     /// <summary>The manual changes to settings that the pod determines.</summary>
     public ValueList<SettingEdit> Edits { get; init; } = [];
 

@@ -125,7 +125,7 @@ internal static class AcceptanceRules
     private static bool WouldCutOffClients(PlanningContext context)
     {
         var next = context.Desired.Spec.TlsMode;
-        var inUse = context.Live.Members.Select(member => member.Pod?.Tls ?? context.Accepted.TlsMode);
+        var inUse = context.Live.Members.Select(member => member.Pod?.Tls ?? context.Accepted.TlsMode).Append(context.Accepted.TlsMode);
         return !context.IsNew && next != TlsMode.Allowed && inUse.Any(mode => mode != TlsMode.Allowed && mode != next);
     }
 

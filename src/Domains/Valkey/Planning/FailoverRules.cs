@@ -130,7 +130,9 @@ internal static class FailoverRules
     {
         // A primary that returned with data but without its role may be ahead of all replicas.
         var live = context.Live;
-        var contenders = (live.Primary.Server is { Keys: > 0 } or { Offset: not null } ? live.Members : live.Replicas).ToList();
+        var contenders = (live.Primary.Server is { Keys: > 0 } or { Offset: not null } ? live.Members : live.Replicas)
+            .Where(member => !HasReturnedEmpty(context, member))
+            .ToList();
         if (contenders.FindAll(member => member.Server is not { Offset: not null, IsCopying: false }) is [_, ..] unknown)
         {
             return $"the replication offset of {string.Join(" and ", unknown.Select(context.GetName))} is unknown or may still change";
@@ -163,6 +165,12 @@ internal static class FailoverRules
 
         return context.Accepted.HasManualFailover || context.Desired.Spec.HasManualFailover ? "failover.mode is Manual" : null;
     }
+
+    /// <summary>An ephemeral member's earlier data is gone, while an empty volume may only be the wrong one.</summary>
+    private static bool HasReturnedEmpty(PlanningContext context, MemberLive member) =>
+        context.Accepted.Storage is MemberStorage.Ephemeral
+        && member.Server is { Keys: 0, Offset: null, IsLoading: false } server
+        && server.Follows == member.Index;
 
     private static Decision<ValkeyStep> RestartEmpty(PlanningContext context)
     {
