@@ -37,7 +37,7 @@ public sealed class EtcdModule : IDomainModule
         );
 
     public IEnumerable<Command> CreateCommands(ProgramAccess program) =>
-        [SnapshotCommand.Create(program), .. SnapshotStoreCommands.Create()];
+        [SnapshotCommand.Create(program), VerifySnapshotCommand.Create(), CheckSnapshotCommand.Create(), .. DisableRestoredAuthCommands.Create()];
 
     public IClusterDomain CreateDomain(DocumentKind clusterKind, DomainServices services) => new EtcdDomain(services, _options);
 }

@@ -5,6 +5,7 @@ using GitOpsOperator.Operator.Commands.Completing;
 using GitOpsOperator.Operator.Commands.Running;
 using GitOpsOperator.Operator.Configuration;
 using GitOpsOperator.Operator.Hosting;
+using GitOpsOperator.Reconcile.Backups;
 using GitOpsOperator.Reconcile.Commands;
 
 namespace GitOpsOperator.Operator.Commands;
@@ -24,6 +25,7 @@ internal static class RootCommandFactory
             () => OperatorLogging.Create(LogLevel.Warning)
         );
         root.Subcommands.Add(ConvertCommand.Create(Modules.CreateConverters(), program));
+        root.Subcommands.Add(StoreCommands.CreateFetch());
         modules().SelectMany(module => module.CreateCommands(program)).ToList().ForEach(root.Subcommands.Add);
         return root;
     }

@@ -8,6 +8,7 @@ using GitOpsOperator.Domains.Etcd.Spec;
 using GitOpsOperator.Domains.Prometheus.Live;
 using GitOpsOperator.Monitoring.Live;
 using GitOpsOperator.Operator.Rollouts;
+using GitOpsOperator.Reconcile.Backups;
 using GitOpsOperator.Reconcile.Members;
 using GitOpsOperator.Reconcile.References;
 using GitOpsOperator.TestKit;
@@ -26,7 +27,7 @@ public sealed class StoredFormatTests
         ["etcd-storage"] = (typeof(MemberStorage), EtcdJsonOptions.Record),
         ["followed-manifest"] = (typeof(FollowedDocument), null),
         ["held-change"] = (typeof(Monitoring.Live.HeldChange), null),
-        ["object-store"] = (typeof(EtcdObjectStore), EtcdJsonOptions.Compact),
+        ["object-store"] = (typeof(ObjectStore), EtcdJsonOptions.Compact),
         ["prometheus-files"] = (typeof(ConfirmedFiles.Stored), null),
         ["rejected-files"] = (typeof(RejectedFiles), null),
         ["replica-digest"] = (typeof(ReplicaReportedDigest), null),

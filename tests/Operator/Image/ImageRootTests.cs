@@ -1,5 +1,6 @@
 using System.Text.Json;
 using GitOpsOperator.Domains.Etcd.Spec;
+using GitOpsOperator.Reconcile.Backups;
 using GitOpsOperator.Sandbox.Api;
 using GitOpsOperator.Sandbox.Git;
 using GitOpsOperator.Sandbox.Objects;
@@ -145,7 +146,7 @@ public sealed class ImageRootTests(ImageRoot image) : IClassFixture<ImageRoot>, 
         Directory.CreateDirectory(_repository.Folder("store/backups"));
         var options = new ObjectServerOptions(_repository.Folder("store"), ImageRoot.StoreLogin, ImageRoot.StoreLogin);
         await using var server = await ObjectServer.StartAsync(options with { Certificate = certificate }, Token);
-        var store = new EtcdObjectStore("backups") { Endpoint = server.Address, Authorities = certificate.ExportCertificatePem() };
+        var store = new ObjectStore("backups") { Endpoint = server.Address, Authorities = certificate.ExportCertificatePem() };
         await using var etcd = Assert.Single(await EtcdProcess.StartClusterAsync(Binaries.Etcd(Binaries.Newest), 1, Token));
         await WriteAsync("snapshot.db", "all keys");
         string[] storeFlags = ["--store", JsonSerializer.Serialize(store)];

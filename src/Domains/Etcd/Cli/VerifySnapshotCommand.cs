@@ -3,7 +3,7 @@ using System.Text.Json;
 using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Domains.Etcd.Live.Access;
 using GitOpsOperator.Domains.Etcd.Spec;
-using GitOpsOperator.Domains.Etcd.Stores;
+using GitOpsOperator.Reconcile.Backups;
 using GitOpsOperator.Reconcile.Commands;
 
 namespace GitOpsOperator.Domains.Etcd.Cli;
@@ -14,11 +14,6 @@ namespace GitOpsOperator.Domains.Etcd.Cli;
 /// </summary>
 internal static class VerifySnapshotCommand
 {
-    /// <summary>
-    /// The path of the container's termination message (see "Customizing the termination message" in the Kubernetes documentation).
-    /// </summary>
-    private const string TerminationLogPath = "/dev/termination-log";
-
     /// <summary>
     /// The time limit for etcd's startup. etcd reads its whole database before it responds. This takes about a minute at the maximum
     /// supported database size of 8 GiB.
@@ -55,7 +50,7 @@ internal static class VerifySnapshotCommand
             async (parsed, cancellationToken) =>
             {
                 var result = await QueryAsync(parsed.GetRequiredValue(url), StartupTimeout, TimeProvider.System, cancellationToken);
-                var objectStore = parsed.GetValue(store) is { } storeJson ? SnapshotStoreCommands.ParseStore(storeJson) : null;
+                var objectStore = parsed.GetValue(store) is { } storeJson ? StoreCommands.ParseStore(storeJson) : null;
                 var uploadedObject = objectStore is null ? null : await UploadAsync(objectStore);
 
                 // Omit the CA bundle, because Kubernetes limits a termination message to 4 KiB.
@@ -63,21 +58,16 @@ internal static class VerifySnapshotCommand
                 await WriteResultAsync(new SnapshotVerification(result, uploadedObject) { Store = reportedStore }, cancellationToken);
                 return ExitCode.Success;
 
-                async Task<string> UploadAsync(EtcdObjectStore objectStore)
-                {
-                    using var snapshots = new SnapshotStore(objectStore, TimeProvider.System);
-                    return await SnapshotStoreCommands.TranslateStoreErrorsAsync(() =>
-                        snapshots.PutAsync(
-                            parsed.GetRequiredValue(file),
-                            parsed.GetRequiredValue(folder),
-                            parsed.GetRequiredValue(purpose),
-                            parsed.GetRequiredValue(keep),
-                            ParseRetention(parsed.GetValue(retain)) ?? SnapshotRetention.None,
-                            Console.Error.WriteLine,
-                            cancellationToken
-                        )
+                Task<string> UploadAsync(ObjectStore objectStore) =>
+                    StoreCommands.UploadAsync(
+                        objectStore,
+                        parsed.GetRequiredValue(file),
+                        parsed.GetRequiredValue(folder),
+                        parsed.GetRequiredValue(purpose),
+                        parsed.GetRequiredValue(keep),
+                        ParseRetention(parsed.GetValue(retain)),
+                        cancellationToken
                     );
-                }
             }
         );
         return command;
@@ -86,16 +76,8 @@ internal static class VerifySnapshotCommand
     private static SnapshotRetention? ParseRetention(string? json) =>
         json is null ? null : JsonSerializer.Deserialize<SnapshotRetention>(json);
 
-    /// <summary>Writes a command's result to the container's termination message, from which the operator reads the result.</summary>
-    internal static async Task WriteResultAsync<T>(T result, CancellationToken cancellationToken)
-    {
-        var json = JsonSerializer.Serialize(result, EtcdJsonOptions.Compact);
-        Console.WriteLine(json);
-        if (File.Exists(TerminationLogPath))
-        {
-            await File.WriteAllTextAsync(TerminationLogPath, json, cancellationToken);
-        }
-    }
+    internal static Task WriteResultAsync<T>(T result, CancellationToken cancellationToken) =>
+        ToolPods.WriteResultAsync(JsonSerializer.Serialize(result, EtcdJsonOptions.Compact), cancellationToken);
 
     /// <summary>Waits until etcd serves linearizable reads, and then returns a summary of etcd's data.</summary>
     /// <exception cref="CommandException">etcd did not serve a read in time. The message includes the last error.</exception>

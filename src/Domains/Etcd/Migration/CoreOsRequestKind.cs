@@ -1,5 +1,6 @@
 using System.Numerics;
 using GitOpsOperator.Domains.Etcd.Spec;
+using GitOpsOperator.Reconcile.Backups;
 using GitOpsOperator.Specs.Reading;
 using GitOpsOperator.Specs.Yaml;
 
@@ -71,7 +72,7 @@ internal sealed class CoreOsBackupKind : CoreOsRequestKind
         }
 
         var requestedCount = policy.ReadInteger("maxBackups", PolicyHint) is { Sign: > 0 } maxBackups ? maxBackups : MaxKept;
-        var keep = (int)BigInteger.Clamp(requestedCount, EtcdBackup.MinKept, MaxKept);
+        var keep = (int)BigInteger.Clamp(requestedCount, BackupSettings.MinKept, MaxKept);
         var (path, store) = ReadStore(spec);
         spec.AddError(
             "backupPolicy",

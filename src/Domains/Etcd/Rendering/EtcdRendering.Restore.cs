@@ -1,5 +1,6 @@
 using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Domains.Etcd.Spec;
+using GitOpsOperator.Reconcile.Backups;
 using GitOpsOperator.Reconcile.Certificates;
 using GitOpsOperator.Reconcile.Members;
 using k8s.Models;
@@ -77,7 +78,7 @@ public static partial class EtcdRendering
         ];
         if (store is not null)
         {
-            steps.Add(RenderOperatorTool("fetch", operatorImage!, store, ["fetch-snapshot", source.File, path], MountSnapshots()));
+            steps.Add(ToolPods.RenderOperatorTool("fetch", operatorImage!, store, ["fetch-snapshot", source.File, path], MountSnapshots()));
         }
 
         if (source.Etcd is { } external)
@@ -88,7 +89,7 @@ public static partial class EtcdRendering
         steps.AddRange(RenderRestoreSteps(desired, index, incarnation, path, operatorImage));
         if (disablesAuth)
         {
-            steps.Add(RenderOperatorTool("keys", operatorImage!, null, ["make-loopback-keys", LoopbackKeysMount], MountKeys()));
+            steps.Add(ToolPods.RenderOperatorTool("keys", operatorImage!, null, ["make-loopback-keys", LoopbackKeysMount], MountKeys()));
             volumes.Add(
                 new()
                 {
@@ -124,7 +125,7 @@ public static partial class EtcdRendering
         string[] checkArguments = ["check-snapshot", path, $"{desired.Spec.Version}"];
         V1Container[] versionCheck = operatorImage is null
             ? []
-            : [RenderOperatorTool("check", operatorImage, null, checkArguments, snapshotMount)];
+            : [ToolPods.RenderOperatorTool("check", operatorImage, null, checkArguments, snapshotMount)];
         string[] restoreCommand =
         [
             tool,
@@ -168,7 +169,7 @@ public static partial class EtcdRendering
         );
 
     private static V1Container RenderDisableAuth(string operatorImage) =>
-        RenderOperatorTool(
+        ToolPods.RenderOperatorTool(
             SnapshotLive.VerifyingContainer,
             operatorImage,
             null,

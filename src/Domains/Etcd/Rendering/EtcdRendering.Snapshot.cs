@@ -1,6 +1,7 @@
 using System.Text.Json;
 using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Domains.Etcd.Spec;
+using GitOpsOperator.Reconcile.Backups;
 using GitOpsOperator.Reconcile.Members;
 using k8s.Models;
 
@@ -145,7 +146,7 @@ public static partial class EtcdRendering
                 .. retainArguments,
             ]
             : [];
-        return RenderOperatorTool(
+        return ToolPods.RenderOperatorTool(
             SnapshotLive.VerifyingContainer,
             verifier.Image,
             desired.Spec.Backup?.Store,

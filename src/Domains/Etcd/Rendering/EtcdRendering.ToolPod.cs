@@ -1,6 +1,6 @@
-using System.Text.Json;
 using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Domains.Etcd.Spec;
+using GitOpsOperator.Reconcile.Backups;
 using k8s.Models;
 
 namespace GitOpsOperator.Domains.Etcd.Rendering;
@@ -65,37 +65,6 @@ public static partial class EtcdRendering
         };
 
     /// <summary>
-    /// Renders a container that runs an operator command. The container has fixed resource requirements and does not inherit the etcd
-    /// container's requirements.
-    /// </summary>
-    /// <param name="store">The object store that the command accesses, or null if the command needs no store.</param>
-    private static V1Container RenderOperatorTool(
-        string name,
-        string image,
-        EtcdObjectStore? store,
-        string[] arguments,
-        V1VolumeMount mount
-    ) =>
-        new()
-        {
-            Resources = new V1ResourceRequirements
-            {
-                Requests = new Dictionary<string, ResourceQuantity> { ["cpu"] = new("50m"), ["memory"] = new("128Mi") },
-                Limits = new Dictionary<string, ResourceQuantity> { ["cpu"] = new("1"), ["memory"] = new("256Mi") },
-            },
-            Name = name,
-            Image = image,
-            Args =
-            [
-                .. arguments,
-                .. store is null ? Array.Empty<string>() : ["--store", JsonSerializer.Serialize(store, EtcdJsonOptions.Compact)],
-            ],
-            Env = [new V1EnvVar { Name = "DOTNET_EnableDiagnostics", Value = "0" }],
-            EnvFrom = store?.Secret is { } secret ? [new V1EnvFromSource { SecretRef = new V1SecretEnvSource { Name = secret } }] : null,
-            VolumeMounts = [mount],
-        };
-
-    /// <summary>
     /// Renders a pod that runs the given containers in sequence. etcd images have no shell, so each command needs a separate container. The
     /// pod's final status shows whether all commands succeeded.
     /// </summary>
@@ -131,27 +100,9 @@ public static partial class EtcdRendering
             ApiVersion = "v1",
             Kind = "Pod",
             Metadata = metadata,
-            Spec = new V1PodSpec
-            {
-                RestartPolicy = "Never",
-                AutomountServiceAccountToken = false,
-                EnableServiceLinks = false,
-                ServiceAccountName = memberPod.ServiceAccountName,
-                RuntimeClassName = memberPod.RuntimeClassName,
-                SchedulerName = memberPod.SchedulerName,
-                DnsPolicy = memberPod.DnsPolicy,
-                DnsConfig = memberPod.DnsConfig,
-                HostAliases = memberPod.HostAliases,
-                SecurityContext = memberPod.SecurityContext,
-                NodeSelector = memberPod.NodeSelector,
-                Tolerations = memberPod.Tolerations,
-                Affinity = memberPod.Affinity?.NodeAffinity is { } nodeAffinity ? new V1Affinity { NodeAffinity = nodeAffinity } : null,
-                PriorityClassName = memberPod.PriorityClassName,
-                ImagePullSecrets = memberPod.ImagePullSecrets,
-                InitContainers = finalContainers.Length == 0 ? containers[..^1] : containers,
-                Containers = finalContainers.Length == 0 ? [containers[^1]] : finalContainers,
-                Volumes = volumes,
-            },
+            Spec = finalContainers.Length == 0
+                ? ToolPods.RenderSpec(memberPod, containers[..^1], [containers[^1]], volumes)
+                : ToolPods.RenderSpec(memberPod, containers, finalContainers, volumes),
         };
     }
 

@@ -1,4 +1,5 @@
 using GitOpsOperator.Drift.Owners;
+using GitOpsOperator.Reconcile.Backups;
 using GitOpsOperator.Reconcile.Members;
 using GitOpsOperator.Specs.Reading;
 using GitOpsOperator.Specs.Yaml;
@@ -83,7 +84,7 @@ internal static class EtcdAdvice
         }
     }
 
-    private static void WarnOfPlainStore(Fields spec, string field, EtcdObjectStore? store)
+    private static void WarnOfPlainStore(Fields spec, string field, ObjectStore? store)
     {
         if (store?.Endpoint?.StartsWith("http://", StringComparison.OrdinalIgnoreCase) == true)
         {

@@ -1,3 +1,4 @@
+using GitOpsOperator.Reconcile.Backups;
 using GitOpsOperator.Reconcile.Members;
 using GitOpsOperator.Specs.Kubernetes;
 using GitOpsOperator.Specs.Reading;
@@ -54,9 +55,10 @@ public sealed class EtcdClusterKind : DocumentKind
         var clients = spec.GetSection("networkPolicy")?["clients"] is { Exists: true } peers ? peers.ToString() : null;
         var tls = EtcdTlsReader.Read(spec, metadata);
         var auth = EtcdAuthReader.Read(spec, metadata, tls, version);
-        var backup = EtcdBackupReader.Read(spec, storage);
+        const string EphemeralBackup = "backups require persistent storage, but the cluster's storage is ephemeral";
+        var backup = BackupReader.Read(spec, EtcdValidationRules.Backup, storage is MemberStorage.Ephemeral ? EphemeralBackup : null);
         var maintenance = spec.GetSection("maintenance") is { } section
-            ? EtcdSchedule.Read(section, EtcdValidationRules.Maintenance)
+            ? CronSchedule.Read(section, EtcdValidationRules.Maintenance)
             : null;
         var restore = EtcdRestoreReader.Read(spec, storage);
         var import = EtcdImportReader.Read(spec);

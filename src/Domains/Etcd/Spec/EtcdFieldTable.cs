@@ -1,3 +1,4 @@
+using GitOpsOperator.Reconcile.Backups;
 using GitOpsOperator.Specs.Kubernetes;
 using GitOpsOperator.Specs.Yaml;
 
@@ -12,7 +13,7 @@ internal static class EtcdFieldTable
     public const string Spec = "EtcdClusterSpec";
 
     private static readonly Lazy<FieldTable> Embedded = new(() =>
-        FieldTable.LoadEmbedded(typeof(EtcdFieldTable), "etcd-fields.txt", FieldTable.Kubernetes, EtcdFormats.All.AsSpan())
+        FieldTable.LoadEmbedded(typeof(EtcdFieldTable), "etcd-fields.txt", BackupFields.Table, EtcdFormats.All.AsSpan())
     );
 
     public static FieldTable Table => Embedded.Value;

@@ -1,8 +1,7 @@
 using System.Text.RegularExpressions;
-using GitOpsOperator.Reconcile.Certificates;
+using GitOpsOperator.Reconcile.Backups;
 using GitOpsOperator.Reconcile.Members;
 using GitOpsOperator.Specs.Kubernetes;
-using GitOpsOperator.Specs.Reading;
 
 namespace GitOpsOperator.Domains.Etcd.Spec;
 
@@ -16,14 +15,11 @@ internal static partial class EtcdFormats
     /// The maximum length of an image repository or path. Tags and digests have lower limits, which their regular expressions enforce.
     /// </summary>
     private const int MaxImagePartLength = 255;
-    private const int MaxStorePartLength = 200;
-    private const int MaxScheduleLength = 100;
     private const int MaxMarkerLength = 253;
     private const int MaxKeyLength = 1024;
 
     public static readonly ImmutableArray<TextFormat> All =
     [
-        Create("object-name", MetadataStyle.Object.IsValidName),
         Create("release", text => EtcdVersion.TryParse(text, out _)) with
         {
             Advice = $"specify a full etcd version, such as {EtcdReleases.Recommended}",
@@ -49,30 +45,8 @@ internal static partial class EtcdFormats
         {
             Explain = (_, _) => $"must be at most {MaxKeyLength} characters long",
         },
-        Create("cron", IsSchedule) with
-        {
-            Advice = CronTimes.Advice,
-        },
-        Create("zone", IsTimeZone),
-        Create("bucket", text => BucketRegex().IsMatch(text)),
-        Create("prefix", text => text.Length <= MaxStorePartLength && PrefixRegex().IsMatch(text)),
-        Create("region", text => text.Length <= MaxStorePartLength && RegionRegex().IsMatch(text)),
-        Create("server", IsServerUrl),
-        Create("authorities", text => TrustBundle.Read(text).Count > 0) with
-        {
-            Explain = (_, advice) => $"the value contains no valid certificate: {advice}",
-        },
+        .. BackupFields.Formats,
     ];
-
-    public static bool IsServerUrl(string text) =>
-        text.Length <= MaxStorePartLength
-        && Uri.TryCreate(text, UriKind.Absolute, out var url)
-        && (url.Scheme == Uri.UriSchemeHttps || url.Scheme == Uri.UriSchemeHttp)
-        && url is { PathAndQuery: "/", UserInfo: "", Fragment: "" };
-
-    public static bool IsSchedule(string text) => text.Length <= MaxScheduleLength && CronTimes.IsValid(text);
-
-    public static bool IsTimeZone(string text) => text.Length <= MaxScheduleLength && TimeZoneInfo.TryFindSystemTimeZoneById(text, out _);
 
     private static TextFormat Create(string name, Func<string, bool> isValid) => new(name, isValid, Advice: "");
 
@@ -80,15 +54,6 @@ internal static partial class EtcdFormats
 
     [GeneratedRegex(@"\A(?:/[-A-Za-z0-9_.]+)+\z", RegexOptions.CultureInvariant | RegexOptions.NonBacktracking)]
     private static partial Regex AbsolutePathRegex();
-
-    [GeneratedRegex(@"\A[a-z0-9][a-z0-9.-]{1,61}[a-z0-9]\z", RegexOptions.CultureInvariant)]
-    private static partial Regex BucketRegex();
-
-    [GeneratedRegex(@"\A(?:[A-Za-z0-9._-]+/?)*\z", RegexOptions.CultureInvariant | RegexOptions.NonBacktracking)]
-    private static partial Regex PrefixRegex();
-
-    [GeneratedRegex(@"\A[a-z0-9-]+\z", RegexOptions.CultureInvariant)]
-    private static partial Regex RegionRegex();
 
     /// <summary>Matches a user or role name. A user name must be valid both in a Secret name and as a certificate's common name.</summary>
     [GeneratedRegex(@"\A[a-z0-9](?:[-a-z0-9]{0,61}[a-z0-9])?\z", RegexOptions.CultureInvariant | RegexOptions.NonBacktracking)]

@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization;
+using GitOpsOperator.Reconcile.Backups;
 using GitOpsOperator.Reconcile.Members;
 
 namespace GitOpsOperator.Domains.Etcd.Spec;
@@ -61,11 +62,11 @@ public sealed record EtcdSpec
 
     /// <summary>The settings for scheduled snapshots. If null, snapshots are taken only on request and before version changes.</summary>
     [JsonPropertyName("Backup")]
-    public EtcdBackup? Backup { get; init; }
+    public BackupSettings? Backup { get; init; }
 
     /// <summary>The defragmentation schedule. If null, members are defragmented only when they reach the storage quota.</summary>
     [JsonPropertyName("Maintenance")]
-    public EtcdSchedule? Maintenance { get; init; }
+    public CronSchedule? Maintenance { get; init; }
 
     /// <summary>The source of the cluster's initial data. Null if the cluster starts empty.</summary>
     [JsonPropertyName("Restore")]
@@ -77,7 +78,7 @@ public sealed record EtcdSpec
 
     /// <summary>The number of snapshots to keep.</summary>
     [JsonIgnore]
-    public int KeptSnapshots => Backup?.Keep ?? EtcdBackup.MinKept;
+    public int KeptSnapshots => Backup?.Keep ?? BackupSettings.MinKept;
 
     /// <summary>
     /// The time for which a member may be unresponsive before it is considered lost. Null selects the value in the operator's

@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using GitOpsOperator.Reconcile.Backups;
 
 namespace GitOpsOperator.Domains.Etcd.Spec;
 
@@ -52,14 +53,14 @@ public static partial class EtcdSpecFields
         }
     }
 
-    private static JsonObject WriteSchedule(EtcdSchedule schedule)
+    private static JsonObject WriteSchedule(CronSchedule schedule)
     {
         var node = new JsonObject { ["schedule"] = schedule.Cron };
         AddTextIfSet(node, "timeZone", schedule.TimeZone);
         return node;
     }
 
-    private static JsonObject WriteStore(EtcdObjectStore store)
+    private static JsonObject WriteStore(ObjectStore store)
     {
         var node = new JsonObject { ["bucket"] = store.Bucket };
         AddTextIfSet(node, "prefix", store.Prefix.Length == 0 ? null : store.Prefix);

@@ -2,6 +2,7 @@ using System.Globalization;
 using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Domains.Etcd.Spec;
 using GitOpsOperator.Domains.Etcd.Tests.Planning;
+using GitOpsOperator.Reconcile.Backups;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Live;
 
@@ -98,7 +99,7 @@ public sealed class BackupScheduleTests
     [Fact]
     public void Backups_of_many_clusters_are_spread_over_ten_minutes()
     {
-        var backup = new EtcdBackup(new("0 3 * * *"), 7);
+        var backup = new BackupSettings(new("0 3 * * *"), 7);
 
         var minutes = Enumerable
             .Range(0, 1000)
@@ -108,8 +109,8 @@ public sealed class BackupScheduleTests
         Assert.All(minutes, minute => Assert.InRange(minute, Night, Night.AddMinutes(9)));
         Assert.All(minutes.CountBy(minute => minute), many => Assert.InRange(many.Value, 50, 200));
         Assert.All(minutes, minute => Assert.True(backup.GetNextStart(minute, "any") >= Night.AddDays(1)));
-        Assert.Equal(Night.AddMinutes(1), new EtcdBackup(new("* * * * *"), 7).GetNextStart(Night, "any"));
-        Assert.Equal(Night.AddMinutes(1), new EtcdBackup(new("@every_second"), 7).GetNextStart(Night, "any"));
+        Assert.Equal(Night.AddMinutes(1), new BackupSettings(new("* * * * *"), 7).GetNextStart(Night, "any"));
+        Assert.Equal(Night.AddMinutes(1), new BackupSettings(new("@every_second"), 7).GetNextStart(Night, "any"));
     }
 
     /// <summary>In Berlin, clocks move from 02:00 to 03:00 on March 28, 2027, and move back on October 31.</summary>
@@ -120,7 +121,7 @@ public sealed class BackupScheduleTests
     [InlineData("2027-10-31", "00:30")]
     public void Schedule_follows_its_time_zone_across_daylight_saving_changes(string day, string utc)
     {
-        var schedule = new EtcdSchedule("30 2 * * *", "Europe/Berlin");
+        var schedule = new CronSchedule("30 2 * * *", "Europe/Berlin");
 
         var next = schedule.GetNextOccurrence(DateTimeOffset.Parse($"{day}T00:00Z", CultureInfo.InvariantCulture));
 
@@ -141,7 +142,7 @@ public sealed class BackupScheduleTests
         var record = Scene.Running(3).Record!;
         return record with
         {
-            Accepted = record.Accepted! with { Spec = record.Accepted.Spec with { Backup = new EtcdBackup(new("0 3 * * *"), 7) } },
+            Accepted = record.Accepted! with { Spec = record.Accepted.Spec with { Backup = new BackupSettings(new("0 3 * * *"), 7) } },
             Scheduled = last,
         };
     }

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using GitOpsOperator.Domains.Etcd.Spec;
+using GitOpsOperator.Reconcile.Backups;
 using GitOpsOperator.Specs.Tests;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Spec;
@@ -24,13 +25,13 @@ public sealed class FormerRecordTests
     [InlineData("0\t3 * * * Europe/Berlin", "0\t3 * * *", "Europe/Berlin")]
     [InlineData("0 3 * * * Europe/Berlin", "0 3 * * *", "Europe/Berlin")]
     public void Stored_schedule_is_parsed_into_an_expression_and_a_time_zone(string written, string schedule, string? zone) =>
-        Assert.Equal(new EtcdSchedule(schedule, zone), JsonSerializer.Deserialize<EtcdSchedule>(JsonSerializer.Serialize(written)));
+        Assert.Equal(new CronSchedule(schedule, zone), JsonSerializer.Deserialize<CronSchedule>(JsonSerializer.Serialize(written)));
 
     /// <summary>The record must remain readable if the operator's image does not include the stored time zone.</summary>
     [Fact]
     public void Unknown_time_zone_falls_back_to_UTC()
     {
-        var schedule = JsonSerializer.Deserialize<EtcdSchedule>("\"0 3 * * * Nowhere/Land\"")!;
+        var schedule = JsonSerializer.Deserialize<CronSchedule>("\"0 3 * * * Nowhere/Land\"")!;
 
         Assert.Equal("Nowhere/Land", schedule.TimeZone);
         Assert.Equal(DateTimeOffset.UnixEpoch.AddHours(3), schedule.GetNextOccurrence(DateTimeOffset.UnixEpoch));

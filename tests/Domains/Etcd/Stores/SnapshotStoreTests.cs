@@ -4,7 +4,7 @@ using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Amazon.Runtime;
 using GitOpsOperator.Domains.Etcd.Spec;
-using GitOpsOperator.Domains.Etcd.Stores;
+using GitOpsOperator.Reconcile.Backups;
 using GitOpsOperator.Reconcile.Certificates;
 using GitOpsOperator.Sandbox.Objects;
 using Microsoft.AspNetCore.Http;

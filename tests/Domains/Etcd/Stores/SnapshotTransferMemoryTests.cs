@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using Amazon.Runtime;
 using GitOpsOperator.Domains.Etcd.Spec;
-using GitOpsOperator.Domains.Etcd.Stores;
+using GitOpsOperator.Reconcile.Backups;
 using GitOpsOperator.Sandbox.Objects;
 
 namespace GitOpsOperator.Domains.Etcd.Tests.Stores;

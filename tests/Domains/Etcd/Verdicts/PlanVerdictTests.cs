@@ -151,7 +151,7 @@ public sealed class PlanVerdictTests
             .Table.GetFields(type)
             .SelectMany(field =>
                 (field.Type is FieldType.ListType list ? list.Item : field.Type) is FieldType.Structure inner
-                && inner.Name.StartsWith("Etcd", StringComparison.Ordinal)
+                && !FieldTable.Kubernetes.HasType(inner.Name)
                     ? ListFields(inner.Name, $"{prefix}{field.Name}.")
                     : [$"{prefix}{field.Name}"]
             );

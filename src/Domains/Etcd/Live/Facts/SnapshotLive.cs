@@ -1,5 +1,6 @@
 using System.Text.Json.Serialization;
 using GitOpsOperator.Domains.Etcd.Spec;
+using GitOpsOperator.Reconcile.Backups;
 using k8s.Models;
 
 namespace GitOpsOperator.Domains.Etcd.Live;
@@ -54,7 +55,7 @@ public sealed record SnapshotLive(
     public string? Object { get; init; }
 
     /// <inheritdoc cref="KeptSnapshot.Store"/>
-    public EtcdObjectStore? Store { get; init; }
+    public ObjectStore? Store { get; init; }
 
     /// <summary>The result of querying the test etcd server, or null if no test server was started from the snapshot.</summary>
     public TestRestoreResult? Served { get; init; }

@@ -1,5 +1,6 @@
 using System.Text.Json.Serialization;
 using GitOpsOperator.Domains.Etcd.Spec;
+using GitOpsOperator.Reconcile.Backups;
 
 namespace GitOpsOperator.Domains.Etcd.Live;
 
@@ -31,5 +32,5 @@ internal sealed record SnapshotVerification(
 {
     /// <inheritdoc cref="KeptSnapshot.Store"/>
     [JsonPropertyName("Store")]
-    public EtcdObjectStore? Store { get; init; }
+    public ObjectStore? Store { get; init; }
 }

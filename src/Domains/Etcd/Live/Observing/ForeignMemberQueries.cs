@@ -1,5 +1,6 @@
 using GitOpsOperator.Domains.Etcd.Live.Access;
 using GitOpsOperator.Domains.Etcd.Spec;
+using GitOpsOperator.Reconcile.Backups;
 using GitOpsOperator.Reconcile.Certificates;
 using GitOpsOperator.Reconcile.References;
 
@@ -196,7 +197,7 @@ internal sealed class ForeignMemberQueries(
 
     /// <summary>Returns a member's valid client URLs. A member can advertise arbitrary strings, so invalid URLs are ignored.</summary>
     private IEnumerable<string> ListUrls(ForeignMember member) =>
-        (addresses.GetValueOrDefault(member.Id) ?? "").Split(',', StringSplitOptions.RemoveEmptyEntries).Where(EtcdFormats.IsServerUrl);
+        (addresses.GetValueOrDefault(member.Id) ?? "").Split(',', StringSplitOptions.RemoveEmptyEntries).Where(BackupFields.IsServerUrl);
 
     private static ForeignMember ToForeignMember(MemberEntry entry) => new(entry.Id, entry.Name, entry.PeerUrl, entry.ClientUrls);
 

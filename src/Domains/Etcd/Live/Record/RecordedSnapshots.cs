@@ -1,5 +1,6 @@
 using System.Text.Json.Serialization;
 using GitOpsOperator.Domains.Etcd.Spec;
+using GitOpsOperator.Reconcile.Backups;
 
 namespace GitOpsOperator.Domains.Etcd.Live;
 
@@ -26,7 +27,7 @@ public sealed record KeptSnapshot([property: JsonPropertyName("File")] string Fi
     /// manifest is assumed.
     /// </summary>
     [JsonPropertyName("Store")]
-    public EtcdObjectStore? Store { get; init; }
+    public ObjectStore? Store { get; init; }
 
     /// <summary>
     /// The result of starting a test etcd server on a copy of the snapshot. Null if the snapshot was verified by a restore without a test

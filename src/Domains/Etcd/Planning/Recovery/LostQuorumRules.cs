@@ -2,6 +2,7 @@ using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Domains.Etcd.Spec;
 using GitOpsOperator.Domains.Etcd.Steps;
 using GitOpsOperator.Reconcile.Approvals;
+using GitOpsOperator.Reconcile.Backups;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Members;
 using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Domains.Etcd.Steps.EtcdStep>;
@@ -195,7 +196,7 @@ internal static class LostQuorumRules
             .FirstOrDefault();
     }
 
-    private static EtcdObjectStore? GetObjectStore(EtcdPlanningContext context, KeptSnapshot snapshot)
+    private static ObjectStore? GetObjectStore(EtcdPlanningContext context, KeptSnapshot snapshot)
     {
         var configured = context.Accepted.Spec.Backup?.Store;
         var recorded = snapshot.Store ?? configured;

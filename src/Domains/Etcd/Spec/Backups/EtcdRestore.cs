@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization;
+using GitOpsOperator.Reconcile.Backups;
 
 namespace GitOpsOperator.Domains.Etcd.Spec;
 
@@ -13,7 +14,7 @@ public sealed record EtcdRestore([property: JsonPropertyName("Claim")] string? C
     /// The object store that holds the snapshot, or null for other sources. If this is set, <see cref="File"/> is the object's full name.
     /// </summary>
     [JsonPropertyName("Store")]
-    public EtcdObjectStore? Store { get; init; }
+    public ObjectStore? Store { get; init; }
 
     /// <summary>The running etcd cluster to take the snapshot from. Null if the snapshot already exists.</summary>
     [JsonPropertyName("Etcd")]

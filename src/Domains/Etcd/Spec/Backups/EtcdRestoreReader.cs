@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using GitOpsOperator.Reconcile.Backups;
 using GitOpsOperator.Reconcile.Members;
 using GitOpsOperator.Specs.Kubernetes;
 using GitOpsOperator.Specs.Yaml;
@@ -74,7 +75,7 @@ internal static partial class EtcdRestoreReader
         }
 
         var claim = restore["claim"].Text;
-        var store = EtcdObjectStore.Read(restore);
+        var store = ObjectStore.Read(restore);
         if (store is not null && claim is not null)
         {
             restore.AddError(

@@ -3,6 +3,7 @@ using GitOpsOperator.Domains.Etcd.Live.Access;
 using GitOpsOperator.Domains.Etcd.Rendering;
 using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Drift.Owners;
+using GitOpsOperator.Reconcile.Backups;
 using GitOpsOperator.Reconcile.Certificates;
 using GitOpsOperator.Reconcile.Writing;
 using k8s.Models;

@@ -1,6 +1,7 @@
 using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Domains.Etcd.Live.Access;
 using GitOpsOperator.Drift.Cache;
+using GitOpsOperator.Reconcile.Backups;
 using GitOpsOperator.Reconcile.Steps;
 using GitOpsOperator.Reconcile.Writing;
 using k8s;

@@ -38,9 +38,9 @@ internal sealed class RefusalRecorder(EtcdDesired desired, EtcdLive live, Refusa
 
     private void RecordOutcome(EtcdStep step, StepOutcome outcome)
     {
-        if (step is EtcdStep.TakeSnapshot snapshot && outcome == OperatorImageResolver.Unknown)
+        if (step is EtcdStep.TakeSnapshot snapshot && outcome == MissingOperatorImage.Outcome)
         {
-            refusals?.RecordSnapshotError(snapshot.File, OperatorImageResolver.UnknownReason);
+            refusals?.RecordSnapshotError(snapshot.File, MissingOperatorImage.Reason);
         }
 
         if (step is EtcdStep.ApplyShared && outcome is StepOutcome.Done)

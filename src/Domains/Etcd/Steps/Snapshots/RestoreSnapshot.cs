@@ -43,7 +43,7 @@ public abstract partial record EtcdStep
             var operatorImage = await execution.OperatorImageResolver.ReadAsync(cancellationToken);
             if (operatorImage is null && From.Store is not null)
             {
-                return OperatorImageResolver.Unknown;
+                return MissingOperatorImage.Outcome;
             }
 
             // The snapshot's size is unknown before the download. A usable snapshot fits the quota that a restored cluster gets.

@@ -1,9 +1,8 @@
 using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Domains.Etcd.Rendering;
 using GitOpsOperator.Domains.Etcd.Spec;
-using GitOpsOperator.Drift.Cache;
+using GitOpsOperator.Reconcile.Backups;
 using GitOpsOperator.Reconcile.Steps;
-using GitOpsOperator.Reconcile.Writing;
 
 namespace GitOpsOperator.Domains.Etcd.Steps;
 
@@ -37,42 +36,19 @@ public abstract partial record EtcdStep
                 IsDisruptive = false,
             };
 
-        private static async Task CreateOrExpandClaimAsync(EtcdExecution execution, CancellationToken cancellationToken)
-        {
-            if (EtcdRendering.RenderSnapshotClaim(execution.Accepted) is not { } claim)
-            {
-                return;
-            }
-
-            var objects = execution.Objects;
-            var key = execution.GetKey(claim.Metadata.Name);
-            if (!objects.Kinds.Claims.Cache.Objects.TryGetValue(key, out var existing))
-            {
-                await objects.ApplyAsync(objects.Kinds.Claims, claim, cancellationToken);
-            }
-            else if (ClaimRequest.GetSize(claim) is { } desiredSize && ClaimRequest.GetSize(existing) < desiredSize)
-            {
-                try
-                {
-                    await objects.ExpandClaimAsync(key, existing.Metadata.Uid, desiredSize, cancellationToken);
-                }
-                catch (KubernetesCallException exception) when (RefusedWrite.FindBlocker(exception, key.Namespace) is not null)
-                {
-                    // Continue even though the PVC could not be expanded. The snapshot may still fit. If the snapshot does not fit, its
-                    // pod reports an error.
-                }
-            }
-        }
-
         internal override async Task<StepOutcome> ExecuteAsync(EtcdExecution execution, CancellationToken cancellationToken)
         {
             var objects = execution.Objects;
             var desired = execution.Accepted;
-            await CreateOrExpandClaimAsync(execution, cancellationToken);
+            if (EtcdRendering.RenderSnapshotClaim(desired) is { } claim)
+            {
+                await ToolPods.CreateOrExpandClaimAsync(objects, claim, cancellationToken);
+            }
+
             var operatorImage = await execution.OperatorImageResolver.ReadAsync(cancellationToken);
             if (operatorImage is null && desired.Spec.Backup is { Store: not null })
             {
-                return OperatorImageResolver.Unknown;
+                return MissingOperatorImage.Outcome;
             }
 
             var encrypted = execution.FindMember(Index)?.Pod is { ServesTls: true };

@@ -1,6 +1,7 @@
 using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Domains.Etcd.Spec;
 using GitOpsOperator.Domains.Etcd.Steps;
+using GitOpsOperator.Reconcile.Backups;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Members;
 
@@ -247,7 +248,7 @@ public sealed class LossTests
     public void Lost_cluster_remediation_names_the_backup_bucket()
     {
         var desired = Restoring(null);
-        var backup = new EtcdBackup(new("0 3 * * *"), 2) { Store = new("vault") };
+        var backup = new BackupSettings(new("0 3 * * *"), 2) { Store = new("vault") };
         desired = desired with { Source = desired.Source with { Spec = desired.Spec with { Backup = backup } } };
 
         var remediation = Scene.Next(desired, Scene.Nothing).Blocker!.Remediation;

@@ -1,12 +1,12 @@
 using System.Text.Json.Serialization;
 
-namespace GitOpsOperator.Domains.Etcd.Spec;
+namespace GitOpsOperator.Reconcile.Backups;
 
 /// <summary>The settings for scheduled snapshots.</summary>
 /// <param name="Schedule">The times at which the operator takes a snapshot.</param>
 /// <param name="Keep">The number of most recent snapshots to keep.</param>
-public sealed record EtcdBackup(
-    [property: JsonPropertyName("Schedule")] EtcdSchedule Schedule,
+public sealed record BackupSettings(
+    [property: JsonPropertyName("Schedule")] CronSchedule Schedule,
     [property: JsonPropertyName("Keep")] int Keep
 )
 {
@@ -14,10 +14,12 @@ public sealed record EtcdBackup(
     /// The object store that receives a copy of each snapshot. Null if snapshots are stored only on the cluster's snapshot PVC.
     /// </summary>
     [JsonPropertyName("Store")]
-    public EtcdObjectStore? Store { get; init; }
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public ObjectStore? Store { get; init; }
 
     /// <summary>The policy for keeping older snapshots in the object store. Null if only the most recent snapshots are kept.</summary>
     [JsonPropertyName("Retain")]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public SnapshotRetention? Retain { get; init; }
 
     /// <summary>The minimum number of snapshots to keep, so that the previous snapshot is available while a new one is written.</summary>

@@ -1,11 +1,10 @@
 using System.Net;
 using GitOpsOperator.Reconcile.Pods;
-using GitOpsOperator.Reconcile.Steps;
 using k8s;
 using k8s.Autorest;
 using k8s.Models;
 
-namespace GitOpsOperator.Domains.Etcd.Steps;
+namespace GitOpsOperator.Reconcile.Backups;
 
 /// <summary>Determines the operator's own container image, which is also used by the pods that upload and download snapshots.</summary>
 /// <param name="configuredImage">The image from the configuration, or null to read the image from the operator's pod.</param>
@@ -15,12 +14,6 @@ public sealed class OperatorImageResolver(IKubernetes client, string? configured
 
     /// <summary>The name of the operator's container in the Helm chart and in the Kustomize manifests.</summary>
     private const string ContainerName = "operator";
-
-    internal const string UnknownReason =
-        "cannot determine the operator's image, which snapshot pods need to access the object store. "
-        + "Set etcd.image in the operator's configuration";
-
-    internal static readonly StepOutcome Unknown = new StepOutcome.NotYet(UnknownReason);
 
     private string? _image = configuredImage;
 
@@ -55,5 +48,5 @@ public sealed class OperatorImageResolver(IKubernetes client, string? configured
     }
 
     /// <summary>Returns the operator's image, or null if the pod does not show which of its containers runs the operator.</summary>
-    internal static string? FindImage(V1Pod pod) => (PodContainers.Find(pod, ContainerName) ?? PodContainers.FindMain(pod))?.Image;
+    public static string? FindImage(V1Pod pod) => (PodContainers.Find(pod, ContainerName) ?? PodContainers.FindMain(pod))?.Image;
 }

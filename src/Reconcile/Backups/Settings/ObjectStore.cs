@@ -1,22 +1,20 @@
 using System.Text.Json.Serialization;
 using GitOpsOperator.Specs.Kubernetes;
 
-namespace GitOpsOperator.Domains.Etcd.Spec;
+namespace GitOpsOperator.Reconcile.Backups;
 
 /// <summary>The location of snapshots in an S3-compatible object store.</summary>
-public sealed record EtcdObjectStore([property: JsonPropertyName("Bucket")] string Bucket)
+public sealed record ObjectStore([property: JsonPropertyName("Bucket")] string Bucket)
 {
     /// <summary>The prefix of all object keys. It is either empty or ends with a slash.</summary>
     [JsonPropertyName("Prefix")]
     public string Prefix { get; init; } = "";
 
     /// <summary>The bucket's region. Null if the store has no regions or the pod's environment provides the region.</summary>
-    [AlwaysStored]
     [JsonPropertyName("Region")]
     public string? Region { get; init; }
 
     /// <summary>The store's URL. Null selects Amazon S3.</summary>
-    [AlwaysStored]
     [JsonPropertyName("Endpoint")]
     public string? Endpoint { get; init; }
 
@@ -24,7 +22,6 @@ public sealed record EtcdObjectStore([property: JsonPropertyName("Bucket")] stri
     /// The name of a Secret in the cluster's namespace that contains <c>AWS_ACCESS_KEY_ID</c> and <c>AWS_SECRET_ACCESS_KEY</c>. Null if the
     /// pod uses workload identity.
     /// </summary>
-    [AlwaysStored]
     [JsonPropertyName("Secret")]
     public string? Secret { get; init; }
 
@@ -33,10 +30,11 @@ public sealed record EtcdObjectStore([property: JsonPropertyName("Bucket")] stri
     /// CAs in the operator's image are used.
     /// </summary>
     [JsonPropertyName("Authorities")]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public string? Authorities { get; init; }
 
     /// <summary>Reads the <c>s3</c> field of a manifest section. Returns null if no bucket is specified.</summary>
-    internal static EtcdObjectStore? Read(SpecSection parent)
+    public static ObjectStore? Read(SpecSection parent)
     {
         if (parent.GetSection("s3") is not { } store || store["bucket"].Text is not { } bucket)
         {

@@ -4,11 +4,11 @@ using Cronos;
 using GitOpsOperator.Specs.Kubernetes;
 using GitOpsOperator.Specs.Yaml;
 
-namespace GitOpsOperator.Domains.Etcd.Spec;
+namespace GitOpsOperator.Reconcile.Backups;
 
 /// <summary>A cron schedule with an optional time zone.</summary>
-[JsonConverter(typeof(EtcdScheduleJsonConverter))]
-public sealed record EtcdSchedule
+[JsonConverter(typeof(CronScheduleJsonConverter))]
+public sealed record CronSchedule
 {
     private readonly TimeZoneInfo _zone;
     private readonly CronTimes _times;
@@ -16,7 +16,7 @@ public sealed record EtcdSchedule
     /// <param name="cron">A five-field expression as in a Kubernetes CronJob, or a macro such as <c>@daily</c>.</param>
     /// <param name="timeZone">An IANA time zone name, as in a CronJob's <c>timeZone</c>. Null selects UTC.</param>
     /// <exception cref="CronFormatException">The expression is invalid.</exception>
-    public EtcdSchedule(string cron, string? timeZone = null)
+    public CronSchedule(string cron, string? timeZone = null)
     {
         Cron = CronTimes.Normalize(cron);
         TimeZone = timeZone;
@@ -35,21 +35,21 @@ public sealed record EtcdSchedule
     /// <summary>Returns the next occurrence after the given time. Returns null if the schedule never fires, as with February 30.</summary>
     public DateTimeOffset? GetNextOccurrence(DateTimeOffset after) => _times.GetNextOccurrence(after, _zone);
 
-    public bool Equals(EtcdSchedule? other) => other is not null && (Cron, TimeZone) == (other.Cron, other.TimeZone);
+    public bool Equals(CronSchedule? other) => other is not null && (Cron, TimeZone) == (other.Cron, other.TimeZone);
 
     public override int GetHashCode() => HashCode.Combine(Cron, TimeZone);
 
     /// <summary>Reads <c>schedule</c> and <c>timeZone</c>. Returns null if the schedule is missing or either value is malformed.</summary>
-    internal static EtcdSchedule? Read(SpecSection fields, Rule rule)
+    public static CronSchedule? Read(SpecSection fields, Rule rule)
     {
-        if (fields["schedule"].Text is not { } schedule || !EtcdFormats.IsSchedule(schedule))
+        if (fields["schedule"].Text is not { } schedule || !BackupFields.IsSchedule(schedule))
         {
             return null;
         }
 
         var zone = fields["timeZone"].Text;
-        var isZoneValid = zone is null || EtcdFormats.IsTimeZone(zone);
-        var result = new EtcdSchedule(schedule, isZoneValid ? zone : null);
+        var isZoneValid = zone is null || BackupFields.IsTimeZone(zone);
+        var result = new CronSchedule(schedule, isZoneValid ? zone : null);
         if (result.GetNextOccurrence(DateTimeOffset.UnixEpoch) is null)
         {
             fields.AddError("schedule", $"schedule {DisplayText.Quote(schedule)} never runs: {CronTimes.Advice}", rule);
@@ -60,9 +60,9 @@ public sealed record EtcdSchedule
 }
 
 /// <summary>Serializes a schedule as a single string: the cron expression, followed by the time zone if one is set.</summary>
-internal sealed class EtcdScheduleJsonConverter : JsonConverter<EtcdSchedule>
+internal sealed class CronScheduleJsonConverter : JsonConverter<CronSchedule>
 {
-    public override EtcdSchedule Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options)
+    public override CronSchedule Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options)
     {
         var fields = CronTimes.SplitFields(reader.GetString() ?? "");
         var isMacro = fields is [['@', ..], ..];
@@ -80,6 +80,6 @@ internal sealed class EtcdScheduleJsonConverter : JsonConverter<EtcdSchedule>
         }
     }
 
-    public override void Write(Utf8JsonWriter writer, EtcdSchedule value, JsonSerializerOptions options) =>
+    public override void Write(Utf8JsonWriter writer, CronSchedule value, JsonSerializerOptions options) =>
         writer.WriteStringValue(value.TimeZone is { } zone ? $"{value.Cron} {zone}" : value.Cron);
 }

@@ -1,21 +1,15 @@
 using System.CommandLine;
 using System.Text.Json;
-using GitOpsOperator.Domains.Etcd.Spec;
-using GitOpsOperator.Domains.Etcd.Stores;
 using GitOpsOperator.Reconcile.Commands;
 
-namespace GitOpsOperator.Domains.Etcd.Cli;
+namespace GitOpsOperator.Reconcile.Backups;
 
 /// <summary>
-/// The hidden commands that the snapshot and restore pods run to verify, upload and download snapshots. The commands are not intended for
-/// users. They accept the object store settings as JSON.
+/// The hidden commands with which backup and restore pods access an object store. They accept the store's settings as JSON.
 /// </summary>
-internal static class SnapshotStoreCommands
+public static class StoreCommands
 {
-    public static IEnumerable<Command> Create() =>
-        [VerifySnapshotCommand.Create(), CheckSnapshotCommand.Create(), CreateFetchCommand(), .. DisableRestoredAuthCommands.Create()];
-
-    private static OperatorCommand CreateFetchCommand()
+    public static OperatorCommand CreateFetch()
     {
         var name = new Argument<string>("name");
         var path = new Argument<string>("file");
@@ -44,10 +38,27 @@ internal static class SnapshotStoreCommands
         return command;
     }
 
-    internal static EtcdObjectStore ParseStore(string store) =>
-        JsonSerializer.Deserialize<EtcdObjectStore>(store) ?? throw new CommandException("--store must not be null");
+    public static ObjectStore ParseStore(string store) =>
+        JsonSerializer.Deserialize<ObjectStore>(store) ?? throw new CommandException("--store must not be null");
 
-    internal static async Task<string> TranslateStoreErrorsAsync(Func<Task<string>> call)
+    /// <summary>Uploads a verified file, deletes the expired objects in the folder, and returns the new object's name.</summary>
+    public static async Task<string> UploadAsync(
+        ObjectStore store,
+        string path,
+        string folder,
+        string purpose,
+        int keep,
+        SnapshotRetention? retention,
+        CancellationToken cancellationToken
+    )
+    {
+        using var snapshots = new SnapshotStore(store, TimeProvider.System);
+        return await TranslateStoreErrorsAsync(() =>
+            snapshots.PutAsync(path, folder, purpose, keep, retention ?? SnapshotRetention.None, Console.Error.WriteLine, cancellationToken)
+        );
+    }
+
+    private static async Task<string> TranslateStoreErrorsAsync(Func<Task<string>> call)
     {
         try
         {

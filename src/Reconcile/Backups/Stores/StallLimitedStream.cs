@@ -1,4 +1,4 @@
-namespace GitOpsOperator.Domains.Etcd.Stores;
+namespace GitOpsOperator.Reconcile.Backups;
 
 /// <summary>Closes a connection that makes no progress in either direction. Its pending calls then fail, and are retried.</summary>
 internal sealed class StallLimitedStream(Stream connection, TimeSpan limit, Action onStall) : Stream

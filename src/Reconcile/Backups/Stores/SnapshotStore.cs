@@ -6,9 +6,8 @@ using Amazon.Runtime;
 using Amazon.S3;
 using Amazon.S3.Model;
 using Amazon.SecurityToken;
-using GitOpsOperator.Domains.Etcd.Spec;
 
-namespace GitOpsOperator.Domains.Etcd.Stores;
+namespace GitOpsOperator.Reconcile.Backups;
 
 /// <summary>
 /// Stores snapshots in a bucket. Each cluster has its own folder, and a recreated or restored cluster gets a new folder. Objects are never
@@ -17,7 +16,7 @@ namespace GitOpsOperator.Domains.Etcd.Stores;
 /// <exception cref="SnapshotStoreException">
 /// Thrown by any method if the store rejects a request, fails or returns corrupt content.
 /// </exception>
-internal sealed partial class SnapshotStore : IDisposable
+public sealed partial class SnapshotStore : IDisposable
 {
     private const int MaxReadAttempts = 3;
     private const int MaxStalls = 3;
@@ -26,7 +25,7 @@ internal sealed partial class SnapshotStore : IDisposable
 
     private const string TimeFormat = "yyyyMMdd-HHmmss";
 
-    private readonly EtcdObjectStore _store;
+    private readonly ObjectStore _store;
     private readonly AmazonS3Client _client;
     private readonly TimeProvider _time;
     private readonly TimeSpan _stallLimit;
@@ -35,7 +34,7 @@ internal sealed partial class SnapshotStore : IDisposable
 
     /// <param name="credentials">The credentials, or null to use the environment variables or the pod's workload identity.</param>
     /// <param name="stallLimit">How long a transfer may make no progress before it is retried. The default is one minute.</param>
-    public SnapshotStore(EtcdObjectStore store, TimeProvider time, AWSCredentials? credentials = null, TimeSpan? stallLimit = null)
+    public SnapshotStore(ObjectStore store, TimeProvider time, AWSCredentials? credentials = null, TimeSpan? stallLimit = null)
     {
         _stallLimit = stallLimit ?? TimeSpan.FromMinutes(1);
         var config = new AmazonS3Config
@@ -294,4 +293,4 @@ internal sealed partial class SnapshotStore : IDisposable
 }
 
 /// <summary>Thrown when a snapshot cannot be uploaded or downloaded. The message includes the location and the cause.</summary>
-internal sealed class SnapshotStoreException(string message, Exception? cause = null) : Exception(message, cause);
+public sealed class SnapshotStoreException(string message, Exception? cause = null) : Exception(message, cause);

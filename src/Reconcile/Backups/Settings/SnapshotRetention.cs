@@ -1,6 +1,6 @@
 using System.Text.Json.Serialization;
 
-namespace GitOpsOperator.Domains.Etcd.Spec;
+namespace GitOpsOperator.Reconcile.Backups;
 
 /// <summary>
 /// The retention policy for older snapshots in the object store. The policy keeps the newest snapshot of each day, week and month. The

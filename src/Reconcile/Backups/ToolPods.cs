@@ -1,0 +1,103 @@
+using System.Text.Json;
+using GitOpsOperator.Drift.Cache;
+using GitOpsOperator.Reconcile.Writing;
+using k8s.Models;
+
+namespace GitOpsOperator.Reconcile.Backups;
+
+/// <summary>The shared parts of the pods that take and restore backups.</summary>
+public static class ToolPods
+{
+    /// <summary>
+    /// The path of the container's termination message (see "Customizing the termination message" in the Kubernetes documentation).
+    /// </summary>
+    private const string TerminationLogPath = "/dev/termination-log";
+
+    /// <summary>
+    /// Renders a container that runs an operator command. The container has fixed resource requirements and does not inherit the
+    /// server's requirements.
+    /// </summary>
+    /// <param name="store">The object store that the command accesses, or null if the command needs no store.</param>
+    public static V1Container RenderOperatorTool(
+        string name,
+        string image,
+        ObjectStore? store,
+        string[] arguments,
+        V1VolumeMount mount
+    ) =>
+        new()
+        {
+            Resources = new V1ResourceRequirements
+            {
+                Requests = new Dictionary<string, ResourceQuantity> { ["cpu"] = new("50m"), ["memory"] = new("128Mi") },
+                Limits = new Dictionary<string, ResourceQuantity> { ["cpu"] = new("1"), ["memory"] = new("256Mi") },
+            },
+            Name = name,
+            Image = image,
+            Args =
+            [
+                .. arguments,
+                .. store is null ? Array.Empty<string>() : ["--store", JsonSerializer.Serialize(store)],
+            ],
+            Env = [new V1EnvVar { Name = "DOTNET_EnableDiagnostics", Value = "0" }],
+            EnvFrom = store?.Secret is { } secret ? [new V1EnvFromSource { SecretRef = new V1SecretEnvSource { Name = secret } }] : null,
+            VolumeMounts = [mount],
+        };
+
+    /// <summary>
+    /// Renders a pod that runs once, with a member's identity and node constraints. Pod affinity and anti-affinity are not inherited.
+    /// </summary>
+    public static V1PodSpec RenderSpec(V1PodSpec memberPod, V1Container[] initContainers, V1Container[] containers, List<V1Volume> volumes) =>
+        new()
+        {
+            RestartPolicy = "Never",
+            AutomountServiceAccountToken = false,
+            EnableServiceLinks = false,
+            ServiceAccountName = memberPod.ServiceAccountName,
+            RuntimeClassName = memberPod.RuntimeClassName,
+            SchedulerName = memberPod.SchedulerName,
+            DnsPolicy = memberPod.DnsPolicy,
+            DnsConfig = memberPod.DnsConfig,
+            HostAliases = memberPod.HostAliases,
+            SecurityContext = memberPod.SecurityContext,
+            NodeSelector = memberPod.NodeSelector,
+            Tolerations = memberPod.Tolerations,
+            Affinity = memberPod.Affinity?.NodeAffinity is { } nodeAffinity ? new V1Affinity { NodeAffinity = nodeAffinity } : null,
+            PriorityClassName = memberPod.PriorityClassName,
+            ImagePullSecrets = memberPod.ImagePullSecrets,
+            InitContainers = initContainers,
+            Containers = containers,
+            Volumes = volumes,
+        };
+
+    public static async Task CreateOrExpandClaimAsync(OwnedObjects objects, V1PersistentVolumeClaim claim, CancellationToken cancellationToken)
+    {
+        var key = ObjectKey.From(claim);
+        if (!objects.Kinds.Claims.Cache.Objects.TryGetValue(key, out var existing))
+        {
+            await objects.ApplyAsync(objects.Kinds.Claims, claim, cancellationToken);
+        }
+        else if (ClaimRequest.GetSize(claim) is { } desiredSize && ClaimRequest.GetSize(existing) < desiredSize)
+        {
+            try
+            {
+                await objects.ExpandClaimAsync(key, existing.Metadata.Uid, desiredSize, cancellationToken);
+            }
+            catch (KubernetesCallException exception) when (RefusedWrite.FindBlocker(exception, key.Namespace) is not null)
+            {
+                // Continue even though the PVC could not be expanded. The snapshot may still fit. If the snapshot does not fit, its pod
+                // reports an error.
+            }
+        }
+    }
+
+    /// <summary>Writes a command's result to the container's termination message, from which the operator reads the result.</summary>
+    public static async Task WriteResultAsync(string json, CancellationToken cancellationToken)
+    {
+        Console.WriteLine(json);
+        if (File.Exists(TerminationLogPath))
+        {
+            await File.WriteAllTextAsync(TerminationLogPath, json, cancellationToken);
+        }
+    }
+}
