@@ -487,6 +487,7 @@ internal sealed class SandboxEnvironment : IAsyncDisposable
               amtool: {Path.Combine(options.Binaries, "alertmanager")}
             valkey:
               enabled: true
+              image: {DemoPrograms.OperatorName}
             """,
             cancellationToken
         );

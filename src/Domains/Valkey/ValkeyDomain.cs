@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using GitOpsOperator.Domains.Valkey.Access;
+using GitOpsOperator.Domains.Valkey.Backups;
 using GitOpsOperator.Domains.Valkey.Execution;
 using GitOpsOperator.Domains.Valkey.Live;
 using GitOpsOperator.Domains.Valkey.Observing;
@@ -31,6 +32,7 @@ internal sealed class ValkeyDomain : ClusterDomain<ValkeyDesired, ValkeyLive, Va
 
     private readonly ValkeyObserver _observer;
     private readonly ValkeyOptions _options;
+    private readonly BackupRunner _backups;
     private readonly ConcurrentDictionary<ClusterKey, StepHistory> _histories = new();
     private readonly ConcurrentDictionary<ClusterKey, RoleMemory> _roles = new();
 
@@ -43,10 +45,10 @@ internal sealed class ValkeyDomain : ClusterDomain<ValkeyDesired, ValkeyLive, Va
             new(
                 services.Cache,
                 secrets: true,
-                claims: claim => claim.Name.StartsWith("data-valkey-", StringComparison.Ordinal),
+                claims: claim => claim.Name.StartsWith("data-valkey-", StringComparison.Ordinal) || ValkeyNames.IsBackupClaim(claim.Name),
                 networkPolicies: true
             )
-        ) => (_observer, _options) = (new(Services, View), options);
+        ) => (_observer, _options, _backups) = (new(Services, View), options, new(Services, View, options));
 
     public override string Domain => ValkeyNames.Application;
 
@@ -87,7 +89,11 @@ internal sealed class ValkeyDomain : ClusterDomain<ValkeyDesired, ValkeyLive, Va
         {
             OperatorNamespace = Services.Namespace,
             AssignsUserIds = _options.AssignUserIds,
+            OperatorImage = _options.Image,
         };
+
+    protected override Task<ValkeyDesired> CompleteDesiredAsync(ValkeyDesired desired, CancellationToken cancellationToken) =>
+        _backups.AddImageAsync(desired, _observer.ReadObjects(desired.Cluster).Record, cancellationToken);
 
     protected override ValkeyDesired? LoadAccepted(ClusterKey cluster, DocumentSource source)
     {
@@ -105,8 +111,11 @@ internal sealed class ValkeyDomain : ClusterDomain<ValkeyDesired, ValkeyLive, Va
         return BuildDesired(document, source with { Commit = record.Commit }, before: null) with { IsFromRecord = true };
     }
 
-    protected override Task<ValkeyLive> ObserveAsync(ValkeyDesired desired, CancellationToken cancellationToken) =>
-        ObserveAsync(desired, DryRunWait, cancellationToken);
+    protected override async Task<ValkeyLive> ObserveAsync(ValkeyDesired desired, CancellationToken cancellationToken)
+    {
+        var live = BackupRunner.RequireImage(desired, await ObserveAsync(desired, DryRunWait, cancellationToken));
+        return live with { Backup = _backups.Observe(live) };
+    }
 
     private async Task<ValkeyLive> ObserveAsync(ValkeyDesired desired, TimeSpan dryRunWait, CancellationToken cancellationToken)
     {
@@ -175,6 +184,12 @@ internal sealed class ValkeyDomain : ClusterDomain<ValkeyDesired, ValkeyLive, Va
 
     protected override (Decision<ValkeyStep> Decision, string Rule) Decide(ValkeyDesired desired, ValkeyLive live)
     {
+        var planned = DecideChange(desired, live);
+        return BackupRules.Decide(desired, live, planned.Decision) is { } step ? (new Decision<ValkeyStep>.Act(step), BackupRules.Rule) : planned;
+    }
+
+    private (Decision<ValkeyStep> Decision, string Rule) DecideChange(ValkeyDesired desired, ValkeyLive live)
+    {
         var (decision, rule) = ValkeyPlanner.Rules.Decide(new(desired, live, () => Plan(desired, live)));
 
         // The engine checks the record only without a manifest. Steps always use it, and a user of the namespace may have edited it.
@@ -195,7 +210,15 @@ internal sealed class ValkeyDomain : ClusterDomain<ValkeyDesired, ValkeyLive, Va
         ValkeyDesired desired,
         ValkeyLive live,
         Func<ValkeyStep, bool> mayRun
-    ) => ValkeyPlanner.Repair(new(desired, live)) is Decision<ValkeyStep>.Act repair && mayRun(repair.Step) ? (repair, "repair") : null;
+    )
+    {
+        if (ValkeyPlanner.Repair(new(desired, live)) is Decision<ValkeyStep>.Act repair && mayRun(repair.Step))
+        {
+            return (repair, "repair");
+        }
+
+        return BackupRules.Decide(desired, live, planned: null) is { } step && mayRun(step) ? (new Decision<ValkeyStep>.Act(step), BackupRules.Rule) : null;
+    }
 
     /// <summary>A deletion must not continue the rollout that it interrupts after its window has closed.</summary>
     protected override (bool Urgent, bool? HasStarted) ClassifyForAdmission(ValkeyLive live, ValkeyStep step) =>
@@ -224,6 +247,11 @@ internal sealed class ValkeyDomain : ClusterDomain<ValkeyDesired, ValkeyLive, Va
         CancellationToken cancellationToken
     )
     {
+        if (step is BackupStep backup)
+        {
+            return await _backups.RunAsync(desired, live, backup, cancellationToken);
+        }
+
         if (step is WriteRecord write && write.EndsRollout(live))
         {
             Services.Admission.ReleaseSlot(live.Cluster);
@@ -249,8 +277,13 @@ internal sealed class ValkeyDomain : ClusterDomain<ValkeyDesired, ValkeyLive, Va
 
     protected override PlanForecast Plan(ValkeyDesired desired, ValkeyLive live) => ValkeyForecast.ComputePlan(desired, live);
 
-    protected override ClusterReport Report(ValkeyDesired desired, ValkeyLive live, Decision<ValkeyStep> decision, string? note) =>
-        ValkeyReport.Create(desired, live, decision, note);
+    protected override ClusterReport Report(ValkeyDesired desired, ValkeyLive live, Decision<ValkeyStep> decision, string? note)
+    {
+        var report = decision is Decision<ValkeyStep>.Act(BackupStep)
+            ? ValkeyReport.Create(desired, live, DecideChange(desired, live).Decision, note: null)
+            : ValkeyReport.Create(desired, live, decision, note);
+        return BackupRules.AddStatus(report, desired, live);
+    }
 
     protected override ExpectedObjects ListExpectedObjects(ValkeyDesired desired, ValkeyLive live) =>
         live is { Obstacle: null, Record: { } record } && !desired.Deletes(record)
@@ -289,6 +322,7 @@ internal sealed class ValkeyDomain : ClusterDomain<ValkeyDesired, ValkeyLive, Va
     protected override void ResetCluster(ClusterKey cluster)
     {
         _observer.Forget(cluster);
+        _backups.Forget(cluster);
         _roles.TryRemove(cluster, out _);
         _histories.TryRemove(cluster, out _);
     }

@@ -1,4 +1,7 @@
+using System.CommandLine;
+using GitOpsOperator.Domains.Valkey.Backups;
 using GitOpsOperator.Domains.Valkey.Spec;
+using GitOpsOperator.Reconcile.Commands;
 using GitOpsOperator.Reconcile.Members;
 using GitOpsOperator.Reconcile.Modules;
 
@@ -26,6 +29,8 @@ public sealed class ValkeyModule : IDomainModule
             () => EditorSchema.Write(Kinds[0], ValkeyFields.Table, ValkeyFields.Spec)
         );
 
+    public IEnumerable<Command> CreateCommands(ProgramAccess program) => [SaveCommand.Create()];
+
     public IClusterDomain CreateDomain(DocumentKind clusterKind, DomainServices services) => new ValkeyDomain(services, _options);
 }
 
@@ -43,4 +48,7 @@ public sealed class ValkeyOptions
     /// Whether members run with the fixed user and group ID 999. Set it to false only if the platform assigns the IDs, as OpenShift does.
     /// </summary>
     public bool AssignUserIds { get; set; } = true;
+
+    /// <summary>The operator image for the pods that take and download backups. Null selects the image of the operator's own pod.</summary>
+    public string? Image { get; set; }
 }

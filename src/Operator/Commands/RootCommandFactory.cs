@@ -26,6 +26,7 @@ internal static class RootCommandFactory
         );
         root.Subcommands.Add(ConvertCommand.Create(Modules.CreateConverters(), program));
         root.Subcommands.Add(StoreCommands.CreateFetch());
+        root.Subcommands.Add(StoreBackupCommand.Create());
         modules().SelectMany(module => module.CreateCommands(program)).ToList().ForEach(root.Subcommands.Add);
         return root;
     }

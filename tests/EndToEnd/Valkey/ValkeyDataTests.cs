@@ -1,27 +1,26 @@
 using GitOpsOperator.Demo.Environments;
-using k8s;
-using k8s.Models;
 
 namespace GitOpsOperator.EndToEnd.Tests.Valkey;
 
 public sealed class ValkeyDataTests
 {
     [Fact]
-    public async Task Imported_data_is_backed_up_by_the_example_and_restored_into_a_new_cluster()
+    public async Task Imported_data_is_backed_up_and_restored_into_a_new_cluster()
     {
         await using var run = await ValkeyRun.StartAsync();
         await ImportAsync(run);
         Assert.Equal("1", await run.Carts.SendAsync("HSETEX", "coupons", "EX", "86400", "FIELDS", "1", "spring", "10"));
-        var file = await BackUpAsync(run);
+        await run.CommitAsync(run.Carts.WriteManifest(1, fields: "backup: {schedule: '0 3 * * *'}"));
+        var file = (await ValkeyBackups.WaitForSuccessAsync(run)).File;
 
         await using var copy = new ValkeyClient(run.Sandbox.Environment, "copy", ValkeyRun.Token);
         var failed = await run.CommitAsync(
-            copy.WriteManifest(2, fields: "restore: {claim: carts-backups, file: missing.rdb}"),
+            copy.WriteManifest(2, fields: "restore: {claim: valkey-carts-backups, file: missing.rdb}"),
             "valkey-member-down",
             copy
         );
         Assert.Contains("init container restore", failed.Blocked!.Reason, StringComparison.Ordinal);
-        await run.CommitAsync(copy.WriteManifest(2, fields: $"restore: {{claim: carts-backups, file: {file}}}"), client: copy);
+        await run.CommitAsync(copy.WriteManifest(2, fields: $"restore: {{claim: valkey-carts-backups, file: {file}}}"), client: copy);
 
         Assert.Equal("first\nlast", await copy.SendAsync("LRANGE", "cart", "0", "-1"));
         Assert.Equal("10", await copy.SendAsync("HGET", "coupons", "spring"));
@@ -31,7 +30,7 @@ public sealed class ValkeyDataTests
             StringComparison.Ordinal
         );
         Assert.DoesNotContain(
-            "carts-backups",
+            "valkey-carts-backups",
             await run.KubectlAsync("get", "pod", copy.GetPod(0), "-o", "json"),
             StringComparison.Ordinal
         );
@@ -68,26 +67,5 @@ public sealed class ValkeyDataTests
             ValkeyRun.Token
         );
         await run.CommitAsync(run.Carts.WriteManifest(1));
-    }
-
-    /// <summary>Runs the pod of the CronJob directly, because the sandbox has no Job controller.</summary>
-    private static async Task<string> BackUpAsync(ValkeyRun run)
-    {
-        var objects = await KubernetesYaml.LoadAllFromFileAsync(Checkout.File("examples", "valkey", "backup.yaml"));
-        var pod = new V1Pod
-        {
-            Metadata = new() { Name = "backup" },
-            Spec = objects.OfType<V1CronJob>().Single().Spec.JobTemplate.Spec.Template.Spec,
-        }.Initialize();
-        var path = Path.Combine(run.Sandbox.Folder, "backup.json");
-        await File.WriteAllLinesAsync(path, [KubernetesJson.Serialize(objects[0]), KubernetesJson.Serialize(pod)], ValkeyRun.Token);
-        await run.KubectlAsync("apply", "-f", path);
-        await run.WaitUntilAsync(
-            "the backup",
-            async () => await run.KubectlAsync("get", "pod", "backup", "-o", "jsonpath={.status.phase}") == "Succeeded"
-        );
-        var log = await run.KubectlAsync("logs", "backup");
-        await run.KubectlAsync("delete", "pod", "backup");
-        return Assert.Single(log.Split('\n'), line => line.StartsWith("carts-", StringComparison.Ordinal));
     }
 }

@@ -24,6 +24,7 @@ public sealed partial class ValkeyVerdictTests
             "storage: {size: 2Gi}",
             "networkPolicy: {clients: [{ipBlock: {cidr: 0.0.0.0/0}}]}",
             "failover: {mode: Manual}",
+            "backup: {schedule: '0 3 * * *'}",
             "mode: report",
             "deletionPolicy: Delete",
             "deleteVolumes: true",

@@ -34,11 +34,11 @@ internal static class ServerProbe
         }
     }
 
-    private static string Encode(string[] command) =>
+    public static string Encode(string[] command) =>
         $"*{command.Length}\r\n" + string.Concat(command.Select(word => $"${Encoding.UTF8.GetByteCount(word)}\r\n{word}\r\n"));
 
     /// <summary>Reads without a buffer, because the library uses the stream next.</summary>
-    private static async Task<string> ReadLineAsync(Stream stream, CancellationToken cancellationToken)
+    public static async Task<string> ReadLineAsync(Stream stream, CancellationToken cancellationToken)
     {
         var line = new byte[MaxReplyLength];
         for (var length = 0; length < line.Length; length++)

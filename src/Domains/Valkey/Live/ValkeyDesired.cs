@@ -21,6 +21,9 @@ internal sealed record ValkeyDesired(ValkeyDocument Document, DocumentSource Sou
     /// <inheritdoc cref="DomainServices.Namespace"/>
     public string? OperatorNamespace { get; init; }
 
+    /// <summary>The image that downloads a backup for a restore, or null if it is unknown.</summary>
+    public string? OperatorImage { get; init; }
+
     public bool AssignsUserIds { get; init; } = true;
 
     /// <summary>True if the operator has no manifest from Git, so <see cref="Document"/> was rebuilt from the record.</summary>

@@ -1,5 +1,6 @@
 using GitOpsOperator.Domains.Valkey.Spec;
 using GitOpsOperator.Drift.Comparison;
+using GitOpsOperator.Reconcile.Backups;
 using GitOpsOperator.Reconcile.Certificates;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Members;
@@ -60,6 +61,9 @@ internal sealed record ValkeyLive(ClusterKey Cluster)
     public CertificateLive? Certificate { get; init; }
 
     public PodCheck? PodCheck { get; init; }
+
+    /// <summary>Null if the cluster has neither backups nor a backup pod.</summary>
+    public BackupLive? Backup { get; init; }
 
     /// <summary>The UID in the last record that this process has observed, which outlasts a deleted namespace.</summary>
     public string? LastUid { get; init; }

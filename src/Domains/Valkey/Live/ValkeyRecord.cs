@@ -1,6 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using GitOpsOperator.Domains.Valkey.Spec;
+using GitOpsOperator.Reconcile.Backups;
 using GitOpsOperator.Reconcile.Reviews;
 
 namespace GitOpsOperator.Domains.Valkey.Live;
@@ -105,6 +106,10 @@ internal sealed record ValkeyRecord
     [JsonPropertyName("EndedWaits")]
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public int EndedWaits { get; init; }
+
+    [JsonPropertyName("Backups")]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public BackupHistory? Backups { get; init; }
 
     /// <summary>The settings that all members run and start with.</summary>
     [JsonIgnore]

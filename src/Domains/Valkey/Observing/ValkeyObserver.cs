@@ -122,7 +122,7 @@ internal sealed class ValkeyObserver(DomainServices services, KubernetesView vie
         List<V1ContainerStatus> containers = [.. pod.Status?.ContainerStatuses ?? [], .. pod.Status?.InitContainerStatuses ?? []];
         var container = containers.Find(status => status.Name == ValkeyNames.Application);
         var isRestoring = containers.Exists(status =>
-            status is { Name: ValkeyNames.RestoreContainer, State.Running: not null, RestartCount: 0 }
+            status is { Name: ValkeyNames.RestoreContainer or ValkeyNames.FetchContainer, State.Running: not null, RestartCount: 0 }
         );
         return member with
         {

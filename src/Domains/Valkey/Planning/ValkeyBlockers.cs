@@ -26,6 +26,10 @@ public static class ValkeyBlockers
     /// <remarks>Revert the field, or create a cluster with another name.</remarks>
     public static readonly BlockerRule HasData = new("valkey-has-data");
 
+    /// <summary>A restore from an object store needs the operator's image, but the operator cannot read its own pod.</summary>
+    /// <remarks>Set <c>valkey.image</c> in the operator's configuration.</remarks>
+    public static readonly BlockerRule OperatorImage = new("valkey-operator-image");
+
     /// <summary>The cluster copies another server and does not serve yet, or cannot copy that server.</summary>
     /// <remarks>Follow the message. To finish the import, stop all writers and remove <c>spec.importFrom</c>.</remarks>
     public static readonly BlockerRule Importing = new("valkey-importing");

@@ -1,5 +1,6 @@
 using GitOpsOperator.Domains.Valkey.Live;
 using GitOpsOperator.Domains.Valkey.Spec;
+using GitOpsOperator.Reconcile.Backups;
 using GitOpsOperator.Reconcile.Certificates;
 using GitOpsOperator.Reconcile.Members;
 using GitOpsOperator.Reconcile.Modules;
@@ -63,7 +64,11 @@ internal static class ValkeyPod
             pod.Containers.Add(RenderExporter(names, spec, metrics));
         }
 
-        if (record.Operation is Operation.Bootstrap && spec.Restore is { } restore)
+        if (record.Operation is Operation.Bootstrap && spec.Restore is { Store: not null } download)
+        {
+            pod.InitContainers = RenderDownload(desired, spec, download);
+        }
+        else if (record.Operation is Operation.Bootstrap && spec.Restore is { } restore)
         {
             var container = RenderContainer(ValkeyNames.RestoreContainer, "restore.sh", spec, mountedVolume: "backup");
             container.Env =
@@ -96,6 +101,22 @@ internal static class ValkeyPod
             TlsMode.Allowed => [plaintext, tls],
             _ => [tls],
         };
+    }
+
+    /// <summary>The download goes to the member's volume, because a node may lack the space. The start script deletes it.</summary>
+    private static V1Container[] RenderDownload(ValkeyDesired desired, ValkeySpec spec, RestoreSource source)
+    {
+        const string File = "/data/temp-download.rdb";
+        var restore = RenderContainer(ValkeyNames.RestoreContainer, "restore.sh", spec, mountedVolume: "config");
+        restore.Env = [new() { Name = ValkeyNames.RestoreClaimVariable, Value = $"{source}" }, new() { Name = "RESTORE_FILE", Value = File }];
+
+        // Only the dry run of a plan uses the server's image, because the operator starts no such pod without its own image.
+        var image = desired.OperatorImage ?? restore.Image;
+        string[] arguments = ["fetch-snapshot", source.File, File, "--overwrite"];
+        var fetch = ToolPods.RenderOperatorTool(ValkeyNames.FetchContainer, image, source.Store, arguments, restore.VolumeMounts[0]);
+        fetch.SecurityContext = restore.SecurityContext;
+        fetch.TerminationMessagePolicy = restore.TerminationMessagePolicy;
+        return [fetch, restore];
     }
 
     /// <summary>A replica runs no command while it resolves its primary, and a missing name reaches the upstream resolver.</summary>
@@ -220,7 +241,7 @@ internal static class ValkeyPod
 
     private static List<string> RenderCommand(string script) => ["/bin/sh", "-c", DocumentTemplate.ReadResource(typeof(ValkeyPod), script)];
 
-    private static V1EnvVar RenderSecretVariable(string name, string secret, string key) =>
+    public static V1EnvVar RenderSecretVariable(string name, string secret, string key) =>
         new()
         {
             Name = name,

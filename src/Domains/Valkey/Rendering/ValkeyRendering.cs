@@ -148,6 +148,7 @@ internal sealed class ValkeyRendering(ValkeyDesired desired, ValkeyRecord record
             ?
             [
                 IngressRules.SelectPods(Selector),
+                IngressRules.SelectPods(Names.BackupSelector),
                 IngressRules.SelectOperator(desired.OperatorNamespace),
                 .. IngressRules.ParsePeers(clients),
             ]

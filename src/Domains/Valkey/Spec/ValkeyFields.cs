@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using GitOpsOperator.Reconcile.Backups;
 using GitOpsOperator.Reconcile.Members;
 using GitOpsOperator.Specs.Kubernetes;
 using GitOpsOperator.Specs.Reading;
@@ -22,23 +23,27 @@ internal static partial class ValkeyFields
 
     public static readonly Rule Users = new("valkey-users", "Each user needs a unique name, a password Secret and valid ACL rules.");
 
+    public static readonly Rule Backup = new("valkey-backup", "Backups need a schedule that matches a real date, and a valid object store.");
+
     private static readonly Version MinVersion = new(9, 1, 0);
 
     public static FieldTable Table =>
         field ??= FieldTable.LoadEmbedded(
             typeof(ValkeyFields),
             "valkey-fields.txt",
-            FieldTable.Kubernetes,
+            BackupFields.Table,
+            [
             ImageFormats.Repository,
             ImageFormats.Tag,
             ImageFormats.Digest,
             SecretKeyFormat.Format,
             new("user-name", UserNameRegex().IsMatch, Advice: ""),
             new("image-reference", ImageRegex().IsMatch, Advice: ""),
-            new("object-name", MetadataStyle.Object.IsValidName, Advice: ""),
+            .. BackupFields.Formats,
             new("release", text => VersionRegex().IsMatch(text) && Version.Parse(text) >= MinVersion, Advice: "") { AllowsNumbers = true },
             new("relative-path", PathRegex().IsMatch, Advice: ""),
-            new("host-port", text => ParseEndpoint(text) is not null, Advice: "")
+            new("host-port", text => ParseEndpoint(text) is not null, Advice: ""),
+]
         );
 
     public static PodTemplateReader PodTemplate { get; } =

@@ -1,3 +1,4 @@
+using GitOpsOperator.Reconcile.Backups;
 using GitOpsOperator.Reconcile.Members;
 using GitOpsOperator.Specs.Kubernetes;
 using GitOpsOperator.Specs.Reading;
@@ -20,6 +21,7 @@ internal sealed class ValkeyKind : DocumentKind
             ValkeyFields.Source,
             ValkeyFields.Tls,
             ValkeyFields.Users,
+            ValkeyFields.Backup,
             .. MemberRules.All,
         ];
 
@@ -75,7 +77,8 @@ internal sealed class ValkeyKind : DocumentKind
             Clients = spec.GetSection("networkPolicy")?["clients"] is { Exists: true } clients ? $"{clients}" : null,
             HasManualFailover = failover?["mode"].Text == "Manual",
             FailoverDelay = failover?.GetDuration("after") ?? TimeSpan.FromSeconds(10),
-            Restore = spec.GetSection("restore") is { } restore ? new(restore["claim"].Text ?? "", restore["file"].Text ?? "") : null,
+            Restore = spec.GetSection("restore") is { } restore ? ReadRestore(restore) : null,
+            Backup = BackupReader.Read(spec, ValkeyFields.Backup),
             Import = ValkeyFields.ParseEndpoint(import?["endpoint"].Text) is { } source
                 ? source with
                 {
@@ -88,6 +91,16 @@ internal sealed class ValkeyKind : DocumentKind
             Metrics = ValkeyMetrics.Read(spec),
             WritesNoFiles = spec.GetSection("storage")?["persistence"].Boolean == false,
         };
+    }
+
+    private static RestoreSource ReadRestore(SpecSection restore)
+    {
+        if (restore.Has("claim") == restore.Has("s3"))
+        {
+            restore.AddError("claim", "set either claim for a file on a PVC, or s3 for an object in a bucket", ValkeyFields.Source);
+        }
+
+        return new(restore["claim"].Text ?? "", restore["file"].Text ?? "") { Store = ObjectStore.Read(restore) };
     }
 
     private static void Validate(SpecSection section, ValkeySpec spec)

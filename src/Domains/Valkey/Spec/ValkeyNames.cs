@@ -1,3 +1,5 @@
+using GitOpsOperator.Drift.Owners;
+
 namespace GitOpsOperator.Domains.Valkey.Spec;
 
 /// <summary>The names of a cluster's objects. They are part of the public API.</summary>
@@ -5,6 +7,7 @@ internal readonly record struct ValkeyNames(ClusterKey Cluster)
 {
     public const string Application = "valkey";
     public const string RestoreContainer = "restore";
+    public const string FetchContainer = "fetch";
     public const int Port = 6379;
     public const int TlsPort = 6380;
     public const int MetricsPort = 9121;
@@ -38,6 +41,16 @@ internal readonly record struct ValkeyNames(ClusterKey Cluster)
     public string Certificate => $"{ClientService}-certificate";
 
     public string Authority => $"{ClientService}-ca";
+
+    public string BackupPod => $"{ClientService}-backup";
+
+    public string BackupClaim => $"{ClientService}-backups";
+
+    /// <summary>The application differs from the members', so that no Service or disruption budget selects the backup pod.</summary>
+    public Dictionary<string, string> BackupSelector => new() { [ObjectLabels.Application] = "valkey-backup", [ObjectLabels.Member] = BackupPod };
+
+    public static bool IsBackupClaim(string name) =>
+        name.StartsWith("valkey-", StringComparison.Ordinal) && name.EndsWith("-backups", StringComparison.Ordinal);
 
     public string GetMember(int index) => $"{ClientService}-{index}";
 

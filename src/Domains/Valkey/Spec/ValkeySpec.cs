@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization;
+using GitOpsOperator.Reconcile.Backups;
 using GitOpsOperator.Reconcile.Certificates;
 using GitOpsOperator.Reconcile.Members;
 
@@ -54,6 +55,10 @@ internal sealed record ValkeySpec
     [JsonPropertyName("Restore")]
     public RestoreSource? Restore { get; init; }
 
+    [JsonPropertyName("Backup")]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public BackupSettings? Backup { get; init; }
+
     [JsonPropertyName("Import")]
     public ImportSource? Import { get; init; }
 
@@ -96,7 +101,15 @@ internal sealed record ValkeySpec
     public string FormatMemoryLimit() => Resources.Limits.TryGetValue("memory", out var limit) ? $"{limit.Units}" : "0";
 }
 
-internal sealed record RestoreSource([property: JsonPropertyName("Claim")] string Claim, [property: JsonPropertyName("File")] string File);
+/// <param name="Claim">The PVC with the file. Empty if the file is an object in <see cref="Store"/>.</param>
+internal sealed record RestoreSource([property: JsonPropertyName("Claim")] string Claim, [property: JsonPropertyName("File")] string File)
+{
+    [JsonPropertyName("Store")]
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public ObjectStore? Store { get; init; }
+
+    public override string ToString() => Store is null ? $"{Claim}/{File}" : $"s3://{Store.Bucket}/{File}";
+}
 
 internal sealed record ImportSource(
     [property: JsonPropertyName("Host")] string Host,

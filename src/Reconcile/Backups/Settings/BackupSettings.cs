@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization;
+using GitOpsOperator.Reconcile.Approvals;
 
 namespace GitOpsOperator.Reconcile.Backups;
 
@@ -27,6 +28,23 @@ public sealed record BackupSettings(
 
     /// <summary>The maximum delay that is added to a cluster's scheduled time to spread the load.</summary>
     private static readonly TimeSpan MaxJitter = TimeSpan.FromMinutes(10);
+
+    /// <summary>Summarizes the settings for a plan.</summary>
+    public string Describe()
+    {
+        string?[] parts =
+        [
+            $"{Schedule.Cron} {Schedule.TimeZone ?? "UTC"}",
+            $"keep {Keep}",
+            Retain is null ? null : $"retain {Retain.Daily} daily, {Retain.Weekly} weekly and {Retain.Monthly} monthly",
+            Store is null ? null : $"s3://{Store.Bucket}/{Store.Prefix}",
+            Store?.Region,
+            Store?.Endpoint,
+            Store?.Secret is null ? null : $"Secret {Store.Secret}",
+            Store?.Authorities is null ? null : $"caBundle {ContentDigest.Compute([Store.Authorities])}",
+        ];
+        return $"({string.Join(", ", parts.OfType<string>())})";
+    }
 
     /// <summary>
     /// Returns the start time of the next snapshot, or null if the schedule never fires again. Each cluster adds its own fixed delay, so

@@ -1,7 +1,7 @@
 namespace GitOpsOperator.Reconcile.Backups;
 
 /// <summary>Closes a connection that makes no progress in either direction. Its pending calls then fail, and are retried.</summary>
-internal sealed class StallLimitedStream(Stream connection, TimeSpan limit, Action onStall) : Stream
+public sealed class StallLimitedStream(Stream connection, TimeSpan limit, Action onStall) : Stream
 {
     private readonly ITimer _timer = TimeProvider.System.CreateTimer(
         _ =>

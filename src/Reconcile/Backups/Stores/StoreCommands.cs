@@ -14,6 +14,7 @@ public static class StoreCommands
         var name = new Argument<string>("name");
         var path = new Argument<string>("file");
         var store = new Option<string>("--store") { Required = true };
+        var overwrite = new Option<bool>("--overwrite");
         var command = new OperatorCommand(
             "fetch-snapshot",
             "Download a snapshot from an object store.",
@@ -23,11 +24,17 @@ public static class StoreCommands
             name,
             path,
             store,
+            overwrite,
         };
         command.Hidden = true;
         command.SetAction(
             async (parsed, cancellationToken) =>
             {
+                if (parsed.GetValue(overwrite))
+                {
+                    File.Delete(parsed.GetRequiredValue(path));
+                }
+
                 using var snapshots = new SnapshotStore(ParseStore(parsed.GetRequiredValue(store)), TimeProvider.System);
                 await TranslateStoreErrorsAsync(() =>
                     snapshots.GetAsync(parsed.GetRequiredValue(name), parsed.GetRequiredValue(path), cancellationToken)

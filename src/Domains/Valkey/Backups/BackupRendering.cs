@@ -1,0 +1,128 @@
+using System.Text.Json;
+using GitOpsOperator.Domains.Valkey.Live;
+using GitOpsOperator.Domains.Valkey.Rendering;
+using GitOpsOperator.Domains.Valkey.Spec;
+using GitOpsOperator.Drift.Owners;
+using GitOpsOperator.Reconcile.Backups;
+using GitOpsOperator.Reconcile.Members;
+using k8s;
+using k8s.Models;
+
+namespace GitOpsOperator.Domains.Valkey.Backups;
+
+/// <summary>Renders the PVC for backups, and the pod that saves, checks and stores one backup.</summary>
+internal sealed class BackupRendering(ValkeyDesired desired, ValkeyRecord record)
+{
+    private const string Volume = "backups";
+
+    private readonly ValkeyNames _names = new(desired.Cluster);
+    private readonly BackupSettings _settings = record.Spec.Backup!;
+
+    /// <summary>An RDB file is smaller than the same data in memory.</summary>
+    public static long EstimateBytes(ValkeySpec spec) =>
+        spec.Resources.Limits.TryGetValue("memory", out var limit) ? Math.Min(spec.Settings.GetMaxMemory(), (long)limit.Units) : 0;
+
+    /// <summary>The PVC also has room for the file in progress, and for one that awaits its upload.</summary>
+    public V1PersistentVolumeClaim RenderClaim()
+    {
+        var gibibytes = ((_settings.Keep + 2) * EstimateBytes(record.Spec) >> 30) + 1;
+        return new V1PersistentVolumeClaim
+        {
+            Metadata = RenderMetadata(_names.BackupClaim, new() { [ObjectLabels.Cluster] = desired.Cluster.Name }, PruneProtection.AddTo([])),
+            Spec = new()
+            {
+                AccessModes = ["ReadWriteOnce"],
+                StorageClassName = (record.Spec.Storage as MemberStorage.Persistent)?.StorageClassName,
+                Resources = new() { Requests = new Dictionary<string, ResourceQuantity> { ["storage"] = new($"{gibibytes}Gi") } },
+            },
+        }.Initialize();
+    }
+
+    public V1Pod RenderPod(MemberLive source, BackupAction.Start attempt, string operatorImage)
+    {
+        var member = new ValkeyRendering(desired, record).RenderStatefulSet(source.Index, existing: null).Spec.Template.Spec;
+        var server = member.Containers.First(container => container.Name == ValkeyNames.Application);
+        var cluster = $"{desired.Cluster.Namespace}/{desired.Cluster.Name}";
+        var file = new BackupFile($"/{Volume}", cluster, record.Uid, attempt.At, ".rdb", _settings.Keep) { Retain = _settings.Retain };
+        string[] storeArguments = [StoreBackupCommand.Name, JsonSerializer.Serialize(file)];
+        V1Container[] containers =
+        [
+            RenderSave(source, file, operatorImage),
+            RenderCheck(server, file),
+            ToolPods.RenderOperatorTool(BackupPod.StoreContainer, operatorImage, _settings.Store, storeArguments, Mount()),
+        ];
+        foreach (var container in containers)
+        {
+            container.SecurityContext = server.SecurityContext;
+            container.TerminationMessagePolicy = server.TerminationMessagePolicy;
+        }
+
+        var volume = new V1Volume { Name = Volume, PersistentVolumeClaim = new() { ClaimName = _names.BackupClaim } };
+        var annotations = BackupPod
+            .RenderAnnotations(attempt)
+            .UnionBy(KubernetesJson.Deserialize<Dictionary<string, string>>(record.Spec.Pods.Annotations), entry => entry.Key);
+        return new V1Pod
+        {
+            Metadata = RenderMetadata(_names.BackupPod, ListSchedulableLabels(member), annotations.ToDictionary()),
+            Spec = ToolPods.RenderSpec(member, containers[..^1], containers[^1..], [volume]),
+        }.Initialize();
+    }
+
+    private V1Container RenderSave(MemberLive source, BackupFile file, string operatorImage)
+    {
+        // While TLS is being disabled, the NetworkPolicy admits only members to the TLS port.
+        var usesTls = source.Pod!.Tls == TlsMode.Required || (source.Pod.Tls == TlsMode.Allowed && record.Spec.Tls is not null);
+        var endpoint = $"{_names.GetHost(source.Index)}:{(usesTls ? ValkeyNames.TlsPort : ValkeyNames.Port)}";
+        string[] arguments = [SaveCommand.Name, endpoint, file.PartialPath, $"{record.Spec.Version}"];
+        var container = ToolPods.RenderOperatorTool("save", operatorImage, store: null, arguments, Mount());
+        container.Env.Add(ValkeyPod.RenderSecretVariable(SaveCommand.PasswordVariable, _names.Secret, ValkeyNames.InternalPasswordKey));
+        if (usesTls)
+        {
+            container.Env.Add(ValkeyPod.RenderSecretVariable(SaveCommand.AuthorityVariable, _names.Certificate, "ca.crt"));
+        }
+
+        return container;
+    }
+
+    /// <summary>The check loads one key at a time. It requests little memory, but one key can be as large as all data.</summary>
+    private V1Container RenderCheck(V1Container server, BackupFile file) =>
+        new()
+        {
+            Name = "check",
+            Image = server.Image,
+            Command = ["/bin/sh", "-c", $"valkey-check-rdb {file.PartialPath}"],
+            Resources = new()
+            {
+                Requests = new Dictionary<string, ResourceQuantity> { ["cpu"] = new("50m"), ["memory"] = new("32Mi") },
+                Limits = new Dictionary<string, ResourceQuantity> { ["cpu"] = new("1"), ["memory"] = new(record.Spec.FormatMemoryLimit()) },
+            },
+            VolumeMounts = [Mount()],
+        };
+
+    /// <summary>Omits the labels by which the members' required anti-affinity could keep the pod off every node.</summary>
+    private Dictionary<string, string> ListSchedulableLabels(V1PodSpec member)
+    {
+        var labels = KubernetesJson.Deserialize<Dictionary<string, string>>(record.Spec.Pods.Labels);
+        labels[ObjectLabels.Cluster] = desired.Cluster.Name;
+        var avoidedKeys = (member.Affinity?.PodAntiAffinity?.RequiredDuringSchedulingIgnoredDuringExecution ?? []).SelectMany(term =>
+            (term.LabelSelector?.MatchLabels?.Keys ?? []).Concat((term.LabelSelector?.MatchExpressions ?? []).Select(match => match.Key))
+        );
+        return labels.ExceptBy(avoidedKeys, label => label.Key).ToDictionary();
+    }
+
+    private V1ObjectMeta RenderMetadata(string name, Dictionary<string, string> labels, IDictionary<string, string> annotations)
+    {
+        var ownLabels = _names.BackupSelector;
+        ownLabels[ObjectLabels.ManagedBy] = ObjectLabels.FieldManager;
+        ownLabels[ObjectLabels.Owner] = desired.Owner.Label;
+        return new()
+        {
+            Name = name,
+            NamespaceProperty = desired.Cluster.Namespace,
+            Labels = ownLabels.UnionBy(labels, label => label.Key).ToDictionary(),
+            Annotations = annotations,
+        };
+    }
+
+    private static V1VolumeMount Mount() => new() { Name = Volume, MountPath = $"/{Volume}" };
+}

@@ -1,0 +1,77 @@
+using GitOpsOperator.Domains.Valkey.Live;
+using GitOpsOperator.Domains.Valkey.Planning;
+using GitOpsOperator.Domains.Valkey.Steps;
+using GitOpsOperator.Reconcile.Backups;
+using GitOpsOperator.Reconcile.Deciding;
+using GitOpsOperator.Reconcile.Reporting;
+
+namespace GitOpsOperator.Domains.Valkey.Backups;
+
+/// <summary>Fits the steps of backups into the passes in which the planner has nothing to do.</summary>
+internal static class BackupRules
+{
+    public const string Rule = "backup";
+
+    /// <param name="planned">The planner's decision, or null if its step is postponed.</param>
+    /// <returns>Null if the planner's decision stays.</returns>
+    public static BackupStep? Decide(ValkeyDesired desired, ValkeyLive live, Decision<ValkeyStep>? planned)
+    {
+        // A step that keeps failing, for example because of a quota, must not stop the backups.
+        var hasNextStep = planned is Decision<ValkeyStep>.Act && live.FailedStep is null;
+        if (hasNextStep || desired.Document.IsSuspended || live.Obstacle is not null)
+        {
+            return null;
+        }
+
+        var backups = FindBackups(desired, live);
+        var action = backups?.Decide();
+        if (action is null || !(desired.Deletes(live.Record) || IsServing(desired, live)))
+        {
+            return null;
+        }
+
+        // A change in progress would restart the member that the pod copies.
+        return action switch
+        {
+            BackupAction.DeletePod(var uid) => new DeleteBackupPod(uid),
+            BackupAction.Record(var history) => new RecordBackup(history),
+            BackupAction.Start attempt when planned is not Decision<ValkeyStep>.Progress => Start(desired, live, backups!, attempt),
+            _ => null,
+        };
+    }
+
+    public static ClusterReport AddStatus(ClusterReport report, ValkeyDesired desired, ValkeyLive live) =>
+        FindBackups(desired, live) is { } backups
+            ? report with
+            {
+                Backup = backups.CreateReport(),
+                Conditions = report.Conditions.AddRange(backups.ReportConditions(live.Names.BackupClaim)),
+            }
+            : report;
+
+    private static ScheduledBackups? FindBackups(ValkeyDesired desired, ValkeyLive live) =>
+        live is { Record: { } record, Backup: { } observed }
+            ? new(desired.Deletes(record) ? null : record.Spec.Backup, record.Backups, observed, record.Uid)
+            : null;
+
+    private static bool IsServing(ValkeyDesired desired, ValkeyLive live) =>
+        live is { HasPrimary: true, Record.Operation: null } && FailoverRules.HasUndisputedPrimary(new(desired, live));
+
+    private static BackupStep Start(ValkeyDesired desired, ValkeyLive live, ScheduledBackups backups, BackupAction.Start attempt)
+    {
+        var violations = new PolicyViolations(desired.Document.Policy, "Valkey", desired.Document with { Spec = live.Record!.Spec });
+        if ((violations.Cluster ?? violations.Pods) is { } violation)
+        {
+            return new RecordBackup(backups.RecordFailure($"the repository's policy forbids the pod: {violation.Message}").History);
+        }
+
+        return ChooseSource(live) is { } source
+            ? new StartBackup(source.Index, attempt)
+            : new RecordBackup(backups.RecordFailure("no replica has a complete copy of the primary's data").History);
+    }
+
+    /// <summary>The pod connects as a replica, so it must stay away from a primary whose fence counts replicas.</summary>
+    private static MemberLive? ChooseSource(ValkeyLive live) =>
+        live.Replicas.LastOrDefault(member => live.IsSynchronized(member) && member.Server is { HasSkippedCommands: false })
+        ?? (live.Record!.IsFenced ? null : live.Primary);
+}

@@ -1,0 +1,106 @@
+using System.Collections.Concurrent;
+using GitOpsOperator.Domains.Valkey.Execution;
+using GitOpsOperator.Domains.Valkey.Live;
+using GitOpsOperator.Domains.Valkey.Planning;
+using GitOpsOperator.Drift.Cache;
+using GitOpsOperator.Drift.Owners;
+using GitOpsOperator.Reconcile.Backups;
+using GitOpsOperator.Reconcile.Modules;
+using GitOpsOperator.Reconcile.Steps;
+using GitOpsOperator.Reconcile.Writing;
+
+namespace GitOpsOperator.Domains.Valkey.Backups;
+
+/// <summary>Observes and writes the Kubernetes objects of backups.</summary>
+internal sealed class BackupRunner(DomainServices services, KubernetesView view, ValkeyOptions options)
+{
+    private const string UnknownImage = "cannot determine the operator's image";
+    private const string SetImage = "Set valkey.image in the operator's configuration";
+
+    /// <summary>A slow admission webhook must not hold the loop for as long as a primary needs to count as failed.</summary>
+    private static readonly TimeSpan StartLimit = TimeSpan.FromSeconds(5);
+
+    private readonly OperatorImageResolver _images = new(services.Kubernetes, options.Image);
+    private readonly OwnedObjects _objects = new(services.Kubernetes, view, services.Leadership, services.Time);
+
+    /// <summary>The errors of attempts that have created no pod, until the next step records them.</summary>
+    private readonly ConcurrentDictionary<ClusterKey, string> _startErrors = new();
+
+    /// <summary>Resolves the image only for a restore that is still pending, because that can take a request in every pass.</summary>
+    public async Task<ValkeyDesired> AddImageAsync(ValkeyDesired desired, ValkeyRecord? record, CancellationToken cancellationToken) =>
+        LacksImage(desired, record) && await _images.ReadAsync(cancellationToken) is { } image ? desired with { OperatorImage = image } : desired;
+
+    /// <summary>Rejects a manifest whose first pod could not download its data. A plan outside the operator cannot check this.</summary>
+    public static ValkeyLive RequireImage(ValkeyDesired desired, ValkeyLive live) =>
+        LacksImage(desired, live.Record)
+            ? live with { PodCheck = new(new(ValkeyBlockers.OperatorImage, $"{UnknownImage}, which downloads the backup", SetImage), null) }
+            : live;
+
+    public BackupLive? Observe(ValkeyLive live)
+    {
+        var pod = view.Pods.Find(live.Cluster.Namespace, live.Names.BackupPod);
+        var ownPod = pod is not null && Ownership.IsOwned(pod.Metadata, services.Owner) ? pod : null;
+        if (live.Record is not { } record || (record.Spec.Backup is null && ownPod is null))
+        {
+            return null;
+        }
+
+        var claim = view.Claims.Find(live.Cluster.Namespace, live.Names.BackupClaim);
+        var limits = new BackupLimits(services.Grace, BackupRendering.EstimateBytes(record.Spec));
+        var observed = BackupLive.Read(ownPod, claim, services.Time.GetUtcNow(), limits);
+        return _startErrors.TryGetValue(live.Cluster, out var error) ? observed with { StartError = error } : observed;
+    }
+
+    public async Task<StepOutcome> RunAsync(ValkeyDesired desired, ValkeyLive live, BackupStep step, CancellationToken cancellationToken)
+    {
+        Forget(live.Cluster);
+        switch (step)
+        {
+            case StartBackup start when await TryStartAsync(desired, live, start, cancellationToken) is { } error:
+                _startErrors[live.Cluster] = error;
+                return new StepOutcome.NotYet(error);
+            case DeleteBackupPod(var uid):
+                var key = new ObjectKey(live.Cluster.Namespace, live.Names.BackupPod);
+                await _objects.DeleteAsync(_objects.Kinds.Pods, key, desired.Owner, uid, cancellationToken);
+                break;
+            case RecordBackup:
+                return await new StepExecution(services, view, desired, live).RunAsync(step, cancellationToken);
+        }
+
+        return new StepOutcome.Done();
+    }
+
+    public void Forget(ClusterKey cluster) => _startErrors.TryRemove(cluster, out _);
+
+    private static bool LacksImage(ValkeyDesired desired, ValkeyRecord? record) =>
+        desired.OperatorImage is null
+        && (desired.Spec.Restore ?? record?.Spec.Restore)?.Store is not null
+        && record is null or { IsDeleted: true } or { Operation: Operation.Bootstrap };
+
+    /// <summary>Returns the error instead of throwing it, because a rejected backup must not block the cluster.</summary>
+    private async Task<string?> TryStartAsync(ValkeyDesired desired, ValkeyLive live, StartBackup step, CancellationToken cancellationToken)
+    {
+        using var timeout = new CancellationTokenSource(StartLimit, services.Time);
+        using var limited = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
+        try
+        {
+            if (await _images.ReadAsync(limited.Token) is not { } image)
+            {
+                return $"{UnknownImage}. {SetImage}";
+            }
+
+            var rendering = new BackupRendering(desired, live.Record!);
+            await ToolPods.CreateOrExpandClaimAsync(_objects, rendering.RenderClaim(), limited.Token);
+            await _objects.ApplyAsync(_objects.Kinds.Pods, rendering.RenderPod(live.Slots[step.Index], step.Attempt, image), limited.Token);
+            return null;
+        }
+        catch (Exception error) when (error is KubernetesCallException or ForeignObjectException)
+        {
+            return error.Message.TrimEnd('.');
+        }
+        catch (OperationCanceledException) when (timeout.IsCancellationRequested)
+        {
+            return $"Kubernetes has not accepted the PVC and the pod within {Duration.Format(StartLimit)}";
+        }
+    }
+}

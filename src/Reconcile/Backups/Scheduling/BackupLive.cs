@@ -1,0 +1,44 @@
+using k8s.Models;
+
+namespace GitOpsOperator.Reconcile.Backups;
+
+/// <summary>One observation of a cluster's backup pod and PVC.</summary>
+/// <param name="Now">The time of the observation, so that decisions need no clock.</param>
+public sealed record BackupLive(DateTimeOffset Now)
+{
+    /// <summary>Null if the pod is missing or is being deleted.</summary>
+    public BackupPod? Pod { get; init; }
+
+    /// <summary>Null if the PVC is missing, lost or being deleted.</summary>
+    public string? ClaimUid { get; init; }
+
+    /// <summary>True while the next attempt must wait for the deletion of the pod or the PVC.</summary>
+    public bool AwaitsDeletion { get; init; }
+
+    /// <summary>The reason why an attempt cannot start, or null if no reason is known.</summary>
+    public string? StartError { get; init; }
+
+    public static BackupLive Read(V1Pod? pod, V1PersistentVolumeClaim? claim, DateTimeOffset now, BackupLimits limits)
+    {
+        var deleted = pod?.DeletionTimestamp() is null ? claim?.Metadata : pod.Metadata;
+        var isStuck = deleted?.DeletionTimestamp < now.UtcDateTime - limits.Grace;
+        return new(now)
+        {
+            Pod = pod is { Metadata.DeletionTimestamp: null } ? BackupPod.Read(pod, now, limits) : null,
+            ClaimUid = claim is { Metadata.DeletionTimestamp: null, Status: not { Phase: "Lost" } } ? claim.Uid() : null,
+            AwaitsDeletion = deleted?.DeletionTimestamp is not null,
+            StartError = isStuck ? $"the deletion of {deleted!.Name} does not finish. Check its finalizers and its node" : null,
+        };
+    }
+}
+
+/// <param name="Grace">How long an error, such as a failed image pull, may persist.</param>
+/// <param name="DataBytes">An upper bound of the size of a backup.</param>
+public sealed record BackupLimits(TimeSpan Grace, long DataBytes)
+{
+    /// <summary>How long a pod may wait for a node, a volume or an image. An autoscaler needs several minutes to add a node.</summary>
+    public static readonly TimeSpan Provisioning = TimeSpan.FromMinutes(15);
+
+    /// <summary>The limit for a whole attempt, which assumes 1 MiB per second.</summary>
+    public TimeSpan Total => Provisioning + TimeSpan.FromSeconds(DataBytes >> 20);
+}

@@ -1,0 +1,90 @@
+using GitOpsOperator.Reconcile.Pods;
+using k8s.Models;
+
+namespace GitOpsOperator.Reconcile.Backups;
+
+/// <summary>The state of the pod that runs one attempt. The attempt is in progress while it has neither a result nor an error.</summary>
+/// <param name="Settings">The digest of the settings that the pod was created from.</param>
+public sealed record BackupPod(string Uid, DateTimeOffset StartedAt, string? Settings)
+{
+    /// <summary>The name of the pod's last container, which runs <see cref="StoreBackupCommand"/>.</summary>
+    public const string StoreContainer = "store";
+
+    private const string StartAnnotation = "gitops-operator.dev/backup-started";
+    private const string SettingsAnnotation = "gitops-operator.dev/backup-settings";
+    private const int MaxOutputLength = 400;
+
+    public StoredBackup? Result { get; init; }
+
+    public string? Error { get; init; }
+
+    public static Dictionary<string, string> RenderAnnotations(BackupAction.Start attempt) =>
+        new() { [StartAnnotation] = attempt.At.ToString("O", CultureInfo.InvariantCulture), [SettingsAnnotation] = attempt.Settings };
+
+    internal static BackupPod Read(V1Pod pod, DateTimeOffset now, BackupLimits limits)
+    {
+        if (!DateTimeOffset.TryParse(pod.GetAnnotation(StartAnnotation), CultureInfo.InvariantCulture, out var startedAt))
+        {
+            return new(pod.Uid(), now, Settings: null);
+        }
+
+        // The pod's phase proves nothing, because the proxy of a service mesh never exits.
+        var store = pod.Status?.ContainerStatuses?.FirstOrDefault(status => status.Name == StoreContainer);
+        var attempt = new BackupPod(pod.Uid(), startedAt, pod.GetAnnotation(SettingsAnnotation));
+        if (store?.State?.Terminated is not { ExitCode: 0 } exit)
+        {
+            return attempt with { Error = FindFailure(pod, store) ?? FindTimeout(pod, store, now - startedAt, limits) };
+        }
+
+        return StoredJson.TryDeserialize<StoredBackup>(exit.Message) is { File: not null } result
+            ? attempt with { Result = result }
+            : attempt with { Error = $"container {StoreContainer} has reported no result" };
+    }
+
+    private static string? FindFailure(V1Pod pod, V1ContainerStatus? store)
+    {
+        var failed = ListRequired(pod, store).FirstOrDefault(status => status.State?.Terminated is { ExitCode: not 0 });
+        if (pod.Status is { Phase: "Failed", Message.Length: > 0 })
+        {
+            return pod.Status.Message.Trim().TrimEnd('.');
+        }
+
+        if (failed?.State.Terminated is { } exit)
+        {
+            return $"container {failed.Name}: {DescribeExit(exit)}";
+        }
+
+        return pod.Status?.Phase == "Failed" ? "the pod has failed" : null;
+    }
+
+    private static string? FindTimeout(V1Pod pod, V1ContainerStatus? store, TimeSpan age, BackupLimits limits)
+    {
+        var containers = ListRequired(pod, store).ToList();
+        var hasStartError = containers.Exists(status => status.State?.Waiting?.Reason is not (null or "PodInitializing" or "ContainerCreating"));
+        var hasStarted = containers.Exists(status => status.State is { Running: not null } or { Terminated: not null });
+        if ((hasStartError && age > limits.Grace) || (!hasStarted && age > BackupLimits.Provisioning))
+        {
+            return $"the pod cannot start: {PodMessages.FindNotReadyReason(pod, store) ?? "check its events"}".TrimEnd('.');
+        }
+
+        return age > limits.Total ? $"the pod has not finished within {Duration.Format(limits.Total)}" : null;
+    }
+
+    /// <summary>An injected init container counts, because the later containers wait for it. An injected sidecar does not.</summary>
+    private static IEnumerable<V1ContainerStatus> ListRequired(V1Pod pod, V1ContainerStatus? store) =>
+        (pod.Status?.InitContainerStatuses ?? [])
+            .Where(status => !PodContainers.IsNativeSidecar(pod, status))
+            .Append(store)
+            .OfType<V1ContainerStatus>();
+
+    private static string DescribeExit(V1ContainerStateTerminated exit)
+    {
+        if (exit is { Reason: "OOMKilled" } or { Message: null or "" })
+        {
+            return $"exit code {exit.ExitCode} ({exit.Reason})";
+        }
+
+        var output = exit.Message.Trim().TrimEnd('.').ReplaceLineEndings(" ");
+        return output.Length > MaxOutputLength ? $"...{output[^MaxOutputLength..]}" : output;
+    }
+}

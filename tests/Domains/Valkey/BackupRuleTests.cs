@@ -1,0 +1,118 @@
+using System.Text;
+using GitOpsOperator.Domains.Valkey.Backups;
+using GitOpsOperator.Domains.Valkey.Live;
+using GitOpsOperator.Domains.Valkey.Rendering;
+using GitOpsOperator.Domains.Valkey.Steps;
+using GitOpsOperator.Reconcile.Backups;
+using GitOpsOperator.Reconcile.Deciding;
+using k8s.Models;
+
+namespace GitOpsOperator.Domains.Valkey.Tests;
+
+public sealed class BackupRuleTests
+{
+    private const string Nightly = "backup: {schedule: '0 3 * * *'}";
+
+    private static readonly DateTimeOffset Now = new(2026, 12, 30, 12, 0, 0, TimeSpan.Zero);
+
+    [Theory]
+    [InlineData(1, 0)]
+    [InlineData(3, 2)]
+    public void Backup_copies_a_replica_if_there_is_one(int size, int source)
+    {
+        var desired = Scene.Desire(Nightly, $"size: {size}");
+
+        Assert.Equal(source, Assert.IsType<StartBackup>(Decide(desired, Observe(desired))).Index);
+    }
+
+    [Fact]
+    public void Backup_fails_if_no_replica_has_all_writes()
+    {
+        var desired = Scene.Desire(Nightly);
+        var live = Observe(desired).WithServer(1, _ => null).WithServer(2, server => server with { HasSkippedCommands = true });
+
+        Assert.Equal("BackupFailed", BackupRules.Decide(desired, live, planned: null)!.Describe(live).Warning?.Reason);
+    }
+
+    [Fact]
+    public void Backup_yields_to_a_failover_a_change_and_a_suspension()
+    {
+        var desired = Scene.Desire(Nightly);
+        var live = Observe(desired);
+
+        Assert.Null(Decide(desired, Scene.LosePrimary(live)));
+        Assert.Null(BackupRules.Decide(desired, Scene.LosePrimary(live), planned: null));
+        Assert.Null(Decide(Scene.Desire(Nightly, "size: 4"), live));
+        Assert.Null(BackupRules.Decide(desired, live, new Decision<ValkeyStep>.Progress("a restart")));
+        Assert.Null(Decide(Scene.Desire(Nightly, "suspend: true"), live));
+    }
+
+    [Fact]
+    public void Backup_runs_while_a_manifest_is_refused()
+    {
+        var live = Observe(Scene.Desire(Nightly));
+        var refused = Scene.Desire(Nightly, "storage: {size: 1Gi}");
+
+        Assert.NotNull(refused.Decide(live).Blocker);
+        Assert.IsType<StartBackup>(Decide(refused, live));
+    }
+
+    [Fact]
+    public void Enabling_backups_changes_no_pod() => Assert.False(Scene.Converge(Scene.Desire()).Record!.ChangesPods(Scene.Desire(Nightly).Spec));
+
+    [Fact]
+    public void Backup_pod_is_admitted_by_the_network_policy_but_is_no_member()
+    {
+        var desired = Scene.Desire(
+            Nightly,
+            "networkPolicy: {clients: []}",
+            "podLabels: {team: shop, tier: cache}",
+            "affinity: {podAntiAffinity: {requiredDuringSchedulingIgnoredDuringExecution: "
+                + "[{topologyKey: kubernetes.io/hostname, labelSelector: {matchLabels: {tier: cache}}}]}}"
+        );
+        var live = Observe(desired);
+        var pod = new BackupRendering(desired, live.Record!).RenderPod(live.Slots[2], new(Now, "digest"), "operator");
+
+        var policy = Render<V1NetworkPolicy>(ObjectType.NetworkPolicy);
+        Assert.Contains(policy.Spec.Ingress[0].FromProperty, peer => peer.NamespaceSelector is null && Selects(peer.PodSelector.MatchLabels));
+        Assert.False(Selects(Render<V1Service>(ObjectType.PeerService).Spec.Selector));
+        Assert.False(Selects(Render<V1PodDisruptionBudget>(ObjectType.DisruptionBudget).Spec.Selector.MatchLabels));
+        Assert.Equal(("shop", null), (pod.GetLabel("team"), pod.GetLabel("tier")));
+        Assert.True(pod.Spec.SecurityContext is { RunAsNonRoot: true, SeccompProfile.Type: "RuntimeDefault" });
+        Assert.All(
+            pod.Spec.InitContainers.Concat(pod.Spec.Containers),
+            container => Assert.True(container.SecurityContext is { AllowPrivilegeEscalation: false, Capabilities.Drop: ["ALL"] })
+        );
+
+        T Render<T>(ObjectType type) => (T)new ValkeyRendering(desired, live.Record!).Render(new(type), routed: 0, existing: null);
+
+        bool Selects(IDictionary<string, string> selector) => selector.All(label => pod.GetLabel(label.Key) == label.Value);
+    }
+
+    [Theory]
+    [InlineData("\n\n$EOF:marker\r\ndatamarker", true)]
+    [InlineData("$4\r\ndata", true)]
+    [InlineData("$EOF:marker\r\ndatamark", false)]
+    [InlineData("$5\r\ndata", false)]
+    [InlineData("-NOMASTERLINK\r\n", false)]
+    public async Task Save_succeeds_only_with_the_complete_file(string response, bool isComplete)
+    {
+        var path = Path.GetTempFileName();
+        await using var server = new ScriptedServer($"+OK\r\n+OK\r\n{response}");
+
+        var error = await Record.ExceptionAsync(() => SaveCommand.SaveAsync(server, "secret", "9.1.0", path, TestContext.Current.CancellationToken));
+        var content = await File.ReadAllTextAsync(path, TestContext.Current.CancellationToken);
+        File.Delete(path);
+
+        Assert.True(isComplete ? error is null && content == "data" : error is IOException, $"{error} {content}");
+    }
+
+    private static ValkeyLive Observe(ValkeyDesired desired) => Scene.Converge(desired) with { Backup = new BackupLive(Now) };
+
+    private static BackupStep? Decide(ValkeyDesired desired, ValkeyLive live) => BackupRules.Decide(desired, live, desired.Decide(live));
+
+    private sealed class ScriptedServer(string replies) : MemoryStream(Encoding.ASCII.GetBytes(replies))
+    {
+        public override ValueTask WriteAsync(ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken = default) => default;
+    }
+}
