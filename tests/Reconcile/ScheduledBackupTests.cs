@@ -25,7 +25,9 @@ public sealed class ScheduledBackupTests
 
     [Fact]
     public void Changed_settings_are_tried_at_once() =>
-        Assert.IsType<BackupAction.Start>(new ScheduledBackups(Nightly with { Keep = 3 }, RunAttempt(history: null, "no space"), Idle, "uid").Decide());
+        Assert.IsType<BackupAction.Start>(
+            new ScheduledBackups(Nightly with { Keep = 3 }, RunAttempt(history: null, "no space"), Idle, "uid").Decide()
+        );
 
     [Fact]
     public void Backup_on_a_deleted_claim_is_not_reported_and_is_repeated()
@@ -60,7 +62,10 @@ public sealed class ScheduledBackupTests
         {
             "Running" => new V1ContainerState { Running = new() },
             "Completed" => new() { Terminated = new() { ExitCode = 0 } },
-            "OOMKilled" => new() { Terminated = new() { ExitCode = 137, Reason = state } },
+            "OOMKilled" => new()
+            {
+                Terminated = new() { ExitCode = 137, Reason = state },
+            },
             _ => new() { Waiting = new() { Reason = state } },
         };
         var pod = new V1Pod
@@ -89,7 +94,9 @@ public sealed class ScheduledBackupTests
 
         var file = new BackupFile(volume.FullName, "shop/carts", "uid", Noon, ".rdb", Keep: 2);
         var stored = await file.StoreAsync(store: null, TestContext.Current.CancellationToken);
-        var remaining = volume.GetFiles("*", SearchOption.AllDirectories).Select(entry => Path.GetRelativePath(volume.FullName, entry.FullName));
+        var remaining = volume
+            .GetFiles("*", SearchOption.AllDirectories)
+            .Select(entry => Path.GetRelativePath(volume.FullName, entry.FullName));
         volume.Delete(recursive: true);
 
         Assert.Equal("uid/20261230-120000.rdb", stored.File);

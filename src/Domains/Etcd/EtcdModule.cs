@@ -37,7 +37,12 @@ public sealed class EtcdModule : IDomainModule
         );
 
     public IEnumerable<Command> CreateCommands(ProgramAccess program) =>
-        [SnapshotCommand.Create(program), VerifySnapshotCommand.Create(), CheckSnapshotCommand.Create(), .. DisableRestoredAuthCommands.Create()];
+        [
+            SnapshotCommand.Create(program),
+            VerifySnapshotCommand.Create(),
+            CheckSnapshotCommand.Create(),
+            .. DisableRestoredAuthCommands.Create(),
+        ];
 
     public IClusterDomain CreateDomain(DocumentKind clusterKind, DomainServices services) => new EtcdDomain(services, _options);
 }

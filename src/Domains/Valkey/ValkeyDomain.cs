@@ -185,7 +185,9 @@ internal sealed class ValkeyDomain : ClusterDomain<ValkeyDesired, ValkeyLive, Va
     protected override (Decision<ValkeyStep> Decision, string Rule) Decide(ValkeyDesired desired, ValkeyLive live)
     {
         var planned = DecideChange(desired, live);
-        return BackupRules.Decide(desired, live, planned.Decision) is { } step ? (new Decision<ValkeyStep>.Act(step), BackupRules.Rule) : planned;
+        return BackupRules.Decide(desired, live, planned.Decision) is { } step
+            ? (new Decision<ValkeyStep>.Act(step), BackupRules.Rule)
+            : planned;
     }
 
     private (Decision<ValkeyStep> Decision, string Rule) DecideChange(ValkeyDesired desired, ValkeyLive live)
@@ -217,7 +219,9 @@ internal sealed class ValkeyDomain : ClusterDomain<ValkeyDesired, ValkeyLive, Va
             return (repair, "repair");
         }
 
-        return BackupRules.Decide(desired, live, planned: null) is { } step && mayRun(step) ? (new Decision<ValkeyStep>.Act(step), BackupRules.Rule) : null;
+        return BackupRules.Decide(desired, live, planned: null) is { } step && mayRun(step)
+            ? (new Decision<ValkeyStep>.Act(step), BackupRules.Rule)
+            : null;
     }
 
     /// <summary>A deletion must not continue the rollout that it interrupts after its window has closed.</summary>

@@ -18,13 +18,7 @@ public static class ToolPods
     /// server's requirements.
     /// </summary>
     /// <param name="store">The object store that the command accesses, or null if the command needs no store.</param>
-    public static V1Container RenderOperatorTool(
-        string name,
-        string image,
-        ObjectStore? store,
-        string[] arguments,
-        V1VolumeMount mount
-    ) =>
+    public static V1Container RenderOperatorTool(string name, string image, ObjectStore? store, string[] arguments, V1VolumeMount mount) =>
         new()
         {
             Resources = new V1ResourceRequirements
@@ -34,11 +28,7 @@ public static class ToolPods
             },
             Name = name,
             Image = image,
-            Args =
-            [
-                .. arguments,
-                .. store is null ? Array.Empty<string>() : ["--store", JsonSerializer.Serialize(store)],
-            ],
+            Args = [.. arguments, .. store is null ? Array.Empty<string>() : ["--store", JsonSerializer.Serialize(store)]],
             Env = [new V1EnvVar { Name = "DOTNET_EnableDiagnostics", Value = "0" }],
             EnvFrom = store?.Secret is { } secret ? [new V1EnvFromSource { SecretRef = new V1SecretEnvSource { Name = secret } }] : null,
             VolumeMounts = [mount],
@@ -47,7 +37,12 @@ public static class ToolPods
     /// <summary>
     /// Renders a pod that runs once, with a member's identity and node constraints. Pod affinity and anti-affinity are not inherited.
     /// </summary>
-    public static V1PodSpec RenderSpec(V1PodSpec memberPod, V1Container[] initContainers, V1Container[] containers, List<V1Volume> volumes) =>
+    public static V1PodSpec RenderSpec(
+        V1PodSpec memberPod,
+        V1Container[] initContainers,
+        V1Container[] containers,
+        List<V1Volume> volumes
+    ) =>
         new()
         {
             RestartPolicy = "Never",
@@ -70,7 +65,11 @@ public static class ToolPods
             Volumes = volumes,
         };
 
-    public static async Task CreateOrExpandClaimAsync(OwnedObjects objects, V1PersistentVolumeClaim claim, CancellationToken cancellationToken)
+    public static async Task CreateOrExpandClaimAsync(
+        OwnedObjects objects,
+        V1PersistentVolumeClaim claim,
+        CancellationToken cancellationToken
+    )
     {
         var key = ObjectKey.From(claim);
         if (!objects.Kinds.Claims.Cache.Objects.TryGetValue(key, out var existing))

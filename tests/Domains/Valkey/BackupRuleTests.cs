@@ -58,7 +58,8 @@ public sealed class BackupRuleTests
     }
 
     [Fact]
-    public void Enabling_backups_changes_no_pod() => Assert.False(Scene.Converge(Scene.Desire()).Record!.ChangesPods(Scene.Desire(Nightly).Spec));
+    public void Enabling_backups_changes_no_pod() =>
+        Assert.False(Scene.Converge(Scene.Desire()).Record!.ChangesPods(Scene.Desire(Nightly).Spec));
 
     [Fact]
     public void Backup_pod_is_admitted_by_the_network_policy_but_is_no_member()
@@ -74,7 +75,10 @@ public sealed class BackupRuleTests
         var pod = new BackupRendering(desired, live.Record!).RenderPod(live.Slots[2], new(Now, "digest"), "operator");
 
         var policy = Render<V1NetworkPolicy>(ObjectType.NetworkPolicy);
-        Assert.Contains(policy.Spec.Ingress[0].FromProperty, peer => peer.NamespaceSelector is null && Selects(peer.PodSelector.MatchLabels));
+        Assert.Contains(
+            policy.Spec.Ingress[0].FromProperty,
+            peer => peer.NamespaceSelector is null && Selects(peer.PodSelector.MatchLabels)
+        );
         Assert.False(Selects(Render<V1Service>(ObjectType.PeerService).Spec.Selector));
         Assert.False(Selects(Render<V1PodDisruptionBudget>(ObjectType.DisruptionBudget).Spec.Selector.MatchLabels));
         Assert.Equal(("shop", null), (pod.GetLabel("team"), pod.GetLabel("tier")));
@@ -100,7 +104,9 @@ public sealed class BackupRuleTests
         var path = Path.GetTempFileName();
         await using var server = new ScriptedServer($"+OK\r\n+OK\r\n{response}");
 
-        var error = await Record.ExceptionAsync(() => SaveCommand.SaveAsync(server, "secret", "9.1.0", path, TestContext.Current.CancellationToken));
+        var error = await Record.ExceptionAsync(() =>
+            SaveCommand.SaveAsync(server, "secret", "9.1.0", path, TestContext.Current.CancellationToken)
+        );
         var content = await File.ReadAllTextAsync(path, TestContext.Current.CancellationToken);
         File.Delete(path);
 

@@ -14,7 +14,10 @@ public sealed class ValkeyBackupTests
         await CommitBackupAsync(run, "schedule: '0 2 * * *'");
         var second = await ValkeyBackups.WaitForSuccessAsync(run, first);
 
-        await CommitBackupAsync(run, $"schedule: '0 2 * * *', {ValkeyBackups.Store.Replace("backups", "missing", StringComparison.Ordinal)}");
+        await CommitBackupAsync(
+            run,
+            $"schedule: '0 2 * * *', {ValkeyBackups.Store.Replace("backups", "missing", StringComparison.Ordinal)}"
+        );
         var failed = await ValkeyBackups.WaitForConditionAsync(run, "a failure", condition => condition.Status == "False");
         Assert.Equal("Converged", failed.Phase);
         Assert.Contains("Create the bucket", ValkeyBackups.FindCondition(failed)!.Message, StringComparison.Ordinal);

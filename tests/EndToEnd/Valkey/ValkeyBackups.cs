@@ -54,7 +54,8 @@ internal static partial class ValkeyBackups
             )
         );
 
-    public static StatusFile.Condition? FindCondition(StatusFile status) => status.Conditions.FirstOrDefault(condition => condition.Type == "BackedUp");
+    public static StatusFile.Condition? FindCondition(StatusFile status) =>
+        status.Conditions.FirstOrDefault(condition => condition.Type == "BackedUp");
 
     public static async Task<string[]> ListFilesAsync(ValkeyRun run)
     {
@@ -74,7 +75,10 @@ internal static partial class ValkeyBackups
               volumes: [{name: backups, persistentVolumeClaim: {claimName: valkey-carts-backups}}]
             """
         );
-        await run.WaitUntilAsync("the list", async () => await run.KubectlAsync("get", "pod", "list", "-o", "jsonpath={.status.phase}") == "Succeeded");
+        await run.WaitUntilAsync(
+            "the list",
+            async () => await run.KubectlAsync("get", "pod", "list", "-o", "jsonpath={.status.phase}") == "Succeeded"
+        );
         var log = await run.KubectlAsync("logs", "list");
         await run.KubectlAsync("delete", "pod", "list");
         return log.Split('\n', StringSplitOptions.RemoveEmptyEntries);

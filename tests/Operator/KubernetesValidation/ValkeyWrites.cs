@@ -1,3 +1,4 @@
+using GitOpsOperator.Domains.Valkey.Backups;
 using GitOpsOperator.Domains.Valkey.Live;
 using GitOpsOperator.Domains.Valkey.Rendering;
 using GitOpsOperator.Domains.Valkey.Spec;
@@ -14,6 +15,17 @@ internal static class ValkeyWrites
         var desired = new ValkeyDesired(document, new("repository", "commit"), new("default"));
         var record = desired.CreateRecord() with { Size = document.Spec.Size };
         var rendering = new ValkeyRendering(desired, record);
-        return ObjectId.ListRequired(record).Select(id => rendering.Render(id, routed: 0, existing: null)).Append(rendering.RenderRecord());
+        var objects = ObjectId
+            .ListRequired(record)
+            .Select(id => rendering.Render(id, routed: 0, existing: null))
+            .Append(rendering.RenderRecord());
+        if (document.Spec.Backup is null)
+        {
+            return objects;
+        }
+
+        var backup = new BackupRendering(desired, record);
+        var source = new MemberLive(0) { Pod = new("uid", Hash: null, IsRunning: true, IsReady: true) { Tls = document.Spec.TlsMode } };
+        return [.. objects, backup.RenderClaim(), backup.RenderPod(source, new(DateTimeOffset.UnixEpoch, "digest"), "gitops-operator")];
     }
 }

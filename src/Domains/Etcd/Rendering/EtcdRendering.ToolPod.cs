@@ -100,9 +100,10 @@ public static partial class EtcdRendering
             ApiVersion = "v1",
             Kind = "Pod",
             Metadata = metadata,
-            Spec = finalContainers.Length == 0
-                ? ToolPods.RenderSpec(memberPod, containers[..^1], [containers[^1]], volumes)
-                : ToolPods.RenderSpec(memberPod, containers, finalContainers, volumes),
+            Spec =
+                finalContainers.Length == 0
+                    ? ToolPods.RenderSpec(memberPod, containers[..^1], [containers[^1]], volumes)
+                    : ToolPods.RenderSpec(memberPod, containers, finalContainers, volumes),
         };
     }
 

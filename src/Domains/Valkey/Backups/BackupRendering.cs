@@ -4,6 +4,7 @@ using GitOpsOperator.Domains.Valkey.Rendering;
 using GitOpsOperator.Domains.Valkey.Spec;
 using GitOpsOperator.Drift.Owners;
 using GitOpsOperator.Reconcile.Backups;
+using GitOpsOperator.Reconcile.Certificates;
 using GitOpsOperator.Reconcile.Members;
 using k8s;
 using k8s.Models;
@@ -28,7 +29,11 @@ internal sealed class BackupRendering(ValkeyDesired desired, ValkeyRecord record
         var gibibytes = ((_settings.Keep + 2) * EstimateBytes(record.Spec) >> 30) + 1;
         return new V1PersistentVolumeClaim
         {
-            Metadata = RenderMetadata(_names.BackupClaim, new() { [ObjectLabels.Cluster] = desired.Cluster.Name }, PruneProtection.AddTo([])),
+            Metadata = RenderMetadata(
+                _names.BackupClaim,
+                new() { [ObjectLabels.Cluster] = desired.Cluster.Name },
+                PruneProtection.AddTo([])
+            ),
             Spec = new()
             {
                 AccessModes = ["ReadWriteOnce"],
@@ -57,7 +62,11 @@ internal sealed class BackupRendering(ValkeyDesired desired, ValkeyRecord record
             container.TerminationMessagePolicy = server.TerminationMessagePolicy;
         }
 
-        var volume = new V1Volume { Name = Volume, PersistentVolumeClaim = new() { ClaimName = _names.BackupClaim } };
+        var volume = new V1Volume
+        {
+            Name = Volume,
+            PersistentVolumeClaim = new() { ClaimName = _names.BackupClaim },
+        };
         var annotations = BackupPod
             .RenderAnnotations(attempt)
             .UnionBy(KubernetesJson.Deserialize<Dictionary<string, string>>(record.Spec.Pods.Annotations), entry => entry.Key);

@@ -28,12 +28,20 @@ internal sealed class BackupRunner(DomainServices services, KubernetesView view,
 
     /// <summary>Resolves the image only for a restore that is still pending, because that can take a request in every pass.</summary>
     public async Task<ValkeyDesired> AddImageAsync(ValkeyDesired desired, ValkeyRecord? record, CancellationToken cancellationToken) =>
-        LacksImage(desired, record) && await _images.ReadAsync(cancellationToken) is { } image ? desired with { OperatorImage = image } : desired;
+        LacksImage(desired, record) && await _images.ReadAsync(cancellationToken) is { } image
+            ? desired with
+            {
+                OperatorImage = image,
+            }
+            : desired;
 
     /// <summary>Rejects a manifest whose first pod could not download its data. A plan outside the operator cannot check this.</summary>
     public static ValkeyLive RequireImage(ValkeyDesired desired, ValkeyLive live) =>
         LacksImage(desired, live.Record)
-            ? live with { PodCheck = new(new(ValkeyBlockers.OperatorImage, $"{UnknownImage}, which downloads the backup", SetImage), null) }
+            ? live with
+            {
+                PodCheck = new(new(ValkeyBlockers.OperatorImage, $"{UnknownImage}, which downloads the backup", SetImage), null),
+            }
             : live;
 
     public BackupLive? Observe(ValkeyLive live)

@@ -24,7 +24,10 @@ internal sealed record RecordBackup(BackupHistory History) : BackupStep
         DescribeHarmless(before, null, "record the outcome of the backup", isMinor: true) with
         {
             Warning = History.Error is { } error
-                ? new("BackupFailed", $"the backup failed: {error}. The operator retries within {Duration.Format(ScheduledBackups.RetryDelay)}")
+                ? new(
+                    "BackupFailed",
+                    $"the backup failed: {error}. The operator retries within {Duration.Format(ScheduledBackups.RetryDelay)}"
+                )
                 : null,
         };
 

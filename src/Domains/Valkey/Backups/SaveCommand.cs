@@ -47,8 +47,11 @@ internal static class SaveCommand
         command.SetAction(
             async (parsed, cancellationToken) =>
             {
-                var source = ValkeyFields.ParseEndpoint(parsed.GetRequiredValue(endpoint)) ?? throw new CommandException("invalid endpoint: use HOST:PORT");
-                var password = Environment.GetEnvironmentVariable(PasswordVariable) ?? throw new CommandException($"missing {PasswordVariable}");
+                var source =
+                    ValkeyFields.ParseEndpoint(parsed.GetRequiredValue(endpoint))
+                    ?? throw new CommandException("invalid endpoint: use HOST:PORT");
+                var password =
+                    Environment.GetEnvironmentVariable(PasswordVariable) ?? throw new CommandException($"missing {PasswordVariable}");
                 try
                 {
                     await using var connection = await ConnectAsync(new(source.Host, source.Port), cancellationToken);
@@ -95,7 +98,11 @@ internal static class SaveCommand
         {
             try
             {
-                return new StallLimitedStream(await PodConnections.ConnectDirectlyAsync(address, cancellationToken), StallLimit, ReportStall);
+                return new StallLimitedStream(
+                    await PodConnections.ConnectDirectlyAsync(address, cancellationToken),
+                    StallLimit,
+                    ReportStall
+                );
             }
             catch (SocketException error) when (attempt < ConnectAttempts && error.SocketErrorCode != SocketError.TimedOut)
             {
@@ -115,7 +122,9 @@ internal static class SaveCommand
             reply = await ServerProbe.ReadLineAsync(server, cancellationToken);
         }
 
-        return reply.StartsWith(expected, StringComparison.Ordinal) ? reply : throw new IOException($"{command[0]} failed: {reply.TrimStart('-')}");
+        return reply.StartsWith(expected, StringComparison.Ordinal)
+            ? reply
+            : throw new IOException($"{command[0]} failed: {reply.TrimStart('-')}");
     }
 
     /// <summary>A server that writes no file cannot announce the length, so it ends the data with a random marker.</summary>

@@ -108,7 +108,11 @@ internal static class ValkeyPod
     {
         const string File = "/data/temp-download.rdb";
         var restore = RenderContainer(ValkeyNames.RestoreContainer, "restore.sh", spec, mountedVolume: "config");
-        restore.Env = [new() { Name = ValkeyNames.RestoreClaimVariable, Value = $"{source}" }, new() { Name = "RESTORE_FILE", Value = File }];
+        restore.Env =
+        [
+            new() { Name = ValkeyNames.RestoreClaimVariable, Value = $"{source}" },
+            new() { Name = "RESTORE_FILE", Value = File },
+        ];
 
         // Only the dry run of a plan uses the server's image, because the operator starts no such pod without its own image.
         var image = desired.OperatorImage ?? restore.Image;

@@ -23,7 +23,10 @@ internal static partial class ValkeyFields
 
     public static readonly Rule Users = new("valkey-users", "Each user needs a unique name, a password Secret and valid ACL rules.");
 
-    public static readonly Rule Backup = new("valkey-backup", "Backups need a schedule that matches a real date, and a valid object store.");
+    public static readonly Rule Backup = new(
+        "valkey-backup",
+        "Backups need a schedule that matches a real date, and a valid object store."
+    );
 
     private static readonly Version MinVersion = new(9, 1, 0);
 
@@ -33,17 +36,20 @@ internal static partial class ValkeyFields
             "valkey-fields.txt",
             BackupFields.Table,
             [
-            ImageFormats.Repository,
-            ImageFormats.Tag,
-            ImageFormats.Digest,
-            SecretKeyFormat.Format,
-            new("user-name", UserNameRegex().IsMatch, Advice: ""),
-            new("image-reference", ImageRegex().IsMatch, Advice: ""),
-            .. BackupFields.Formats,
-            new("release", text => VersionRegex().IsMatch(text) && Version.Parse(text) >= MinVersion, Advice: "") { AllowsNumbers = true },
-            new("relative-path", PathRegex().IsMatch, Advice: ""),
-            new("host-port", text => ParseEndpoint(text) is not null, Advice: ""),
-]
+                ImageFormats.Repository,
+                ImageFormats.Tag,
+                ImageFormats.Digest,
+                SecretKeyFormat.Format,
+                new("user-name", UserNameRegex().IsMatch, Advice: ""),
+                new("image-reference", ImageRegex().IsMatch, Advice: ""),
+                .. BackupFields.Formats,
+                new("release", text => VersionRegex().IsMatch(text) && Version.Parse(text) >= MinVersion, Advice: "")
+                {
+                    AllowsNumbers = true,
+                },
+                new("relative-path", PathRegex().IsMatch, Advice: ""),
+                new("host-port", text => ParseEndpoint(text) is not null, Advice: ""),
+            ]
         );
 
     public static PodTemplateReader PodTemplate { get; } =

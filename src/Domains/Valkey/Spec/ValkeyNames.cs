@@ -47,7 +47,8 @@ internal readonly record struct ValkeyNames(ClusterKey Cluster)
     public string BackupClaim => $"{ClientService}-backups";
 
     /// <summary>The application differs from the members', so that no Service or disruption budget selects the backup pod.</summary>
-    public Dictionary<string, string> BackupSelector => new() { [ObjectLabels.Application] = "valkey-backup", [ObjectLabels.Member] = BackupPod };
+    public Dictionary<string, string> BackupSelector =>
+        new() { [ObjectLabels.Application] = "valkey-backup", [ObjectLabels.Member] = BackupPod };
 
     public static bool IsBackupClaim(string name) =>
         name.StartsWith("valkey-", StringComparison.Ordinal) && name.EndsWith("-backups", StringComparison.Ordinal);

@@ -28,7 +28,15 @@ public sealed record BackupFile(string Volume, string Cluster, string ClusterUid
         File.Move(PartialPath, pending, overwrite: true);
         var key = store is null
             ? null
-            : await StoreCommands.UploadAsync(store, pending, $"{Cluster}/{ClusterUid}", $"scheduled{Extension}", Keep, Retain, cancellationToken);
+            : await StoreCommands.UploadAsync(
+                store,
+                pending,
+                $"{Cluster}/{ClusterUid}",
+                $"scheduled{Extension}",
+                Keep,
+                Retain,
+                cancellationToken
+            );
 
         var name = TakenAt.UtcDateTime.ToString(TimeFormat, CultureInfo.InvariantCulture) + Extension;
         File.Move(pending, Path.Combine(Folder, name), overwrite: true);

@@ -5,7 +5,7 @@ namespace GitOpsOperator.Reconcile.Backups;
 /// <summary>The outcome of a cluster's scheduled backups, as stored in the cluster's record.</summary>
 /// <param name="AttemptedAt">The start of the last attempt that has ended.</param>
 /// <param name="Settings">The digest of the settings of that attempt. Other settings are tried at once.</param>
-/// <param name="FirstAttempt">The start of the cluster's first attempt. Until a backup succeeds, the backup has been due since then.</param>
+/// <param name="FirstAttempt">The start of the cluster's first attempt. Until one succeeds, a backup is overdue since then.</param>
 public sealed record BackupHistory(
     [property: JsonPropertyName("AttemptedAt")] DateTimeOffset AttemptedAt,
     [property: JsonPropertyName("Settings")] string Settings,

@@ -37,8 +37,14 @@ public sealed record BackupPod(string Uid, DateTimeOffset StartedAt, string? Set
         }
 
         return StoredJson.TryDeserialize<StoredBackup>(exit.Message) is { File: not null } result
-            ? attempt with { Result = result }
-            : attempt with { Error = $"container {StoreContainer} has reported no result" };
+            ? attempt with
+            {
+                Result = result,
+            }
+            : attempt with
+            {
+                Error = $"container {StoreContainer} has reported no result",
+            };
     }
 
     private static string? FindFailure(V1Pod pod, V1ContainerStatus? store)
@@ -60,7 +66,9 @@ public sealed record BackupPod(string Uid, DateTimeOffset StartedAt, string? Set
     private static string? FindTimeout(V1Pod pod, V1ContainerStatus? store, TimeSpan age, BackupLimits limits)
     {
         var containers = ListRequired(pod, store).ToList();
-        var hasStartError = containers.Exists(status => status.State?.Waiting?.Reason is not (null or "PodInitializing" or "ContainerCreating"));
+        var hasStartError = containers.Exists(status =>
+            status.State?.Waiting?.Reason is not (null or "PodInitializing" or "ContainerCreating")
+        );
         var hasStarted = containers.Exists(status => status.State is { Running: not null } or { Terminated: not null });
         if ((hasStartError && age > limits.Grace) || (!hasStarted && age > BackupLimits.Provisioning))
         {

@@ -100,7 +100,12 @@ public sealed class ScheduledBackups(BackupSettings? settings, BackupHistory? hi
         var attempt = CreateHistory(pod.StartedAt);
         if (pod.Result is { } result)
         {
-            return new BackupAction.Record(attempt with { LastSuccess = result with { TakenAt = pod.StartedAt, ClaimUid = live.ClaimUid } });
+            return new BackupAction.Record(
+                attempt with
+                {
+                    LastSuccess = result with { TakenAt = pod.StartedAt, ClaimUid = live.ClaimUid },
+                }
+            );
         }
 
         return pod.Error is null ? null : new BackupAction.Record(attempt with { Error = pod.Error });

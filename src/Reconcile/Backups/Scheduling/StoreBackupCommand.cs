@@ -26,9 +26,14 @@ public static class StoreBackupCommand
         command.SetAction(
             async (parsed, cancellationToken) =>
             {
-                var file = JsonSerializer.Deserialize<BackupFile>(parsed.GetRequiredValue(request)) ?? throw new CommandException("missing request");
+                var file =
+                    JsonSerializer.Deserialize<BackupFile>(parsed.GetRequiredValue(request))
+                    ?? throw new CommandException("missing request");
                 var objectStore = parsed.GetValue(store) is { } json ? StoreCommands.ParseStore(json) : null;
-                await ToolPods.WriteResultAsync(JsonSerializer.Serialize(await file.StoreAsync(objectStore, cancellationToken)), cancellationToken);
+                await ToolPods.WriteResultAsync(
+                    JsonSerializer.Serialize(await file.StoreAsync(objectStore, cancellationToken)),
+                    cancellationToken
+                );
                 return ExitCode.Success;
             }
         );
