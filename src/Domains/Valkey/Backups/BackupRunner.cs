@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using GitOpsOperator.Domains.Valkey.Execution;
 using GitOpsOperator.Domains.Valkey.Live;
 using GitOpsOperator.Domains.Valkey.Planning;
+using GitOpsOperator.Domains.Valkey.Steps;
 using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Drift.Owners;
 using GitOpsOperator.Reconcile.Backups;
