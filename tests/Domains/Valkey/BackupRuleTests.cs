@@ -1,6 +1,7 @@
 using System.Text;
 using GitOpsOperator.Domains.Valkey.Backups;
 using GitOpsOperator.Domains.Valkey.Live;
+using GitOpsOperator.Domains.Valkey.Planning;
 using GitOpsOperator.Domains.Valkey.Rendering;
 using GitOpsOperator.Domains.Valkey.Steps;
 using GitOpsOperator.Reconcile.Backups;
@@ -24,6 +25,25 @@ public sealed class BackupRuleTests
 
         Assert.Equal(source, Assert.IsType<StartBackup>(Decide(desired, Observe(desired))).Index);
     }
+
+    [Theory]
+    [InlineData("keep: 7, retain: {monthly: 12}", false)]
+    [InlineData("keep: 6, retain: {monthly: 12}", true)]
+    [InlineData("keep: 30", true)]
+    public void Plan_warns_if_a_change_deletes_backups(string retention, bool warns)
+    {
+        var live = Scene.Converge(Desire("keep: 7, retain: {monthly: 6}"));
+
+        var plan = ValkeyForecast.ComputePlan(Desire(retention), live);
+
+        Assert.Equal(warns, plan.Warnings.Any(warning => warning.Contains("deletes older backups", StringComparison.Ordinal)));
+
+        static ValkeyDesired Desire(string fields) => Scene.Desire($"backup: {{schedule: '0 3 * * *', s3: {{bucket: backups}}, {fields}}}");
+    }
+
+    [Fact]
+    public void Every_prefix_of_a_backup_can_be_restored() =>
+        Assert.Single(Scene.Read("restore: {file: _backups/.a/-b/1.rdb, s3: {bucket: backups}}").Documents);
 
     [Fact]
     public void Backup_fails_if_no_replica_has_all_writes()
@@ -72,7 +92,8 @@ public sealed class BackupRuleTests
                 + "[{topologyKey: kubernetes.io/hostname, labelSelector: {matchLabels: {tier: cache}}}]}}"
         );
         var live = Observe(desired);
-        var pod = new BackupRendering(desired, live.Record!).RenderPod(live.Slots[2], new(Now, "digest"), "operator");
+        var member = new ValkeyRendering(desired, live.Record!).RenderStatefulSet(2, existing: null).Spec.Template.Spec;
+        var pod = new BackupRendering(desired, live.Record!).RenderPod(live.Slots[2], member, new(Now, "digest"), "operator");
 
         var policy = Render<V1NetworkPolicy>(ObjectType.NetworkPolicy);
         Assert.Contains(

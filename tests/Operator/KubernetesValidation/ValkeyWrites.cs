@@ -25,7 +25,17 @@ internal static class ValkeyWrites
         }
 
         var backup = new BackupRendering(desired, record);
-        var source = new MemberLive(0) { Pod = new("uid", Hash: null, IsRunning: true, IsReady: true) { Tls = document.Spec.TlsMode } };
-        return [.. objects, backup.RenderClaim(), backup.RenderPod(source, new(DateTimeOffset.UnixEpoch, "digest"), "gitops-operator")];
+        var source = new MemberLive(0)
+        {
+            Pod = new("uid", Hash: null, IsRunning: true, IsReady: true) { Tls = document.Spec.TlsMode },
+            Server = new("process", Follows: null, document.Spec.Version),
+        };
+        var member = rendering.RenderStatefulSet(0, existing: null).Spec.Template.Spec;
+        return
+        [
+            .. objects,
+            backup.RenderClaim(),
+            backup.RenderPod(source, member, new(DateTimeOffset.UnixEpoch, "digest"), "gitops-operator"),
+        ];
     }
 }

@@ -43,9 +43,9 @@ internal sealed class BackupRendering(ValkeyDesired desired, ValkeyRecord record
         }.Initialize();
     }
 
-    public V1Pod RenderPod(MemberLive source, BackupAction.Start attempt, string operatorImage)
+    /// <param name="member">The source's current template, because a pending change may have an image or a node that does not work.</param>
+    public V1Pod RenderPod(MemberLive source, V1PodSpec member, BackupAction.Start attempt, string operatorImage)
     {
-        var member = new ValkeyRendering(desired, record).RenderStatefulSet(source.Index, existing: null).Spec.Template.Spec;
         var server = member.Containers.First(container => container.Name == ValkeyNames.Application);
         var cluster = $"{desired.Cluster.Namespace}/{desired.Cluster.Name}";
         var file = new BackupFile($"/{Volume}", cluster, record.Uid, attempt.At, ".rdb", _settings.Keep) { Retain = _settings.Retain };
@@ -82,7 +82,7 @@ internal sealed class BackupRendering(ValkeyDesired desired, ValkeyRecord record
         // While TLS is being disabled, the NetworkPolicy admits only members to the TLS port.
         var usesTls = source.Pod!.Tls == TlsMode.Required || (source.Pod.Tls == TlsMode.Allowed && record.Spec.Tls is not null);
         var endpoint = $"{_names.GetHost(source.Index)}:{(usesTls ? ValkeyNames.TlsPort : ValkeyNames.Port)}";
-        string[] arguments = [SaveCommand.Name, endpoint, file.PartialPath, $"{record.Spec.Version}"];
+        string[] arguments = [SaveCommand.Name, endpoint, file.PartialPath, $"{source.Server!.Version}"];
         var container = ToolPods.RenderOperatorTool("save", operatorImage, store: null, arguments, Mount());
         container.Env.Add(ValkeyPod.RenderSecretVariable(SaveCommand.PasswordVariable, _names.Secret, ValkeyNames.InternalPasswordKey));
         if (usesTls)

@@ -98,9 +98,18 @@ internal sealed class BackupRunner(DomainServices services, KubernetesView view,
                 return $"{UnknownImage}. {SetImage}";
             }
 
+            if (view.StatefulSets.Find(live.Cluster.Namespace, live.Names.GetMember(step.Index))?.Spec?.Template.Spec is not { } member)
+            {
+                return $"StatefulSet {live.Names.GetMember(step.Index)} is missing";
+            }
+
             var rendering = new BackupRendering(desired, live.Record!);
             await ToolPods.CreateOrExpandClaimAsync(_objects, rendering.RenderClaim(), limited.Token);
-            await _objects.ApplyAsync(_objects.Kinds.Pods, rendering.RenderPod(live.Slots[step.Index], step.Attempt, image), limited.Token);
+            await _objects.ApplyAsync(
+                _objects.Kinds.Pods,
+                rendering.RenderPod(live.Slots[step.Index], member, step.Attempt, image),
+                limited.Token
+            );
             return null;
         }
         catch (Exception error) when (error is KubernetesCallException or ForeignObjectException)

@@ -127,6 +127,11 @@ internal static class ValkeyForecast
             yield return $"user {user.Name} is deleted, and its connections are closed";
         }
 
+        if (record.Spec.Backup is { } backup && desired.Spec.Backup?.KeepsLessThan(backup) == true)
+        {
+            yield return "the lower retention deletes older backups within minutes, and a revert does not restore them";
+        }
+
         if (record.Size == 1 && steps.Any(step => step is AddReplica) && live.IsNearlyFull(desired.Spec.Settings))
         {
             yield return "replication needs up to 5% of maxmemory, so the nearly full primary may evict keys or reject writes";

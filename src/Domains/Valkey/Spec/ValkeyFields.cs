@@ -79,7 +79,7 @@ internal static partial class ValkeyFields
     [GeneratedRegex(@"\A[0-9]{1,4}\.[0-9]{1,4}\.[0-9]{1,4}\z")]
     private static partial Regex VersionRegex();
 
-    [GeneratedRegex(@"\A(?>[A-Za-z0-9][-A-Za-z0-9._:]*(?:/[A-Za-z0-9][-A-Za-z0-9._:]*)*)\z")]
+    [GeneratedRegex(@"\A(?!-|(?:.*/)?\.\.(?:/|\z))(?>[-A-Za-z0-9._:]+(?:/[-A-Za-z0-9._:]+)*)\z")]
     private static partial Regex PathRegex();
 
     [GeneratedRegex(@"\A[A-Za-z0-9][-A-Za-z0-9_.]{0,62}\z")]

@@ -56,7 +56,8 @@ public sealed class ScheduledBackups(BackupSettings? settings, BackupHistory? hi
         var dueAt = history?.LastSuccess is { } last
             ? settings.GetNextStart(last.TakenAt, clusterUid)
             : history?.FirstAttempt ?? live.Pod?.StartedAt;
-        return new(Available?.TakenAt, dueAt);
+        var isLost = history?.LastSuccess is not null && Available is null;
+        return new(Available?.TakenAt, isLost ? history!.LastSuccess!.TakenAt : dueAt);
     }
 
     /// <param name="claim">The name of the PVC.</param>

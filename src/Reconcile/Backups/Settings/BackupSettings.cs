@@ -29,6 +29,14 @@ public sealed record BackupSettings(
     /// <summary>The maximum delay that is added to a cluster's scheduled time to spread the load.</summary>
     private static readonly TimeSpan MaxJitter = TimeSpan.FromMinutes(10);
 
+    /// <summary>Returns true if these settings delete snapshots that the previous ones kept.</summary>
+    public bool KeepsLessThan(BackupSettings previous)
+    {
+        var (before, after) = (previous.Retain ?? SnapshotRetention.None, Retain ?? SnapshotRetention.None);
+        var retainsLess = after.Daily < before.Daily || after.Weekly < before.Weekly || after.Monthly < before.Monthly;
+        return Keep < previous.Keep || (Store is not null && retainsLess);
+    }
+
     /// <summary>Summarizes the settings for a plan.</summary>
     public string Describe()
     {
