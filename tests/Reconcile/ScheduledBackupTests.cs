@@ -35,7 +35,7 @@ public sealed class ScheduledBackupTests
         var backups = Create(RunAttempt(history: null, error: null), Idle with { ClaimUid = null });
 
         Assert.False(Assert.Single(backups.ReportConditions("backups")).Status);
-        Assert.Null(backups.CreateReport()!.Kept);
+        Assert.Equal(new(Kept: null, Due: Noon), backups.CreateReport());
         Assert.IsType<BackupAction.Start>(backups.Decide());
     }
 

@@ -1,11 +1,10 @@
 using System.Text.RegularExpressions;
 using GitOpsOperator.Demo;
-using GitOpsOperator.Demo.Environments;
 using GitOpsOperator.EndToEnd.Tests.Valkey;
 
 namespace GitOpsOperator.EndToEnd.Tests.Installation;
 
-/// <summary>Replaces a released operator with this one. It builds the release, unless <c>TEST_RELEASED_OPERATOR</c> names its program.</summary>
+/// <summary>Replaces a released operator with this one. </summary>
 [Tier(Tier.Nightly)]
 public sealed partial class OperatorUpgradeTests
 {

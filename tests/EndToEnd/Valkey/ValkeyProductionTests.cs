@@ -1,5 +1,4 @@
 using System.Text.Json.Nodes;
-using GitOpsOperator.Demo;
 using GitOpsOperator.Demo.Environments;
 
 namespace GitOpsOperator.EndToEnd.Tests.Valkey;

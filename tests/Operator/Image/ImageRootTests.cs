@@ -1,5 +1,4 @@
 using System.Text.Json;
-using GitOpsOperator.Domains.Etcd.Spec;
 using GitOpsOperator.Reconcile.Backups;
 using GitOpsOperator.Sandbox.Api;
 using GitOpsOperator.Sandbox.Git;

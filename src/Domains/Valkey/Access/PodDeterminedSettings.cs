@@ -1,13 +1,10 @@
-using System.Collections.Immutable;
-using System.Globalization;
 using GitOpsOperator.Domains.Valkey.Live;
 using GitOpsOperator.Domains.Valkey.Spec;
 using GitOpsOperator.Reconcile.Certificates;
-using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Domains.Valkey.Access;
 
-/// <summary>Compares a server with the settings that <c>start.sh</c> derives from its pod. They differ between members in a rollout.</summary>
+/// <summary>Compares a server with the settings that <c>start.sh</c> derives from its pod. </summary>
 internal sealed class PodDeterminedSettings(PodLive pod, IReadOnlyDictionary<string, string> config)
 {
     public const string Password = "primaryauth";

@@ -1,5 +1,4 @@
 using GitOpsOperator.Domains.Valkey.Spec;
-using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Domains.Valkey.Live;
 

@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using GitOpsOperator.Domains.Valkey.Access;
 using GitOpsOperator.Domains.Valkey.Live;
 using GitOpsOperator.Domains.Valkey.Spec;

@@ -82,7 +82,7 @@ internal static class RolloutRules
             settings != context.Record.Settings && context.Record.Settings.ListChangesFrom(settings).Any();
     }
 
-    /// <summary>A changed password applies in every mode. The step also stores the member's role, so it needs an undisputed primary.</summary>
+    /// <summary>A changed password applies in every mode. The step also stores the role, so it needs an undisputed primary.</summary>
     public static Decision<ValkeyStep>? ApplyAccess(PlanningContext context)
     {
         var outdated = context.Live.Members.FirstOrDefault(member =>

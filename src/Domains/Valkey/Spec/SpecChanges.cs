@@ -1,8 +1,6 @@
-using System.Collections.Immutable;
 using System.Text.Json.Nodes;
 using GitOpsOperator.Reconcile.Approvals;
 using GitOpsOperator.Reconcile.Members;
-using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Domains.Valkey.Spec;
 

@@ -1,5 +1,4 @@
 using System.Text.Json.Serialization;
-using GitOpsOperator.Specs;
 using GitOpsOperator.Specs.Kubernetes;
 
 namespace GitOpsOperator.Domains.Valkey.Spec;

@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using Amazon.Runtime;
-using GitOpsOperator.Domains.Etcd.Spec;
 using GitOpsOperator.Reconcile.Backups;
 using GitOpsOperator.Sandbox.Objects;
 

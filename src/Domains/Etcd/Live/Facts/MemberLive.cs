@@ -1,5 +1,4 @@
 using System.Text.Json.Serialization;
-using GitOpsOperator.Domains.Etcd.Spec;
 using GitOpsOperator.Reconcile.Certificates;
 using GitOpsOperator.Reconcile.Members;
 

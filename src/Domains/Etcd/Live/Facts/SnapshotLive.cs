@@ -1,5 +1,4 @@
 using System.Text.Json.Serialization;
-using GitOpsOperator.Domains.Etcd.Spec;
 using GitOpsOperator.Reconcile.Backups;
 using k8s.Models;
 
