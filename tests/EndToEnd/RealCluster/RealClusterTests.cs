@@ -64,6 +64,7 @@ public sealed class RealClusterTests
         await StepAsync("Check the installation", OperatorChart.CheckAsync);
         await StepAsync("Upgrade Valkey", valkey.UpgradeAsync);
         await StepAsync("Enable TLS and renew its certificate", valkey.EnableAndRenewTlsAsync);
+        await StepAsync("Add the exporter and take a backup", valkey.AddMetricsAndBackupsAsync);
         await StepAsync("Expose the Service manually", valkey.ExposeServiceAsync);
         await StepAsync("Pause a replica", valkey.PauseReplicaAsync);
         await StepAsync("Drain the primary's node", valkey.DrainPrimaryNodeAsync);

@@ -71,6 +71,15 @@ internal sealed class ValkeyScenarios(ClusterRun run)
                 .Single(line => line.Contains("server_cert_serial", StringComparison.Ordinal));
     }
 
+    public async Task AddMetricsAndBackupsAsync()
+    {
+        _features += "\n  metrics: {}\n  backup: {schedule: '0 3 * * *'}";
+        await AssertSurvivesAsync(CommitAsync);
+
+        await KubectlAsync("-n", Namespace, "wait", "--for=condition=BackedUp", "valkey/carts", WaitLimit);
+        Assert.Equal(Enumerable.Repeat("exporter", 3), await ListMembersAsync(".spec.containers[1].name"));
+    }
+
     public async Task ExposeServiceAsync()
     {
         const string Patch = """{"spec": {"type": "LoadBalancer", "loadBalancerSourceRanges": ["192.0.2.0/24"]}}""";
