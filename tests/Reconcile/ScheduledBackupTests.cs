@@ -100,6 +100,7 @@ public sealed class ScheduledBackupTests
         volume.Delete(recursive: true);
 
         Assert.Equal("uid/20261230-120000.rdb", stored.File);
+        Assert.Equal(["20261229-030000.rdb"], stored.OlderFiles!);
         Assert.Equal(kept.Append(stored.File).ToHashSet(), remaining.ToHashSet());
     }
 

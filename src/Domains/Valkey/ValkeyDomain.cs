@@ -24,6 +24,8 @@ namespace GitOpsOperator.Domains.Valkey;
 /// <summary>Connects the observer, the planner and the executor to the engine.</summary>
 internal sealed class ValkeyDomain : ClusterDomain<ValkeyDesired, ValkeyLive, ValkeyStep>
 {
+    private const int MaxPlanObservations = 3;
+
     /// <summary>The loop ignores pod events while it backs off after an error, so a longer delay would postpone a failover.</summary>
     private static readonly Backoff FailureBackoff = new(TimeSpan.FromSeconds(1), TimeSpan.FromSeconds(4));
 
@@ -176,6 +178,17 @@ internal sealed class ValkeyDomain : ClusterDomain<ValkeyDesired, ValkeyLive, Va
     )
     {
         var live = await ObserveAsync(desired, BoundedCalls.Limit, cancellationToken);
+
+        // The loop may have moved the primary between the reading of the record and the queries, which would look like a failure.
+        for (
+            var attempt = 1;
+            attempt < MaxPlanObservations && live.RecordVersion != _observer.ReadObjects(live.Cluster).RecordVersion;
+            attempt++
+        )
+        {
+            live = await ObserveAsync(desired, BoundedCalls.Limit, cancellationToken);
+        }
+
         return lastObserved is null ? AssumeStable(live) : live;
     }
 

@@ -221,7 +221,8 @@ internal static class ValkeyReport
             { IsLoading: true } => "loading its data",
             { Follows: ServerState.ImportedServer } => "copying the imported server",
             { Follows: var follows } when follows == member.Index => "detached",
-            _ => isHealthy ? "healthy" : "not synchronized or not ready",
+            _ when isHealthy => "healthy",
+            _ => member.Pod?.SidecarError ?? "not synchronized or not ready",
         };
         return new(
             live.Names.GetMember(member.Index),

@@ -94,6 +94,9 @@ public sealed record ClusterReport
     /// <summary>The cluster's certificates. Empty if the cluster does not use certificates.</summary>
     public ImmutableArray<CertificateReport> Certificates { get; init; } = [];
 
+    /// <summary>Null unless the last backup has failed or is lost.</summary>
+    public Condition? BackupFailure => Conditions.FirstOrDefault(condition => condition is { Type: "BackedUp", Status: false });
+
     /// <summary>The state of scheduled backups, or null if the cluster has no backup schedule.</summary>
     public BackupReport? Backup { get; init; }
 

@@ -52,7 +52,7 @@ public sealed record ReportChange(ChangeImportance Importance, string? Text)
             yield return new(check.IsAdvisory ? ChangeImportance.Warning : ChangeImportance.Failure, condition.Message);
         }
 
-        if (FindBackupFailure(report) is { } backup && FindBackupFailure(before) is null)
+        if (report.BackupFailure is { } backup && before?.BackupFailure is null)
         {
             yield return new(ChangeImportance.Failure, $"not backed up: {backup.Message}");
         }
@@ -109,9 +109,6 @@ public sealed record ReportChange(ChangeImportance Importance, string? Text)
             yield return new(ChangeImportance.Progress, newStep);
         }
     }
-
-    private static Condition? FindBackupFailure(ClusterReport? report) =>
-        report?.Conditions.FirstOrDefault(condition => condition is { Type: "BackedUp", Status: false });
 
     private static IEnumerable<HealthCheck> ListFailedChecks(ClusterReport? report) =>
         report?.FailedChecks.Select(entry => entry.Check) ?? [];

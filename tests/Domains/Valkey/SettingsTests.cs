@@ -52,4 +52,17 @@ public sealed class SettingsTests
     [Fact]
     public void Fewer_databases_are_refused() =>
         Assert.Equal(ValkeyBlockers.HasData, ValkeyForecast.Simulate(Desire("config: {databases: 4}"), Converge(Desire())).Stop?.Kind);
+
+    [Theory]
+    [InlineData("config: {notify-keyspace-events: x}", "use Ex")]
+    [InlineData("config: {notify-keyspace-events: E}", "use Ex")]
+    [InlineData("config: {maxmemory: 100}", "Add a unit")]
+    [InlineData("auth: {users: [{name: reports, password: {secret: own}, rules: +@all}]}", "Add a pattern")]
+    public void Valid_but_useless_value_gets_a_warning(string field, string advice)
+    {
+        var state = Read(field, "storage: {size: 9Gi}");
+
+        Assert.Single(state.Documents);
+        Assert.Contains(advice, Assert.Single(state.Findings).Message);
+    }
 }

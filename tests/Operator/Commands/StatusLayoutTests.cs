@@ -117,6 +117,25 @@ public sealed class StatusLayoutTests
     }
 
     [Fact]
+    public void Failed_backup_shows_its_cause_in_the_overview_and_in_the_details()
+    {
+        const string Cause = "The backup attempt failed: the bucket does not exist";
+        _orders.Conditions =
+        [
+            new()
+            {
+                Type = "BackedUp",
+                Status = "False",
+                Reason = "Failed",
+                Message = Cause,
+            },
+        ];
+
+        Assert.Contains($"\netcd/orders: {Cause}\n", Overview(), StringComparison.Ordinal);
+        Assert.Contains(Cause, StatusText.Format(Status, _orders, TerminalColors.Disabled), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void Cluster_details_show_the_first_notes_without_a_severity_in_full()
     {
         _orders.Findings = [Warning, .. Enumerable.Range(1, 7).Select(number => $"Secret s{number} is missing")];

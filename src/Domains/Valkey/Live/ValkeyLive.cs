@@ -288,6 +288,9 @@ internal sealed record PodLive(string Uid, string? Hash, bool IsRunning, bool Is
 
     public bool HasUnreadySidecar { get; init; }
 
+    /// <summary>The name of a sidecar that cannot start, and the cause.</summary>
+    public string? SidecarError { get; init; }
+
     public bool IsRestartDue { get; init; }
 
     public DateTime? UnreadySince { get; init; }

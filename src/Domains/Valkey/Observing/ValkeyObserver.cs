@@ -58,7 +58,8 @@ internal sealed class ValkeyObserver(DomainServices services, KubernetesView vie
             }
 
             var (server, error) = await queries.QueryMemberAsync(member, import, cancellationToken);
-            return member with { Server = server, Error = error?.Message, Reply = (error as ErrorReplyException)?.Reply };
+            var cause = error is not null && member.Pod.IsTerminating ? "its pod is terminating" : error?.Message;
+            return member with { Server = server, Error = cause, Reply = (error as ErrorReplyException)?.Reply };
         }
     }
 
@@ -154,6 +155,7 @@ internal sealed class ValkeyObserver(DomainServices services, KubernetesView vie
                 HasUnreadySidecar = containers.Exists(status =>
                     status != container && status is { Ready: false, State.Terminated: not { ExitCode: 0 } }
                 ),
+                SidecarError = FindSidecarError(pod),
                 UnreadySince = PodMessages.IsReady(pod)
                     ? null
                     : pod.Status?.Conditions?.FirstOrDefault(condition => condition.Type == "Ready")?.LastTransitionTime
@@ -169,6 +171,23 @@ internal sealed class ValkeyObserver(DomainServices services, KubernetesView vie
         var requested = pod.Spec?.Containers.FirstOrDefault(container => container.Name == ValkeyNames.Application)?.Resources;
         var text = $"{(status?.Resources?.Limits ?? requested?.Limits)?.AsReadOnly().GetValueOrDefault("memory")}";
         return Quantity.TryParse(text, out var limit) ? $"{limit.Units}" : "0";
+    }
+
+    private static string? FindSidecarError(V1Pod pod)
+    {
+        foreach (
+            var sidecar in (pod.Status?.ContainerStatuses ?? []).Where(status =>
+                status is { Ready: false, Name: not ValkeyNames.Application }
+            )
+        )
+        {
+            if (PodMessages.FindNotReadyReason(pod, sidecar) is { } reason)
+            {
+                return $"container {sidecar.Name}: {reason}";
+            }
+        }
+
+        return null;
     }
 
     private static bool KeepsUsers(V1Pod pod) =>

@@ -135,7 +135,7 @@ internal static class DataChecks
         }
 
         var loss = isDataKnown
-            ? $"maxmemory ({ByteSize.Format(limit)}) leaves no room for new data, so the primary may evict keys or reject writes"
+            ? $"maxmemory ({ByteSize.Format(limit)}) leaves no room for new data, so the primary {DescribeShortage(next.Settings)}"
             : "the new memory settings cannot be compared with the data, so the primary may evict keys, reject writes or fail to start";
         if (isDataKnown && next.HeldMaxMemory is not null)
         {
@@ -155,6 +155,14 @@ internal static class DataChecks
             && pod.Hash != next.ComputeTemplateHash();
         return approval is not null && restartsEmpty ? PodStartChecks.RequireApprovalForLoss(context, context.Live.Primary) : approval;
     }
+
+    public static string DescribeShortage(ServerSettings settings) =>
+        settings.RankPolicy() switch
+        {
+            0 => "rejects new data",
+            1 => "evicts keys that have an expiry, and then rejects new data",
+            _ => "evicts keys until the rest fits",
+        };
 
     /// <summary>A volatile policy runs out of keys with an expiry, which shows only once the primary has the settings.</summary>
     private static bool CanEvict(PlanningContext context, ValkeySpec spec)

@@ -80,6 +80,12 @@ internal sealed record PlanningContext(ValkeyDesired Desired, ValkeyLive Live, F
                 $"cannot query {name}: {member.Error}",
                 SuggestFix(member, reply)
             ),
+            { Server: not null, Pod.SidecarError: { } error, IsOverdue: false } => new Progress($"{name}: {error}"),
+            { Server: not null, Pod.SidecarError: { } error } => new Blocked(
+                ValkeyBlockers.MemberDown,
+                $"{name} is not ready: {error}",
+                "Correct that container in spec.metrics or spec.podTemplate"
+            ),
             { Server: not null, IsOverdue: false } => new Progress($"{name} to synchronize and become ready"),
             { Server: { IsPrimary: false, HasContact: false } } => new Blocked(
                 ValkeyBlockers.MemberDown,

@@ -139,7 +139,7 @@ internal static class ValkeyForecast
 
         if (live.WouldLackMemory(desired.Spec.Settings))
         {
-            yield return "maxmemory leaves no room for new data, so the primary will evict keys or reject writes";
+            yield return $"maxmemory leaves no room for new data, so the primary {DataChecks.DescribeShortage(desired.Spec.Settings)}";
         }
     }
 }

@@ -50,6 +50,8 @@ internal static partial class AccessRules
         return words.Exists(word => word[0] == '+') ? null : "the rules permit no command. Add a category, such as +@read";
     }
 
+    public static bool HasPatterns(string rules) => ListWords(rules).Exists(PatternRegex().IsMatch);
+
     /// <summary>Also withdraws the administrative commands, with which an application could change roles or read passwords.</summary>
     public static string Normalize(string rules)
     {

@@ -87,5 +87,19 @@ internal sealed class SettingsReader
         }
 
         _values[setting.Name] = value!;
+        if (FindLikelyMistake(setting.Name, value!) is { } warning)
+        {
+            config.Warn(name, warning, ValkeyFields.Config);
+        }
     }
+
+    private static string? FindLikelyMistake(string name, string value) =>
+        name switch
+        {
+            "notify-keyspace-events" when value.Length > 0 && (value.All("KE".Contains) || !value.Any("KE".Contains)) =>
+                "the server publishes no event without both a channel type (K or E) and a class. For expiry events, use Ex",
+            ServerSettings.MaxMemory when ServerSettings.ParseMaxMemory(value) < 1 << 20 =>
+                "an empty server already uses more memory. Add a unit, as in 100mb",
+            _ => null,
+        };
 }

@@ -60,6 +60,11 @@ internal sealed record ValkeyUser(
                 continue;
             }
 
+            if (!AccessRules.HasPatterns(rules))
+            {
+                user.Warn("rules", "the user can use no key and no channel. Add a pattern, such as ~app:* or ~*", ValkeyFields.Users);
+            }
+
             users.Add(
                 new(name, AccessRules.Normalize(rules), password["secret"].Text ?? "", password["key"].Text ?? ValkeyNames.PasswordKey)
             );

@@ -36,7 +36,7 @@ internal static class StatusText
         [
             string.Join('\n', StatusProblems.List(status, colors)),
             status.Clusters is { Count: > 0 } ? FormatTable(status, colors, width).TrimEnd('\n') : "No clusters.",
-            string.Join('\n', rollouts.Select(ToPrintable)),
+            string.Join('\n', rollouts.Concat(ListBackupFailures(status)).Select(ToPrintable)),
             string.Join('\n', warnings.Select(ToPrintable)),
         ];
         return string.Join("\n\n", sections.Where(section => section.Length > 0)) + "\n";
@@ -89,6 +89,7 @@ internal static class StatusText
 
         AppendRow("placement", report.Conditions.FirstOrDefault(condition => condition is { Type: "Spread", Status: false })?.Message);
         AppendRow("backup", report.Backup?.Describe(now));
+        AppendRow("", report.BackupFailure?.Message);
         foreach (var condition in report.Conditions.Where(condition => RetainedDataLabels.ContainsKey(condition.Type)))
         {
             AppendRow(RetainedDataLabels[condition.Type], condition.Message);
@@ -213,4 +214,10 @@ internal static class StatusText
 
     /// <summary>Keeps a value on one line, so that it cannot break the layout.</summary>
     private static string ToPrintable(string text) => MarkdownText.ToPrintable(text);
+
+    private static IEnumerable<string> ListBackupFailures(OperatorStatusDto status) =>
+        (status.Clusters ?? [])
+            .Select(cluster => cluster.ToReport())
+            .Where(report => report?.BackupFailure is not null)
+            .Select(report => $"{report!.Cluster}: {report.BackupFailure!.Message}");
 }

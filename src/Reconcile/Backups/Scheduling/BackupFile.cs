@@ -40,18 +40,23 @@ public sealed record BackupFile(string Volume, string Cluster, string ClusterUid
 
         var name = TakenAt.UtcDateTime.ToString(TimeFormat, CultureInfo.InvariantCulture) + Extension;
         File.Move(pending, Path.Combine(Folder, name), overwrite: true);
-        DeleteExpired(name);
-        return new($"{ClusterUid}/{name}", key);
+        var older = ListOtherFiles(name);
+        foreach (var expired in older.Skip(Keep - 1))
+        {
+            File.Delete(Path.Combine(Folder, expired));
+        }
+
+        return new($"{ClusterUid}/{name}", key) { OlderFiles = [.. older.Take(Keep - 1)] };
     }
 
-    private void DeleteExpired(string newest)
-    {
-        var others = new DirectoryInfo(Folder).GetFiles($"*{Extension}").Where(file => file.Name != newest && HasTimestamp(file.Name));
-        foreach (var file in others.OrderByDescending(file => file.Name, StringComparer.Ordinal).Skip(Keep - 1))
-        {
-            file.Delete();
-        }
-    }
+    private List<string> ListOtherFiles(string newest) =>
+        [
+            .. new DirectoryInfo(Folder)
+                .GetFiles($"*{Extension}")
+                .Select(file => file.Name)
+                .Where(name => name != newest && HasTimestamp(name))
+                .OrderDescending(StringComparer.Ordinal),
+        ];
 
     private bool HasTimestamp(string name) =>
         DateTime.TryParseExact(name[..^Extension.Length], TimeFormat, CultureInfo.InvariantCulture, DateTimeStyles.None, out _);

@@ -28,6 +28,10 @@ public sealed record StoredBackup([property: JsonPropertyName("File")] string Fi
     [JsonPropertyName("TakenAt")]
     public DateTimeOffset TakenAt { get; init; }
 
+    /// <summary>The names of the older files that remain in the same folder, newest first.</summary>
+    [JsonPropertyName("OlderFiles")]
+    public ValueList<string>? OlderFiles { get; init; }
+
     /// <summary>The PVC that received the file. A new PVC with the same name does not have it.</summary>
     [JsonPropertyName("ClaimUid")]
     public string? ClaimUid { get; init; }

@@ -140,7 +140,8 @@ public sealed class ScheduledBackups(BackupSettings? settings, BackupHistory? hi
         }
 
         string?[] locations = [IsOnClaim ? $"file {backup.File} on PVC {claim}" : null, backup.Object is { } key ? $"object {key}" : null];
-        return $"The latest backup was taken at {Format(backup.TakenAt)} ({string.Join(", ", locations.OfType<string>())})";
+        var older = IsOnClaim && backup.OlderFiles is { Count: > 0 } names ? $". That folder also has {string.Join(", ", names)}" : "";
+        return $"The latest backup was taken at {Format(backup.TakenAt)} ({string.Join(", ", locations.OfType<string>())}){older}";
     }
 
     private static string Format(DateTimeOffset time) => time.UtcDateTime.ToString("yyyy-MM-dd HH:mm 'UTC'", CultureInfo.InvariantCulture);
