@@ -39,6 +39,16 @@ public sealed class ScheduledBackupTests
         Assert.IsType<BackupAction.Start>(backups.Decide());
     }
 
+    [Theory]
+    [InlineData(15, "Verified")]
+    [InlineData(17, "Overdue")]
+    public void Backup_that_does_not_start_is_reported_after_an_hour(int hours, string reason)
+    {
+        var backups = Create(RunAttempt(history: null, error: null), Idle with { Now = Noon.AddHours(hours) });
+
+        Assert.Equal(reason, Assert.Single(backups.ReportConditions("backups")).Reason);
+    }
+
     [Fact]
     public void Failures_keep_the_time_since_which_a_backup_is_late()
     {

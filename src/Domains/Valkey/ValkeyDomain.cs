@@ -179,18 +179,18 @@ internal sealed class ValkeyDomain : ClusterDomain<ValkeyDesired, ValkeyLive, Va
     {
         var live = await ObserveAsync(desired, BoundedCalls.Limit, cancellationToken);
 
-        // The loop may have moved the primary between the reading of the record and the queries, which would look like a failure.
-        for (
-            var attempt = 1;
-            attempt < MaxPlanObservations && live.RecordVersion != _observer.ReadObjects(live.Cluster).RecordVersion;
-            attempt++
-        )
+        for (var attempt = 1; attempt < MaxPlanObservations && MayOverlapHandover(live); attempt++)
         {
             live = await ObserveAsync(desired, BoundedCalls.Limit, cancellationToken);
         }
 
         return lastObserved is null ? AssumeStable(live) : live;
     }
+
+    /// <summary>A handover between the reading of the record and the queries would look like a failure of the primary.</summary>
+    private bool MayOverlapHandover(ValkeyLive live) =>
+        live.Record?.Operation is Operation.Switchover or Operation.Promotion
+        || live.RecordVersion != _observer.ReadObjects(live.Cluster).RecordVersion;
 
     protected override ValkeyLive AssumeStable(ValkeyLive live) =>
         ValkeyTimers.Estimate(live, Services.Time.GetUtcNow().UtcDateTime - Services.Grace);

@@ -158,6 +158,12 @@ internal static class ValkeyReport
                 "A second primary may have served, so clients may see outdated data until you approve one"
             ),
             { HasPrimary: false } => new("Ready", false, "NoPrimary", "The recorded primary is not serving"),
+            { Primary.Server.HasExpiredCertificate: true } => new(
+                "Ready",
+                false,
+                "CertificateExpired",
+                "Neither clients nor replicas can connect with TLS, because the primary's certificate has expired"
+            ),
             { Primary.Server: { HasDiskError: false } primary } when primary.LacksReplica ?? live.IsPrimaryAlone => new(
                 "Ready",
                 false,
@@ -177,12 +183,7 @@ internal static class ValkeyReport
                 "DiskError",
                 "The primary rejects writes, because it cannot write to its volume"
             ),
-            { Primary.Server.HasExpiredCertificate: true } => new(
-                "Ready",
-                false,
-                "CertificateExpired",
-                "Clients cannot connect with TLS, because the primary's certificate has expired"
-            ),
+
             { Primary.Server.IsFull: true } => new(
                 "Ready",
                 false,

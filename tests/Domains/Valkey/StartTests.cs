@@ -45,6 +45,7 @@ public sealed class StartTests
 
         Assert.Equal(needsApproval, forecast.Stop?.Approval is not null);
         Assert.Equal(!needsApproval, forecast.Actions.Contains(new FailOver(2)));
+        Assert.NotNull(desired.Decide(Crash(live, 0)).Blocker?.Approval);
     }
 
     [Fact]

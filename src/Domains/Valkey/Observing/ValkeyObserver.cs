@@ -122,6 +122,9 @@ internal sealed class ValkeyObserver(DomainServices services, KubernetesView vie
 
         List<V1ContainerStatus> containers = [.. pod.Status?.ContainerStatuses ?? [], .. pod.Status?.InitContainerStatuses ?? []];
         var container = containers.Find(status => status.Name == ValkeyNames.Application);
+        var sidecars = containers.FindAll(status =>
+            status != container && status is { Ready: false, State.Terminated: not { ExitCode: 0 } }
+        );
         var isRestoring = containers.Exists(status =>
             status is { Name: ValkeyNames.RestoreContainer or ValkeyNames.FetchContainer, State.Running: not null, RestartCount: 0 }
         );
@@ -152,10 +155,8 @@ internal sealed class ValkeyObserver(DomainServices services, KubernetesView vie
                     container is null or { State.Waiting: not null, RestartCount: 0 } && container?.LastState?.Terminated is null,
                 IsRestoring = isRestoring,
                 MountsBackup = FindVariable(pod, ValkeyNames.RestoreClaimVariable) is not null,
-                HasUnreadySidecar = containers.Exists(status =>
-                    status != container && status is { Ready: false, State.Terminated: not { ExitCode: 0 } }
-                ),
-                SidecarError = FindSidecarError(pod),
+                HasUnreadySidecar = sidecars.Count > 0,
+                SidecarError = FindSidecarError(pod, sidecars),
                 UnreadySince = PodMessages.IsReady(pod)
                     ? null
                     : pod.Status?.Conditions?.FirstOrDefault(condition => condition.Type == "Ready")?.LastTransitionTime
@@ -173,13 +174,9 @@ internal sealed class ValkeyObserver(DomainServices services, KubernetesView vie
         return Quantity.TryParse(text, out var limit) ? $"{limit.Units}" : "0";
     }
 
-    private static string? FindSidecarError(V1Pod pod)
+    private static string? FindSidecarError(V1Pod pod, List<V1ContainerStatus> unreadySidecars)
     {
-        foreach (
-            var sidecar in (pod.Status?.ContainerStatuses ?? []).Where(status =>
-                status is { Ready: false, Name: not ValkeyNames.Application }
-            )
-        )
+        foreach (var sidecar in unreadySidecars)
         {
             if (PodMessages.FindNotReadyReason(pod, sidecar) is { } reason)
             {

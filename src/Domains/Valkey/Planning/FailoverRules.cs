@@ -131,7 +131,7 @@ internal static class FailoverRules
         // A primary that returned with data but without its role may be ahead of all replicas.
         var live = context.Live;
         var contenders = (live.Primary.Server is { Keys: > 0 } or { Offset: not null } ? live.Members : live.Replicas)
-            .Where(member => !HasReturnedEmpty(context, member))
+            .Where(member => !(HasCacheLostPrimary(context) && HasNoData(member)))
             .ToList();
         if (contenders.FindAll(member => member.Server is not { Offset: not null, IsCopying: false }) is [_, ..] unknown)
         {
@@ -166,11 +166,12 @@ internal static class FailoverRules
         return context.Accepted.HasManualFailover || context.Desired.Spec.HasManualFailover ? "failover.mode is Manual" : null;
     }
 
-    /// <summary>An ephemeral member's earlier data is gone, while an empty volume may only be the wrong one.</summary>
-    private static bool HasReturnedEmpty(PlanningContext context, MemberLive member) =>
-        context.Accepted.Storage is MemberStorage.Ephemeral
-        && member.Server is { Keys: 0, Offset: null, IsLoading: false } server
-        && server.Follows == member.Index;
+    /// <summary>An ephemeral primary's earlier data is gone, while an empty volume may only be the wrong one.</summary>
+    private static bool HasCacheLostPrimary(PlanningContext context) =>
+        context.Accepted.Storage is MemberStorage.Ephemeral && HasNoData(context.Live.Primary);
+
+    private static bool HasNoData(MemberLive member) =>
+        member.Server is { Keys: 0, Offset: null, IsLinked: false, IsCopying: false, IsLoading: false };
 
     private static Decision<ValkeyStep> RestartEmpty(PlanningContext context)
     {

@@ -84,7 +84,7 @@ internal sealed record PlanningContext(ValkeyDesired Desired, ValkeyLive Live, F
             { Server: not null, Pod.SidecarError: { } error } => new Blocked(
                 ValkeyBlockers.MemberDown,
                 $"{name} is not ready: {error}",
-                "Correct that container in spec.metrics or spec.podTemplate"
+                "Correct that container in spec.metrics, in spec.podTemplate or in the webhook that adds it"
             ),
             { Server: not null, IsOverdue: false } => new Progress($"{name} to synchronize and become ready"),
             { Server: { IsPrimary: false, HasContact: false } } => new Blocked(

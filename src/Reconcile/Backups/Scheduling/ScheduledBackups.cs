@@ -16,6 +16,9 @@ public sealed class ScheduledBackups(BackupSettings? settings, BackupHistory? hi
 
     private const string ConditionType = "BackedUp";
 
+    /// <summary>The same delay as in the alert for late backups.</summary>
+    private static readonly TimeSpan OverdueDelay = TimeSpan.FromHours(1);
+
     private string Digest => field ??= ContentDigest.Compute([clusterUid, JsonSerializer.Serialize(settings)]);
 
     private bool IsOnClaim => live.ClaimUid is not null && history?.LastSuccess?.ClaimUid == live.ClaimUid;
@@ -85,9 +88,16 @@ public sealed class ScheduledBackups(BackupSettings? settings, BackupHistory? hi
             return [new(ConditionType, false, "Lost", summary)];
         }
 
-        var outlook = settings.GetNextStart(history.AttemptedAt, clusterUid) is { } dueAt
-            ? $"The next backup is due at {Format(dueAt)}"
-            : "No backup is scheduled";
+        var nextStart = settings.GetNextStart(history.AttemptedAt, clusterUid);
+        if (live.Pod is null && nextStart + OverdueDelay < live.Now)
+        {
+            return
+            [
+                new(ConditionType, false, "Overdue", $"{summary}. The backup due at {Format(nextStart!.Value)} waits for a stable cluster"),
+            ];
+        }
+
+        var outlook = nextStart is { } dueAt ? $"The next backup is due at {Format(dueAt)}" : "No backup is scheduled";
         return [new(ConditionType, true, "Verified", $"{summary}. {outlook}")];
     }
 
