@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using GitOpsOperator.Domains.Valkey.Access;
 using GitOpsOperator.Domains.Valkey.Backups;
 using GitOpsOperator.Domains.Valkey.Execution;
 using GitOpsOperator.Domains.Valkey.Live;
@@ -130,45 +129,35 @@ internal sealed class ValkeyDomain : ClusterDomain<ValkeyDesired, ValkeyLive, Va
             };
         }
 
-        if (ValkeyReplacements.FindProposedPod(desired, live, View) is { } pod)
-        {
-            var missing = await new ManifestPrerequisites(Services, View).CheckAsync(desired, live, cancellationToken);
-            live = live with { PodCheck = missing ?? await Preflight.CheckManifestAsync(pod, cancellationToken, dryRunWait) };
-        }
-        else if (live.Record?.Spec.ChangesSecrets(desired.Spec) == true)
-        {
-            live = live with { PodCheck = await new ManifestPrerequisites(Services, View).CheckAsync(desired, live, cancellationToken) };
-        }
-
+        live = live with { PodCheck = await CheckManifestAsync(desired, live, dryRunWait, cancellationToken) };
         if (live.Record is not { } record)
         {
             return live with { Drifts = [DriftFact.CreateNotChecked(DriftFact.AllTargets, "", "the cluster has no record")] };
         }
 
-        // Without a primary, a slow API server must not delay the failover.
-        var secrets = new ClusterSecrets(Services, View, live.Names);
-        var users = ValkeyUser.List(record.Spec, live.Names);
-        var passwords = live.HasPrimary
-            ? await secrets.TryReadPasswordsAsync(users, cancellationToken)
-            : [.. users.Select(user => new UserPasswords(user, Passwords: null, Error: null))];
-        var access = new AccessDrift(live, passwords);
+        ImmutableArray<DriftFact> drifts =
+        [
+            .. await DriftDetector.DetectAsync(ListExpectedObjects(desired, live), cancellationToken),
+            .. new ValkeyStateDrift(desired, live, record, _roles.GetOrAdd(live.Cluster, _ => new())).Detect(),
+        ];
+        return await new SecretsObserver(Services, View).AddFactsAsync(live with { Drifts = drifts }, record.Spec, cancellationToken);
+    }
 
-        // An expired certificate keeps the replicas from connecting, so its renewal must not depend on a primary.
-        var mayReadCertificate =
-            live.HasPrimary || record.Spec.Tls?.MemberSecret is null || live.Members.All(member => member.Server is null);
-        var certificates = new MemberCertificates(secrets, live.Names, Services.Time.GetUtcNow());
-        return live with
+    private async Task<PodCheck?> CheckManifestAsync(
+        ValkeyDesired desired,
+        ValkeyLive live,
+        TimeSpan dryRunWait,
+        CancellationToken cancellationToken
+    )
+    {
+        var pod = ValkeyReplacements.FindProposedPod(desired, live, View);
+        if (pod is null && live.Record?.Spec.ChangesSecrets(desired.Spec) != true)
         {
-            PasswordError = Array.Find(passwords, entry => entry is { Error: not null, User.Name: not ValkeyUser.ExporterName })?.Error,
-            Certificate = await certificates.ObserveAsync(mayReadCertificate ? record.Spec.Tls : null, cancellationToken),
-            Slots = access.MarkOutdated(),
-            Drifts =
-            [
-                .. await DriftDetector.DetectAsync(ListExpectedObjects(desired, live), cancellationToken),
-                .. new ValkeyStateDrift(desired, live, record, _roles.GetOrAdd(live.Cluster, _ => new())).Detect(),
-                .. access.Detect(),
-            ],
-        };
+            return null;
+        }
+
+        return await new ManifestPrerequisites(Services, View).CheckAsync(desired, live, cancellationToken)
+            ?? (pod is null ? null : await Preflight.CheckManifestAsync(pod, cancellationToken, dryRunWait));
     }
 
     protected override async Task<ValkeyLive> ObserveForPlanAsync(

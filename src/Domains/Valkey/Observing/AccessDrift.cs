@@ -63,12 +63,12 @@ internal sealed class AccessDrift(ValkeyLive live, UserPasswords[] expected)
 
     private IEnumerable<string> ListUnknown(ServerUsers users) => users.Names.Except(expected.Select(entry => entry.User.Name));
 
-    private DriftFact CreateUserFact(MemberLive member, string user, string wanted, string found) =>
+    private DriftFact CreateUserFact(MemberLive member, string user, string desired, string found) =>
         new(
             ValkeyStateDrift.Servers,
             $"{live.Names.GetMember(member.Index)}.users.{user}",
             DriftClass.Domain,
-            wanted,
+            desired,
             found,
             null,
             Reverts: false,

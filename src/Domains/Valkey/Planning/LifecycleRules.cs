@@ -10,7 +10,7 @@ namespace GitOpsOperator.Domains.Valkey.Planning;
 
 internal static class LifecycleRules
 {
-    private const string RestoreObject = "Restore the object as described in docs/valkey/failover.md. Until then, no failover happens";
+    private const string RestoreObject = "Restore the object as described in docs/valkey/repair.md. Until then, no failover happens";
 
     public static Decision<ValkeyStep>? RecordSwitches(PlanningContext context)
     {

@@ -64,8 +64,7 @@ internal sealed record PlanningContext(ValkeyDesired Desired, ValkeyLive Live, F
     public Decision<ValkeyStep> WaitFor(MemberLive member)
     {
         var name = GetName(member);
-        const string RepairVolume =
-            "Raise spec.storage.size. If the volume is not full, see \"Repair a member\" in docs/valkey/failover.md";
+        const string RepairVolume = "Raise spec.storage.size. If the volume is not full, see docs/valkey/repair.md";
         var inspectPod = $"Check the events and the log of pod {Live.Names.GetPod(member.Index)}. The operator resumes automatically";
         return member switch
         {
@@ -120,7 +119,7 @@ internal sealed record PlanningContext(ValkeyDesired Desired, ValkeyLive Live, F
 
     private string SuggestPodDeletion(MemberLive member, string advice) =>
         Live.MayLoseDataInRestart(member)
-            ? ". Keep the pod, because it may have the only copy of the data. See \"Repair a member\" in docs/valkey/failover.md"
+            ? ". Keep the pod, because it may have the only copy of the data. See docs/valkey/repair.md"
             : advice;
 
     private bool RunsWithManualEdit(MemberLive member) =>

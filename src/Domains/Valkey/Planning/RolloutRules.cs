@@ -131,7 +131,7 @@ internal static class RolloutRules
             return new Blocked(
                 ValkeyBlockers.MemberDown,
                 $"{context.GetName(endangered)} needs the other members, because {cause}",
-                "Revert spec.size, and follow \"Repair a member\" in docs/valkey/failover.md"
+                "Revert spec.size, and follow docs/valkey/repair.md"
             );
         }
 

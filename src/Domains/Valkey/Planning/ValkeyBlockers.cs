@@ -11,7 +11,7 @@ public static class ValkeyBlockers
     public static readonly BlockerRule Suspended = new("valkey-suspended");
 
     /// <summary>The cluster's record or its Secret is missing or unreadable. Running members keep serving.</summary>
-    /// <remarks><see href="../valkey/failover.md#lost-record-or-secret">Restore the object</see>.</remarks>
+    /// <remarks><see href="../valkey/repair.md#lost-record-or-secret">Restore the object</see>.</remarks>
     public static readonly BlockerRule StateLost = new("valkey-state-lost");
 
     /// <summary>The tombstone annotation does not name the UID of this cluster.</summary>

@@ -1,0 +1,35 @@
+using GitOpsOperator.Domains.Valkey.Access;
+using GitOpsOperator.Domains.Valkey.Live;
+using GitOpsOperator.Domains.Valkey.Spec;
+using GitOpsOperator.Drift.Cache;
+using GitOpsOperator.Reconcile.Modules;
+
+namespace GitOpsOperator.Domains.Valkey.Observing;
+
+/// <summary>
+/// Adds the state of the passwords and the certificate to an observation. It avoids requests while a failover may be due, because a slow
+/// API server would delay it.
+/// </summary>
+internal sealed class SecretsObserver(DomainServices services, KubernetesView view)
+{
+    public async Task<ValkeyLive> AddFactsAsync(ValkeyLive live, ValkeySpec spec, CancellationToken cancellationToken)
+    {
+        var secrets = new ClusterSecrets(services, view, live.Names);
+        var users = ValkeyUser.List(spec, live.Names);
+        var passwords = live.HasPrimary
+            ? await secrets.TryReadPasswordsAsync(users, cancellationToken)
+            : [.. users.Select(user => new UserPasswords(user, Passwords: null, Error: null))];
+        var access = new AccessDrift(live, passwords);
+
+        // An unusable certificate can be the reason why no member responds.
+        var mayReadCertificate = live.HasPrimary || spec.Tls?.MemberSecret is null || live.Members.All(member => member.Server is null);
+        var certificates = new MemberCertificates(secrets, live.Names, services.Time.GetUtcNow());
+        return live with
+        {
+            PasswordError = Array.Find(passwords, entry => entry is { Error: not null, User.Name: not ValkeyUser.ExporterName })?.Error,
+            Certificate = await certificates.ObserveAsync(mayReadCertificate ? spec.Tls : null, cancellationToken),
+            Slots = access.MarkOutdated(),
+            Drifts = [.. live.Drifts, .. access.Detect()],
+        };
+    }
+}
