@@ -16,6 +16,7 @@ public sealed partial class OperatorUpgradeTests
     public async Task Upgrade_restarts_no_pod_and_changes_no_record()
     {
         await using var run = await ValkeyRun.StartWithoutOperatorAsync();
+        await RemoveNewerOptionsAsync(Path.Combine(run.Sandbox.EnvironmentFolder, "operator.yaml"));
         run.Sandbox.Environment.StartOperator([
             Environment.GetEnvironmentVariable("TEST_RELEASED_OPERATOR") ?? await BuildReleaseAsync(run.Sandbox.Folder),
         ]);
@@ -55,6 +56,13 @@ public sealed partial class OperatorUpgradeTests
         const string Users = "auth: {users: [{name: reports, password: {secret: valkey-carts-auth}, rules: +@read}]}";
         await run.CommitAsync(run.Carts.WriteManifest(3, fields: [Users, "tls: {client: {mode: Allowed}}"]));
         Assert.Empty(await run.Carts.FindLostWritesAsync());
+    }
+
+    /// <summary>The release does not know <c>valkey.image</c>, and this test takes no backups.</summary>
+    private static async Task RemoveNewerOptionsAsync(string configuration)
+    {
+        var lines = await File.ReadAllLinesAsync(configuration, Token);
+        await File.WriteAllLinesAsync(configuration, lines.Where(line => !line.StartsWith("  image:", StringComparison.Ordinal)), Token);
     }
 
     private static async Task<string> BuildReleaseAsync(string folder)

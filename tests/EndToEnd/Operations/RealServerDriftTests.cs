@@ -130,10 +130,12 @@ public sealed class RealServerDriftTests
         await run.CommitAsync(run.Carts.WriteManifest(2));
         Assert.Equal("full", await run.Carts.SendAsync("GET", "cart"));
 
-        // The operator can only report these changes.
-        await EditAsync([.. MatrixEdit.Create(secret, EditOperation.Change)]);
+        // The Secret is the source of the password, so the operator applies an edit instead of reverting it.
+        await run.PatchSecretAsync("valkey-carts-auth", ("password", "edited"));
+        await run.WaitUntilAsync("the new password", async () => await run.Carts.AdministerAsync(0, "AUTH", "default", "edited") == "OK");
+
         await run.KubectlAsync("delete", "pvc", "data-valkey-carts-1-0", "--wait=false");
-        await UntilReportedAsync(run.Sandbox, ValkeyDriftFile, "data.password", "PersistentVolumeClaim/data-valkey-carts-1-0");
+        await UntilReportedAsync(run.Sandbox, ValkeyDriftFile, "PersistentVolumeClaim/data-valkey-carts-1-0");
 
         async Task<List<Dictionary<string, string>>> EditAsync(MatrixEdit[] edits)
         {
