@@ -169,8 +169,8 @@ internal static class BootstrapRules
         }
 
         var limit = context.Accepted.Settings.GetMaxMemory();
-        var loss =
-            $"maxmemory ({ByteSize.Format(limit)}) leaves no room for new data, so the primary {DataChecks.DescribeShortage(context.Accepted.Settings)}";
+        var effect = DataChecks.DescribeShortage(context.Accepted.Settings);
+        var loss = $"maxmemory ({ByteSize.Format(limit)}) leaves no room for new data, so the primary {effect}";
         var isNearlyFull = server.Keys > 0 && context.Live.IsNearlyFull(context.Accepted.Settings);
         return isNearlyFull ? context.RequireApproval(new($"maxmemory {limit}", "", loss)) : null;
     }
