@@ -66,7 +66,7 @@ public abstract partial record ServerStep
             }
 
             await Task.Delay(wait > TimeSpan.Zero ? wait : TimeSpan.Zero, execution.Time, cancellationToken);
-            var outcome = await ReloadAsync(execution, shard, replica, address, cancellationToken);
+            var outcome = await ReloadAsync(execution, shard, replica, address, delivery.IsFirstAttempt, cancellationToken);
             if (outcome is not StepOutcome.NotYet failure)
             {
                 return outcome;
@@ -109,13 +109,18 @@ public abstract partial record ServerStep
             ShardLive shard,
             ReplicaLive replica,
             ServerAddress address,
+            bool isFirstAttempt,
             CancellationToken cancellationToken
         )
         {
             execution.Leadership.EnsureLeader();
             if (await execution.Reloads.ReloadAsync(PodUid, address, Digest, cancellationToken) is { } message)
             {
-                return RecordRefusal(execution, message);
+                // The kubelet updates each volume separately, so a job file can arrive before a certificate that it refers to.
+                var mayBeIncomplete = isFirstAttempt && !shard.AdditionalFiles.IsEmpty;
+                return mayBeIncomplete
+                    ? new StepOutcome.NotYet("the reload failed, but the kubelet may not have delivered all files yet")
+                    : RecordRefusal(execution, message);
             }
 
             execution.Refusals.RecordSuccess(execution.Live.Cluster, PodUid, Digest);

@@ -8,10 +8,15 @@ namespace GitOpsOperator.Monitoring.Steps;
 /// </summary>
 public sealed class ReloadSchedule(TimeProvider time)
 {
-    /// <summary>The time that a kubelet normally needs to update the volumes of an annotated pod.</summary>
-    public static readonly TimeSpan FirstDelay = TimeSpan.FromSeconds(2);
+    /// <summary>
+    /// The time that a kubelet normally needs to update the volumes of an annotated pod. The update passes through two loops that each run
+    /// every 100 ms (pkg/kubelet/volumemanager/volume_manager.go).
+    /// </summary>
+    public static readonly TimeSpan FirstDelay = TimeSpan.FromMilliseconds(500);
 
-    private static readonly TimeSpan SecondDelay = TimeSpan.FromSeconds(8);
+    /// <summary>The delays after the first reloads that did not activate the files. A busy kubelet can take several seconds.</summary>
+    private static readonly TimeSpan[] EarlyDelays = [TimeSpan.FromSeconds(2), TimeSpan.FromSeconds(8)];
+
     private static readonly TimeSpan LaterDelay = TimeSpan.FromSeconds(30);
 
     private readonly ConcurrentDictionary<(ClusterKey Cluster, string PodUid), Delivery> _deliveries = [];
@@ -37,10 +42,13 @@ public sealed class ReloadSchedule(TimeProvider time)
         private readonly long _startedAt = time.GetTimestamp();
         private TimeSpan _dueAfter = FirstDelay;
         private string? _failure;
+        private int _failureCount;
 
         public string Digest => digest;
 
         public TimeSpan Age => time.GetElapsedTime(_startedAt);
+
+        public bool IsFirstAttempt => _failureCount == 0;
 
         public TimeSpan DueIn => _dueAfter - Age;
 
@@ -49,8 +57,10 @@ public sealed class ReloadSchedule(TimeProvider time)
 
         public void BackOff(string failure)
         {
-            _dueAfter = Age + (_failure is null && syncError is null ? SecondDelay : LaterDelay);
+            var isExpectedSoon = syncError is null && _failureCount < EarlyDelays.Length;
+            _dueAfter = Age + (isExpectedSoon ? EarlyDelays[_failureCount] : LaterDelay);
             _failure = failure;
+            _failureCount++;
         }
     }
 }

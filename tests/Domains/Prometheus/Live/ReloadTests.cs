@@ -108,11 +108,26 @@ public sealed class ReloadTests : IAsyncLifetime
         Assert.Equal(["bad", "worse", "bad again"], _server.Refusals.Select(refusal => refusal.Digest));
     }
 
+    [Fact]
+    public async Task First_rejection_does_not_count_if_the_jobs_are_in_a_separate_volume()
+    {
+        _live = _live with { Shards = [_live.Shards[0] with { AdditionalFiles = [new("jobs", Generation: null)] }] };
+
+        Assert.IsType<StepOutcome.NotYet>(await ReloadAsync(0, "new"));
+        Assert.Empty(_server.Refusals);
+
+        _time.Advance(TimeSpan.FromSeconds(2));
+        await ReloadAsync(0, "new");
+        Assert.Equal([new("new", Words)], _server.Refusals);
+    }
+
     [Theory]
-    [InlineData(false, 30, 2)]
-    [InlineData(false, 100, 5)]
+    [InlineData(false, 0, 1)]
+    [InlineData(false, 3, 2)]
+    [InlineData(false, 30, 3)]
+    [InlineData(false, 95, 5)]
     [InlineData(true, 116, 0)]
-    [InlineData(true, 124, 1)]
+    [InlineData(true, 120, 1)]
     public async Task Reloads_back_off_while_the_files_have_not_arrived(bool mayMountUnsafeFiles, int seconds, int reloads)
     {
         _server.Response = Task.FromResult<string?>(null);
