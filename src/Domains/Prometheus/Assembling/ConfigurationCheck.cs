@@ -1,22 +1,22 @@
-using System.Numerics;
 using GitOpsOperator.Domains.Prometheus.Checking;
 using GitOpsOperator.Domains.Prometheus.Configuration;
+using GitOpsOperator.Domains.Prometheus.Live;
 using GitOpsOperator.Reconcile.Checking;
 
 namespace GitOpsOperator.Domains.Prometheus.Assembling;
 
 /// <summary>
 /// Validates a configuration with promtool and identifies the invalid monitors. The caller can skip those monitors, so that one invalid
-/// monitor does not block all the others. A configuration with many scrape jobs is validated in batches. The result for a batch is cached
-/// until a job in the batch changes.
+/// monitor does not block all the others. In a configuration with many scrape jobs, only the monitors that have
+/// not passed before are validated.
 /// </summary>
 internal sealed class ConfigurationCheck(PromtoolCheck promtool, RenderingInput input)
 {
     /// <summary>
-    /// The approximate number of scrape jobs in a batch. promtool takes about 100 ms to validate 500 jobs, and about a third of that time
-    /// to start.
+    /// The number of scrape jobs or monitors for one promtool process. promtool takes about 100 ms to validate 500 jobs, and about a third
+    /// of that time to start.
     /// </summary>
-    private const int JobsPerBatch = 500;
+    private const int BatchSize = 500;
 
     /// <returns>
     /// Secrets in <c>Result</c> are masked. <c>Monitors</c> contains the error of each invalid monitor, keyed by <c>Kind
@@ -29,7 +29,7 @@ internal sealed class ConfigurationCheck(PromtoolCheck promtool, RenderingInput 
     {
         var monitorErrors = new Dictionary<string, string>();
         var jobs = (configuration["scrape_configs"] as ConfigSequence)?.ToArray() ?? [];
-        var isBatched = jobs.Length > JobsPerBatch;
+        var isBatched = jobs.Length > BatchSize;
         var configText = ShardConfiguration.RenderText(isBatched ? configuration.Without("scrape_configs") : configuration, 0, input.Spec);
         var result = await RunPromtoolAsync([configText], () => configText, cancellationToken);
         var global = configuration["global"]!;
@@ -45,13 +45,18 @@ internal sealed class ConfigurationCheck(PromtoolCheck promtool, RenderingInput 
             return (result, monitorErrors);
         }
 
-        foreach (var batch in SplitIntoBatches(jobs))
+        foreach (var batch in ListUnvalidated(global, jobs).Chunk(BatchSize))
         {
-            var batchResult = await RunPromtoolAsync(global, batch, cancellationToken);
+            var batchJobs = batch.SelectMany(group => group.Jobs).ToList();
+            var batchResult = await RunPromtoolAsync(global, batchJobs, cancellationToken);
             result = result.Combine(batchResult);
-            if (batchResult is not ToolResult.Valid)
+            if (batchResult is ToolResult.Valid)
             {
-                await BisectMonitorsAsync(global, GroupByMonitor(batch), monitorErrors, cancellationToken);
+                promtool.RecordValidParts(input.Version, batch.Select(group => group.Digest));
+            }
+            else
+            {
+                await BisectMonitorsAsync(global, GroupByMonitor(batchJobs), monitorErrors, cancellationToken);
             }
         }
 
@@ -59,13 +64,21 @@ internal sealed class ConfigurationCheck(PromtoolCheck promtool, RenderingInput 
     }
 
     /// <summary>
-    /// Splits the jobs into batches by hash. A monitor remains in the same batch until the total number of jobs doubles. Jobs with the same
-    /// name are always in the same batch.
+    /// Returns the jobs that promtool has not accepted with these global settings. promtool judges each job alone, except that it rejects
+    /// duplicate names. Jobs with the same name have the same hash, so they are validated together.
     /// </summary>
-    private static IEnumerable<ConfigNode[]> SplitIntoBatches(ConfigNode[] jobs)
+    private List<JobGroup> ListUnvalidated(ConfigNode global, ConfigNode[] jobs)
     {
-        var count = BitOperations.RoundUpToPowerOf2((uint)((jobs.Length / JobsPerBatch) + 1));
-        return jobs.GroupBy(job => JobText.Render(job).MonitorHash % count).Select(batch => batch.ToArray());
+        var globalText = ShardConfiguration.RenderText(new() { { "global", global } }, 0, input.Spec);
+        var settings = Digests.Combine([globalText, .. PromtoolCheck.BuildConfigurationCheckArguments(input.IsAgent)]);
+        string Identify(IEnumerable<ConfigNode> group) => string.Concat(JobText.ListDigests(group, input.Spec).Prepend(settings));
+
+        return
+        [
+            .. jobs.GroupBy(job => JobText.Render(job).MonitorHash)
+                .Select(group => new JobGroup(Identify(group), group))
+                .Where(group => !promtool.IsValidPart(input.Version, group.Digest)),
+        ];
     }
 
     private static (string Monitor, ConfigNode[] Jobs)[] GroupByMonitor(IEnumerable<ConfigNode> jobs) =>
@@ -118,4 +131,6 @@ internal sealed class ConfigurationCheck(PromtoolCheck promtool, RenderingInput 
         var result = await promtool.CheckConfigurationAsync(input.Version, content, text, input.IsAgent, cancellationToken);
         return result.MaskSecrets(message => ConfigurationSecrets.MaskMessage(message, text()));
     }
+
+    private sealed record JobGroup(string Digest, IEnumerable<ConfigNode> Jobs);
 }

@@ -34,6 +34,7 @@ public sealed class PromtoolCheck : IDisposable
 
     private const int MaxCacheEntries = 20_000;
 
+    private const int MaxValidParts = 100_000;
     private const int MaxBatchFiles = 200;
 
     /// <summary>
@@ -43,6 +44,7 @@ public sealed class PromtoolCheck : IDisposable
     private const int MaxBatchLength = 8 << 20;
 
     private readonly ConcurrentDictionary<(PrometheusVersion, string), ToolResult> _cache = [];
+    private readonly ConcurrentDictionary<(PrometheusVersion, string), bool> _validParts = [];
     private readonly SemaphoreSlim _processSlots = new(2);
     private readonly string _folder;
     private readonly string? _standalonePath;
@@ -191,6 +193,22 @@ public sealed class PromtoolCheck : IDisposable
         bool isAgent,
         CancellationToken cancellationToken
     ) => CheckAsync(version, content, text, BuildConfigurationCheckArguments(isAgent), ConfigurationLimits, cancellationToken);
+
+    /// <summary>Returns true if a part of a configuration was in a file that passed an earlier validation.</summary>
+    internal bool IsValidPart(PrometheusVersion version, string digest) => _validParts.ContainsKey((version, digest));
+
+    internal void RecordValidParts(PrometheusVersion version, IEnumerable<string> digests)
+    {
+        if (_validParts.Count >= MaxValidParts)
+        {
+            _validParts.Clear();
+        }
+
+        foreach (var digest in digests)
+        {
+            _validParts[(version, digest)] = true;
+        }
+    }
 
     /// <summary>A full check also requires each credentials file to exist, although Prometheus starts without them.</summary>
     internal static string[] BuildConfigurationCheckArguments(bool isAgent) =>

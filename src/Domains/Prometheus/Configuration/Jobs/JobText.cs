@@ -30,7 +30,7 @@ internal sealed class JobText
     public int Bytes { get; }
 
     /// <summary>
-    /// The hash that assigns the job to a file or to a promtool batch. All jobs of a monitor have the same hash, so they are never
+    /// The hash that assigns the job to a file, and to a group for promtool. All jobs of a monitor have the same hash, so they are never
     /// separated.
     /// </summary>
     public uint MonitorHash { get; }
@@ -56,7 +56,10 @@ internal sealed class JobText
 
     /// <summary>Identifies the result of <see cref="RenderConfiguration"/> without building the full text.</summary>
     public static IEnumerable<string> GetCacheKey(ConfigMapping baseConfig, IEnumerable<ConfigNode> jobs, SpecNode spec) =>
-        jobs.Select(job => Render(job).RenderForFirstShard(spec).Digest).Prepend(ShardConfiguration.RenderText(baseConfig, 0, spec));
+        ListDigests(jobs, spec).Prepend(ShardConfiguration.RenderText(baseConfig, 0, spec));
+
+    public static IEnumerable<string> ListDigests(IEnumerable<ConfigNode> jobs, SpecNode spec) =>
+        jobs.Select(job => Render(job).RenderForFirstShard(spec).Digest);
 
     private (string Text, string Digest) RenderForFirstShard(SpecNode spec)
     {
