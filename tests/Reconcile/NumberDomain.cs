@@ -144,7 +144,7 @@ internal sealed class NumberDomain(DomainServices services)
         return new(Cluster, "", "", [], steps, default, [], verdict, null) { Noun = "number" };
     }
 
-    protected override PlanForecast AnalyzeFaults(NumberDesired desired, NumberLive live, PlanForecast plan) => Analyze(plan);
+    protected override PlanForecast AddDetails(NumberDesired desired, NumberLive live, PlanForecast plan) => Analyze(plan);
 
     protected internal override object GetDecisionFacts(NumberDesired desired, NumberLive live, Decision<NumberStep> decision) => live;
 

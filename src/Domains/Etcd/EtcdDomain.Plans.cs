@@ -21,7 +21,7 @@ public sealed partial class EtcdDomain
         return warning is null ? plan : plan with { Warnings = plan.Warnings.Add(warning) };
     }
 
-    protected override PlanForecast AnalyzeFaults(EtcdDesired desired, EtcdLive live, PlanForecast plan) =>
+    protected override PlanForecast AddDetails(EtcdDesired desired, EtcdLive live, PlanForecast plan) =>
         FaultAnalysisOverride?.Invoke(desired, live, plan) ?? _faultChecks.Check(desired, live, plan, EtcdHashes.Rendered);
 
     protected override async Task<ImmutableArray<PlanForecast>> PlanAfterLossAsync(

@@ -37,6 +37,7 @@ public sealed class PrometheusDomain : ServerDomain<PrometheusDesired, Prometheu
     private readonly PrometheusAssembly _assembly;
     private readonly KubeletService? _kubelets;
     private readonly BindingWriter _bindings;
+    private readonly PrometheusCodec _codec;
 
     /// <param name="clusterKind">The manifest kind that this instance manages: Prometheus or PrometheusAgent.</param>
     public PrometheusDomain(DomainServices services, PrometheusOptions options, DocumentKind clusterKind)
@@ -60,13 +61,8 @@ public sealed class PrometheusDomain : ServerDomain<PrometheusDesired, Prometheu
         _rules = new(services.Time, services.Connections);
         _assembly = new(_promtool, Referenced, Selectable, services.Time);
         var replicas = new ReplicaObserver(View, _endpoints, ServerCertificates.FromReferences(Referenced), services.Time);
-        Observer = new(
-            services.Kubernetes,
-            View,
-            new PrometheusCodec(View, new(services.Kubernetes), services.Time),
-            replicas,
-            services.Time
-        );
+        _codec = new(View, new(services.Kubernetes), services.Time);
+        Observer = new(services.Kubernetes, View, _codec, replicas, services.Time);
         Output = new(View, PrometheusNames.ConfigurationKey, ConfigurationSecrets.MaskMessage);
         _kubelets =
             !_mode.IsAgent && options.KubeletServiceKey is { } kubelets
@@ -171,7 +167,7 @@ public sealed class PrometheusDomain : ServerDomain<PrometheusDesired, Prometheu
         new(desired.AdjustTo(live), live, PrometheusHashes.Rendered);
 
     protected override ServerRendering CreateRendering(PrometheusComparison context) =>
-        new PrometheusObjects(context.Desired, context.Live, Output);
+        new PrometheusObjects(context.Desired, context.Live, Output) { OnStoring = _codec.RememberStored };
 
     protected override ServerStateDrift CreateDriftDetection(PrometheusComparison context) => new PrometheusDrift(context);
 
@@ -191,9 +187,10 @@ public sealed class PrometheusDomain : ServerDomain<PrometheusDesired, Prometheu
         string? note
     )
     {
-        // Do not write status.bindings while prometheus-operator manages the Prometheus, because prometheus-operator writes that field
-        // itself.
-        if (live.OtherOperator is null && live.Rendered.Files is not null)
+        // Thousands of status writes would compete with the reload that follows a publication. prometheus-operator writes status.bindings
+        // itself for as long as it manages the Prometheus.
+        var isReloadNext = decision is Decision<ServerStep>.Act { Step: ServerStep.Publish } && note is null;
+        if (!isReloadNext && live.OtherOperator is null && live.Rendered.Files is not null)
         {
             _bindings.Enqueue(desired.Cluster, live.Rendered.Selection);
         }
@@ -203,6 +200,9 @@ public sealed class PrometheusDomain : ServerDomain<PrometheusDesired, Prometheu
 
     protected override PlanForecast Plan(PrometheusDesired desired, PrometheusLive live) =>
         PrometheusForecast.ComputeForecast(desired.AdjustTo(live), live);
+
+    protected override PlanForecast AddDetails(PrometheusDesired desired, PrometheusLive live, PlanForecast plan) =>
+        PrometheusForecast.AddDiffs(plan, live);
 
     /// <summary>
     /// Captures the observed state and the plan of a reconcile pass for recording. Manifests and configurations are omitted, because they

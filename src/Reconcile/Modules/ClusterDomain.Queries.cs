@@ -154,8 +154,8 @@ public abstract partial class ClusterDomain<TDesired, TLive, TStep>
 
         var analyzedPlan = Guard.Run(
             desired,
-            () => AnalyzeFaults(desired, live, plan),
-            cause => plan.WithWarning($"the effect of a fault during the change is unknown, because the analysis failed with {cause}")
+            () => AddDetails(desired, live, plan),
+            cause => plan.WithWarning($"the plan lacks its diffs or the effects of faults, because the analysis failed with {cause}")
         );
         return DescribeUnresponsive(live) is { } note ? analyzedPlan.WithWarning(note) : analyzedPlan;
     }

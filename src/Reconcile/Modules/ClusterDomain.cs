@@ -225,8 +225,11 @@ public abstract partial class ClusterDomain<TDesired, TLive, TStep>(DomainServic
     /// </summary>
     protected abstract PlanForecast Plan(TDesired desired, TLive live);
 
-    /// <summary>Adds <see cref="PlanForecast.Faults"/> to a plan that a user requested. If this method throws, the plan is kept.</summary>
-    protected virtual PlanForecast AnalyzeFaults(TDesired desired, TLive live, PlanForecast plan) => plan;
+    /// <summary>
+    /// Adds the expensive parts of a plan that a user requested, such as <see cref="PlanForecast.Faults"/> and text diffs. If this method
+    /// throws, the plan is kept.
+    /// </summary>
+    protected virtual PlanForecast AddDetails(TDesired desired, TLive live, PlanForecast plan) => plan;
 
     /// <summary>Returns the names of members that are running but unresponsive.</summary>
     protected virtual IEnumerable<string> ListUnresponsive(TLive live) => [];

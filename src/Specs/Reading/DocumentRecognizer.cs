@@ -46,12 +46,18 @@ public sealed partial class DocumentRecognizer(ImmutableArray<DocumentKind> kind
     /// <param name="needsKind">The result of <see cref="NeedsKind"/> for the manifest's text.</param>
     public bool IsForeign(YamlMapping root, bool needsKind)
     {
-        if (root["apiVersion"] is not YamlScalar version || IsOwnGroup(version.Text) || IsMisspelledGroup(version.Text))
+        if (root["apiVersion"] is not YamlScalar version || IsOwnGroup(version.Text))
         {
             return false;
         }
 
-        var groupKinds = kinds.Where(kind => kind.ApiGroup == GetGroup(version.Text));
+        var group = GetGroup(version.Text);
+        var groupKinds = kinds.Where(kind => kind.ApiGroup == group);
+        if (!groupKinds.Any() && IsMisspelledGroup(version.Text))
+        {
+            return false;
+        }
+
         if ((root["kind"] as YamlScalar)?.Text is not { } name)
         {
             return !needsKind && !groupKinds.Any();

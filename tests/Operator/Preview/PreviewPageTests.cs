@@ -82,7 +82,8 @@ public sealed class PreviewPageTests
             model.Advance,
             (_, _) => []
         );
-        return PrometheusForecast.ComputeForecast(desired with { Document = after }, await WithFilesAsync(running.End, after));
+        var live = await WithFilesAsync(running.End, after);
+        return PrometheusForecast.AddDiffs(PrometheusForecast.ComputeForecast(desired with { Document = after }, live), live);
     }
 
     private static async Task<PrometheusLive> WithFilesAsync(PrometheusLive live, PrometheusDocument document) =>

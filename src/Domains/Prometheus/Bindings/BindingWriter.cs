@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Net;
 using System.Text.Json.Nodes;
+using System.Text.Json.Serialization;
 using GitOpsOperator.Domains.Prometheus.Spec;
 using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Drift.Owners;
@@ -25,6 +26,9 @@ public sealed partial class BindingWriter(
     ILogger<BindingWriter> logger
 )
 {
+    /// <summary>A lone request spends most of its CPU time on waking threads.</summary>
+    private const int MaxParallelWrites = 8;
+
     /// <summary>
     /// The delay before the operator retries after the API server rejects a status write for a resource kind. An administrator may grant
     /// the missing permission in the meantime.
@@ -73,43 +77,62 @@ public sealed partial class BindingWriter(
     {
         // If a resource exists both in Git and in the cluster, only the Git version was evaluated.
         var resultsByName = selection.Where(item => item.Location == SelectableObjects.LocationText).ToLookup(item => item.Name);
-        foreach (var (kind, item) in objects.Items)
+        foreach (var batch in ListUpdates().Chunk(MaxParallelWrites))
         {
-            var key = $"{kind} {item.Metadata.NamespaceProperty}/{item.Metadata.Name}";
-            var result = resultsByName[key].FirstOrDefault();
-            var bindings = WorkloadBindings.ComputeUpdate(item.Status, prometheus, result, item.Metadata.Generation ?? 0, time.GetUtcNow());
-            if (bindings is null || IsRefused(kind))
+            if (!leadership.IsLeader || !await TryWriteBatchAsync(batch, cancellationToken))
             {
-                continue;
-            }
-
-            if (!leadership.IsLeader)
-            {
-                return;
-            }
-
-            try
-            {
-                if (await TryPatchStatusAsync(kind, item, bindings, cancellationToken) is { } refusal)
-                {
-                    _rejectionTimes[kind] = time.GetTimestamp();
-                    LogRefused(kind, refusal);
-                }
-
-                _failing = false;
-            }
-            catch (Exception exception)
-                when (exception is HttpOperationException or HttpRequestException or IOException || IsTimeout(exception))
-            {
-                if (!_failing)
-                {
-                    LogFailed(key, (exception as HttpOperationException)?.Response.Content ?? exception.Message);
-                }
-
-                _failing = true;
                 return;
             }
         }
+
+        IEnumerable<Update> ListUpdates()
+        {
+            foreach (var (kind, item) in objects.Items.Where(entry => !IsRefused(entry.Kind)))
+            {
+                var result = resultsByName[$"{kind} {ObjectKey.From(item)}"].FirstOrDefault();
+                var generation = item.Metadata.Generation ?? 0;
+                if (WorkloadBindings.ComputeUpdate(item.Status, prometheus, result, generation, time.GetUtcNow()) is { } bindings)
+                {
+                    yield return new(kind, item, bindings);
+                }
+            }
+        }
+    }
+
+    /// <returns>False if the API server is unavailable.</returns>
+    private async Task<bool> TryWriteBatchAsync(Update[] batch, CancellationToken cancellationToken)
+    {
+        var writes = Array.ConvertAll(batch, update => TryPatchStatusAsync(update, cancellationToken));
+        try
+        {
+            var refusals = await Task.WhenAll(writes);
+            foreach (var (update, refusal) in batch.Zip(refusals))
+            {
+                if (refusal is not null && !IsRefused(update.Kind))
+                {
+                    _rejectionTimes[update.Kind] = time.GetTimestamp();
+                    LogRefused(update.Kind, refusal);
+                }
+            }
+
+            _failing = false;
+        }
+        catch (Exception exception)
+            when (exception is HttpOperationException or HttpRequestException or IOException || IsTimeout(exception))
+        {
+            if (!_failing)
+            {
+                var failed = batch[Array.FindIndex(writes, write => !write.IsCompletedSuccessfully)];
+                LogFailed(
+                    $"{failed.Kind} {ObjectKey.From(failed.Item)}",
+                    (exception as HttpOperationException)?.Response.Content ?? exception.Message
+                );
+            }
+
+            _failing = true;
+        }
+
+        return !_failing;
 
         bool IsTimeout(Exception error) => error is OperationCanceledException && !cancellationToken.IsCancellationRequested;
     }
@@ -118,8 +141,10 @@ public sealed partial class BindingWriter(
         _rejectionTimes.TryGetValue(kind, out var rejectedAt) && time.GetElapsedTime(rejectedAt) < RetryDelay;
 
     /// <returns>The reason that the status of this kind cannot be written, or null if it is writable.</returns>
-    private async Task<string?> TryPatchStatusAsync(string kind, CustomObject item, JsonArray bindings, CancellationToken cancellationToken)
+    private async Task<string?> TryPatchStatusAsync(Update update, CancellationToken cancellationToken)
     {
+        var (kind, item, bindings) = update;
+
         // Other controllers also write to status.bindings, so the patch is conditional on the observed resourceVersion.
         var patch = new JsonObject
         {
@@ -129,7 +154,7 @@ public sealed partial class BindingWriter(
         var resourceKind = MonitoringKind.InCluster.First(candidate => candidate.Name == kind);
         try
         {
-            var response = await client.CustomObjects.PatchNamespacedCustomObjectStatusAsync<CustomObject>(
+            var response = await client.CustomObjects.PatchNamespacedCustomObjectStatusAsync<PatchedObject>(
                 new V1Patch(patch.ToJsonString(), V1Patch.PatchType.MergePatch),
                 resourceKind.ApiGroup,
                 resourceKind.Version,
@@ -153,6 +178,15 @@ public sealed partial class BindingWriter(
         {
             return objects.Items.Any(candidate => candidate.Item == item) ? "the CRD has no status subresource" : null;
         }
+    }
+
+    private sealed record Update(string Kind, CustomObject Item, JsonArray Bindings);
+
+    /// <summary>The response to a write, without the spec and the metadata, which take most of the time to parse.</summary>
+    private sealed class PatchedObject
+    {
+        [JsonPropertyName("status")]
+        public JsonObject? Status { get; set; }
     }
 
     [LoggerMessage(

@@ -38,10 +38,20 @@ public static class WorkloadBindings
             return ownBinding is null ? null : WithoutBinding(bindings, ownBinding);
         }
 
+        var isAccepted = selection.Error is null ? "True" : "False";
+        var hasSameStatus = GetText(liveCondition, "status") == isAccepted;
+        var hasSameError =
+            GetText(liveCondition, "message") == selection.Error
+            && GetText(liveCondition, "reason") == (selection.Error is null ? null : Invalid);
+        if (hasSameStatus && hasSameError && GetGeneration(liveCondition) == generation)
+        {
+            return null;
+        }
+
         var condition = new JsonObject
         {
             ["type"] = Accepted,
-            ["status"] = selection.Error is null ? "True" : "False",
+            ["status"] = isAccepted,
             ["observedGeneration"] = generation,
         };
         if (selection.Error is { } error)
@@ -50,14 +60,6 @@ public static class WorkloadBindings
             condition["message"] = error;
         }
 
-        var before = liveCondition?.DeepClone() as JsonObject;
-        before?.Remove("lastTransitionTime");
-        if (JsonNode.DeepEquals(before, condition))
-        {
-            return null;
-        }
-
-        var hasSameStatus = GetText(liveCondition, "status") == GetText(condition, "status");
         var keptTime = hasSameStatus ? GetText(liveCondition, "lastTransitionTime") : null;
         condition["lastTransitionTime"] = keptTime ?? DriftTime.ToText(now);
         var newBindings = WithoutBinding(bindings, ownBinding);
@@ -85,6 +87,9 @@ public static class WorkloadBindings
 
     private static string GetResourceName(ClusterKey prometheus) =>
         PrometheusMode.FromKey(prometheus).IsAgent ? "prometheusagents" : "prometheuses";
+
+    private static long? GetGeneration(JsonNode? condition) =>
+        condition?["observedGeneration"] is JsonValue value && value.TryGetValue<long>(out var generation) ? generation : null;
 
     private static string? GetText(JsonNode? node, string field) => (node as JsonObject)?[field]?.ToString();
 }

@@ -87,10 +87,11 @@ public sealed class PrometheusHealth(PrometheusEndpoints endpoints, bool isAgent
         var names = live
             .Rendered.Selection.Where(item => item.IsIncluded)
             .Select(item => item.Name)
-            .Concat(live.Confirmed?.Sources?.Keys ?? []);
+            .Concat(live.Confirmed?.Sources?.Keys ?? [])
+            .Where(name => name.StartsWith(MonitoringKind.PrometheusRule.Name, StringComparison.Ordinal));
         foreach (var resource in names.OrderBy(name => name.IndexOf('/', StringComparison.Ordinal)))
         {
-            if (resource.Split(' ', '/') is [var kind, var namespaceName, var name] && kind == MonitoringKind.PrometheusRule.Name)
+            if (resource.Split(' ', '/') is [_, var namespaceName, var name])
             {
                 rules.TryAdd($"{namespaceName}-{name}.yaml", resource);
                 rules.TryAdd($"{namespaceName}_{name}.yaml", resource);

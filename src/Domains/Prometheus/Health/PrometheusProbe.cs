@@ -79,7 +79,8 @@ public sealed class PrometheusProbe(PrometheusEndpoints endpoints, bool isAgent)
             return null;
         }
 
-        var scrapes = metrics.ListSeries(Targets).Sum(series => series.Value) switch
+        var targetCounts = metrics.ListSeries(Targets).ToList();
+        var scrapes = targetCounts.Sum(series => series.Value) switch
         {
             0 => [],
             <= MaxListedTargets => await endpoints.ListScrapesAsync(address, cancellationToken),
@@ -88,7 +89,7 @@ public sealed class PrometheusProbe(PrometheusEndpoints endpoints, bool isAgent)
         CheckSample?[] samples =
         [
             isAgent ? null : SampleRules(work),
-            SampleTargets(work, metrics),
+            SampleTargets(work, targetCounts),
             ScrapeSampler.Sample(work.Jobs, scrapes, metrics[LoadedAt]),
             RemoteWriteSampler.Sample(metrics),
         ];
@@ -149,9 +150,9 @@ public sealed class PrometheusProbe(PrometheusEndpoints endpoints, bool isAgent)
     private static string IdentifyRule(UnhealthyRule rule) => $"{rule.Group}\n{rule.Name}";
 
     /// <summary>Prometheus 2.42 has no series for a job that has discovered nothing, so the jobs come from the configuration.</summary>
-    private static CheckSample SampleTargets(LoadedWork work, ScrapedValues metrics)
+    private static CheckSample SampleTargets(LoadedWork work, List<MetricSeries> targetCounts)
     {
-        var jobsWithTargets = metrics.ListSeries(Targets).Where(series => series.Value > 0).Select(series => series["scrape_job"]);
+        var jobsWithTargets = targetCounts.Where(series => series.Value > 0).Select(series => series["scrape_job"]);
         var healthyMonitors = work
             .Jobs.Intersect(jobsWithTargets)
             .Select(RenderingWithValues.FindMonitor)

@@ -35,7 +35,7 @@ public static class ConfirmedFiles
         var data = new Dictionary<string, byte[]>();
         if (confirmed is not null)
         {
-            data[FilesKey] = ResultCache.For(confirmed).GetOrCompute(FilesKey, inputs: null, () => Compress(ToStored(confirmed)));
+            data[FilesKey] = Pack(confirmed);
         }
 
         if (rejected is not null)
@@ -50,6 +50,10 @@ public static class ConfirmedFiles
 
         return data;
     }
+
+    /// <summary>Returns the content of the Secret's <see cref="FilesKey"/> entry.</summary>
+    public static byte[] Pack(PrometheusFiles files) =>
+        ResultCache.For(files).GetOrCompute(FilesKey, inputs: null, () => Compress(ToStored(files)));
 
     /// <summary>Returns the last known good files, or null if they are missing or unreadable. A rollback requires these files.</summary>
     /// <param name="findSecret">Looks up another Secret in the same namespace (see <see cref="ChunkedSecret"/>).</param>

@@ -38,27 +38,37 @@ internal sealed class PrometheusCodec(KubernetesView view, UpstreamSets upstream
         };
     }
 
+    /// <summary>Spares the next observation from decompressing the files that the operator is about to store.</summary>
+    public void RememberStored(PrometheusFiles files) => Remember(ComputeDigest(ConfirmedFiles.Pack(files)), files);
+
     private PrometheusFiles? ReadConfirmed(V1Secret secret, Func<string, V1Secret?> findSecret)
     {
-        var digest = Convert.ToHexString(SHA256.HashData(ChunkedSecret.Read(secret, ConfirmedFiles.FilesKey, findSecret) ?? []));
+        var digest = ComputeDigest(ChunkedSecret.Read(secret, ConfirmedFiles.FilesKey, findSecret) ?? []);
         if (_confirmed.TryGetValue(digest, out var entry) && entry.TryGetTarget(out var cached))
         {
             return cached;
         }
 
+        var files = ConfirmedFiles.Read(secret, findSecret);
+        if (files is not null)
+        {
+            Remember(digest, files);
+        }
+
+        return files;
+    }
+
+    private void Remember(string digest, PrometheusFiles files)
+    {
         foreach (var released in _confirmed.Where(candidate => !candidate.Value.TryGetTarget(out _)))
         {
             _confirmed.TryRemove(released);
         }
 
-        var files = ConfirmedFiles.Read(secret, findSecret);
-        if (files is not null)
-        {
-            _confirmed[digest] = new(files);
-        }
-
-        return files;
+        _confirmed[digest] = new(files);
     }
+
+    private static string ComputeDigest(byte[] storedBytes) => Convert.ToHexString(SHA256.HashData(storedBytes));
 
     public override ShardLive ReadShard(OwnObjects objects, PrometheusLive live, ServersDesired desired, int index)
     {

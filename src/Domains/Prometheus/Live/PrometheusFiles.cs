@@ -67,6 +67,12 @@ public sealed record PrometheusFiles(ImmutableArray<MarkedText> Shards, Immutabl
         return IsNewShard(shard) ? JobsOfNewShards : Jobs;
     }
 
+    /// <summary>Returns the texts that contain scrape jobs, without the job files that <c>except</c> also has.</summary>
+    public IEnumerable<string> ListJobTexts(PrometheusFiles? except) =>
+        Jobs.ExceptBy(except?.Jobs.Select(file => file.Digest) ?? [], file => file.Digest)
+            .Select(file => file.Text)
+            .Prepend(Shards[0].Text);
+
     /// <summary>
     /// Returns true if a shard was just added. Such a shard already uses the new shard count, while the first shard still uses the old
     /// count.

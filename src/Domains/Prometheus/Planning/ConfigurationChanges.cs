@@ -12,8 +12,8 @@ public static partial class ConfigurationChanges
 {
     public static ImmutableArray<string> ListChanges(PrometheusFiles previous, PrometheusFiles desired)
     {
-        var jobsBefore = ListJobNames(previous);
-        var jobsAfter = ListJobNames(desired);
+        var jobsBefore = ListJobNames(previous, except: desired);
+        var jobsAfter = ListJobNames(desired, except: previous);
         var rulesBefore = GetRuleFiles(previous);
         var rulesAfter = GetRuleFiles(desired);
         var changedRules = rulesAfter.Where(file => rulesBefore.TryGetValue(file.Key, out var text) && text != file.Value);
@@ -32,11 +32,10 @@ public static partial class ConfigurationChanges
         ];
     }
 
-    private static HashSet<string> ListJobNames(PrometheusFiles files) =>
+    private static HashSet<string> ListJobNames(PrometheusFiles files, PrometheusFiles except) =>
         [
             .. files
-                .Jobs.Select(jobs => jobs.Text)
-                .Prepend(files.Shards[0].Text)
+                .ListJobTexts(except)
                 .SelectMany(text => JobName().Matches(text))
                 .Select(match => match.Groups[1].Value)
                 .Where(job => !job.StartsWith(PrometheusMarkers.JobPrefix, StringComparison.Ordinal)),

@@ -25,10 +25,15 @@ public static class PrometheusForecast
                         .. ThanosAdvice.ListWarnings(desired, live),
                         .. ShardingAdvice.ListZoneChangeWarnings(desired, live),
                     ]
-            ) with
-        {
-            Diffs = live is { Confirmed: { } confirmed, Rendered.Files: { } files } ? ConfigurationDiff.ComputeDiffs(confirmed, files) : [],
-        };
+            );
+
+    public static PlanForecast AddDiffs(PlanForecast plan, PrometheusLive live) =>
+        live is { Confirmed: { } confirmed, Rendered.Files: { } files }
+            ? plan with
+            {
+                Diffs = ConfigurationDiff.ComputeDiffs(confirmed, files),
+            }
+            : plan;
 
     internal static ServerFacts CaptureFacts(PrometheusDesired desired, PrometheusLive live, Decision<ServerStep> decision) =>
         Create(desired, live, PrometheusHashes.Rendered)

@@ -31,6 +31,19 @@ internal static class WrittenFiles
             ? PrometheusRendering.RenderJobs(desired, files, shard.Index, index, generation ?? shard.AdditionalFiles[index].Generation)
             : null;
 
+    /// <summary>Returns the values on which the content of a job Secret depends, or null if the content is unknown.</summary>
+    public static object? FindJobInputs(PrometheusLive live, ShardLive shard, int index)
+    {
+        if (FindPublishedFiles(shard, live) is not { } files)
+        {
+            return null;
+        }
+
+        var jobs = files.GetJobs(shard.Index);
+        var generation = shard.AdditionalFiles[index].Generation;
+        return (jobs.ElementAtOrDefault(index)?.Digest, jobs.Length, generation, files.Settings?.Spec, files.IsNewShard(shard.Index));
+    }
+
     /// <summary>Returns a rule ConfigMap as the operator wrote it, or null if the ConfigMap is missing or its content is unknown.</summary>
     public static V1ConfigMap? RenderRules(PrometheusDesired desired, PrometheusLive live, int index, string? generation = null) =>
         live.RuleDigests[index] is { } digest

@@ -17,8 +17,9 @@ internal static partial class SelectedResourceReports
         var files = live.Rendered.Files;
         var isAllActive = activeFiles is not null && activeFiles.Digest == files?.Digest;
         var isFallbackActive = activeFiles is not null && activeFiles.Digest == live.Rendered.Fallback?.Digest;
-        var activeTexts = activeFiles is null || isAllActive ? null : IndexTexts(activeFiles);
-        var desiredTexts = activeTexts is null || files is null ? null : IndexTexts(files);
+        var isChanging = activeFiles is not null && !isAllActive;
+        var activeTexts = isChanging ? IndexTexts(activeFiles!, except: isFallbackActive ? null : files) : null;
+        var desiredTexts = isChanging && files is not null ? IndexTexts(files, except: activeFiles) : null;
         foreach (var item in live.Rendered.Selection)
         {
             var isLoaded = isAllActive || HasCurrentText(item);
@@ -26,8 +27,17 @@ internal static partial class SelectedResourceReports
             yield return new(item.Name, item.Location, isActive, DescribeState(desired, item, isLoaded));
         }
 
-        bool HasCurrentText(SelectedObject item) =>
-            FindText(activeTexts, item) is { Length: > 0 } text && (isFallbackActive || text == FindText(desiredTexts, item));
+        bool HasCurrentText(SelectedObject item)
+        {
+            if (FindText(activeTexts, item) is { Length: > 0 } text)
+            {
+                return isFallbackActive || text == FindText(desiredTexts, item);
+            }
+
+            // A monitor in an unchanged job file is in neither index.
+            var isInNeitherIndex = desiredTexts is not null && !isFallbackActive && FindText(desiredTexts, item) is null;
+            return isInNeitherIndex && activeFiles?.Sources?.ContainsKey(item.Name) != false;
+        }
     }
 
     private static string DescribeState(PrometheusDesired desired, SelectedObject item, bool isLoaded)
@@ -65,14 +75,13 @@ internal static partial class SelectedResourceReports
             : texts?.GetValueOrDefault(item.Name);
 
     /// <summary>Returns the rendered jobs keyed by monitor, and the rule files keyed by file name.</summary>
-    private static Dictionary<string, string> IndexTexts(PrometheusFiles files)
+    private static Dictionary<string, string> IndexTexts(PrometheusFiles files, PrometheusFiles? except)
     {
         var texts = files
             .Rules.SelectMany(map => map.Files)
             .Where(file => file.Key != RuleFile.MarkerFile)
             .ToDictionary(StringComparer.Ordinal);
-        var jobTexts = files.Jobs.Select(jobs => jobs.Text).Prepend(files.Shards[0].Text);
-        foreach (var job in jobTexts.SelectMany(text => JobStart().Split(text).Skip(1)))
+        foreach (var job in files.ListJobTexts(except).SelectMany(text => JobStart().Split(text).Skip(1)))
         {
             var jobName = job[..Math.Max(0, job.IndexOf('\n', StringComparison.Ordinal))];
             if (RenderingWithValues.FindMonitor(jobName) is { } monitor)

@@ -9,12 +9,23 @@ namespace GitOpsOperator.Domains.Prometheus.Steps;
 /// <param name="desired">The desired state, in which the pods mount all required configuration and rule files.</param>
 internal sealed class PrometheusObjects(PrometheusDesired desired, PrometheusLive live, ProcessOutput output) : ServerRendering
 {
+    /// <summary>Receives the last known good files before they are stored.</summary>
+    public Action<PrometheusFiles>? OnStoring { get; init; }
+
     public override V1Service GoverningService => PrometheusRendering.RenderGoverningService(desired, live.ServiceHash);
 
     public override Workload CreateWorkload(int shard) => PrometheusRendering.CreateWorkload(desired, shard);
 
-    public override IEnumerable<V1Secret> RenderStateSecrets(ServersLive live, Func<string, V1Secret?> findSecret) =>
-        ChunkedSecret.SplitEntry(PrometheusRendering.RenderConfirmed(desired, (PrometheusLive)live), ConfirmedFiles.FilesKey, findSecret);
+    public override IEnumerable<V1Secret> RenderStateSecrets(ServersLive live, Func<string, V1Secret?> findSecret)
+    {
+        var state = (PrometheusLive)live;
+        if (state.Confirmed is { } files)
+        {
+            OnStoring?.Invoke(files);
+        }
+
+        return ChunkedSecret.SplitEntry(PrometheusRendering.RenderConfirmed(desired, state), ConfirmedFiles.FilesKey, findSecret);
+    }
 
     public override V1Secret? RenderPublished(ShardLive shard, string? generation) =>
         WrittenFiles.RenderConfiguration(desired, live, shard, generation);
@@ -28,7 +39,10 @@ internal sealed class PrometheusObjects(PrometheusDesired desired, PrometheusLiv
                 desired.Names.GetJobSecret(shard.Index, jobs.Index),
                 jobs.Item.Digest,
                 generation => WrittenFiles.RenderJobs(desired, live, shard, jobs.Index, generation)
-            ),
+            )
+            {
+                Inputs = WrittenFiles.FindJobInputs(live, shard, jobs.Index),
+            },
             .. configurations,
             .. from digest in live.RuleDigests.Index()
             select new MountedFiles(

@@ -138,12 +138,13 @@ public sealed class ServerExpectedObjects(ServerComparison context, ServerRender
     private ExpectedObject ExpectFiles(MountedFiles files)
     {
         var isConfirmed = context.Live.PublishedDigest == context.Live.Confirmed!.Digest;
+        var inputs = files.Inputs ?? (isConfirmed ? context.Live.PublishedDigest : null);
         return new(files.Kind, files.Name, _ => files.Render(Generation))
         {
             HoldsFiles = true,
             IsIncomplete = files.Digest is null,
             WhenMissing = files.IsRequired ? "recreated" : null,
-            Inputs = isConfirmed ? (context.Desired, context.Live.PublishedDigest, files.Digest) : null,
+            Inputs = inputs is null ? null : (context.Desired, inputs, files.Digest),
         };
     }
 }
@@ -157,4 +158,8 @@ public sealed record MountedFiles(
     string? Digest,
     Func<string?, IKubernetesObject<V1ObjectMeta>?> Render,
     bool IsRequired = true
-);
+)
+{
+    /// <summary>The values on which the content depends. If null, a change to any file of the cluster repeats the comparison.</summary>
+    public object? Inputs { get; init; }
+}

@@ -64,6 +64,21 @@ public sealed class ObservationTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Remembered_files_are_used_only_while_the_Secret_contains_them()
+    {
+        var codec = Codec;
+        PrometheusFiles? ReadConfirmed(PrometheusCodec reader) => reader.ReadState(new(_cluster.View, _desired), _desired.Names).Confirmed;
+        var stored = (await RunningAsync(_desired)).Confirmed!;
+        var neverStored = stored with { RedactedText = "other" };
+
+        codec.RememberStored(stored);
+        codec.RememberStored(neverStored);
+
+        Assert.Same(stored, ReadConfirmed(codec));
+        Assert.Equal(ConfirmedFiles.Pack(stored), ConfirmedFiles.Pack(ReadConfirmed(Codec)!));
+    }
+
+    [Fact]
     public async Task Shard_is_observed_and_adopted_if_only_its_pods_remain()
     {
         await _cluster.OrphanPodsAsync(_desired.Names, shard: 1);

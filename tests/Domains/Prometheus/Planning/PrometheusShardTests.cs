@@ -97,7 +97,8 @@ public sealed class PrometheusShardTests
     public async Task Plan_includes_the_configuration_diff()
     {
         var faster = Desired("replicas: 1\nserviceMonitorSelector: {}\nscrapeInterval: 10s");
-        var plan = PrometheusForecast.ComputeForecast(faster, await (await RunningAsync(OneShard)).SeenByAsync(faster));
+        var live = await (await RunningAsync(OneShard)).SeenByAsync(faster);
+        var plan = PrometheusForecast.AddDiffs(PrometheusForecast.ComputeForecast(faster, live), live);
 
         var diff = Assert.Single(plan.Diffs);
         Assert.Equal("global", diff.Title);

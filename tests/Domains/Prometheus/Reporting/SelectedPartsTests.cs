@@ -53,6 +53,26 @@ public sealed class SelectedPartsTests
     }
 
     [Fact]
+    public async Task Monitor_in_an_unchanged_job_file_stays_active_while_another_file_changes()
+    {
+        var live = await PrometheusScene.RunningAsync(Before);
+        var files = live.Confirmed!;
+        PrometheusFiles Split(string interval) =>
+            files with
+            {
+                Shards = [new(interval, "scrape_config_files: []")],
+                Jobs = [CreateJobFile("api", interval), CreateJobFile("web", "30s")],
+            };
+
+        live = live with { Confirmed = Split("30s"), Rendered = live.Rendered with { Files = Split("45s") } };
+
+        Assert.Equal([true, false, true], SelectedResourceReports.CreateReports(Before, live).Select(report => report.IsActive));
+
+        static MarkedJobs CreateJobFile(string monitor, string interval) =>
+            new(monitor + interval, $"scrape_configs:\n- job_name: serviceMonitor/monitoring/{monitor}/0\n  scrape_interval: {interval}\n");
+    }
+
+    [Fact]
     public async Task Invalid_resource_appears_in_the_conditions_with_file_and_line()
     {
         var live = await PrometheusScene.RunningAsync(Before);
