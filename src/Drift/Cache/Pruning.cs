@@ -19,10 +19,7 @@ public static class Pruning
         where T : class, IKubernetesObject<V1ObjectMeta>
     {
         item.Metadata.ManagedFields = item.Metadata.ManagedFields?.Where(entry => entry.Subresource != "status").ToList();
-        foreach (var entry in item.Metadata.ManagedFields ?? [])
-        {
-            entry.FieldsV1 = SharedFieldSets.Deduplicate(entry.FieldsV1);
-        }
+        SharedParts.ShareParts(item);
 
         return item;
     }
@@ -36,7 +33,7 @@ public static class Pruning
         where T : class, IKubernetesObject<V1ObjectMeta>, new()
     {
         var metadata = item.Metadata;
-        return new T
+        var stub = new T
         {
             Metadata = new()
             {
@@ -55,6 +52,8 @@ public static class Pruning
                     : null,
             },
         };
+        SharedParts.ShareMetadata(stub.Metadata);
+        return stub;
     }
 
     private static Dictionary<string, string>? SelectOperatorLabels(IDictionary<string, string>? labels)

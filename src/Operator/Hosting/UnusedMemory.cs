@@ -3,16 +3,13 @@ using System.Runtime.InteropServices;
 namespace GitOpsOperator.Operator.Hosting;
 
 /// <summary>
-/// Returns unused memory to the operating system whenever the process has grown. A large change leaves as much garbage as there are live
-/// objects, and an idle process allocates too little to trigger a full garbage collection. The runtime also ignores the native memory of
-/// discarded certificates.
+/// Returns unused memory to the operating system after startup, and whenever the process has grown. A large change leaves as much garbage
+/// as there are live objects, and an idle process allocates too little to trigger a full garbage collection. The runtime also ignores the
+/// native memory of discarded certificates.
 /// </summary>
 internal static class UnusedMemory
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(10);
-
-    /// <summary>Small installations never reach this size, which includes the program files.</summary>
-    private const long MinBytes = 256 << 20;
 
     /// <summary>The growth since the last collection that triggers the next one. It exceeds the garbage of idle passes.</summary>
     private const long GrowthBytes = 48 << 20;
@@ -23,7 +20,7 @@ internal static class UnusedMemory
     public static async Task ReleasePeriodicallyAsync(CancellationToken cancellationToken)
     {
         using var timer = new PeriodicTimer(Interval);
-        var (residentLimit, allocationLimit) = (MinBytes, MaxUncollectedBytes);
+        var (residentLimit, allocationLimit) = (0L, MaxUncollectedBytes);
         while (await timer.WaitForNextTickAsync(cancellationToken))
         {
             if (Environment.WorkingSet > residentLimit || GC.GetTotalAllocatedBytes() > allocationLimit)
@@ -32,7 +29,7 @@ internal static class UnusedMemory
                 TrimNativeHeap();
 
                 // A collection takes time in proportion to the heap, so a larger heap may grow further.
-                residentLimit = Environment.WorkingSet + GrowthBytes + (GC.GetTotalMemory(forceFullCollection: false) / 4);
+                residentLimit = Environment.WorkingSet + GrowthBytes + (GC.GetTotalMemory(forceFullCollection: false) / 16);
                 allocationLimit = GC.GetTotalAllocatedBytes() + MaxUncollectedBytes;
             }
         }

@@ -1,3 +1,5 @@
+using System.Security.Cryptography;
+using System.Text;
 using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Reconcile.Caching;
 using GitOpsOperator.Reconcile.Deciding;
@@ -37,8 +39,9 @@ public sealed class PodPreflight(IKubernetes client, TimeProvider time, Proposed
 
         var (next, current) = pod;
         var currentPod = current?.Spec is null ? null : NewPod.Render(current);
+        var inputs = KubernetesJson.Serialize(new object?[] { next.Set.Spec.VolumeClaimTemplates, NewPod.Render(next.Set), currentPod });
         return _results.GetAsync(
-            KubernetesJson.Serialize(new object?[] { next.Set.Spec.VolumeClaimTemplates, NewPod.Render(next.Set), currentPod }),
+            Convert.ToHexString(SHA256.HashData(Encoding.UTF8.GetBytes(inputs))),
             () => FindRejectionAsync(next, currentPod),
             maxWait ?? DefaultWait,
             pending: PodCheck.CreatePending("the API server or an admission webhook did not respond"),

@@ -4,7 +4,9 @@ using System.Text.Json.Nodes;
 using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Drift.Ledger;
 using GitOpsOperator.Drift.Owners;
+using GitOpsOperator.Reconcile.Approvals;
 using GitOpsOperator.Reconcile.Reporting;
+using GitOpsOperator.Reconcile.Writing;
 using k8s.Autorest;
 using k8s.Models;
 
@@ -25,13 +27,13 @@ internal sealed class MirroredObject(
     private readonly DriftLedger _ledger = new(new(), time);
     private AppliedValue? _spec;
 
-    /// <summary>The last applied status if the API server stored a different value, otherwise null.</summary>
-    private AppliedValue? _status;
+    /// <summary>Identifies the last applied status if the API server stored a different value. Otherwise, it is null.</summary>
+    private (string Applied, string Stored)? _statusDigests;
 
     /// <summary>
-    /// The cluster report that was last written to the custom resource, and a copy of the resource from before that write.
+    /// The cluster report that was last written to the custom resource, and the resource's version from before that write.
     /// </summary>
-    private (ClusterReport Report, CustomObject? Live)? _lastWrite;
+    private (ClusterReport Report, string? Version)? _lastWrite;
 
     /// <summary>The manual edits to the resource. Any thread may read this property.</summary>
     public ImmutableArray<DriftEntry> ManualEdits => _ledger.Entries;
@@ -40,15 +42,14 @@ internal sealed class MirroredObject(
     /// <param name="live">The cached resource, or null if the resource does not exist.</param>
     public async Task PublishReportAsync(ClusterReport report, string repository, CustomObject? live, CancellationToken cancellationToken)
     {
-        var isUnchanged =
-            _lastWrite is var (lastReport, before) && ReferenceEquals(live, before) && report.EqualsIgnoringFigures(lastReport);
+        var version = live?.Metadata.ResourceVersion;
+        var isUnchanged = _lastWrite is var (lastReport, lastVersion) && version == lastVersion && report.EqualsIgnoringFigures(lastReport);
         if (isUnchanged && ManualEdits.IsEmpty)
         {
             // Skip unchanged clusters, so that a change to one cluster does not trigger a thousand comparisons.
             return;
         }
 
-        var original = live;
         if (CustomResourceRenderer.Render(report, kind, owner, repository) is { } desired)
         {
             live =
@@ -62,7 +63,7 @@ internal sealed class MirroredObject(
             await WriteStatusAsync(report, live, cancellationToken);
         }
 
-        _lastWrite = (report, original);
+        _lastWrite = (report, version);
     }
 
     /// <summary>
@@ -155,17 +156,17 @@ internal sealed class MirroredObject(
         // Reading a JsonObject expands it into nodes that take several times the memory, so read a copy of the cached status.
         live = new() { Metadata = live.Metadata, Status = live.Status?.DeepClone().AsObject() };
         var status = JsonNode.Parse(CustomResourceRenderer.RenderStatus(report, live, time.GetUtcNow()).ToJsonString())!.AsObject();
-        var json = status.ToJsonString();
-        if (JsonNode.DeepEquals(status, live.Status) || IsAlreadyApplied())
+        if (JsonNode.DeepEquals(status, live.Status) || _statusDigests == (ComputeDigest(status), ComputeDigest(live.Status)))
         {
             return;
         }
 
         var response = await calls.ApplyStatusAsync(report.Cluster, status, cancellationToken);
-        _status = JsonNode.DeepEquals(status, response.Status) ? null : new(json, response.Status);
-
-        bool IsAlreadyApplied() => _status is { } applied && applied.Desired == json && JsonNode.DeepEquals(applied.Stored, live.Status);
+        _statusDigests = JsonNode.DeepEquals(status, response.Status) ? null : (ComputeDigest(status), ComputeDigest(response.Status));
     }
+
+    private static string ComputeDigest(JsonObject? status) =>
+        ContentDigest.Compute([CanonicalJson.Serialize(JsonElement.Parse(status?.ToJsonString() ?? "null"))]);
 
     private static bool HasAppliedSpec(CustomObject live) =>
         live.Metadata.ManagedFields.Any(entry =>

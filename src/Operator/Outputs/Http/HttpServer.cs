@@ -35,16 +35,18 @@ internal sealed class HttpServer : IAsyncDisposable
     {
         // The empty builder isolates this server from the process's environment variables, configuration files and console.
         var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions());
-        builder.WebHost.UseKestrel(kestrel =>
-        {
-            kestrel.AddServerHeader = false;
-            kestrel.Limits.MaxRequestBodySize = 0;
-            kestrel.Limits.MaxConcurrentConnections = maxConnections;
-            kestrel.Limits.KeepAliveTimeout = KeepAlive;
-            kestrel.Limits.RequestHeadersTimeout = HeadersTimeout;
-            kestrel.Listen(endpoint, listen => listen.Protocols = HttpProtocols.Http1);
-        });
-        builder.Services.AddLogging().AddRouting();
+        builder
+            .WebHost.UseKestrelCore()
+            .ConfigureKestrel(kestrel =>
+            {
+                kestrel.AddServerHeader = false;
+                kestrel.Limits.MaxRequestBodySize = 0;
+                kestrel.Limits.MaxConcurrentConnections = maxConnections;
+                kestrel.Limits.KeepAliveTimeout = KeepAlive;
+                kestrel.Limits.RequestHeadersTimeout = HeadersTimeout;
+                kestrel.Listen(endpoint, listen => listen.Protocols = HttpProtocols.Http1);
+            });
+        builder.Services.AddLogging().AddRoutingCore();
         services(builder.Services);
         var web = builder.Build();
         routes(web);

@@ -109,23 +109,33 @@ internal sealed class FigureHistory
 
     private sealed class SampleBuffer
     {
-        private readonly float[] _values = new float[MaxPoints];
-        private readonly int[] _points = new int[MaxPoints];
-
-        public SampleBuffer() => Array.Fill(_points, -1);
+        private readonly float[] _values = [.. Enumerable.Repeat(float.NaN, MaxPoints)];
+        private int _newestPoint = -1;
 
         public double? Limit { get; set; }
 
-        public void Set(int point, float value) => (_points[point % MaxPoints], _values[point % MaxPoints]) = (point, value);
+        public void Set(int point, float value)
+        {
+            for (var missed = Math.Max(_newestPoint + 1, point - MaxPoints); missed < point; missed++)
+            {
+                _values[missed % MaxPoints] = float.NaN;
+            }
+
+            _values[point % MaxPoints] = value;
+            _newestPoint = point;
+        }
 
         /// <summary>Returns the samples in chronological order, starting at the first recorded sample. Missing samples are null.</summary>
         public ImmutableArray<float?> Read(int count) =>
             [
                 .. Enumerable
                     .Range(Math.Max(0, count - MaxPoints), Math.Min(count, MaxPoints))
-                    .Select(point => _points[point % MaxPoints] == point ? _values[point % MaxPoints] : (float?)null)
+                    .Select(Find)
                     .SkipWhile(value => value is null),
             ];
+
+        private float? Find(int point) =>
+            point > _newestPoint || float.IsNaN(_values[point % MaxPoints]) ? null : _values[point % MaxPoints];
     }
 }
 
