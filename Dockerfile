@@ -21,7 +21,7 @@ COPY src/Domains/Alertmanager/Domains.Alertmanager.csproj src/Domains/Alertmanag
 COPY src/Domains/Etcd/Domains.Etcd.csproj src/Domains/Etcd/packages.lock.json src/Domains/Etcd/
 COPY src/Domains/Prometheus/Domains.Prometheus.csproj src/Domains/Prometheus/packages.lock.json src/Domains/Prometheus/
 COPY src/Domains/Valkey/Domains.Valkey.csproj src/Domains/Valkey/packages.lock.json src/Domains/Valkey/
-COPY src/Operator/Operator.csproj src/Operator/packages.lock.json src/Operator/
+COPY src/Operator/Operator.csproj src/Operator/*.targets src/Operator/packages.lock.json src/Operator/
 
 # The lock files list no runtime identifier, so locked mode rejects -r (NU1004). The first restore verifies and unpacks the locked packages.
 # The second restore reuses those packages and adds the .NET runtime, which the lock files do not cover.
@@ -32,11 +32,9 @@ RUN case "${TARGETARCH:-amd64}" in \
     esac \
  && echo "$rid" > /rid \
  && dotnet restore src/Operator/Operator.csproj --locked-mode \
- && dotnet restore src/Operator/Operator.csproj -r "$rid" -p:SelfContained=true -p:PublishReadyToRun=true
+ && dotnet restore src/Operator/Operator.csproj -r "$rid" -p:ForImage=true
 
-# Each Git network call starts this program as a short-lived child process. ReadyToRun reduces its startup cost from 0.3 s to 0.15 s.
-# Composite mode saves another 0.3 s, because it also precompiles the runtime's generic code for this program's types.
-# src/Operator/CompiledAhead.targets excludes rarely used code from precompilation.
+# src/Operator/Image.targets selects how the program is trimmed and precompiled.
 COPY BannedSymbols.txt .editorconfig LICENSE ./
 COPY src/ src/
 COPY deploy/rbac.yaml deploy/
@@ -45,8 +43,8 @@ COPY deploy/etcd-tls/rbac.yaml deploy/etcd-tls/
 COPY deploy/prometheus/rbac.yaml deploy/prometheus/
 COPY deploy/valkey/rbac.yaml deploy/valkey/
 COPY examples/ examples/
-RUN dotnet publish src/Operator/Operator.csproj -c Release -r "$(cat /rid)" --self-contained --no-restore -p:RunAnalyzers=false \
-      -p:PublishReadyToRun=true -p:PublishReadyToRunComposite=true -p:DebugType=none -p:PublishDocumentationFile=false -p:PublishReferencesDocumentationFiles=false -o /app \
+RUN dotnet publish src/Operator/Operator.csproj -c Release -r "$(cat /rid)" --no-restore \
+      -p:ForImage=true -p:DebugType=none -p:RunAnalyzers=false -o /app \
  && ls /app/libgit2-*.so \
  && mkdir /state
 

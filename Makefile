@@ -5,7 +5,7 @@ export DOTNET_CLI_TELEMETRY_OPTOUT := 1
 export DOTNET_NOLOGO := 1
 VERSION_HERE = $(shell sed -n 's/.*<Version>\(.*\)<.*/\1/p' Directory.Build.props)
 
-.PHONY: help build tools binaries update-tools github-api browser demo demo-in-cluster check test test-long test-nightly test-storm test-cluster bench test-kube kube lint format manifests image sandbox-image release clean
+.PHONY: help build tools binaries update-tools github-api browser demo demo-in-cluster check test test-long test-nightly test-storm test-published test-cluster bench test-kube kube lint format manifests image sandbox-image release clean
 
 help: ## list these commands
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-16s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
@@ -29,9 +29,9 @@ github-api: ## download GitHub's API description to .cache/ (without it, the pul
 browser: ## download a headless browser and axe-core to .cache/ (without them, the browser tests of the web UI are skipped)
 	@scripts/browser.sh || echo "the browser tests will be skipped"
 
-demo: ## build and run a local demo with real etcd and Prometheus (ALL=1 runs all fifteen steps, KEEP=1 keeps the demo running)
+demo: ## build and run a local demo with real etcd and Prometheus (ALL=1 runs all fifteen steps, KEEP=1 keeps the demo running, OPERATOR=FILE selects another build)
 	@scripts/prepare-demo.sh $(if $(ALL),demo-all,demo)
-	@out/tools/gitops-demo local $(if $(ALL),--all) $(if $(KEEP),--keep)
+	@out/tools/gitops-demo local $(if $(ALL),--all) $(if $(KEEP),--keep) $(if $(OPERATOR),--operator $(OPERATOR))
 
 demo-in-cluster: build tools binaries ## run a demo that deploys, kills and reinstalls the operator (for your own cluster, set KUBECONFIG=FILE, IMAGE=NAME and optionally SANDBOX_IMAGE=NAME)
 	out/tools/gitops-demo in-cluster $(if $(filter command,$(origin KUBECONFIG)),--kubeconfig $(KUBECONFIG) --image $(or $(IMAGE),$(error missing IMAGE: set it to an operator image that the cluster can pull. To build the image, run make image)) $(if $(SANDBOX_IMAGE),--sandbox-image $(SANDBOX_IMAGE)))
@@ -50,6 +50,11 @@ test-nightly: ## run the whole long tier, the release builds and the large model
 
 test-storm: ## run the storms (random fault injection) and the largest model checks (same options as test-long)
 	@scripts/test-queue.sh storm
+
+test-published: ## run end-to-end tests with the image's trimmed program (OPERATOR=FILE skips the build)
+	$(if $(OPERATOR),,bench/publish.sh out/bench/operator)
+	@TEST_OPERATOR=$(abspath $(or $(OPERATOR),out/bench/operator/gitops-operator)) scripts/test.sh --tier test,long \
+		EndToEnd/{EtcdStoryTests,MonitoringStoryTests,ValkeyProductionTests,ObjectStoreTests,PullRequestTests,OutsideTests}
 
 test-cluster: ## test the image and chart on a real three-node Kubernetes cluster (see docs/development/testing-on-kubernetes.md)
 	@$(if $(filter command,$(origin KUBECONFIG)),TEST_CLUSTER_KUBECONFIG=$(KUBECONFIG) TEST_CLUSTER_NODE_COMMAND=$(NODE_COMMAND)) \

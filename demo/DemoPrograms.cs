@@ -12,8 +12,9 @@ public sealed record DemoPrograms(string Operator, string Sandbox)
     public static DemoPrograms With(string @operator) =>
         new(Path.GetFullPath(@operator), Path.Combine(AppContext.BaseDirectory, SandboxName));
 
-    /// <summary>The operator and the sandbox in the demo's own folder.</summary>
-    public static DemoPrograms Beside { get; } = With(Path.Combine(AppContext.BaseDirectory, OperatorName));
+    /// <summary>The operator and the sandbox in the demo's own folder. <c>TEST_OPERATOR</c> selects another operator build.</summary>
+    public static DemoPrograms Beside { get; } =
+        With(Environment.GetEnvironmentVariable("TEST_OPERATOR") ?? Path.Combine(AppContext.BaseDirectory, OperatorName));
 
     /// <summary>The value of the sandbox's <c>--image</c> flag that maps the operator's image to its folder.</summary>
     internal string OperatorImage => $"{OperatorName}={Path.GetDirectoryName(Operator)}";

@@ -1,4 +1,4 @@
-# Runs `make test-nightly`, and tests the official etcd releases, daily and before a release.
+# Runs `make test-nightly` and `make test-published`, and tests the official etcd releases, daily and before a release.
 # Each action is pinned to the commit of the version in its comment.
 name: nightly
 on:
@@ -60,6 +60,29 @@ jobs:
             /tmp/*/environment/sandbox/logs/
           if-no-files-found: ignore
           overwrite: true
+
+  # Trimming can remove code that is only used by reflection, which no other test would notice.
+  published:
+    timeout-minutes: 90
+    runs-on: ubuntu-24.04
+    container:
+      image: buildpack-deps:bookworm-scm
+      options: --privileged --init
+    permissions:
+      contents: read
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with:
+          persist-credentials: false
+      - run: .ci/prepare-debian
+      - uses: actions/setup-dotnet@a98b56852c35b8e3190ac28c8c2271da59106c68 # v6.0.0
+        with:
+          global-json-file: global.json
+      - uses: mamba-org/setup-micromamba@d7c9bd84e824b79d2af72a2d4196c7f4300d3476 # v3.0.0
+        with:
+          init-shell: none
+          generate-run-shell: false
+      - run: make test-published
 
   unused-permissions:
     needs: shard

@@ -1,4 +1,3 @@
-using System.Reflection;
 using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Domains.Etcd.Live.Access;
 using GitOpsOperator.Domains.Etcd.Tests.Planning;
@@ -34,7 +33,7 @@ public sealed class ForeignMemberQueriesTests : IDisposable
             (url, _) =>
             {
                 _called.Add(url);
-                return Member.Create(_lists[url]);
+                return new Member(_lists[url]);
             },
             (_, _) => Task.FromResult<IReadOnlySet<ulong>?>(null)
         );
@@ -124,7 +123,7 @@ public sealed class ForeignMemberQueriesTests : IDisposable
             (url, identity) =>
             {
                 identities.Add(identity);
-                return Member.Create(_lists[url]);
+                return new Member(_lists[url]);
             },
             (_, _) => Task.FromResult<IReadOnlySet<ulong>?>(null)
         );
@@ -178,27 +177,15 @@ public sealed class ForeignMemberQueriesTests : IDisposable
         );
 
     /// <summary>A fake member that responds to read-only queries and identifies itself as the first entry in its member list.</summary>
-    public class Member : DispatchProxy
+    private sealed class Member(MembershipLive list) : FakeMember
     {
-        private MembershipLive _list = null!;
+        public override Task<MembershipLive> GetMembershipAsync(CancellationToken cancellationToken) => Task.FromResult(list);
 
-        internal static IEtcdEndpoint Create(MembershipLive list)
-        {
-            var member = Create<IEtcdEndpoint, Member>();
-            ((Member)(object)member)._list = list;
-            return member;
-        }
+        public override Task<EndpointStatus> GetStatusAsync(CancellationToken cancellationToken) =>
+            Task.FromResult(
+                new EndpointStatus(0xf, list.Entries[0].Id, list.Entries[0].Id, 1, 1, 1, IsLearner: false, true, "3.5.16", 0, [])
+            );
 
-        protected override object? Invoke(MethodInfo? targetMethod, object?[]? args) =>
-            targetMethod?.Name switch
-            {
-                nameof(IEtcdEndpoint.GetMembershipAsync) => Task.FromResult(_list),
-                nameof(IEtcdEndpoint.GetStatusAsync) => Task.FromResult(
-                    new EndpointStatus(0xf, _list.Entries[0].Id, _list.Entries[0].Id, 1, 1, 1, IsLearner: false, true, "3.5.16", 0, [])
-                ),
-                nameof(IEtcdEndpoint.ReadLinearizablyAsync) => Task.CompletedTask,
-                nameof(IDisposable.Dispose) => null,
-                _ => throw new NotSupportedException($"{targetMethod?.Name} is no question"),
-            };
+        public override Task ReadLinearizablyAsync(CancellationToken cancellationToken) => Task.CompletedTask;
     }
 }

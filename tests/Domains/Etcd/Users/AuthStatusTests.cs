@@ -1,4 +1,3 @@
-using System.Reflection;
 using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Domains.Etcd.Live.Access;
 using GitOpsOperator.Domains.Etcd.Tests.Planning;
@@ -76,10 +75,7 @@ public sealed class AuthStatusTests
             .Running(3, version: "3.5.33")
             .With(2, m => m with { Endpoint = new EndpointLive.Reachable(MemberHealth.GetStatus(m)! with { Version = lastVersion }) });
         var reads = new List<string>();
-        using var endpoints = new EtcdEndpoints(
-            (_, _) => ReadRecorder.Create<IEtcdEndpoint>(reads),
-            (_, _) => throw new NotSupportedException()
-        );
+        using var endpoints = new EtcdEndpoints((_, _) => new ReadRecorder(reads), (_, _) => throw new NotSupportedException());
 
         await new MemberQueries(endpoints, new(Scene.Orders)).GetAuthAsync(
             hasRecord ? live : live with { Record = null },
@@ -168,27 +164,17 @@ public sealed class AuthStatusTests
     }
 
     /// <summary>A fake member that records the methods with which its users are read.</summary>
-    public class ReadRecorder : DispatchProxy
+    private sealed class ReadRecorder(List<string> reads) : FakeMember
     {
-        private List<string> _reads = null!;
+        public override Task<AuthLive> ReadAsync(AuthLive? previous, CancellationToken cancellationToken) => RecordAsync(nameof(ReadAsync));
 
-        internal static T Create<T>(List<string> reads)
-            where T : class
+        public override Task<AuthLive> ReadWithoutStatusAsync(CancellationToken cancellationToken) =>
+            RecordAsync(nameof(ReadWithoutStatusAsync));
+
+        private Task<AuthLive> RecordAsync(string method)
         {
-            var proxy = Create<T, ReadRecorder>();
-            ((ReadRecorder)(object)proxy)._reads = reads;
-            return proxy;
-        }
-
-        protected override object? Invoke(MethodInfo? targetMethod, object?[]? args)
-        {
-            if (targetMethod!.ReturnType != typeof(Task<AuthLive>))
-            {
-                return targetMethod.ReturnType == typeof(IEtcdUsers) ? Create<IEtcdUsers>(_reads) : null;
-            }
-
-            _reads.Add(targetMethod.Name);
-            return Task.FromResult<AuthLive?>(null);
+            reads.Add(method);
+            return Task.FromResult<AuthLive>(null!);
         }
     }
 }
