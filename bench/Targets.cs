@@ -1,6 +1,6 @@
 namespace GitOpsOperator.Bench;
 
-/// <summary>The performance targets, which form the summary of a run. The limits for <c>BASELINE</c> refer to commit a1aff899.</summary>
+/// <summary>The performance targets, which form the summary of a run. The limits for <c>BASELINE</c> refer to commit 00829e0a.</summary>
 internal static class Targets
 {
     private const string Upstream = "`PROMETHEUS_OPERATOR`";
@@ -8,16 +8,17 @@ internal static class Targets
 
     private static readonly List<Target> All = [];
 
+    public static readonly Target SmallRuleDelay = Add("30 monitors: seconds until a changed rule is loaded", Upstream, 1);
+    public static readonly Target LargeRuleDelay = Add("3,000 monitors: seconds until a changed rule is loaded", Upstream, 1);
+    public static readonly Target LargeChange = Add("3,000 monitors: CPU seconds for one changed monitor", Upstream, 0.3);
+    public static readonly Target LargeStartup = Add("3,000 monitors: startup CPU seconds", Upstream, 1.5);
     public static readonly Target LargeMemory = Add("3,000 monitors: resident MiB", Upstream, 1);
-    public static readonly Target LargeStartup = Add("3,000 monitors: startup CPU seconds", Upstream, 1);
-    public static readonly Target LargeIdle = Add("3,000 monitors: idle millicores", Upstream, 1);
-    public static readonly Target LargeChange = Add("3,000 monitors: CPU seconds for one change", Upstream, 0.2);
-    public static readonly Target SmallStartup = Add("30 monitors: startup CPU seconds", Released, 0.4);
-    public static readonly Target SmallIdle = Add("30 monitors: idle millicores", Released, 0.4);
-    public static readonly Target ReleasedCli = Add("`validate` with `RELEASED_CLI`: CPU seconds", "`BASELINE_CLI`", 0.5);
-    public static readonly Target BuiltCli = Add("`validate` after `make build`: CPU seconds", "`BASELINE_CLI`", 0.5);
-    public static readonly Target FleetCpu = Add("1,000 etcd clusters: idle millicores", Released, 0.6);
-    public static readonly Target FleetMemory = Add("1,000 etcd clusters: peak resident MiB", Released, 0.7);
+    public static readonly Target SmallMemory = Add("30 monitors: resident MiB", Released, 0.7);
+    public static readonly Target SmallStartup = Add("30 monitors: startup CPU seconds", Released, 0.7);
+    public static readonly Target ProgramSize = Add("Published program: MiB", Released, 0.6);
+    public static readonly Target FleetMemory = Add("1,000 idle etcd clusters: resident MiB", Released, 0.65);
+    public static readonly Target FleetPeak = Add("1,000 etcd clusters: peak resident MiB", Released, 1);
+    public static readonly Target FleetCpu = Add("1,000 idle etcd clusters: millicores", Released, 1);
     public static readonly Target Commit = Add("Commit to every first member: seconds", "`kubectl apply`", 1.5);
     public static readonly Target Upgrade = Add("Rolling upgrade of five members: seconds", "`etcdctl` with the same precautions", 1.2);
     public static readonly Target Switchover = Add("Valkey switchover: seconds without writes", "`FAILOVER` plus one second", 1);

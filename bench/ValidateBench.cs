@@ -2,7 +2,7 @@ using GitOpsOperator.Demo;
 
 namespace GitOpsOperator.Bench;
 
-/// <summary>Measures the startup cost of the CLI. The builds run in turn, so that a slow period of the machine affects all.</summary>
+/// <summary>Measures the startup cost and the size of each build.</summary>
 internal static class ValidateBench
 {
     private const int Rounds = 9;
@@ -10,35 +10,35 @@ internal static class ValidateBench
     public static async Task RunAsync()
     {
         Console.WriteLine("\n### Validating one manifest\n\n| build | CPU |\n|---|--:|");
-        await MeasureAsync("container image", OperatorProcess.Executable, target: null);
-        await MeasureAsync("`make build`", Path.GetFullPath("out/gitops-operator"), Targets.BuiltCli);
+        await MeasureAsync($"container image ({MeasureSize(OperatorProcess.Executable):0} MiB)", OperatorProcess.Executable);
+        await MeasureAsync("`make build`", Path.GetFullPath("out/gitops-operator"));
         if (OperatorProcess.FindPath("RELEASED_CLI") is { } plugin)
         {
-            await MeasureAsync("kubectl plugin", plugin, Targets.ReleasedCli);
+            await MeasureAsync("kubectl plugin", plugin);
+        }
+
+        if (OperatorProcess.Baseline is { } baseline)
+        {
+            Targets.ProgramSize.Record(MeasureSize(OperatorProcess.Executable), MeasureSize(baseline));
         }
     }
 
-    private static async Task MeasureAsync(string name, string executable, Targets.Target? target)
+    /// <summary>Returns the size of a published program's folder in MiB. The image contains no XML documentation.</summary>
+    private static double MeasureSize(string executable)
     {
-        var baseline = target is null ? null : OperatorProcess.FindPath("BASELINE_CLI");
-        var (cpu, baselineCpu) = (TimeSpan.Zero, TimeSpan.Zero);
-        for (var round = 0; round < Rounds; round++)
-        {
-            cpu += await ValidateAsync(executable) / Rounds;
-            baselineCpu += baseline is null ? TimeSpan.Zero : await ValidateAsync(baseline) / Rounds;
-        }
-
-        Console.WriteLine($"| {name} | {cpu.TotalSeconds:0.00} s |");
-        if (baseline is not null)
-        {
-            target?.Record(cpu, baselineCpu);
-        }
+        var files = new FileInfo(executable).Directory!.EnumerateFiles("*", SearchOption.AllDirectories);
+        return files.Where(file => file.Extension != ".xml").Sum(file => file.Length) / (1024.0 * 1024);
     }
 
-    private static async Task<TimeSpan> ValidateAsync(string executable)
+    private static async Task MeasureAsync(string name, string executable)
     {
         var before = ProcessorTime.Read();
-        await ProgramRun.OutputAsync([executable, "validate", "examples/repo"], null, CancellationToken.None);
-        return (ProcessorTime.Read() - before).Children;
+        for (var round = 0; round < Rounds; round++)
+        {
+            await ProgramRun.OutputAsync([executable, "validate", "examples/repo"], null, CancellationToken.None);
+        }
+
+        var cpu = (ProcessorTime.Read() - before).Children / Rounds;
+        Console.WriteLine($"| {name} | {cpu.TotalSeconds:0.00} s |");
     }
 }

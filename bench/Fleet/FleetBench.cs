@@ -23,7 +23,8 @@ internal static class FleetBench
             {
                 var baseline = await FleetRun.MeasureAsync(clusters, FleetHost.StartSimulatedAsync, executable: executable);
                 Targets.FleetCpu.Record(usage.Millicores, baseline.Millicores);
-                Targets.FleetMemory.Record(usage.Peak, baseline.Peak);
+                Targets.FleetMemory.Record(usage.Resident, baseline.Resident);
+                Targets.FleetPeak.Record(usage.Peak, baseline.Peak);
             }
         }
     }

@@ -24,7 +24,7 @@ internal static class MonitoringBench
             {
                 var baseline = await MonitoringRun.MeasureAsync(monitors, executable);
                 Targets.SmallStartup.Record(usage.Startup, baseline.Startup);
-                Targets.SmallIdle.Record(usage.IdleMillicores, baseline.IdleMillicores);
+                Targets.SmallMemory.Record(usage.Resident, baseline.Resident);
             }
         }
     }
@@ -32,11 +32,16 @@ internal static class MonitoringBench
     private static void CompareWithUpstream(int monitors, MonitoringUsage usage, MonitoringUsage upstream)
     {
         Print($"{monitors:N0}, prometheus-operator", upstream);
+        if (monitors == 30)
+        {
+            Targets.SmallRuleDelay.Record(usage.RuleDelay, upstream.RuleDelay);
+        }
+
         if (monitors == 3000)
         {
             Targets.LargeMemory.Record(usage.Resident, upstream.Resident);
             Targets.LargeStartup.Record(usage.Startup, upstream.Startup);
-            Targets.LargeIdle.Record(usage.IdleMillicores, upstream.IdleMillicores);
+            Targets.LargeRuleDelay.Record(usage.RuleDelay, upstream.RuleDelay);
             Targets.LargeChange.Record(usage.Change, upstream.Change);
         }
     }

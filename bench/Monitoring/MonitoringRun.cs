@@ -14,6 +14,8 @@ internal sealed record MonitoringUsage(TimeSpan Startup, double IdleMillicores, 
 /// <summary>Lets one operator configure a Prometheus from monitors and rules in the cluster, and then changes one of each.</summary>
 internal sealed class MonitoringRun(FleetHost host, TestRepository repository)
 {
+    private const int RuleChanges = 3;
+
     private static readonly TimeSpan IdlePeriod = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan QuietPeriod = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(1);
@@ -47,7 +49,7 @@ internal sealed class MonitoringRun(FleetHost host, TestRepository repository)
 
     private async Task<MonitoringUsage> MeasureAsync(OperatorProcess running, int monitors)
     {
-        await WaitForPrometheusAsync(running, "scrape_pools", $"serviceMonitor/default/app{monitors - 1}/0");
+        await WaitForJobAsync(running, $"serviceMonitor/default/app{monitors - 1}/0");
         var startup = await ReadCpuWhenQuietAsync(running);
 
         await Task.Delay(IdlePeriod);
@@ -55,14 +57,31 @@ internal sealed class MonitoringRun(FleetHost host, TestRepository repository)
         var resident = running.ReadUsage().Resident;
 
         await ApplyAsync(MonitoringManifests.WriteMonitor(0, endpoints: 2));
-        await WaitForPrometheusAsync(running, "scrape_pools", "serviceMonitor/default/app0/1");
+        await WaitForJobAsync(running, "serviceMonitor/default/app0/1");
         var change = await ReadCpuWhenQuietAsync(running) - afterIdle;
 
-        var clock = Stopwatch.StartNew();
-        await ApplyAsync(MonitoringManifests.WriteRule(0, "Renamed"));
-        await WaitForPrometheusAsync(running, "rules", "Renamed");
-        return new(startup, 1000 * ((afterIdle - startup) / IdlePeriod), change, resident, clock.Elapsed);
+        return new(startup, 1000 * ((afterIdle - startup) / IdlePeriod), change, resident, await MeasureRuleDelayAsync(running));
     }
+
+    /// <summary>Returns the median time from the API server's acceptance of a changed rule until Prometheus reports the rule.</summary>
+    private async Task<TimeSpan> MeasureRuleDelayAsync(OperatorProcess running)
+    {
+        var url = $"http://{await FindPrometheusAddressAsync()}:9090/api/v1/rules";
+        var delays = new List<TimeSpan>();
+        for (var round = 0; round < RuleChanges; round++)
+        {
+            var alert = $"Renamed{round}";
+            await ApplyAsync(MonitoringManifests.WriteRule(0, alert));
+            var clock = Stopwatch.StartNew();
+            await running.UntilAsync(async () => (await host.GetAsync(url)).Contains(alert, StringComparison.Ordinal));
+            delays.Add(clock.Elapsed);
+            await ReadCpuWhenQuietAsync(running);
+        }
+
+        return delays.Order().ElementAt(RuleChanges / 2);
+    }
+
+    private Task<string> FindPrometheusAddressAsync() => host.RunKubectlAsync("get", "pods", "-o", "jsonpath={.items[*].status.podIP}");
 
     /// <summary>A blocked operator is quiet too. The check runs last, so that its requests are not measured.</summary>
     private async Task VerifyCompletionAsync(OperatorProcess running, int monitors)
@@ -115,11 +134,11 @@ internal sealed class MonitoringRun(FleetHost host, TestRepository repository)
         await host.ApplyAsync(repository.Folder("objects.yaml"));
     }
 
-    private Task WaitForPrometheusAsync(OperatorProcess running, string endpoint, string text) =>
+    private Task WaitForJobAsync(OperatorProcess running, string job) =>
         running.UntilAsync(
             async () =>
-                await host.RunKubectlAsync("get", "pods", "-o", "jsonpath={.items[*].status.podIP}") is { Length: > 0 } address
-                && (await host.GetAsync($"http://{address}:9090/api/v1/{endpoint}")).Contains(text, StringComparison.Ordinal),
+                await FindPrometheusAddressAsync() is { Length: > 0 } address
+                && (await host.GetAsync($"http://{address}:9090/api/v1/scrape_pools")).Contains(job, StringComparison.Ordinal),
             PollInterval
         );
 
