@@ -10,7 +10,7 @@ internal static class MonitoringBench
         Console.WriteLine("\n### Running one Prometheus\n");
         Console.WriteLine("| monitors | startup CPU | idle CPU | CPU for one change | resident memory | rule loaded after |");
         Console.WriteLine("|---|--:|--:|--:|--:|--:|");
-        foreach (var size in (Environment.GetEnvironmentVariable("MONITORS") ?? "30 300 3000").Split(' '))
+        foreach (var size in (Environment.GetEnvironmentVariable("MONITORS") ?? "30 3000").Split(' '))
         {
             var monitors = int.Parse(size, CultureInfo.InvariantCulture);
             var usage = await MonitoringRun.MeasureAsync(monitors, OperatorProcess.Executable);
