@@ -36,7 +36,7 @@ internal static class KubernetesAccess
                 throw new KubeConfigException("the file does not exist");
             }
 
-            return KubernetesClientConfiguration.BuildConfigFromConfigObject(UserKubeconfig.Merge([.. files.Select(ReadFile)]), context);
+            return BuildConfiguration(UserKubeconfig.Merge([.. files.Select(ReadFile)]), context);
         }
         catch (Exception exception)
             when (exception
@@ -76,6 +76,26 @@ internal static class KubernetesAccess
             time,
             isLongRunning
         );
+
+    private static KubernetesClientConfiguration BuildConfiguration(K8SConfiguration kubeconfig, string? context)
+    {
+        try
+        {
+            return KubernetesClientConfiguration.BuildConfigFromConfigObject(kubeconfig, context);
+        }
+        catch (KubeConfigException exception)
+            when (exception.Message.StartsWith("external exec failed", StringComparison.Ordinal)
+                && UserKubeconfig.FindPlugin(kubeconfig, context) is { } plugin
+            )
+        {
+            // The library has no exception type for plugins, ignores their exit code, and puts a stack trace into its message.
+            var installHint = string.IsNullOrWhiteSpace(plugin.InstallHint) ? "" : $"\n{plugin.InstallHint.Trim()}";
+            throw new CommandException(
+                $"Cannot get credentials from the kubeconfig's plugin {plugin.Command}. Check that the plugin is installed, and log in "
+                    + $"again if your session has expired{installHint}"
+            );
+        }
+    }
 
     /// <summary>
     /// Parses a kubeconfig file without the parser of the Kubernetes client library. The library's parser starts by scanning all of the

@@ -10,11 +10,6 @@ internal static class UserKubeconfig
 {
     public static K8SConfiguration Merge(IReadOnlyList<K8SConfiguration> files)
     {
-        if (files is [var onlyFile])
-        {
-            return onlyFile;
-        }
-
         foreach (var file in files)
         {
             // Relative paths in a kubeconfig file are resolved against that file's directory.
@@ -28,6 +23,12 @@ internal static class UserKubeconfig
             {
                 user.ClientCertificate = ResolvePath(folder, user.ClientCertificate);
                 user.ClientKey = ResolvePath(folder, user.ClientKey);
+
+                // A command without a folder is searched in PATH.
+                if (user.ExternalExecution is { Command: { } command } plugin && Path.GetFileName(command) != command)
+                {
+                    plugin.Command = ResolvePath(folder, command);
+                }
             }
         }
 
@@ -41,6 +42,15 @@ internal static class UserKubeconfig
             Users = [.. files.SelectMany(file => file.Users ?? []).DistinctBy(user => user.Name)],
             FileName = files[0].FileName,
         };
+    }
+
+    /// <summary>Returns the credential plugin of a context's user, or null if the user has none.</summary>
+    public static ExternalExecution? FindPlugin(K8SConfiguration kubeconfig, string? context)
+    {
+        var userName = kubeconfig
+            .Contexts.FirstOrDefault(entry => entry.Name == (context ?? kubeconfig.CurrentContext))
+            ?.ContextDetails?.User;
+        return kubeconfig.Users.FirstOrDefault(user => user.Name == userName)?.UserCredentials?.ExternalExecution;
     }
 
     private static string? ResolvePath(string folder, string? path) => string.IsNullOrEmpty(path) ? path : Path.Combine(folder, path);

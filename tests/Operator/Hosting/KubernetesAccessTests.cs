@@ -59,6 +59,27 @@ public sealed partial class KubernetesAccessTests : IDisposable
     }
 
     [Fact]
+    [Tier(Tier.Test)]
+    public void Credential_plugin_is_found_next_to_the_kubeconfig()
+    {
+        var file = WriteWithPlugin("""echo '{"apiVersion": "client.authentication.k8s.io/v1", "status": {"token": "from-plugin"}}'""");
+
+        Assert.Equal("from-plugin", KubernetesAccess.LoadConfiguration(file).AccessToken);
+    }
+
+    [Fact]
+    [Tier(Tier.Test)]
+    public void Failing_credential_plugin_is_reported_without_a_stack_trace()
+    {
+        var file = WriteWithPlugin("exit 255");
+
+        var lines = Assert.Throws<CommandException>(() => KubernetesAccess.LoadConfiguration(file)).Message.Split('\n');
+
+        Assert.Contains("login.sh", lines[0], StringComparison.Ordinal);
+        Assert.Equal(["Install it first"], lines[1..]);
+    }
+
+    [Fact]
     public void Unreadable_kubeconfig_is_reported_with_its_path() =>
         Assert.StartsWith(
             $"Cannot load kubeconfig {_folder}: ",
@@ -111,6 +132,15 @@ public sealed partial class KubernetesAccessTests : IDisposable
 
     [GeneratedRegex("(?<=certificate-authority-data: )[A-Za-z0-9+/=]+")]
     private static partial Regex Authority();
+
+    private string WriteWithPlugin(string script)
+    {
+        var plugin = Path.Combine(_folder, "login.sh");
+        File.WriteAllText(plugin, $"#!/bin/sh\n{script}\n");
+        File.SetUnixFileMode(plugin, UnixFileMode.UserRead | UnixFileMode.UserExecute);
+        const string Exec = "exec: {apiVersion: client.authentication.k8s.io/v1, command: ./login.sh, installHint: Install it first}";
+        return Write(Two.Replace("tokenFile: token, token: secret", Exec, StringComparison.Ordinal));
+    }
 
     private string Write(string text)
     {
