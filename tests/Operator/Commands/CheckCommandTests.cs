@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using GitOpsOperator.Drift.Owners;
+using GitOpsOperator.Operator.Commands.Checking;
 using GitOpsOperator.Operator.Tests.Deploy;
 using GitOpsOperator.Operator.Tests.Running;
 using GitOpsOperator.TestKit;
@@ -15,6 +16,16 @@ public sealed class CheckCommandTests(ITestOutputHelper output)
     private const string Namespace = "gitops-operator-system";
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
+
+    [Theory]
+    [InlineData(null, false)]
+    [InlineData("the branch was force-pushed", true)]
+    public void Running_operator_gets_a_warning_if_it_cannot_sync_a_repository(string? error, bool warns)
+    {
+        var result = CheckCommand.JudgeOperator(new() { Repositories = [new() { Name = "platform", Error = error }] });
+
+        Assert.Equal(warns, result.Severity == CheckSeverity.Warning);
+    }
 
     [Fact]
     [Tier(Tier.Test)]

@@ -4,6 +4,7 @@ using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Operator.Commands.Running;
 using GitOpsOperator.Operator.Configuration;
 using GitOpsOperator.Operator.Hosting;
+using GitOpsOperator.Operator.Outputs.Reports;
 using GitOpsOperator.Reconcile.Commands;
 using k8s;
 
@@ -11,6 +12,8 @@ namespace GitOpsOperator.Operator.Commands.Checking;
 
 internal static class CheckCommand
 {
+    private const string OperatorCheck = "operator";
+
     public static Command Create(ModuleFactory modules)
     {
         var command = new OperatorCommand(
@@ -118,27 +121,42 @@ internal static class CheckCommand
 
     private static async Task<CheckResult> CheckOperatorAsync(OperatorConfiguration configuration, CancellationToken cancellationToken)
     {
-        const string Check = "operator";
         using var shards = new OperatorShards(OperatorClient.FromConfiguration(configuration));
         try
         {
-            var status = await shards.ReadStatusAsync(cancellationToken);
-            var clusters = Plural.Format((status.Clusters ?? []).Count, "cluster");
-            return status.Operator?.Stopped is { } stopReason
-                ? CheckResult.Warning(Check, stopReason, "To resume the operator, run gitops-operator resume")
-                : CheckResult.Ok(Check, $"version {status.Operator?.Version} is running and reports {clusters}");
+            return JudgeOperator(await shards.ReadStatusAsync(cancellationToken));
         }
         catch (NoOperatorException)
         {
             return CheckResult.Warning(
-                Check,
+                OperatorCheck,
                 $"{shards.SharedClient.Name} has never run in this Kubernetes cluster",
                 ClusterChecks.InstallHint
             );
         }
         catch (CommandException exception)
         {
-            return CheckResult.Error(Check, exception.Message, "To view the operator's logs, run gitops-operator logs");
+            return CheckResult.Error(OperatorCheck, exception.Message, "To view the operator's logs, run gitops-operator logs");
         }
+    }
+
+    internal static CheckResult JudgeOperator(OperatorStatusDto status)
+    {
+        if (status.Operator?.Stopped is { } stopReason)
+        {
+            return CheckResult.Warning(OperatorCheck, stopReason, "To resume the operator, run gitops-operator resume");
+        }
+
+        if (status.Repositories?.Find(repository => repository.Error is not null) is { } failing)
+        {
+            return CheckResult.Warning(
+                OperatorCheck,
+                $"cannot sync repository {failing.Name}: {failing.Error}",
+                "For details, run gitops-operator status"
+            );
+        }
+
+        var clusters = Plural.Format((status.Clusters ?? []).Count, "cluster");
+        return CheckResult.Ok(OperatorCheck, $"version {status.Operator?.Version} is running and reports {clusters}");
     }
 }
