@@ -32,11 +32,7 @@ internal sealed class OutsideCommands(SandboxEnvironment environment, string fol
     public Task<ProgramRun.Result> RunAsync(string kubeconfig, IReadOnlyList<string> arguments, CancellationToken cancellationToken)
     {
         RealApiServer.SkipPortForwarding(environment);
-        return ProgramRun.RunAsync(
-            [Path.Combine(AppContext.BaseDirectory, "gitops-operator"), .. arguments, "--kubeconfig", kubeconfig],
-            null,
-            cancellationToken
-        );
+        return ProgramRun.RunAsync([SandboxRun.OperatorProgram, .. arguments, "--kubeconfig", kubeconfig], null, cancellationToken);
     }
 
     /// <summary>

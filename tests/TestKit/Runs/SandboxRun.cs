@@ -18,7 +18,7 @@ internal sealed class SandboxRun : IAsyncDisposable
         Watchdog = new(environment.FindUnexpectedExit, ReadProgress, DescribeAsync);
     }
 
-    public static string OperatorProgram => Path.Combine(AppContext.BaseDirectory, "gitops-operator");
+    public static string OperatorProgram => DemoPrograms.Beside.Operator;
 
     public string Folder { get; }
 
