@@ -167,7 +167,7 @@ public sealed class PrometheusDomain : ServerDomain<PrometheusDesired, Prometheu
         new(desired.AdjustTo(live), live, PrometheusHashes.Rendered);
 
     protected override ServerRendering CreateRendering(PrometheusComparison context) =>
-        new PrometheusObjects(context.Desired, context.Live, Output) { OnStoring = _codec.RememberStored };
+        new PrometheusObjects(context.Desired, context.Live, Output) { OnStoring = _codec.CacheStored };
 
     protected override ServerStateDrift CreateDriftDetection(PrometheusComparison context) => new PrometheusDrift(context);
 

@@ -39,7 +39,7 @@ internal sealed class PrometheusCodec(KubernetesView view, UpstreamSets upstream
     }
 
     /// <summary>Spares the next observation from decompressing the files that the operator is about to store.</summary>
-    public void RememberStored(PrometheusFiles files) => Remember(ComputeDigest(ConfirmedFiles.Pack(files)), files);
+    public void CacheStored(PrometheusFiles files) => AddToCache(ComputeDigest(ConfirmedFiles.Pack(files)), files);
 
     private PrometheusFiles? ReadConfirmed(V1Secret secret, Func<string, V1Secret?> findSecret)
     {
@@ -52,13 +52,13 @@ internal sealed class PrometheusCodec(KubernetesView view, UpstreamSets upstream
         var files = ConfirmedFiles.Read(secret, findSecret);
         if (files is not null)
         {
-            Remember(digest, files);
+            AddToCache(digest, files);
         }
 
         return files;
     }
 
-    private void Remember(string digest, PrometheusFiles files)
+    private void AddToCache(string digest, PrometheusFiles files)
     {
         foreach (var released in _confirmed.Where(candidate => !candidate.Value.TryGetTarget(out _)))
         {

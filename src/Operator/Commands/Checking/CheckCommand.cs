@@ -124,7 +124,7 @@ internal static class CheckCommand
         using var shards = new OperatorShards(OperatorClient.FromConfiguration(configuration));
         try
         {
-            return JudgeOperator(await shards.ReadStatusAsync(cancellationToken));
+            return EvaluateOperator(await shards.ReadStatusAsync(cancellationToken));
         }
         catch (NoOperatorException)
         {
@@ -140,7 +140,7 @@ internal static class CheckCommand
         }
     }
 
-    internal static CheckResult JudgeOperator(OperatorStatusDto status)
+    internal static CheckResult EvaluateOperator(OperatorStatusDto status)
     {
         if (status.Operator?.Stopped is { } stopReason)
         {

@@ -64,15 +64,15 @@ public sealed class ObservationTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task Remembered_files_are_used_only_while_the_Secret_contains_them()
+    public async Task Cached_files_are_used_only_while_the_Secret_contains_them()
     {
         var codec = Codec;
         PrometheusFiles? ReadConfirmed(PrometheusCodec reader) => reader.ReadState(new(_cluster.View, _desired), _desired.Names).Confirmed;
         var stored = (await RunningAsync(_desired)).Confirmed!;
         var neverStored = stored with { RedactedText = "other" };
 
-        codec.RememberStored(stored);
-        codec.RememberStored(neverStored);
+        codec.CacheStored(stored);
+        codec.CacheStored(neverStored);
 
         Assert.Same(stored, ReadConfirmed(codec));
         Assert.Equal(ConfirmedFiles.Pack(stored), ConfirmedFiles.Pack(ReadConfirmed(Codec)!));
