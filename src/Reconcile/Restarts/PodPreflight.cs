@@ -1,6 +1,5 @@
-using System.Security.Cryptography;
-using System.Text;
 using GitOpsOperator.Drift.Cache;
+using GitOpsOperator.Reconcile.Approvals;
 using GitOpsOperator.Reconcile.Caching;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.References;
@@ -41,7 +40,7 @@ public sealed class PodPreflight(IKubernetes client, TimeProvider time, Proposed
         var currentPod = current?.Spec is null ? null : NewPod.Render(current);
         var inputs = KubernetesJson.Serialize(new object?[] { next.Set.Spec.VolumeClaimTemplates, NewPod.Render(next.Set), currentPod });
         return _results.GetAsync(
-            Convert.ToHexString(SHA256.HashData(Encoding.UTF8.GetBytes(inputs))),
+            ContentDigest.Compute([inputs]),
             () => FindRejectionAsync(next, currentPod),
             maxWait ?? DefaultWait,
             pending: PodCheck.CreatePending("the API server or an admission webhook did not respond"),

@@ -38,8 +38,8 @@ public static class WorkloadBindings
             return ownBinding is null ? null : WithoutBinding(bindings, ownBinding);
         }
 
-        var isAccepted = selection.Error is null ? "True" : "False";
-        var hasSameStatus = GetText(liveCondition, "status") == isAccepted;
+        var acceptedStatus = selection.Error is null ? "True" : "False";
+        var hasSameStatus = GetText(liveCondition, "status") == acceptedStatus;
         var hasSameError =
             GetText(liveCondition, "message") == selection.Error
             && GetText(liveCondition, "reason") == (selection.Error is null ? null : Invalid);
@@ -51,7 +51,7 @@ public static class WorkloadBindings
         var condition = new JsonObject
         {
             ["type"] = Accepted,
-            ["status"] = isAccepted,
+            ["status"] = acceptedStatus,
             ["observedGeneration"] = generation,
         };
         if (selection.Error is { } error)

@@ -127,7 +127,7 @@ internal sealed class TargetDiagnoses(PrometheusEndpoints endpoints, TimeProvide
     /// <summary>Parses only the job's own lines, because a configuration can have several megabytes.</summary>
     private static ConfigMapping? FindJob(PrometheusFiles files, string name)
     {
-        foreach (var text in files.Jobs.Select(jobs => jobs.Text).Prepend(files.Shards[0].Text))
+        foreach (var text in files.ListJobTexts())
         {
             var start = text.IndexOf($"- job_name: {name}\n", StringComparison.Ordinal);
             if (start < 0)

@@ -68,7 +68,7 @@ public sealed record PrometheusFiles(ImmutableArray<MarkedText> Shards, Immutabl
     }
 
     /// <summary>Returns the texts that contain scrape jobs, without the job files that <c>except</c> also has.</summary>
-    public IEnumerable<string> ListJobTexts(PrometheusFiles? except) =>
+    public IEnumerable<string> ListJobTexts(PrometheusFiles? except = null) =>
         Jobs.ExceptBy(except?.Jobs.Select(file => file.Digest) ?? [], file => file.Digest)
             .Select(file => file.Text)
             .Prepend(Shards[0].Text);

@@ -13,8 +13,7 @@ internal static class RenderedItems
     public static ImmutableArray<ConfiguredItem> List(PrometheusFiles files) =>
         Cache.GetValue(files, key => new([.. ListJobs(key), .. ListGroups(key)])).Value;
 
-    private static IEnumerable<ConfiguredItem> ListJobs(PrometheusFiles files) =>
-        files.Jobs.Select(jobs => jobs.Text).Prepend(files.Shards[0].Text).SelectMany(PrometheusItems.ReadJobs);
+    private static IEnumerable<ConfiguredItem> ListJobs(PrometheusFiles files) => files.ListJobTexts().SelectMany(PrometheusItems.ReadJobs);
 
     private static IEnumerable<ConfiguredItem> ListGroups(PrometheusFiles files) =>
         from file in files.Rules.SelectMany(map => map.Files)

@@ -23,8 +23,7 @@ internal static class LastKnownGoodMonitors
     {
         var firstShard = files.Shards[0];
         return files
-            .Jobs.Select(jobs => jobs.Text)
-            .Prepend(firstShard.Text)
+            .ListJobTexts()
             .SelectMany(ParseJobs)
             .GroupBy(job => RenderingWithValues.FindMonitor(JobText.GetName(job)))
             .Where(jobs => jobs.Key is not null)
