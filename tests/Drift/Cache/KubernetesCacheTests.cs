@@ -46,9 +46,10 @@ public sealed class KubernetesCacheTests
         using var admin = new Kubernetes(server.ClientConfiguration());
         await CreateAsync(admin, "ours", Owner.Label, ObjectLabels.FieldManager);
         await using var world = World.Start(server);
-        var seen = new ConcurrentQueue<string?>();
-        var maps = world.Request(item => seen.Enqueue(item.Data?["of"]));
+        var seen = new ConcurrentQueue<V1ConfigMap>();
+        var maps = world.Request(seen.Enqueue);
         await world.RunAsync();
+        List<string> versions = [maps.Find("default", "ours").ResourceVersion()];
 
         foreach (var label in (string?[])[null, Owner.Label, null, Owner.Label])
         {
@@ -60,6 +61,7 @@ public sealed class KubernetesCacheTests
                 fieldManager: "vandal",
                 cancellationToken: Token
             );
+            versions.Add(patched.ResourceVersion());
             await maps.WaitAsync(
                 new("default", "ours"),
                 item => (item ?? throw new InvalidOperationException("It was missing")).ResourceVersion() == patched.ResourceVersion(),
@@ -68,9 +70,11 @@ public sealed class KubernetesCacheTests
         }
 
         // WaitAsync can return before the cache has notified all subscribers.
-        await Eventually.TrueAsync(() => seen.Count >= 5, () => $"{seen.Count} of 5 changes were told", Token);
-        Assert.Equal(5, seen.Count);
-        Assert.All(seen, of => Assert.Equal("ours", of));
+        await Eventually.TrueAsync(() => seen.Any(item => item.ResourceVersion() == versions[^1]), () => "no last notification", Token);
+
+        // A version is reported twice if a fetch by name returns it before the watch does.
+        Assert.Equal(versions, seen.Select(item => item.ResourceVersion()).Distinct());
+        Assert.All(seen, item => Assert.Equal("ours", item.Data?["of"]));
         await admin.CoreV1.DeleteNamespacedConfigMapAsync("ours", "default", cancellationToken: Token);
         await maps.WaitAsync(new("default", "ours"), item => item is null, Token);
     }
