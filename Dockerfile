@@ -15,13 +15,15 @@ COPY global.json Directory.Build.props Directory.Packages.props ./
 COPY src/Specs/Specs.csproj src/Specs/packages.lock.json src/Specs/
 COPY src/Sync/Sync.csproj src/Sync/packages.lock.json src/Sync/
 COPY src/Drift/Drift.csproj src/Drift/packages.lock.json src/Drift/
+COPY src/Preview/Preview.csproj src/Preview/packages.lock.json src/Preview/
 COPY src/Reconcile/Reconcile.csproj src/Reconcile/packages.lock.json src/Reconcile/
 COPY src/Monitoring/Monitoring.csproj src/Monitoring/packages.lock.json src/Monitoring/
 COPY src/Domains/Alertmanager/Domains.Alertmanager.csproj src/Domains/Alertmanager/packages.lock.json src/Domains/Alertmanager/
 COPY src/Domains/Etcd/Domains.Etcd.csproj src/Domains/Etcd/packages.lock.json src/Domains/Etcd/
 COPY src/Domains/Prometheus/Domains.Prometheus.csproj src/Domains/Prometheus/packages.lock.json src/Domains/Prometheus/
 COPY src/Domains/Valkey/Domains.Valkey.csproj src/Domains/Valkey/packages.lock.json src/Domains/Valkey/
-COPY src/Operator/Operator.csproj src/Operator/*.targets src/Operator/packages.lock.json src/Operator/
+COPY src/Operator/Operator.csproj src/Operator/packages.lock.json src/Operator/
+COPY src/Cli/Cli.csproj src/Cli/*.targets src/Cli/packages.lock.json src/Cli/
 
 # The lock files list no runtime identifier, so locked mode rejects -r (NU1004). The first restore verifies and unpacks the locked packages.
 # The second restore reuses those packages and adds the .NET runtime, which the lock files do not cover.
@@ -31,10 +33,10 @@ RUN case "${TARGETARCH:-amd64}" in \
       *) echo "unsupported architecture ${TARGETARCH}: use amd64 or arm64" >&2; exit 1 ;; \
     esac \
  && echo "$rid" > /rid \
- && dotnet restore src/Operator/Operator.csproj --locked-mode \
- && dotnet restore src/Operator/Operator.csproj -r "$rid" -p:ForImage=true
+ && dotnet restore src/Cli/Cli.csproj --locked-mode \
+ && dotnet restore src/Cli/Cli.csproj -r "$rid" -p:ForImage=true
 
-# src/Operator/Image.targets selects how the program is trimmed and precompiled.
+# src/Cli/Image.targets selects how the program is trimmed and precompiled.
 COPY BannedSymbols.txt .editorconfig LICENSE ./
 COPY src/ src/
 COPY deploy/rbac.yaml deploy/
@@ -43,7 +45,7 @@ COPY deploy/etcd-tls/rbac.yaml deploy/etcd-tls/
 COPY deploy/prometheus/rbac.yaml deploy/prometheus/
 COPY deploy/valkey/rbac.yaml deploy/valkey/
 COPY examples/ examples/
-RUN dotnet publish src/Operator/Operator.csproj -c Release -r "$(cat /rid)" --no-restore \
+RUN dotnet publish src/Cli/Cli.csproj -c Release -r "$(cat /rid)" --no-restore \
       -p:ForImage=true -p:DebugType=none -p:RunAnalyzers=false -o /app \
  && ls /app/libgit2-*.so \
  && mkdir /state

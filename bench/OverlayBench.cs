@@ -36,7 +36,7 @@ internal static class OverlayBench
         for (var round = -WarmUpRounds; round < Rounds; round++)
         {
             using var mirror = OpenMirror();
-            var reader = new DocumentReader(Modules.AllKinds);
+            var reader = new ManifestReader(Modules.AllKinds);
             if (round < 0)
             {
                 Read(mirror, reader, first);
@@ -67,14 +67,14 @@ internal static class OverlayBench
     }
 
     /// <returns>The number of processes that were started.</returns>
-    private static int Read(GitMirror mirror, DocumentReader reader, string revision)
+    private static int Read(GitMirror mirror, ManifestReader reader, string revision)
     {
         var before = mirror.Renderer!.BuildCount;
         var files = mirror.ReadFiles(revision);
         var state = reader.Read(
             (files as RevisionFiles.Read ?? throw new InvalidOperationException($"Cannot read the overlay: {files}")).Files
         );
-        var resources = state.Documents.Length + state.Resources.Length;
+        var resources = state.Manifests.Length + state.Resources.Length;
         return resources == GeneratedOverlay.Resources
             ? mirror.Renderer.BuildCount - before
             : throw new InvalidOperationException($"Only {resources} resources are valid: {string.Join('\n', state.Findings.Take(5))}");

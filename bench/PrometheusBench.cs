@@ -40,7 +40,7 @@ internal static class PrometheusBench
     /// <summary>The state that the operator keeps between reconcile passes.</summary>
     private sealed class Desk : IDisposable
     {
-        private readonly DocumentReader _reader = new(MonitoringKind.All);
+        private readonly ManifestReader _reader = new(MonitoringKind.All);
         private readonly PromtoolCheck _promtool = new(Path.Combine(Binaries.Folder, "prometheus"));
 
         /// <summary>Keeps the last rendered files in memory, as the cluster's reconcile loop does.</summary>
@@ -50,7 +50,7 @@ internal static class PrometheusBench
 
         public async Task<string> WorkAsync(List<SourceFile> files)
         {
-            var document = (PrometheusDocument)_reader.Read(files).Documents.Single();
+            var document = (PrometheusManifest)_reader.Read(files).Manifests.Single();
             var rendered = await new PrometheusAssembly(_promtool, referenced: null).RenderAsync(document, 1, CancellationToken.None);
             var done = _desired = rendered.Files ?? throw new InvalidOperationException(rendered.Refusal);
             var bytes = done.Jobs.Sum(jobs => jobs.Text.Length) + done.Shards.Sum(shard => shard.Text.Length);

@@ -10,5 +10,5 @@ trap 'rm -rf "$work"' EXIT
 # A restore for a specific runtime modifies the lock files, so build in a copy.
 tar -cf - --exclude=bin --exclude=obj src deploy examples LICENSE global.json BannedSymbols.txt .editorconfig Directory.*.props | tar -xf - -C "$work"
 rm -rf "$folder"
-dotnet publish "$work/src/Operator/Operator.csproj" -c Release --nologo -v quiet --use-current-runtime -o "$folder" \
+dotnet publish "$work/src/Cli/Cli.csproj" -c Release --nologo -v quiet --use-current-runtime -o "$folder" \
   -p:ForImage=true -p:DebugType=none -p:RunAnalyzers=false

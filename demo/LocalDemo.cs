@@ -44,7 +44,7 @@ public static partial class LocalDemo
             (context, token) => PullRequestStep.RunAsync(context, 5, 3, token)
         ),
         ("Kill a member and wipe its volume to trigger a replacement", FailureSteps.MemberWipedAsync),
-        ("Commit an invalid size, which the operator rejects", InvalidDocumentStep.RunAsync),
+        ("Commit an invalid size, which the operator rejects", InvalidManifestStep.RunAsync),
         ("Scale a member's StatefulSet to zero with kubectl", ManualEditStep.ScaleToZeroAsync),
         ("Kill the operator during a scale-up", FailureSteps.OperatorKilledAsync),
         ("Resize a Valkey with a pull request while an application writes", ValkeyStep.RunAsync),

@@ -13,7 +13,7 @@ publish() { dotnet publish "$1" -c Release -o "$2" --nologo -v quiet -p:RunAnaly
 for target in "$@"; do
   case $target in
     # A precompiled assembly is newer than its original, so publish would never replace it.
-    operator) rm -f out/*.dll; publish src/Operator/Operator.csproj out; echo "Built out/gitops-operator" ;;
+    operator) rm -f out/*.dll; publish src/Cli/Cli.csproj out; echo "Built out/gitops-operator" ;;
     tools) publish demo/Demo.csproj out/tools; echo "Built out/tools/gitops-sandbox and out/tools/gitops-demo" ;;
     *) echo "Unknown target \"$target\": use operator or tools." >&2; exit 1 ;;
   esac

@@ -31,7 +31,7 @@ install_cli() {
   mkdir "$work/source"
   archive_sources | tar -x --touch --no-same-owner -C "$work/source"
   env -C "$work/source" DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1 DOTNET_SYSTEM_GLOBALIZATION_INVARIANT=1 \
-    dotnet publish src/Operator/Operator.csproj -c Release -v quiet --disable-build-servers -o "$work/cli" \
+    dotnet publish src/Cli/Cli.csproj -c Release -v quiet --disable-build-servers -o "$work/cli" \
     -p:RestoreLockedMode=true -p:RunAnalyzers=false -p:TreatWarningsAsErrors=false -p:DebugType=none
   mv "$work/cli" "$folder"
 }

@@ -37,7 +37,7 @@ trap 'rm -rf "$work"' EXIT
 # A restore for a specific runtime modifies the lock files, so build in a copy. The locked restore below verifies the package hashes first.
 tar -cf - --exclude=bin --exclude=obj src deploy examples LICENSE global.json BannedSymbols.txt .editorconfig Directory.*.props \
   | tar -xf - -C "$work"
-project=$work/src/Operator/Operator.csproj
+project=$work/src/Cli/Cli.csproj
 options=(-c Release --nologo -v quiet -p:RunAnalyzers=false -p:DebugType=none -p:PublishDocumentationFile=false -p:PublishReferencesDocumentationFiles=false)
 dotnet restore "$project" --locked-mode -v quiet
 

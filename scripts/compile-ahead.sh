@@ -36,7 +36,7 @@ for framework in Microsoft.NETCore.App Microsoft.AspNetCore.App; do
 done
 # The output is cached by the checksum of the input. Two compilers run in parallel, because startup time dominates for small assemblies.
 # The largest assembly comes first. Quartz and StackExchange.Redis are omitted, because the operator runs only a small part of their code.
-assemblies=(KubernetesClient GitOpsOperator.{Specs,Sync,Drift,Reconcile,Monitoring,Domains.{Alertmanager,Etcd,Prometheus,Valkey}}
+assemblies=(KubernetesClient GitOpsOperator.{Specs,Sync,Drift,Preview,Reconcile,Monitoring,Operator,Domains.{Alertmanager,Etcd,Prometheus,Valkey}}
   gitops-operator gitops-sandbox LibGit2Sharp YamlDotNet System.CommandLine OpenTelemetry Google.Protobuf dotnet-etcd Grpc.Net.Client)
 compile() {
   local sum

@@ -76,8 +76,8 @@ else
 fi
 
 dotnet tool restore --verbosity quiet >/dev/null
-dotnet restore src/Operator/Operator.csproj --locked-mode --verbosity quiet
-dotnet dotnet-CycloneDX src/Operator/Operator.csproj --disable-package-restore --set-name gitops-operator --set-version "$version" \
+dotnet restore src/Cli/Cli.csproj --locked-mode --verbosity quiet
+dotnet dotnet-CycloneDX src/Cli/Cli.csproj --disable-package-restore --set-name gitops-operator --set-version "$version" \
   --output "$folder" --filename gitops-operator.cdx.json --output-format Json >"$work/sbom.log" || fail "CycloneDX failed: $(tail -n 20 "$work/sbom.log")"
 
 (cd "$folder" && sha256sum -- * >"$work/SHA256SUMS" && mv "$work/SHA256SUMS" .)

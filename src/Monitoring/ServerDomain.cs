@@ -8,6 +8,7 @@ using GitOpsOperator.Monitoring.Health;
 using GitOpsOperator.Monitoring.Live;
 using GitOpsOperator.Monitoring.Observing;
 using GitOpsOperator.Monitoring.Planning;
+using GitOpsOperator.Monitoring.References;
 using GitOpsOperator.Monitoring.Rendering;
 using GitOpsOperator.Monitoring.Reporting;
 using GitOpsOperator.Monitoring.Steps;
@@ -16,7 +17,6 @@ using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Drifts;
 using GitOpsOperator.Reconcile.Health;
 using GitOpsOperator.Reconcile.Modules;
-using GitOpsOperator.Reconcile.References;
 using GitOpsOperator.Reconcile.Reporting;
 using GitOpsOperator.Reconcile.Restarts;
 using GitOpsOperator.Reconcile.Steps;
@@ -29,9 +29,9 @@ namespace GitOpsOperator.Monitoring;
 /// <param name="selectable">The kinds of Kubernetes resources that manifests can select, with their plural names.</param>
 public abstract class ServerDomain<TDesired, TLive, TContext>(
     DomainServices services,
-    DocumentKind kind,
+    ManifestKind kind,
     KubernetesView view,
-    ImmutableArray<(DocumentKind Kind, string Plural)> selectable
+    ImmutableArray<(ManifestKind Kind, string Plural)> selectable
 ) : ClusterDomain<TDesired, TLive, ServerStep>(services, view)
     where TDesired : ServersDesired
     where TLive : ServersLive
@@ -68,19 +68,19 @@ public abstract class ServerDomain<TDesired, TLive, TContext>(
     /// Returns true if the spec differs from the spec that the operator last applied. Selected resources, such as monitors, are not
     /// compared, because the operator does not store their previous manifests. Changing them also does not restart pods.
     /// </summary>
-    public sealed override bool IsChange(ClusterDocument document)
+    public sealed override bool IsChange(ClusterManifest manifest)
     {
         var alreadyFollowsCluster =
-            document.AwaitsSpec
-            && ReadStoredManifest(document.Key)?.Annotations.GetValueOrDefault(ClusterDocument.SpecFromAnnotation) == "Cluster";
-        if (alreadyFollowsCluster || FindLastApplied(document.Key) is not { } lastApplied)
+            manifest.AwaitsSpec
+            && ReadStoredManifest(manifest.Key)?.Annotations.GetValueOrDefault(ClusterManifest.SpecFromAnnotation) == "Cluster";
+        if (alreadyFollowsCluster || FindLastApplied(manifest.Key) is not { } lastApplied)
         {
             return false;
         }
 
         return Ownership.IsOwned(lastApplied.Metadata, Services.Owner)
             && lastApplied.GetAnnotation(ObjectLabels.DesiredHashAnnotation) is { } hash
-            && hash != ServerObjects.ComputeDesiredHash(CreateDesired(document, new("", "")));
+            && hash != ServerObjects.ComputeDesiredHash(CreateDesired(manifest, new("", "")));
     }
 
     protected abstract ServerNames GetNames(ClusterKey cluster);
@@ -88,7 +88,7 @@ public abstract class ServerDomain<TDesired, TLive, TContext>(
     /// <summary>Returns the object that records the hash of the last applied spec, or null if the object does not exist.</summary>
     protected virtual IKubernetesObject<V1ObjectMeta>? FindLastApplied(ClusterKey cluster) => FindStateSecret(cluster);
 
-    protected abstract TDesired CreateDesired(ClusterDocument document, DocumentSource source);
+    protected abstract TDesired CreateDesired(ClusterManifest manifest, ManifestRevision source);
 
     /// <summary>Returns whether the manifest selects resources from Kubernetes, or null if the manifest does not configure this.</summary>
     protected virtual bool? SelectsFromCluster(TDesired desired) => null;
@@ -108,8 +108,8 @@ public abstract class ServerDomain<TDesired, TLive, TContext>(
     /// Keeps the previous version of each selected resource whose manifest is now invalid. A mistake in one file must not stop scraping or
     /// notifications.
     /// </summary>
-    protected sealed override TDesired BuildDesired(ClusterDocument document, DocumentSource source, TDesired? before) =>
-        CreateDesired(before is null ? document : document.WithLastKnownGood(before.Source), source) with
+    protected sealed override TDesired BuildDesired(ClusterManifest manifest, ManifestRevision source, TDesired? before) =>
+        CreateDesired(before is null ? manifest : manifest.WithLastKnownGood(before.Source), source) with
         {
             Reviewed = source.Reviewed,
         };
@@ -119,7 +119,7 @@ public abstract class ServerDomain<TDesired, TLive, TContext>(
         var resolved = desired.Source.AwaitsSpec ? await _specs.ResolveSpecAsync(desired, ReadAccepted, cancellationToken) : desired;
         return (TDesired)_unknownFields.ChooseSpec(resolved, ReadAccepted);
 
-        FollowedDocument? ReadAccepted() => ReadStoredManifest(desired.Cluster);
+        StoredManifest? ReadAccepted() => ReadStoredManifest(desired.Cluster);
     }
 
     protected sealed override Task ExportStatusAsync(
@@ -163,16 +163,16 @@ public abstract class ServerDomain<TDesired, TLive, TContext>(
     /// Rebuilds a manifest from the copy that is stored in Kubernetes. The rebuilt manifest uses the last known good versions of its
     /// selected resources.
     /// </summary>
-    protected abstract ClusterDocument RestoreManifest(ClusterKey cluster, FollowedDocument storedManifest);
+    protected abstract ClusterManifest RestoreManifest(ClusterKey cluster, StoredManifest storedManifest);
 
-    protected sealed override TDesired? LoadAccepted(ClusterKey cluster, DocumentSource source)
+    protected sealed override TDesired? LoadAccepted(ClusterKey cluster, ManifestRevision source)
     {
         if (ReadStoredManifest(cluster) is not { } accepted)
         {
             return null;
         }
 
-        var document = RestoreManifest(cluster, accepted) with
+        var manifest = RestoreManifest(cluster, accepted) with
         {
             Policy = source.Policy,
             UnknownFields = [.. accepted.UnknownFields ?? []],
@@ -180,13 +180,13 @@ public abstract class ServerDomain<TDesired, TLive, TContext>(
 
         // The operator writes no state to Kubernetes for a paused cluster, so only the cluster's status in Git records the pause. If the
         // status cannot be read, assume that the cluster is paused.
-        return BuildDesired(document, new(source.Repository, accepted.Commit, source.Mode), before: null) with
+        return BuildDesired(manifest, new(source.Repository, accepted.Commit, source.Mode), before: null) with
         {
             WasPaused = source.StatusReadError is not null || source.ReadStoredReport()?.Phase == ClusterPhase.Suspended,
         };
     }
 
-    protected sealed override Finding? FindViolation(DocumentPolicy policy, TDesired accepted, TLive live, ServerStep step) =>
+    protected sealed override Finding? FindViolation(ManifestPolicy policy, TDesired accepted, TLive live, ServerStep step) =>
         ValidateStoredManifest(policy, accepted, live) is { } violations ? ServerPolicy.FindViolation(violations, step) : null;
 
     protected sealed override ExpectedObjects ListExpectedObjects(TDesired desired, TLive live) =>
@@ -198,8 +198,8 @@ public abstract class ServerDomain<TDesired, TLive, TContext>(
 
     protected sealed override TLive WithDrifts(TLive live, ImmutableArray<DriftFact> drifts) => live with { Drifts = drifts };
 
-    protected sealed override (bool Urgent, bool? HasStarted) ClassifyForAdmission(TLive live, ServerStep step) =>
-        ServerAdmission.Classify(live, step);
+    protected sealed override (bool Urgent, bool? HasStarted) ClassifyUrgency(TLive live, ServerStep step) =>
+        ServerUrgency.Classify(live, step);
 
     protected sealed override (Decision<ServerStep> Decision, string Rule)? DecideWhilePostponed(
         TDesired desired,
@@ -226,9 +226,9 @@ public abstract class ServerDomain<TDesired, TLive, TContext>(
         CancellationToken cancellationToken
     )
     {
-        if (ServerAdmission.EndsRollout(live, step))
+        if (ServerUrgency.EndsRollout(live, step))
         {
-            Services.Admission.ReleaseSlot(desired.Cluster);
+            Services.ChangeControl.ReleaseSlot(desired.Cluster);
         }
 
         var context = Compare(desired, live);
@@ -272,8 +272,8 @@ public abstract class ServerDomain<TDesired, TLive, TContext>(
         where replica is { Running: true, Terminating: false, Server: null, Address: not null }
         select replica.PodName ?? live.Names.GetPodName(shard.Index, replica.Ordinal);
 
-    private FollowedDocument? ReadStoredManifest(ClusterKey cluster) =>
-        FollowedDocument.Read(FindStateSecret(cluster), cluster, Services.Owner);
+    private StoredManifest? ReadStoredManifest(ClusterKey cluster) =>
+        StoredManifest.Read(FindStateSecret(cluster), cluster, Services.Owner);
 
     private V1Secret? FindStateSecret(ClusterKey cluster) => View.Secrets?.Find(cluster.Namespace, GetNames(cluster).ConfirmedSecret);
 }

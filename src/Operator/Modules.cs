@@ -6,9 +6,9 @@ using GitOpsOperator.Domains.Prometheus;
 using GitOpsOperator.Domains.Valkey;
 using GitOpsOperator.Monitoring.Migration;
 using GitOpsOperator.Monitoring.Preview;
+using GitOpsOperator.Preview;
 using GitOpsOperator.Reconcile.Commands;
 using GitOpsOperator.Reconcile.Modules;
-using GitOpsOperator.Reconcile.Preview;
 using GitOpsOperator.Reconcile.References;
 
 namespace GitOpsOperator.Operator;
@@ -26,7 +26,7 @@ internal static class Modules
         [new EtcdModule(), new PrometheusModule(), new AlertmanagerModule(), new ValkeyModule()];
 
     /// <summary>The manifest kinds of all workload types, including disabled types.</summary>
-    public static ImmutableArray<DocumentKind> AllKinds { get; } = ListKinds(Create());
+    public static ImmutableArray<ManifestKind> AllKinds { get; } = ListKinds(Create());
 
     /// <summary>Creates the converters of the <c>convert</c> command, in the order in which the command tries them.</summary>
     public static ImmutableArray<IManifestConverter> CreateConverters() =>
@@ -39,14 +39,14 @@ internal static class Modules
 
     public static IChartOutput ReadChartOutput(SourceFile file) => new ChartOutput(AllKinds, file);
 
-    public static ImmutableArray<DocumentKind> ListKinds(ImmutableArray<IDomainModule> modules) =>
+    public static ImmutableArray<ManifestKind> ListKinds(ImmutableArray<IDomainModule> modules) =>
         [.. modules.SelectMany(module => module.Kinds)];
 
     /// <summary>Returns every manifest kind that the modules can read, including kinds that other Kubernetes operators define.</summary>
-    public static ImmutableArray<DocumentKind> ListReadableKinds(ImmutableArray<IDomainModule> modules) =>
+    public static ImmutableArray<ManifestKind> ListReadableKinds(ImmutableArray<IDomainModule> modules) =>
         [.. modules.SelectMany(module => module.Kinds.Concat(module.ForeignKinds))];
 
-    public static IEnumerable<DocumentKind> ListForeignKinds(IEnumerable<IDomainModule> modules, IEnumerable<string> groups) =>
+    public static IEnumerable<ManifestKind> ListForeignKinds(IEnumerable<IDomainModule> modules, IEnumerable<string> groups) =>
         modules.SelectMany(module => module.ForeignKinds).Where(kind => groups.Contains(kind.ApiGroup));
 
     public static ImmutableArray<string> ListForeignGroups(IEnumerable<IDomainModule> modules) =>

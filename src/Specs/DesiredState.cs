@@ -4,16 +4,16 @@ namespace GitOpsOperator.Specs;
 /// The manifests, validation errors and warnings of one revision of a repository. A cluster's manifest is omitted if the cluster is the
 /// <see cref="Finding.Subject"/> of an error. That cluster keeps its last known good configuration.
 /// </summary>
-/// <param name="Documents">The cluster manifests, each combined with the resources that the cluster selects.</param>
-public sealed record DesiredState(ImmutableArray<ClusterDocument> Documents, ImmutableArray<Finding> Findings)
+/// <param name="Manifests">The cluster manifests, each combined with the resources that the cluster selects.</param>
+public sealed record DesiredState(ImmutableArray<ClusterManifest> Manifests, ImmutableArray<Finding> Findings)
 {
     /// <summary>The resources that clusters can select, such as monitors. Several clusters can select the same resource.</summary>
-    public ImmutableArray<ClusterDocument> Resources { get; init; } = [];
+    public ImmutableArray<ClusterManifest> Resources { get; init; } = [];
 
     /// <summary>The estimated memory use of the manifests and findings.</summary>
     public long Bytes { get; init; }
 
-    public ImmutableArray<string> Approvals { get; } = [.. Documents.SelectMany(document => document.Approvals).Distinct()];
+    public ImmutableArray<string> Approvals { get; } = [.. Manifests.SelectMany(manifest => manifest.Approvals).Distinct()];
 
     /// <summary>
     /// Returns true if the cluster was definitely removed from Git. Returns false if any manifest cannot be identified, because that
@@ -21,6 +21,6 @@ public sealed record DesiredState(ImmutableArray<ClusterDocument> Documents, Imm
     /// exceeds a limit.
     /// </summary>
     public bool IsRemovedFromGit(ClusterKey cluster) =>
-        !Documents.Any(document => document.Key == cluster)
+        !Manifests.Any(manifest => manifest.Key == cluster)
         && !Findings.Any(finding => finding.Severity == FindingSeverity.Error && (finding.Subject is null || finding.Subject == cluster));
 }

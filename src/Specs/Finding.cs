@@ -24,7 +24,7 @@ public sealed record Finding(
     /// True if the finding is about a manifest that could not be identified. A resource that seems to have been removed from Git might
     /// still be defined by that manifest.
     /// </summary>
-    public bool IsOfUnknownDocument => Subject is null && (Severity == FindingSeverity.Error || Rule == DocumentRules.UnknownKind.Id);
+    public bool IsOfUnknownManifest => Subject is null && (Severity == FindingSeverity.Error || Rule == ManifestRules.UnknownKind.Id);
 
     /// <summary>Warnings with the same rule and cause are shown as one warning. Null if the finding is always shown separately.</summary>
     public string? Cause { get; init; }

@@ -5,26 +5,26 @@ namespace GitOpsOperator.Specs;
 /// creating pods, and returns the violation that blocks the action. The stored copy can violate the policy if the policy has changed or a
 /// user has edited the copy.
 /// </summary>
-public sealed class PolicyViolations(DocumentPolicy policy, string kind, ClusterDocument document)
+public sealed class PolicyViolations(ManifestPolicy policy, string kind, ClusterManifest manifest)
 {
     private readonly ImmutableArray<Finding> _errors =
     [
-        .. policy.FindViolations(document, kind).Where(finding => finding.Severity == FindingSeverity.Error),
+        .. policy.FindViolations(manifest, kind).Where(finding => finding.Severity == FindingSeverity.Error),
     ];
 
     /// <summary>
     /// The violation that prevents the repository from defining the cluster. Null if the cluster's kind and namespace are allowed.
     /// </summary>
-    public Finding? Cluster => Find(DocumentRules.KindNotAllowed, DocumentRules.NamespaceNotAllowed);
+    public Finding? Cluster => Find(ManifestRules.KindNotAllowed, ManifestRules.NamespaceNotAllowed);
 
     /// <summary>The violation that forbids creating pods from the manifest. Null if the pods are allowed.</summary>
-    public Finding? Pods => Find(DocumentRules.PrivilegeNotAllowed, DocumentRules.ServiceAccountNotAllowed, DocumentRules.ImageNotAllowed);
+    public Finding? Pods => Find(ManifestRules.PrivilegeNotAllowed, ManifestRules.ServiceAccountNotAllowed, ManifestRules.ImageNotAllowed);
 
     /// <summary>The violation that forbids exposing the cluster outside Kubernetes. Null if exposure is allowed or not requested.</summary>
-    public Finding? OpenService => Find(DocumentRules.ServiceNotAllowed);
+    public Finding? OpenService => Find(ManifestRules.ServiceNotAllowed);
 
     /// <summary>The violation that forbids deleting volumes. Null if deletion is allowed or not requested.</summary>
-    public Finding? VolumeDeletion => Find(DocumentRules.DeletionNotAllowed);
+    public Finding? VolumeDeletion => Find(ManifestRules.DeletionNotAllowed);
 
     private Finding? Find(params Rule[] rules) => _errors.FirstOrDefault(error => rules.Any(rule => rule.Id == error.Rule));
 }

@@ -10,7 +10,7 @@ public sealed record ProjectedKind(string Domain, string Name, string Plural)
     /// The custom resources always use this operator's API group. If they used the API group of another project, that project's controllers
     /// would reconcile them.
     /// </summary>
-    public const string Group = DocumentKind.Group;
+    public const string Group = ManifestKind.Group;
 
     public const string Version = "v1alpha1";
 

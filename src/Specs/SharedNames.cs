@@ -17,37 +17,37 @@ public sealed record OwnObject(FindingSeverity Severity, string? SourceField = n
 /// </summary>
 internal static class SharedNames
 {
-    public static IEnumerable<Finding> FindConflicts(IReadOnlyCollection<ClusterDocument> documents)
+    public static IEnumerable<Finding> FindConflicts(IReadOnlyCollection<ClusterManifest> manifests)
     {
-        var owners = documents.ToLookup(document => (document.Key.Namespace, document.ObjectName));
-        return from document in documents
-            from name in document.SetNames
+        var owners = manifests.ToLookup(manifest => (manifest.Key.Namespace, manifest.ObjectName));
+        return from manifest in manifests
+            from name in manifest.SetNames
             from hyphen in FindHyphens(name)
-            from owner in owners[(document.Key.Namespace, name[..hyphen])]
-            where owner.Key != document.Key
+            from owner in owners[(manifest.Key.Namespace, name[..hyphen])]
+            where owner.Key != manifest.Key
             let sharedObject = owner.FindObject(name[(hyphen + 1)..])
             where sharedObject is not null
-            from finding in ReportConflict(document, owner, name, sharedObject)
+            from finding in ReportConflict(manifest, owner, name, sharedObject)
             select finding;
     }
 
     private static IEnumerable<int> FindHyphens(string name) => Enumerable.Range(0, name.Length).Where(index => name[index] == '-');
 
-    private static IEnumerable<Finding> ReportConflict(ClusterDocument document, ClusterDocument owner, string name, OwnObject sharedObject)
+    private static IEnumerable<Finding> ReportConflict(ClusterManifest manifest, ClusterManifest owner, string name, OwnObject sharedObject)
     {
-        if (document.Key.Domain != owner.Key.Domain)
+        if (manifest.Key.Domain != owner.Key.Domain)
         {
             // The manifests do not show which cluster existed first, so both are reported.
             const string Advice = "Rename one of the two clusters";
-            yield return CreateFinding(sharedObject.Severity, document, owner, name, "metadata.name", Advice);
-            yield return CreateFinding(sharedObject.Severity, owner, document, name, "metadata.name", Advice);
+            yield return CreateFinding(sharedObject.Severity, manifest, owner, name, "metadata.name", Advice);
+            yield return CreateFinding(sharedObject.Severity, owner, manifest, name, "metadata.name", Advice);
         }
         else if (sharedObject.SourceField is { } field)
         {
             yield return CreateFinding(
                 sharedObject.Severity,
                 owner,
-                document,
+                manifest,
                 name,
                 field,
                 "Change this field, or rename one of the two clusters"
@@ -55,25 +55,25 @@ internal static class SharedNames
         }
         else
         {
-            yield return CreateFinding(sharedObject.Severity, document, owner, name, "metadata.name", "Rename this cluster");
+            yield return CreateFinding(sharedObject.Severity, manifest, owner, name, "metadata.name", "Rename this cluster");
         }
     }
 
-    /// <param name="document">The manifest that must be changed.</param>
+    /// <param name="manifest">The manifest that must be changed.</param>
     private static Finding CreateFinding(
         FindingSeverity severity,
-        ClusterDocument document,
-        ClusterDocument other,
+        ClusterManifest manifest,
+        ClusterManifest other,
         string name,
         string field,
         string advice
     ) =>
         new(
             severity,
-            document.Location,
+            manifest.Location,
             field,
             $"name conflict: this cluster and {other.Key} ({other.Location}) would both create an object named {name}. {advice}",
-            DocumentRules.Name.Id,
-            document.Key
+            ManifestRules.Name.Id,
+            manifest.Key
         );
 }

@@ -45,7 +45,7 @@ public sealed class UnreadFiles(ImmutableSortedSet<string> unread, ImmutableHash
         ImmutableArray<T> before,
         IReadOnlyCollection<ClusterKey> invalidKeys
     )
-        where T : ClusterDocument
+        where T : ClusterManifest
     {
         if (IsEmpty && invalidKeys.Count == 0)
         {
@@ -64,7 +64,7 @@ public sealed class UnreadFiles(ImmutableSortedSet<string> unread, ImmutableHash
         ImmutableArray<T> current,
         ImmutableArray<T> currentAndRetained
     )
-        where T : ClusterDocument
+        where T : ClusterManifest
     {
         var currentKeys = current.Select(manifest => manifest.Key);
         var retainedKeys = currentAndRetained.Select(manifest => manifest.Key).Except(currentKeys);

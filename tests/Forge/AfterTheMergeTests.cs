@@ -379,9 +379,9 @@ public sealed partial class AfterTheMergeTests
         Assert.Equal(reviewed, repository.ReviewedPlans.Find(Read(ReviewedRepository.Document(5))));
     }
 
-    internal static ClusterDocument Read(string document) =>
+    internal static ClusterManifest Read(string document) =>
         Assert.Single(
-            new DocumentReader(new EtcdModule().Kinds).Read([new(File, "b10b", System.Text.Encoding.UTF8.GetBytes(document))]).Documents
+            new ManifestReader(new EtcdModule().Kinds).Read([new(File, "b10b", System.Text.Encoding.UTF8.GetBytes(document))]).Manifests
         );
 
     private static async Task<ReviewedRepository> ReviewedAsync()

@@ -55,7 +55,7 @@ public sealed class InactiveClusterTests
         await using var repository = await StartAsync("");
         var uid = repository.Clusters.Live[Scene.Orders].Record!.Incarnation;
 
-        await AssertPassesAsync(repository, WithAnnotation($"{ClusterDocument.TombstoneAnnotation}: {uid}"), "", "1 cluster updated");
+        await AssertPassesAsync(repository, WithAnnotation($"{ClusterManifest.TombstoneAnnotation}: {uid}"), "", "1 cluster updated");
     }
 
     /// <summary>In both states, the planner stops before it reaches the rule that rejects the change.</summary>
@@ -157,10 +157,10 @@ public sealed class InactiveClusterTests
 
     private static EtcdDesired RunPlanner(ReviewedRepository repository, string manifest, string commit, ReviewedPlan? reviewed = null)
     {
-        var read = new DocumentReader(new EtcdModule().Kinds).Read([new(File, commit, System.Text.Encoding.UTF8.GetBytes(manifest))]);
+        var read = new ManifestReader(new EtcdModule().Kinds).Read([new(File, commit, System.Text.Encoding.UTF8.GetBytes(manifest))]);
         var desired = EtcdDomain.CreateDesired(
             new OwnerId("default"),
-            (EtcdClusterDocument)Assert.Single(read.Documents),
+            (EtcdClusterManifest)Assert.Single(read.Manifests),
             new("", commit) { Reviewed = reviewed }
         );
         repository.Clusters.Live[Scene.Orders] = Scene.AtRest(desired, repository.Clusters.Live[Scene.Orders]);

@@ -84,8 +84,8 @@ internal static class ReviewInputs
 
     private static IEnumerable<ClusterReview> Clusters(ClusterKey key, bool isLive)
     {
-        var changed = new ClusterReview(key, DocumentChange.Changed, [new("spec.size", "3", "5")]);
-        ClusterReview removed = new(key, DocumentChange.Removed, []);
+        var changed = new ClusterReview(key, ManifestChangeKind.Changed, [new("spec.size", "3", "5")]);
+        ClusterReview removed = new(key, ManifestChangeKind.Removed, []);
         if (!isLive)
         {
             return [removed, changed];

@@ -128,8 +128,8 @@ public sealed partial class ReviewTests
     public async Task Resource_already_skipped_on_the_target_branch_does_not_fail_the_review()
     {
         await using var repository = await ReviewedRepository.StartAsync();
-        repository.Clusters.Skipped = document =>
-            document.Fields["spec.size"] switch
+        repository.Clusters.Skipped = manifest =>
+            manifest.Fields["spec.size"] switch
             {
                 "3" => [SkippedResource.Create("rules.yaml:1", "PrometheusRule a/old", "bad expression")],
                 "5" => [SkippedResource.Create("rules.yaml:9", "PrometheusRule a/old", "bad expression")],

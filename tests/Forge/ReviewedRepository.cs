@@ -246,14 +246,14 @@ internal sealed class ReviewedRepository : IAsyncDisposable
             new("default", Name, "main", [.. Trusted]) { Links = ForgeLinks.FromUrl("https://github.com/acme/clusters.git", kind: null) },
             NewForge(),
             _mirror,
-            new(_mirror, Modules.AllKinds, DocumentPolicy.Everything, Memory),
+            new(_mirror, Modules.AllKinds, ManifestPolicy.Everything, Memory),
             Clusters,
             new Reviewer(
                 Url,
                 Mode,
                 new([], Time),
                 new(Limit),
-                new(Waves, new Proposals(_mirror, Modules.AllKinds, DocumentPolicy.Everything).FindManifests, null),
+                new(Waves, new Proposals(_mirror, Modules.AllKinds, ManifestPolicy.Everything).FindManifests, null),
                 Clusters,
                 _reviewerLog
             ),

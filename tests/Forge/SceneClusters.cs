@@ -44,23 +44,23 @@ internal sealed class SceneClusters : ILiveClusters
     public int Plans { get; private set; }
 
     /// <summary>The source of the most recently planned manifest.</summary>
-    public DocumentSource? Source { get; private set; }
+    public ManifestRevision? Source { get; private set; }
 
-    public Task<PlanForecast> PlanAsync(ClusterDocument document, DocumentSource source, CancellationToken cancellationToken)
+    public Task<PlanForecast> PlanAsync(ClusterManifest manifest, ManifestRevision source, CancellationToken cancellationToken)
     {
         Plans++;
         Source = source;
         BeforePlan();
-        var live = Live.GetValueOrDefault(document.Key, Scene.Nothing with { Cluster = document.Key });
-        var desired = EtcdDomain.CreateDesired(new OwnerId("default"), (EtcdClusterDocument)document, source);
+        var live = Live.GetValueOrDefault(manifest.Key, Scene.Nothing with { Cluster = manifest.Key });
+        var desired = EtcdDomain.CreateDesired(new OwnerId("default"), (EtcdClusterManifest)manifest, source);
         var plan = _faults.Check(desired, live, EtcdForecast.ComputePlan(desired, live, Scene.Hashes), Scene.Hashes);
         VerdictAgreement.Check(plan);
-        return Task.FromResult(plan with { Skipped = Skipped(document) });
+        return Task.FromResult(plan with { Skipped = Skipped(manifest) });
     }
 
     public Task<ImmutableArray<DriftFact>> FindDriftAsync(
-        ClusterDocument document,
-        DocumentSource source,
+        ClusterManifest manifest,
+        ManifestRevision source,
         CancellationToken cancellationToken
     ) => Task.FromResult(Drift);
 
@@ -76,7 +76,7 @@ internal sealed class SceneClusters : ILiveClusters
     public bool BelongsToAnotherShard(ClusterKey cluster) => OfOtherShards.Contains(cluster);
 
     /// <summary>Returns the invalid selected resources that a cluster would skip if the manifest were applied.</summary>
-    public Func<ClusterDocument, ImmutableArray<SkippedResource>> Skipped { get; set; } = _ => [];
+    public Func<ClusterManifest, ImmutableArray<SkippedResource>> Skipped { get; set; } = _ => [];
 
     public ClusterReport? FindReport(ClusterKey cluster) => Reports.GetValueOrDefault(cluster);
 

@@ -1,4 +1,4 @@
-using GitOpsOperator.Operator.Commands;
+using GitOpsOperator.Cli;
 using GitOpsOperator.Operator.PullRequests;
 using GitOpsOperator.Reconcile.Commands;
 using GitOpsOperator.Reconcile.Modules;
@@ -63,7 +63,7 @@ public sealed class VerdictAgreementTests
         var plans = ReviewInputs.Plans(new("etcd", "default", "orders"));
         foreach (var plan in plans.Where(plan => plan.Verdict != PlanVerdict.Suspended || plan.Steps.IsEmpty))
         {
-            var reviewed = new ClusterReview(plan.Cluster, DocumentChange.Changed, [], plan).Verdict.ToCommandVerdict();
+            var reviewed = new ClusterReview(plan.Cluster, ManifestChangeKind.Changed, [], plan).Verdict.ToCommandVerdict();
             var direct = new CommandResult();
             direct.Add(PlanView.Create(plan, new("", plan.Commit)));
 

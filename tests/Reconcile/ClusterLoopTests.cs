@@ -734,7 +734,7 @@ public sealed class ClusterLoopTests
         loop = new(
             timing,
             services =>
-                new(services with { Admission = _admission, StepLimiter = _turns })
+                new(services with { ChangeControl = _admission, StepLimiter = _turns })
                 {
                     Observe = observe,
                     Next = next,
@@ -754,7 +754,7 @@ public sealed class ClusterLoopTests
         return loop;
     }
 
-    private sealed class Brake : IAdmission
+    private sealed class Brake : IChangeControl
     {
         private readonly ConcurrentQueue<StepRequest> _requests = [];
         private int _renewals;
@@ -773,7 +773,7 @@ public sealed class ClusterLoopTests
 
         public int Rests => _rests;
 
-        public Denied? Admit(StepRequest step)
+        public Denied? FindDenial(StepRequest step)
         {
             _requests.Enqueue(step);
             return step.Disruptive || !HoldsDisruptiveAlone ? step.Superseded ?? Held : null;

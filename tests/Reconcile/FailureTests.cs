@@ -19,7 +19,7 @@ public sealed class FailureTests : IAsyncDisposable
 {
     private const string Secret = "canary-in-an-exception";
     private static readonly TimeSpan Never = TimeSpan.FromHours(1);
-    private static readonly DocumentSource Source = new("", "c0ffee");
+    private static readonly ManifestRevision Source = new("", "c0ffee");
 
     private readonly CancellationTokenSource _stop = new();
     private readonly KeptLog<FailureTests> _log = new();
@@ -147,7 +147,7 @@ public sealed class FailureTests : IAsyncDisposable
     [Fact]
     public async Task Report_of_a_failed_pass_is_current_and_drops_the_rejection_of_an_earlier_manifest()
     {
-        var rejected = new Blocker(ReconcileBlockers.DocumentUnusable, "a typo", "Correct it") { RefusesDocument = true };
+        var rejected = new Blocker(ReconcileBlockers.ManifestUnusable, "a typo", "Correct it") { RefusesManifest = true };
         _control.SetDesired(NumberDomain.Document("0"), Source with { HoldReason = rejected });
         await UntilAsync(report => report.Conditions.Any(condition => condition is { Type: "Accepted", Status: false }));
         _passThrows = true;

@@ -1,9 +1,9 @@
 using System.Text;
 using GitOpsOperator.Monitoring.Access;
 using GitOpsOperator.Reconcile.Checking;
-using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Reconcile.Pods;
 using GitOpsOperator.Reconcile.Reporting;
+using GitOpsOperator.Specs;
 using GitOpsOperator.TestKit.Runs;
 
 namespace GitOpsOperator.Reconcile.Tests;

@@ -52,7 +52,7 @@ internal sealed class NumberDomain(DomainServices services)
 
     public override string Domain => Cluster.Domain;
 
-    public static ClusterDocument Document(string desired) => new NumberDocument(desired);
+    public static ClusterManifest Document(string desired) => new NumberManifest(desired);
 
     /// <summary>Returns the result of the last reconcile pass from a report: the step, the error or the reason for waiting.</summary>
     public static string Summarize(ClusterReport report) =>
@@ -60,14 +60,14 @@ internal sealed class NumberDomain(DomainServices services)
 
     public void Change() => View.GetChangeSignal(Cluster.Namespace, Cluster.Name).Notify();
 
-    public override bool IsChange(ClusterDocument document) => false;
+    public override bool IsChange(ClusterManifest manifest) => false;
 
-    protected internal override NumberDesired? LoadAccepted(ClusterKey cluster, DocumentSource source) =>
+    protected internal override NumberDesired? LoadAccepted(ClusterKey cluster, ManifestRevision source) =>
         Recorded is null ? null : new(Recorded, "accepted");
 
-    protected internal override NumberDesired BuildDesired(ClusterDocument document, DocumentSource source, NumberDesired? before) =>
+    protected internal override NumberDesired BuildDesired(ClusterManifest manifest, ManifestRevision source, NumberDesired? before) =>
         new(
-            Read(((NumberDocument)document).Value) is var desired && desired != Unreadable ? desired : before?.Value ?? desired,
+            Read(((NumberManifest)manifest).Value) is var desired && desired != Unreadable ? desired : before?.Value ?? desired,
             source.Commit
         )
         {
@@ -77,7 +77,7 @@ internal sealed class NumberDomain(DomainServices services)
     protected internal override async Task<NumberLive> ObserveAsync(NumberDesired desired, CancellationToken cancellationToken) =>
         new(await Observe(desired.Value, cancellationToken));
 
-    protected internal override NumberLive WithPolicyViolations(DocumentPolicy policy, NumberDesired accepted, NumberLive live) =>
+    protected internal override NumberLive WithPolicyViolations(ManifestPolicy policy, NumberDesired accepted, NumberLive live) =>
         new(Mark(live.Number));
 
     protected override async Task<NumberLive> ObserveForPlanAsync(
@@ -148,8 +148,8 @@ internal sealed class NumberDomain(DomainServices services)
 
     protected internal override object GetDecisionFacts(NumberDesired desired, NumberLive live, Decision<NumberStep> decision) => live;
 
-    private sealed record NumberDocument(string Value)
-        : ClusterDocument(
+    private sealed record NumberManifest(string Value)
+        : ClusterManifest(
             Cluster,
             new("world.yaml", 1, 1),
             Value,

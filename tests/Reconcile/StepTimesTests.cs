@@ -56,7 +56,7 @@ public sealed class StepTimesTests
             {
                 Head = "c0ffee",
                 TotalClusters = 1,
-                Clusters = [new(Orders, DocumentChange.Changed, [], times.WithEstimates(Plan))],
+                Clusters = [new(Orders, ManifestChangeKind.Changed, [], times.WithEstimates(Plan))],
             },
             10_000
         );

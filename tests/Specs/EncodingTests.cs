@@ -7,19 +7,21 @@ public sealed class EncodingTests
     [Fact]
     public void Byte_order_mark_is_ignored()
     {
-        var state = Documents.Read(Documents.File("a.yaml", [0xEF, 0xBB, 0xBF, .. Encoding.UTF8.GetBytes(Documents.Minimal("orders"))]));
+        var state = SpecManifests.Read(
+            SpecManifests.File("a.yaml", [0xEF, 0xBB, 0xBF, .. Encoding.UTF8.GetBytes(SpecManifests.Minimal("orders"))])
+        );
 
         Assert.Empty(state.Findings);
-        Assert.Equal(new("a.yaml", 1, 1), Assert.Single(state.Documents).Location);
+        Assert.Equal(new("a.yaml", 1, 1), Assert.Single(state.Manifests).Location);
     }
 
     [Fact]
     public void First_invalid_UTF8_byte_is_reported_with_its_location()
     {
-        var text = Encoding.UTF8.GetBytes(Documents.Minimal("orders"));
-        var state = Documents.Read(Documents.File("a.yaml", [.. text, .. "# caf"u8, 0xE9, .. "\n"u8]));
+        var text = Encoding.UTF8.GetBytes(SpecManifests.Minimal("orders"));
+        var state = SpecManifests.Read(SpecManifests.File("a.yaml", [.. text, .. "# caf"u8, 0xE9, .. "\n"u8]));
 
-        Assert.Empty(state.Documents);
+        Assert.Empty(state.Manifests);
         Assert.Equal(
             "a.yaml:19:6: error: invalid UTF-8 at byte 0xE9. Save the file as UTF-8 [not-utf8]",
             Assert.Single(state.Findings).ToString()
@@ -29,7 +31,7 @@ public sealed class EncodingTests
     [Fact]
     public void Truncated_final_character_is_invalid_UTF8()
     {
-        var state = Documents.Read(Documents.File("a.yaml", [0x61, 0xE2, 0x82]));
+        var state = SpecManifests.Read(SpecManifests.File("a.yaml", [0x61, 0xE2, 0x82]));
         Assert.Equal(
             "a.yaml:1:2: error: invalid UTF-8 at byte 0xE2. Save the file as UTF-8 [not-utf8]",
             Assert.Single(state.Findings).ToString()
@@ -43,22 +45,24 @@ public sealed class EncodingTests
     public void Encodings_other_than_UTF8_are_rejected(string encoding)
     {
         var wide = Encoding.GetEncoding(encoding);
-        var state = Documents.Read(Documents.File("a.yaml", [.. wide.GetPreamble(), .. wide.GetBytes(Documents.Minimal("orders"))]));
+        var state = SpecManifests.Read(
+            SpecManifests.File("a.yaml", [.. wide.GetPreamble(), .. wide.GetBytes(SpecManifests.Minimal("orders"))])
+        );
         Assert.Equal("not-utf8", Assert.Single(state.Findings).Rule);
     }
 
     [Fact]
     public void File_of_null_bytes_is_rejected() =>
         Assert.Contains(
-            Documents.Read(Documents.File("a.yaml", new byte[100])).Findings,
+            SpecManifests.Read(SpecManifests.File("a.yaml", new byte[100])).Findings,
             finding => finding.Severity == FindingSeverity.Error
         );
 
     [Fact]
     public void Non_ASCII_text_is_accepted_and_columns_match_editor_positions()
     {
-        var state = Documents.Read(
-            Documents
+        var state = SpecManifests.Read(
+            SpecManifests
                 .Minimal("orders")
                 .Replace("name: orders", "name: orders\n  annotations: {a: \"grün 🐘\", b: 1}", StringComparison.Ordinal)
         );

@@ -10,14 +10,14 @@ public sealed class ExamplesTests
     {
         var files = Directory
             .GetFiles(SourceTree.Examples, "*", SearchOption.AllDirectories)
-            .Select(path => Documents.File(Path.GetRelativePath(SourceTree.Examples, path), File.ReadAllBytes(path)))
+            .Select(path => SpecManifests.File(Path.GetRelativePath(SourceTree.Examples, path), File.ReadAllBytes(path)))
             .ToArray();
 
-        var state = Documents.Read(files);
+        var state = SpecManifests.Read(files);
 
         Assert.Empty(state.Findings);
-        var orders = Assert.IsType<EtcdClusterDocument>(
-            Assert.Single(state.Documents, document => document.Key == Documents.Etcd("orders"))
+        var orders = Assert.IsType<EtcdClusterManifest>(
+            Assert.Single(state.Manifests, manifest => manifest.Key == SpecManifests.Etcd("orders"))
         );
         Assert.Equal(3, orders.Spec.Size);
         Assert.Equal(EtcdReleases.Recommended, orders.Spec.Version);
@@ -28,7 +28,7 @@ public sealed class ExamplesTests
     {
         foreach (var path in Directory.GetFiles(SourceTree.Examples, "*.yaml", SearchOption.AllDirectories))
         {
-            Assert.NotEmpty(Documents.Read(Documents.File("example.yaml", File.ReadAllBytes(path))).Documents);
+            Assert.NotEmpty(SpecManifests.Read(SpecManifests.File("example.yaml", File.ReadAllBytes(path))).Manifests);
         }
     }
 }

@@ -44,7 +44,7 @@ internal sealed record FieldPath(FieldTable Table, ImmutableArray<FieldDefinitio
         Steps.Any(step => Inner(step.Type) is { } structure && FieldTable.Kubernetes.HasType(structure))
         && findings.Any(finding =>
             finding.Severity == FindingSeverity.Error
-            && (finding.Rule == DocumentRules.FieldValue.Id || finding.Rule == DocumentRules.MissingField.Id)
+            && (finding.Rule == ManifestRules.FieldValue.Id || finding.Rule == ManifestRules.MissingField.Id)
         );
 
     /// <summary>Returns distinct sample values for the field. Null means that the field is omitted.</summary>

@@ -92,7 +92,7 @@ public sealed class FuzzTests
     [InlineData(400)]
     [InlineData(10_000, Traits = [Tier.Trait, Tier.Long])]
     public void Corrupted_manifests_never_crash_the_reader(int rounds) =>
-        DamageAndRead(Documents.Valid + "\n---\n" + Documents.Minimal("stock"), rounds);
+        DamageAndRead(SpecManifests.Valid + "\n---\n" + SpecManifests.Minimal("stock"), rounds);
 
     [Fact]
     [Tier(Tier.Long)]
@@ -111,7 +111,7 @@ public sealed class FuzzTests
             DesiredState state;
             try
             {
-                state = new DocumentReader(DocumentKinds.AllAndOthers).Read([Documents.File("input.yaml", damaged)]);
+                state = new ManifestReader(ManifestKinds.AllAndOthers).Read([SpecManifests.File("input.yaml", damaged)]);
             }
             catch (Exception thrown)
             {
@@ -119,7 +119,7 @@ public sealed class FuzzTests
             }
 
             Check(state, damaged);
-            taken += state.Documents.Length;
+            taken += state.Manifests.Length;
             refused += state.Findings.Length;
         }
 
@@ -141,15 +141,15 @@ public sealed class FuzzTests
                 Assert.InRange(finding.Location.Line, 1, lines + 1);
                 Assert.InRange(finding.Location.Column, 1, damaged.Length + 1);
                 Assert.DoesNotContain(finding.ToString(), char.IsControl);
-                Assert.Contains(DocumentKinds.Rules, rule => rule.Id == finding.Rule);
-                Assert.NotEqual(DocumentRules.ReaderFailed.Id, finding.Rule);
+                Assert.Contains(ManifestKinds.Rules, rule => rule.Id == finding.Rule);
+                Assert.NotEqual(ManifestRules.ReaderFailed.Id, finding.Rule);
             }
         );
         Assert.DoesNotContain(
-            state.Documents,
-            document => state.Findings.Any(finding => finding.Severity == FindingSeverity.Error && finding.Subject == document.Key)
+            state.Manifests,
+            manifest => state.Findings.Any(finding => finding.Severity == FindingSeverity.Error && finding.Subject == manifest.Key)
         );
-        Assert.Distinct(state.Documents.Select(document => document.Key));
+        Assert.Distinct(state.Manifests.Select(manifest => manifest.Key));
     }
 
     private static byte[] Damage(byte[] valid, Random random)

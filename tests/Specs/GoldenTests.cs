@@ -19,8 +19,8 @@ public sealed class GoldenTests
         var cancellation = TestContext.Current.CancellationToken;
         var folder = Path.Combine(SourceTree.Golden, name);
         var input = await File.ReadAllBytesAsync(Path.Combine(folder, "input.yaml"), cancellation);
-        var kinds = name.StartsWith("from-", StringComparison.Ordinal) ? DocumentKinds.AllAndOthers : DocumentKinds.All;
-        var actual = Render(new DocumentReader(kinds).Read([Documents.File("input.yaml", input)]));
+        var kinds = name.StartsWith("from-", StringComparison.Ordinal) ? ManifestKinds.AllAndOthers : ManifestKinds.All;
+        var actual = Render(new ManifestReader(kinds).Read([SpecManifests.File("input.yaml", input)]));
         var expectedFile = Path.Combine(folder, "expected.txt");
         if (Environment.GetEnvironmentVariable("UPDATE_GOLDEN") == "1")
         {
@@ -64,7 +64,7 @@ public sealed class GoldenTests
         }
 
         Assert.DoesNotContain(
-            DocumentKinds.Rules,
+            ManifestKinds.Rules,
             rule => !elsewhere.Contains(rule.Id) && !output.ToString().Contains($"[{rule.Id}]", StringComparison.Ordinal)
         );
     }
@@ -80,7 +80,7 @@ public sealed class GoldenTests
         var subjects = state.Findings.Select(finding => finding.Subject?.ToString() ?? "unknown").Distinct();
         text.Append("about: ").AppendJoin(", ", subjects).Append('\n');
         text.Append("clusters: ")
-            .AppendJoin(", ", state.Documents.Select(document => $"{document.Key} at line {document.Location.Line}"))
+            .AppendJoin(", ", state.Manifests.Select(manifest => $"{manifest.Key} at line {manifest.Location.Line}"))
             .Append('\n');
         return text.ToString();
     }

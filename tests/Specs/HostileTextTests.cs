@@ -40,9 +40,9 @@ public sealed class HostileTextTests
 
     private static readonly Dictionary<string, Action<string>> Readers = new()
     {
-        ["a document"] = text => Documents.Read(text),
+        ["a document"] = text => SpecManifests.Read(text),
         ["a value of a document"] = text =>
-            Documents.Read(Documents.Minimal("orders").Replace("size: 3", $"size: {text}", StringComparison.Ordinal)),
+            SpecManifests.Read(SpecManifests.Minimal("orders").Replace("size: 3", $"size: {text}", StringComparison.Ordinal)),
         ["a configuration"] = text =>
         {
             try

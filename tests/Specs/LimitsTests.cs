@@ -28,8 +28,8 @@ public sealed class LimitsTests
     {
         var state = Read(["a", "b", "c", "d"]);
         Assert.Matches(@"^\.:1:1: error: .*\b4\b.* limit is 3\b.*\[too-many-files\]$", Assert.Single(state.Findings).ToString());
-        Assert.Empty(state.Documents);
-        Assert.Equal(3, Read(["a", "b", "c"]).Documents.Length);
+        Assert.Empty(state.Manifests);
+        Assert.Equal(3, Read(["a", "b", "c"]).Manifests.Length);
     }
 
     [Fact]
@@ -38,7 +38,7 @@ public sealed class LimitsTests
         var padding = new string('#', 900) + "\n";
         var state = Small
             .Reader()
-            .Read([Documents.File("a.yaml", padding), Documents.File("b.yaml", padding), Documents.File("c.yaml", padding)]);
+            .Read([SpecManifests.File("a.yaml", padding), SpecManifests.File("b.yaml", padding), SpecManifests.File("c.yaml", padding)]);
         Assert.Matches(@"^\.:1:1: error: .* 2703 bytes.* limit is 2000\b.*\[too-many-bytes\]$", Assert.Single(state.Findings).ToString());
     }
 
@@ -49,10 +49,10 @@ public sealed class LimitsTests
 
         var state = new ReadingLimits()
             .Reader()
-            .Read([Documents.File("a.yaml", repeated), Documents.File("b.yaml", Documents.Minimal("b"))]);
+            .Read([SpecManifests.File("a.yaml", repeated), SpecManifests.File("b.yaml", SpecManifests.Minimal("b"))]);
 
         Assert.Matches(@"limit is 64 MiB.*\[too-many-nodes\]$", Assert.Single(state.Findings).ToString());
-        Assert.Single(state.Documents);
+        Assert.Single(state.Manifests);
     }
 
     [Fact]
@@ -60,9 +60,9 @@ public sealed class LimitsTests
     {
         var state = Small
             .Reader()
-            .Read([Documents.File("a.yaml", new string(' ', 1_001)), Documents.File("b.yaml", Documents.Minimal("orders"))]);
+            .Read([SpecManifests.File("a.yaml", new string(' ', 1_001)), SpecManifests.File("b.yaml", SpecManifests.Minimal("orders"))]);
         Assert.Matches(@"^a\.yaml:1:1: error: .* 1001 bytes.* limit is 1000\b.*\[file-size\]$", Assert.Single(state.Findings).ToString());
-        Assert.Single(state.Documents);
+        Assert.Single(state.Manifests);
     }
 
     /// <summary>An algorithm with quadratic complexity would take hours on these inputs.</summary>
@@ -74,12 +74,14 @@ public sealed class LimitsTests
     public void Long_template_like_values_are_rejected_quickly(string field, string part)
     {
         var value = string.Concat(Enumerable.Repeat(part, 900_000 / part.Length));
-        var state = Documents.Read(
-            Documents.Minimal("orders").Replace("size: 3", field.Replace("{0}", value, StringComparison.Ordinal), StringComparison.Ordinal)
+        var state = SpecManifests.Read(
+            SpecManifests
+                .Minimal("orders")
+                .Replace("size: 3", field.Replace("{0}", value, StringComparison.Ordinal), StringComparison.Ordinal)
         );
 
         Assert.Contains(state.Findings, finding => finding.Severity == FindingSeverity.Error);
-        Assert.Empty(state.Documents);
+        Assert.Empty(state.Manifests);
     }
 
     [Fact]
@@ -88,26 +90,28 @@ public sealed class LimitsTests
         Assert.Equal(
             "too-many-documents",
             Assert
-                .Single(Small.Reader().Read([Documents.File("a.yaml", $"---\n---\n---\n---\n{Documents.Minimal("orders")}")]).Findings)
+                .Single(
+                    Small.Reader().Read([SpecManifests.File("a.yaml", $"---\n---\n---\n---\n{SpecManifests.Minimal("orders")}")]).Findings
+                )
                 .Rule
         );
-        Assert.Empty(Small.Reader().Read([Documents.File("foreign.yaml", "---\n---\n---\n---\n")]).Findings);
-        Assert.Empty(Small.Reader().Read([Documents.File("a.yaml", "---\n---\n---\n")]).Findings);
+        Assert.Empty(Small.Reader().Read([SpecManifests.File("foreign.yaml", "---\n---\n---\n---\n")]).Findings);
+        Assert.Empty(Small.Reader().Read([SpecManifests.File("a.yaml", "---\n---\n---\n")]).Findings);
     }
 
     [Fact]
     public void Manifest_with_too_many_nodes_is_rejected_and_its_cluster_identified()
     {
-        var text = Documents.Minimal("orders") + string.Concat(Enumerable.Range(0, 40).Select(i => $"  x{i}: 1\n"));
-        var finding = Assert.Single(Small.Reader().Read([Documents.File("a.yaml", text)]).Findings);
-        Assert.Equal(("too-many-nodes", Documents.Etcd("orders")), (finding.Rule, finding.Subject));
+        var text = SpecManifests.Minimal("orders") + string.Concat(Enumerable.Range(0, 40).Select(i => $"  x{i}: 1\n"));
+        var finding = Assert.Single(Small.Reader().Read([SpecManifests.File("a.yaml", text)]).Findings);
+        Assert.Equal(("too-many-nodes", SpecManifests.Etcd("orders")), (finding.Rule, finding.Subject));
     }
 
     [Fact]
     public void Documents_of_other_API_groups_are_exempt_from_node_and_depth_limits()
     {
         var text = "apiVersion: v1\nkind: List\nitems: " + new string('[', 200) + new string(']', 200) + "\n";
-        Assert.Empty(Small.Reader().Read([Documents.File("a.yaml", text)]).Findings);
+        Assert.Empty(Small.Reader().Read([SpecManifests.File("a.yaml", text)]).Findings);
     }
 
     [Theory]
@@ -116,7 +120,7 @@ public sealed class LimitsTests
     [InlineData("a\u202eb.yaml")]
     public void File_name_that_could_forge_report_output_is_rejected(string path)
     {
-        var finding = Assert.Single(Documents.Read(Documents.File(path, Documents.Minimal("orders"))).Findings);
+        var finding = Assert.Single(SpecManifests.Read(SpecManifests.File(path, SpecManifests.Minimal("orders"))).Findings);
         Assert.Equal("file-name", finding.Rule);
         Assert.DoesNotContain(finding.ToString(), letter => char.IsControl(letter) || letter == '\u202e');
     }
@@ -124,22 +128,22 @@ public sealed class LimitsTests
     [Fact]
     public void Annotations_are_limited_to_256_KiB_in_total()
     {
-        var text = Documents
+        var text = SpecManifests
             .Minimal("orders")
             .Replace("name: orders", $"name: orders\n  annotations: {{a: \"{new string('x', 256 * 1024)}\"}}", StringComparison.Ordinal);
-        Assert.Equal("annotation", Assert.Single(Documents.Read(text).Findings).Rule);
+        Assert.Equal("annotation", Assert.Single(SpecManifests.Read(text).Findings).Rule);
     }
 
     [Fact]
     public void Only_YAML_and_JSON_files_are_read()
     {
-        var state = Documents.Read(
-            Documents.File("README.md", "{{"),
-            Documents.File("x.jsonnet", "{"),
-            Documents.File("a.yml", Documents.Minimal("orders"))
+        var state = SpecManifests.Read(
+            SpecManifests.File("README.md", "{{"),
+            SpecManifests.File("x.jsonnet", "{"),
+            SpecManifests.File("a.yml", SpecManifests.Minimal("orders"))
         );
         Assert.Empty(state.Findings);
-        Assert.Single(state.Documents);
+        Assert.Single(state.Manifests);
     }
 
     /// <summary>
@@ -184,17 +188,17 @@ public sealed class LimitsTests
         {
             var text = prefix + string.Concat(Enumerable.Repeat(piece, ((1 << 20) - prefix.Length) / size));
             var clock = TimeProvider.System.GetTimestamp();
-            var state = Documents.Read(text);
-            Assert.Empty(state.Documents);
+            var state = SpecManifests.Read(text);
+            Assert.Empty(state.Manifests);
             Assert.InRange(TimeProvider.System.GetElapsedTime(clock).TotalSeconds, 0, 20);
         }
     }
 
     private static DesiredState Read(string[] names) =>
-        Small.Reader().Read([.. names.Select(name => Documents.File($"{name}.yaml", Documents.Minimal(name)))]);
+        Small.Reader().Read([.. names.Select(name => SpecManifests.File($"{name}.yaml", SpecManifests.Minimal(name)))]);
 }
 
 internal static class LimitedReader
 {
-    public static DocumentReader Reader(this ReadingLimits limits) => new(DocumentKinds.All, limits);
+    public static ManifestReader Reader(this ReadingLimits limits) => new(ManifestKinds.All, limits);
 }

@@ -58,13 +58,13 @@ public sealed class PodPrivilegeTests
             var finding = Assert.Single(refused.Findings, finding => finding.Rule == "privilege-not-allowed");
             Assert.Equal((FindingSeverity.Error, path + field), (finding.Severity, finding.Field));
             Assert.EndsWith($"(repositories.allow.privileges: {privilege})", finding.Message, StringComparison.Ordinal);
-            Assert.Empty(refused.Documents);
+            Assert.Empty(refused.Manifests);
 
-            Assert.Single(Read(text, new() { Privileges = [privilege] }).Documents);
-            Assert.Single(Read(text, new() { Privileges = ["*"] }).Documents);
+            Assert.Single(Read(text, new() { Privileges = [privilege] }).Manifests);
+            Assert.Single(Read(text, new() { Privileges = ["*"] }).Manifests);
 
-            var permitted = Read(text, DocumentPolicy.Everything);
-            Assert.Single(permitted.Documents);
+            var permitted = Read(text, ManifestPolicy.Everything);
+            Assert.Single(permitted.Manifests);
             Assert.Equal(
                 FindingSeverity.Warning,
                 Assert.Single(permitted.Findings, finding => finding.Rule == "privilege-not-allowed").Severity
@@ -104,7 +104,7 @@ public sealed class PodPrivilegeTests
             );
             Assert.Equal(("service-account-not-allowed", $"{path}serviceAccountName"), (refused.Rule, refused.Field));
             Assert.Contains($"\"{name}\"", refused.Message, StringComparison.Ordinal);
-            Assert.Single(Read(text, new() { ServiceAccounts = ["team-*", name] }).Documents);
+            Assert.Single(Read(text, new() { ServiceAccounts = ["team-*", name] }).Manifests);
         }
     }
 
@@ -130,7 +130,7 @@ public sealed class PodPrivilegeTests
         {
             yield return (
                 $"""
-                {Tests.Documents.Minimal("orders").TrimEnd('\n')}
+                {Tests.SpecManifests.Minimal("orders").TrimEnd('\n')}
                   podTemplate:
                     spec:
                       enableServiceLinks: false
@@ -142,6 +142,6 @@ public sealed class PodPrivilegeTests
         }
     }
 
-    private static DesiredState Read(string text, DocumentPolicy policy) =>
-        new DocumentReader(DocumentKinds.All, policy: policy).Read([Tests.Documents.File("clusters/input.yaml", text)]);
+    private static DesiredState Read(string text, ManifestPolicy policy) =>
+        new ManifestReader(ManifestKinds.All, policy: policy).Read([Tests.SpecManifests.File("clusters/input.yaml", text)]);
 }

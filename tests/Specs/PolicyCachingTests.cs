@@ -11,7 +11,7 @@ public sealed class PolicyCachingTests
     public void Policy_is_evaluated_once_while_the_file_is_unchanged()
     {
         var kind = new CountedKind();
-        var reader = new DocumentReader([kind], policy: new() { Images = ["registry.example.com"] });
+        var reader = new ManifestReader([kind], policy: new() { Images = ["registry.example.com"] });
 
         Assert.Single(reader.Read([File("a", "1"), File("b", "1")]).Findings, finding => finding.Location.Path == "a.yaml");
         Assert.Equal(2, kind.Evaluations);
@@ -19,7 +19,7 @@ public sealed class PolicyCachingTests
 
         Assert.Equal(3, kind.Evaluations);
         Assert.Equal(["a.yaml", "b.yaml"], again.Findings.Select(finding => finding.Location.Path));
-        Assert.All(again.Findings, finding => Assert.Equal(DocumentRules.ImageNotAllowed.Id, finding.Rule));
+        Assert.All(again.Findings, finding => Assert.Equal(ManifestRules.ImageNotAllowed.Id, finding.Rule));
     }
 
     private static SourceFile File(string name, string blob) =>
@@ -29,7 +29,7 @@ public sealed class PolicyCachingTests
             Encoding.UTF8.GetBytes($"apiVersion: gitops-operator.dev/v1alpha1\nkind: Counted\nmetadata: {{name: {name}}}\nspec: {{}}\n")
         );
 
-    private sealed class CountedKind : DocumentKind
+    private sealed class CountedKind : ManifestKind
     {
         public int Evaluations { get; set; }
 
@@ -39,7 +39,7 @@ public sealed class PolicyCachingTests
 
         public override ImmutableArray<Rule> Rules => [];
 
-        public override ClusterDocument? Read(Metadata? metadata, Fields spec)
+        public override ClusterManifest? Read(Metadata? metadata, Fields spec)
         {
             spec.ReportUnknownFields();
             return metadata is null
@@ -54,7 +54,7 @@ public sealed class PolicyCachingTests
         string BlobId,
         ImmutableSortedDictionary<string, string> Labels,
         ImmutableSortedDictionary<string, string> Annotations
-    ) : ClusterDocument(Key, Location, BlobId, Labels, Annotations)
+    ) : ClusterManifest(Key, Location, BlobId, Labels, Annotations)
     {
         public required CountedKind Kind { get; init; }
 

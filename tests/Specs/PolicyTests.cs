@@ -42,7 +42,7 @@ public sealed class PolicyTests
             "image-not-allowed",
             "spec.image.repository",
             image,
-            Documents.Valid.Replace("registry.example:5000/etcd", image, StringComparison.Ordinal)
+            SpecManifests.Valid.Replace("registry.example:5000/etcd", image, StringComparison.Ordinal)
         );
 
     [Theory]
@@ -58,7 +58,7 @@ public sealed class PolicyTests
             "deletion-not-allowed",
             "spec.deleteVolumes",
             "delete volumes",
-            $"{Documents.Minimal("orders").TrimEnd('\n')}\n  {spec}\n"
+            $"{SpecManifests.Minimal("orders").TrimEnd('\n')}\n  {spec}\n"
         );
 
     [Theory]
@@ -112,7 +112,7 @@ public sealed class PolicyTests
             "image-not-allowed",
             "spec.image.repository",
             "gcr.io/etcd-development/etcd",
-            Documents.Minimal("orders")
+            SpecManifests.Minimal("orders")
         );
 
     [Theory]
@@ -153,13 +153,20 @@ public sealed class PolicyTests
             """
         );
 
-    private static void Evaluate(DocumentPolicy policy, bool passes, string rule, string field, string names, string text = Documents.Valid)
+    private static void Evaluate(
+        ManifestPolicy policy,
+        bool passes,
+        string rule,
+        string field,
+        string names,
+        string text = SpecManifests.Valid
+    )
     {
-        var state = new DocumentReader(DocumentKinds.All, policy: policy).Read([Documents.File("clusters/input.yaml", text)]);
+        var state = new ManifestReader(ManifestKinds.All, policy: policy).Read([SpecManifests.File("clusters/input.yaml", text)]);
         if (passes)
         {
             Assert.DoesNotContain(state.Findings, finding => finding.Severity == FindingSeverity.Error);
-            Assert.Single(state.Documents);
+            Assert.Single(state.Manifests);
             return;
         }
 
@@ -167,7 +174,7 @@ public sealed class PolicyTests
         Assert.Equal((rule, field, "clusters/input.yaml"), (finding.Rule, finding.Field, finding.Location.Path));
         Assert.Contains(names, finding.Message, StringComparison.Ordinal);
         Assert.Contains("repositories.allow", finding.Message, StringComparison.Ordinal);
-        Assert.Empty(state.Documents);
+        Assert.Empty(state.Manifests);
         Assert.False(state.IsRemovedFromGit(finding.Subject!.Value));
     }
 }

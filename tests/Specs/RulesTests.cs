@@ -10,7 +10,7 @@ public sealed partial class RulesTests
     [Fact]
     public void Rule_IDs_are_unique_kebab_case_and_have_a_one_line_description()
     {
-        var rules = DocumentKinds.Rules.ToArray();
+        var rules = ManifestKinds.Rules.ToArray();
         Assert.All(rules, rule => Assert.Matches(KebabCase(), rule.Id));
         Assert.All(rules, rule => Assert.Matches(@"\A[A-Z][^\n]+\.\z", rule.Meaning));
         Assert.Distinct(rules.Select(rule => rule.Id));
@@ -21,7 +21,7 @@ public sealed partial class RulesTests
     {
         var declared = new[]
         {
-            typeof(DocumentRules),
+            typeof(ManifestRules),
             typeof(EtcdValidationRules),
             typeof(Reconcile.Members.MemberRules),
             typeof(PrometheusValidationRules),
@@ -30,7 +30,7 @@ public sealed partial class RulesTests
             .SelectMany(table => table.GetFields())
             .Where(field => field.FieldType == typeof(Rule))
             .Select(field => (Rule)field.GetValue(null)!);
-        Assert.Equal(declared.OrderBy(rule => rule.Id), DocumentKinds.Rules.OrderBy(rule => rule.Id));
+        Assert.Equal(declared.OrderBy(rule => rule.Id), ManifestKinds.Rules.OrderBy(rule => rule.Id));
     }
 
     [GeneratedRegex(@"\A[a-z0-9]+(-[a-z0-9]+)*\z")]

@@ -29,7 +29,7 @@ public sealed class WrittenYamlTests
     [InlineData("|-\n      \"a\\'b\"", "\"a\\'b\"")]
     public void Backslash_escapes_an_apostrophe_only_in_double_quotes(string written, string read)
     {
-        var document = Assert.Single(Documents.Read(Prometheus.Replace("VALUE", written, StringComparison.Ordinal)).Documents);
+        var document = Assert.Single(SpecManifests.Read(Prometheus.Replace("VALUE", written, StringComparison.Ordinal)).Manifests);
 
         Assert.Equal(read, document.Fields["spec.externalLabels.site"]);
     }
@@ -41,7 +41,7 @@ public sealed class WrittenYamlTests
             .Range(0, 5_000)
             .Select(number => $$$"""    - {alert: A{{{number}}}, expr: up == 0, for: 5m, annotations: {summary: "it\'s down"}}""");
 
-        var state = Documents.Read(
+        var state = SpecManifests.Read(
             $$"""
             apiVersion: monitoring.coreos.com/v1
             kind: PrometheusRule
@@ -63,10 +63,10 @@ public sealed class WrittenYamlTests
     [InlineData("17:30")]
     public void Unquoted_time_is_read_as_a_string(string time)
     {
-        var state = Documents.Read(Prometheus.Replace("VALUE", time, StringComparison.Ordinal));
+        var state = SpecManifests.Read(Prometheus.Replace("VALUE", time, StringComparison.Ordinal));
 
         Assert.Empty(state.Findings);
-        Assert.Equal(time, Assert.Single(state.Documents).Fields["spec.externalLabels.site"]);
+        Assert.Equal(time, Assert.Single(state.Manifests).Fields["spec.externalLabels.site"]);
     }
 
     /// <param name="becomes">The replacement text, in which <c>_</c> represents a no-break space.</param>
@@ -81,7 +81,7 @@ public sealed class WrittenYamlTests
     [InlineData(" ", "_", 1)]
     public void No_break_space_used_as_whitespace_is_reported_with_its_line(string was, string becomes, int line)
     {
-        var state = Documents.Read(Prometheus.Replace(was, becomes.Replace('_', '\u00A0'), StringComparison.Ordinal));
+        var state = SpecManifests.Read(Prometheus.Replace(was, becomes.Replace('_', '\u00A0'), StringComparison.Ordinal));
 
         var named = Assert.Single(state.Findings, finding => finding.Message.Contains("no-break space", StringComparison.Ordinal));
         Assert.Equal(line, named.Location.Line);
@@ -93,9 +93,9 @@ public sealed class WrittenYamlTests
     [InlineData("|-\n      \u00A0indented")]
     public void No_break_space_inside_a_string_is_accepted(string written)
     {
-        var state = Documents.Read(Prometheus.Replace("VALUE", written, StringComparison.Ordinal));
+        var state = SpecManifests.Read(Prometheus.Replace("VALUE", written, StringComparison.Ordinal));
 
         Assert.Empty(state.Findings);
-        Assert.Contains('\u00A0', Assert.Single(state.Documents).Fields["spec.externalLabels.site"]);
+        Assert.Contains('\u00A0', Assert.Single(state.Manifests).Fields["spec.externalLabels.site"]);
     }
 }

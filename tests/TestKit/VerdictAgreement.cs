@@ -19,7 +19,7 @@ public static class VerdictAgreement
             {
                 Head = plan.Commit,
                 TotalClusters = 1,
-                Clusters = [new(plan.Cluster, DocumentChange.Changed, [], plan) { Skipped = plan.Skipped }],
+                Clusters = [new(plan.Cluster, ManifestChangeKind.Changed, [], plan) { Skipped = plan.Skipped }],
             }
         );
 
@@ -51,12 +51,12 @@ public static class VerdictAgreement
             cluster.Skipped.IsEmpty && cluster is { Error: not null } or { Plan.Verdict: PlanVerdict.Unknown }
         );
         var needsApproval = review.HoldReason is not null || plans.Exists(plan => plan.Stop?.Approval is not null);
-        var isUnplanned = review.Clusters.Any(cluster => cluster is { Plan: null, Error: null, Change: not DocumentChange.Removed });
+        var isUnplanned = review.Clusters.Any(cluster => cluster is { Plan: null, Error: null, Change: not ManifestChangeKind.Removed });
         var completes = !isRejected && !isUnknown && !needsApproval && !Ends(PlanVerdict.Waits);
         var mayMerge = completes && !isUnplanned;
         var needsCommit = isRejected || needsApproval;
         var hasChanges = Ends(PlanVerdict.Changes) || Ends(PlanVerdict.ReportOnly);
-        var removes = review.Clusters.Any(cluster => cluster.Change == DocumentChange.Removed);
+        var removes = review.Clusters.Any(cluster => cluster.Change == ManifestChangeKind.Removed);
         var isPermanent = steps.Exists(step => !step.Reversible || step.Risk == RiskClass.Data);
         var isRisky = removes || isPermanent || steps.Exists(step => step.Risk == RiskClass.Outage);
 

@@ -17,11 +17,11 @@ using GitOpsOperator.Monitoring.Access;
 using GitOpsOperator.Monitoring.Drifts;
 using GitOpsOperator.Monitoring.Health;
 using GitOpsOperator.Monitoring.Observing;
+using GitOpsOperator.Monitoring.References;
+using GitOpsOperator.Preview;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Modules;
 using GitOpsOperator.Reconcile.Plans;
-using GitOpsOperator.Reconcile.Preview;
-using GitOpsOperator.Reconcile.References;
 using GitOpsOperator.Reconcile.Reporting;
 using k8s;
 using k8s.Models;
@@ -65,16 +65,16 @@ public sealed class AlertmanagerDomain : ServerDomain<AlertmanagerDesired, Alert
         View.StatefulSets.Find(cluster.Namespace, GetNames(cluster).GetShardName(0));
 
     protected override IEnumerable<string> ExplainConfiguration(AlertmanagerDesired desired, AlertmanagerLive live) =>
-        RouteText.Write(LiveRoutes.ReadProposed(live), desired.Document);
+        RouteText.Write(LiveRoutes.ReadProposed(live), desired.Manifest);
 
-    public async Task<AlertRouterState> ReadRoutesAsync(ClusterDocument document, CancellationToken cancellationToken)
+    public async Task<AlertRouterState> ReadRoutesAsync(ClusterManifest manifest, CancellationToken cancellationToken)
     {
-        var (desired, live) = await ObserveProposalAsync(document, cancellationToken);
+        var (desired, live) = await ObserveProposalAsync(manifest, cancellationToken);
         return _routes.Read(_amtool.FindToolVersion(desired.WithLiveState(live).Version), live);
     }
 
-    public Task<bool> ReceivesAsync(ClusterDocument document, AlertDestination destination, CancellationToken cancellationToken) =>
-        _routes.ReceivesAsync((AlertmanagerDocument)document, destination, cancellationToken);
+    public Task<bool> ReceivesAsync(ClusterManifest manifest, AlertDestination destination, CancellationToken cancellationToken) =>
+        _routes.ReceivesAsync((AlertmanagerManifest)manifest, destination, cancellationToken);
 
     public override ValueTask DisposeAsync()
     {
@@ -83,21 +83,21 @@ public sealed class AlertmanagerDomain : ServerDomain<AlertmanagerDesired, Alert
         return base.DisposeAsync();
     }
 
-    protected override AlertmanagerDesired CreateDesired(ClusterDocument document, DocumentSource source) =>
-        new(document.Key, Services.Owner, source.Repository, source.Commit, (AlertmanagerDocument)document, source.Mode);
+    protected override AlertmanagerDesired CreateDesired(ClusterManifest manifest, ManifestRevision source) =>
+        new(manifest.Key, Services.Owner, source.Repository, source.Commit, (AlertmanagerManifest)manifest, source.Mode);
 
     protected override ServerNames GetNames(ClusterKey cluster) => new AlertmanagerNames(cluster);
 
-    protected override ClusterDocument RestoreManifest(ClusterKey cluster, FollowedDocument storedManifest) =>
+    protected override ClusterManifest RestoreManifest(ClusterKey cluster, StoredManifest storedManifest) =>
         RestoreDocument(cluster, storedManifest);
 
     protected override PolicyViolations ValidateStoredManifest(
-        DocumentPolicy policy,
+        ManifestPolicy policy,
         AlertmanagerDesired accepted,
         AlertmanagerLive live
-    ) => new(policy, AlertmanagerKind.Instance.Name, accepted.Document);
+    ) => new(policy, AlertmanagerKind.Instance.Name, accepted.Manifest);
 
-    internal static AlertmanagerDocument RestoreDocument(ClusterKey cluster, FollowedDocument followed) =>
+    internal static AlertmanagerManifest RestoreDocument(ClusterKey cluster, StoredManifest followed) =>
         new(
             cluster,
             followed.Location,
@@ -115,7 +115,7 @@ public sealed class AlertmanagerDomain : ServerDomain<AlertmanagerDesired, Alert
         AlertmanagerDesired desired,
         AlertmanagerLive live,
         CancellationToken cancellationToken
-    ) => live with { Rendered = await _assembly.RenderAsync(desired.WithLiveState(live).Document, live, cancellationToken) };
+    ) => live with { Rendered = await _assembly.RenderAsync(desired.WithLiveState(live).Manifest, live, cancellationToken) };
 
     protected override Task<AlertmanagerLive> ObserveHealthAsync(
         AlertmanagerDesired desired,

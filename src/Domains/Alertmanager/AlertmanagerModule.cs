@@ -1,9 +1,9 @@
 using GitOpsOperator.Domains.Alertmanager.Cli;
 using GitOpsOperator.Domains.Alertmanager.Preview;
 using GitOpsOperator.Domains.Alertmanager.Spec;
+using GitOpsOperator.Preview;
 using GitOpsOperator.Reconcile.Checking;
 using GitOpsOperator.Reconcile.Modules;
-using GitOpsOperator.Reconcile.Preview;
 
 namespace GitOpsOperator.Domains.Alertmanager;
 
@@ -14,7 +14,7 @@ public sealed class AlertmanagerModule : IDomainModule
 
     public AlertmanagerModule() => Options = new("alertmanager", _options) { AssumedEnabled = ["enabled"] };
 
-    public ImmutableArray<DocumentKind> Kinds => [AlertmanagerKind.Instance, .. AlertmanagerConfigKind.All];
+    public ImmutableArray<ManifestKind> Kinds => [AlertmanagerKind.Instance, .. AlertmanagerConfigKind.All];
 
     public DomainOptions Options { get; }
 
@@ -24,11 +24,11 @@ public sealed class AlertmanagerModule : IDomainModule
 
     public ImmutableArray<DomainTool> Tools => [new("amtool", _options.Amtool)];
 
-    public IDocumentCheck Check { get; } = new NotificationCheck(new AlertmanagerOptions().Amtool);
+    public IManifestCheck Check { get; } = new NotificationCheck(new AlertmanagerOptions().Amtool);
 
-    public IDocumentExplainer Explainer { get; } = new RouteExplainer(new AlertmanagerOptions().Amtool);
+    public IManifestExplainer Explainer { get; } = new RouteExplainer(new AlertmanagerOptions().Amtool);
 
-    public IClusterDomain CreateDomain(DocumentKind clusterKind, DomainServices services) => new AlertmanagerDomain(services, _options);
+    public IClusterDomain CreateDomain(ManifestKind clusterKind, DomainServices services) => new AlertmanagerDomain(services, _options);
 
     public static ICheckoutReader<RouteChange> CreateCheckoutReader() => new CheckoutRoutes(new AlertmanagerOptions().Amtool);
 }

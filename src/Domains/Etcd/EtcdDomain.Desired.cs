@@ -11,35 +11,35 @@ namespace GitOpsOperator.Domains.Etcd;
 
 public sealed partial class EtcdDomain
 {
-    internal static EtcdDesired CreateDesired(OwnerId owner, EtcdClusterDocument document, DocumentSource source) =>
+    internal static EtcdDesired CreateDesired(OwnerId owner, EtcdClusterManifest manifest, ManifestRevision source) =>
         new(
-            document.Key,
+            manifest.Key,
             owner,
             source.Repository,
-            new(source.Commit, document.Entry.Path, document.Entry.Line, document.BlobId, document.Spec),
+            new(source.Commit, manifest.Entry.Path, manifest.Entry.Line, manifest.BlobId, manifest.Spec),
             GenerateIncarnation()
         )
         {
-            WrittenFor = document.WrittenFor,
+            WrittenFor = manifest.WrittenFor,
             RepositoryMode = source.Mode,
             Reviewed = source.Reviewed,
-            Tombstone = document.Tombstone,
-            Approvals = document.Approvals,
-            RestartBefore = document.RestartBefore,
+            Tombstone = manifest.Tombstone,
+            Approvals = manifest.Approvals,
+            RestartBefore = manifest.RestartBefore,
             RepositoryApprovals = source.Approvals,
             KnownUid = source.RecordedStatus?.Uid,
             KnownNextIndex = source.RecordedStatus?.NextMember is { } nextMember
-                ? new EtcdNames(document.Key).ParseMemberIndex(nextMember)
+                ? new EtcdNames(manifest.Key).ParseMemberIndex(nextMember)
                 : null,
             StatusUnread = source.StatusReadError,
-            Import = document.Spec.ImportFrom is { } import
-                ? new(import, url => document.Policy.AllowsImport(url, isMerged: !source.IsProposal))
+            Import = manifest.Spec.ImportFrom is { } import
+                ? new(import, url => manifest.Policy.AllowsImport(url, isMerged: !source.IsProposal))
                 : null,
         };
 
-    protected override EtcdDesired BuildDesired(ClusterDocument document, DocumentSource source, EtcdDesired? before)
+    protected override EtcdDesired BuildDesired(ClusterManifest manifest, ManifestRevision source, EtcdDesired? before)
     {
-        var fromManifest = CreateDesired(Services.Owner, (EtcdClusterDocument)document, source).WithHistory(before);
+        var fromManifest = CreateDesired(Services.Owner, (EtcdClusterManifest)manifest, source).WithHistory(before);
         var desired = fromManifest with { OperatorNamespace = Services.Namespace, Defaults = _defaults };
         if (source.IsProposal && before is not null)
         {
@@ -59,7 +59,7 @@ public sealed partial class EtcdDomain
         return accepted is not null && accepted.Spec == desired.Spec ? desired with { Source = accepted } : desired;
     }
 
-    protected override EtcdDesired? LoadAccepted(ClusterKey cluster, DocumentSource source)
+    protected override EtcdDesired? LoadAccepted(ClusterKey cluster, ManifestRevision source)
     {
         if (_observer.FindRecord(cluster, Services.Owner) is not { } record)
         {
@@ -85,13 +85,13 @@ public sealed partial class EtcdDomain
         };
     }
 
-    protected override Finding? FindViolation(DocumentPolicy policy, EtcdDesired accepted, EtcdLive live, EtcdStep step) =>
+    protected override Finding? FindViolation(ManifestPolicy policy, EtcdDesired accepted, EtcdLive live, EtcdStep step) =>
         new EtcdPolicy(policy, accepted, live).FindViolation(step);
 
-    protected override PolicyViolations ValidateStoredManifest(DocumentPolicy policy, EtcdDesired accepted, EtcdLive live) =>
+    protected override PolicyViolations ValidateStoredManifest(ManifestPolicy policy, EtcdDesired accepted, EtcdLive live) =>
         new EtcdPolicy(policy, accepted, live).EvaluateAccepted();
 
-    protected override EtcdLive WithPolicyViolations(DocumentPolicy policy, EtcdDesired accepted, EtcdLive live) =>
+    protected override EtcdLive WithPolicyViolations(ManifestPolicy policy, EtcdDesired accepted, EtcdLive live) =>
         new EtcdPolicy(policy, accepted, live).MarkRefused(EtcdHashes.Rendered);
 
     private static string GenerateIncarnation() => Convert.ToHexStringLower(RandomNumberGenerator.GetBytes(8));

@@ -107,14 +107,14 @@ public sealed partial class EtcdDomain : ClusterDomain<EtcdDesired, EtcdLive, Et
             new(Services.Kubernetes, View, Services.Leadership, Services.Time),
             View,
             Services.Owner,
-            Services.Admission,
+            Services.ChangeControl,
             Services.Time,
             Services.Loggers.CreateLogger<PruneProtector>()
         ).RunAsync(Services.Leadership, cancellationToken);
 
-    public override bool IsChange(ClusterDocument document) =>
-        _observer.FindRecord(document.Key, Services.Owner) is { Accepted: not null } record
-        && !record.IsAlreadyApplied((EtcdClusterDocument)document);
+    public override bool IsChange(ClusterManifest manifest) =>
+        _observer.FindRecord(manifest.Key, Services.Owner) is { Accepted: not null } record
+        && !record.IsAlreadyApplied((EtcdClusterManifest)manifest);
 
     protected override string Explain(EtcdDesired desired, EtcdLive live, Predicate<string> omitsWarning) =>
         EtcdExplanation.Write(desired, live, DescribeUnresponsive(live));
@@ -136,19 +136,19 @@ public sealed partial class EtcdDomain : ClusterDomain<EtcdDesired, EtcdLive, Et
         CancellationToken cancellationToken
     )
     {
-        if (LoadAccepted(cluster, new DocumentSource(Repository: "", Commit: "")) is not { Spec.Tls: not null } accepted)
+        if (LoadAccepted(cluster, new ManifestRevision(Repository: "", Commit: "")) is not { Spec.Tls: not null } accepted)
         {
             return [];
         }
 
         var desired = accepted with { Source = accepted.Source with { Spec = accepted.Spec with { Suspend = true } } };
-        bool IsAdmitted() => Services.Admission.Admit(new(cluster, Disruptive: false, Urgent: false)) is null;
+        bool IsPermitted() => Services.ChangeControl.FindDenial(new(cluster, Disruptive: false, Urgent: false)) is null;
         while (true)
         {
             var observedAt = Services.Time.GetTimestamp();
             var live = await ObserveAsync(desired, cancellationToken);
             var decision = Decide(desired, live).Decision;
-            if (decision is Decision<EtcdStep>.Act { Step: EtcdStep.IssueCertificate renewal } && IsAdmitted())
+            if (decision is Decision<EtcdStep>.Act { Step: EtcdStep.IssueCertificate renewal } && IsPermitted())
             {
                 var outcome = await ExecuteAsync(desired, live, observedAt, renewal, cancellationToken);
                 if (outcome is not StepOutcome.NotYet)
@@ -192,8 +192,7 @@ public sealed partial class EtcdDomain : ClusterDomain<EtcdDesired, EtcdLive, Et
     protected override PodReplacement? FindReplacement(EtcdDesired desired, EtcdLive live, EtcdStep step) =>
         new EtcdReplacements(desired, live).Find(step);
 
-    protected override (bool Urgent, bool? HasStarted) ClassifyForAdmission(EtcdLive live, EtcdStep step) =>
-        EtcdAdmission.Classify(live, step);
+    protected override (bool Urgent, bool? HasStarted) ClassifyUrgency(EtcdLive live, EtcdStep step) => EtcdUrgency.Classify(live, step);
 
     protected override IEnumerable<string> ListUnresponsive(EtcdLive live) =>
         live

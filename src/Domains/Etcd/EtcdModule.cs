@@ -21,19 +21,19 @@ public sealed class EtcdModule : IDomainModule
 
     public DomainOptions Options { get; }
 
-    public ImmutableArray<DocumentKind> Kinds { get; } = [new EtcdClusterKind()];
+    public ImmutableArray<ManifestKind> Kinds { get; } = [new EtcdClusterKind()];
 
-    public ImmutableArray<DocumentKind> ForeignKinds { get; } =
+    public ImmutableArray<ManifestKind> ForeignKinds { get; } =
     [new CoreOsClusterKind(), new CoreOsBackupKind(), new CoreOsRestoreKind(), new EtcdIoClusterKind()];
 
     public ImmutableArray<string> Meters { get; } = [EtcdMetrics.MeterName];
 
-    public DocumentTemplate Template =>
+    public ManifestTemplate Template =>
         new(
             "etcd",
             "orders",
-            () => DocumentTemplate.ReadResource(typeof(EtcdModule), "example.yaml"),
-            () => DocumentTemplate.ReadResource(typeof(EtcdModule), "schema.json")
+            () => ManifestTemplate.ReadResource(typeof(EtcdModule), "example.yaml"),
+            () => ManifestTemplate.ReadResource(typeof(EtcdModule), "schema.json")
         );
 
     public IEnumerable<Command> CreateCommands(ProgramAccess program) =>
@@ -44,5 +44,5 @@ public sealed class EtcdModule : IDomainModule
             .. DisableRestoredAuthCommands.Create(),
         ];
 
-    public IClusterDomain CreateDomain(DocumentKind clusterKind, DomainServices services) => new EtcdDomain(services, _options);
+    public IClusterDomain CreateDomain(ManifestKind clusterKind, DomainServices services) => new EtcdDomain(services, _options);
 }

@@ -18,10 +18,11 @@ using GitOpsOperator.Monitoring;
 using GitOpsOperator.Monitoring.Access;
 using GitOpsOperator.Monitoring.Drifts;
 using GitOpsOperator.Monitoring.Observing;
+using GitOpsOperator.Monitoring.References;
+using GitOpsOperator.Preview;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Modules;
 using GitOpsOperator.Reconcile.Plans;
-using GitOpsOperator.Reconcile.Preview;
 using GitOpsOperator.Reconcile.Reporting;
 using Microsoft.Extensions.Logging;
 
@@ -40,7 +41,7 @@ public sealed class PrometheusDomain : ServerDomain<PrometheusDesired, Prometheu
     private readonly PrometheusCodec _codec;
 
     /// <param name="clusterKind">The manifest kind that this instance manages: Prometheus or PrometheusAgent.</param>
-    public PrometheusDomain(DomainServices services, PrometheusOptions options, DocumentKind clusterKind)
+    public PrometheusDomain(DomainServices services, PrometheusOptions options, ManifestKind clusterKind)
         : base(
             services,
             clusterKind,
@@ -50,7 +51,7 @@ public sealed class PrometheusDomain : ServerDomain<PrometheusDesired, Prometheu
                 claims: PrometheusNames.MayBeClaim,
                 daemonSets: clusterKind == MonitoringKind.PrometheusAgent
             ),
-            options.ObjectsFromCluster ? [.. MonitoringKind.InCluster.Select(kind => ((DocumentKind)kind, kind.Resource))] : []
+            options.ObjectsFromCluster ? [.. MonitoringKind.InCluster.Select(kind => ((ManifestKind)kind, kind.Resource))] : []
         )
     {
         Domain = clusterKind.Domain;
@@ -90,15 +91,15 @@ public sealed class PrometheusDomain : ServerDomain<PrometheusDesired, Prometheu
             ? [.. base.BackgroundTasks, _bindings.RunAsync]
             : [.. base.BackgroundTasks, _bindings.RunAsync, _kubelets.RunAsync];
 
-    public async Task<AlertSourceState> ReadRulesAsync(ClusterDocument document, CancellationToken cancellationToken)
+    public async Task<AlertSourceState> ReadRulesAsync(ClusterManifest manifest, CancellationToken cancellationToken)
     {
         if (_mode.IsAgent)
         {
             return LiveRules.AgentState;
         }
 
-        var (desired, live) = await ObserveProposalAsync(document, cancellationToken);
-        return _rules.Read(desired.Document, live);
+        var (desired, live) = await ObserveProposalAsync(manifest, cancellationToken);
+        return _rules.Read(desired.Manifest, live);
     }
 
     public override ValueTask DisposeAsync()
@@ -109,21 +110,21 @@ public sealed class PrometheusDomain : ServerDomain<PrometheusDesired, Prometheu
         return base.DisposeAsync();
     }
 
-    protected override PrometheusDesired CreateDesired(ClusterDocument document, DocumentSource source) =>
-        new(document.Key, Services.Owner, source.Repository, source.Commit, (PrometheusDocument)document, source.Mode)
+    protected override PrometheusDesired CreateDesired(ClusterManifest manifest, ManifestRevision source) =>
+        new(manifest.Key, Services.Owner, source.Repository, source.Commit, (PrometheusManifest)manifest, source.Mode)
         {
             ResourceCommits = source.ResourceCommits,
         };
 
     protected override ServerNames GetNames(ClusterKey cluster) => new PrometheusNames(cluster);
 
-    protected override ClusterDocument RestoreManifest(ClusterKey cluster, FollowedDocument storedManifest) =>
+    protected override ClusterManifest RestoreManifest(ClusterKey cluster, StoredManifest storedManifest) =>
         RestoreDocument(cluster, storedManifest);
 
-    protected override PolicyViolations ValidateStoredManifest(DocumentPolicy policy, PrometheusDesired accepted, PrometheusLive live) =>
-        new(policy, accepted.Kind, accepted.Document.Prometheus);
+    protected override PolicyViolations ValidateStoredManifest(ManifestPolicy policy, PrometheusDesired accepted, PrometheusLive live) =>
+        new(policy, accepted.Kind, accepted.Manifest.Prometheus);
 
-    internal static PrometheusDocument RestoreDocument(ClusterKey cluster, FollowedDocument storedManifest)
+    internal static PrometheusManifest RestoreDocument(ClusterKey cluster, StoredManifest storedManifest)
     {
         var location = storedManifest.Location;
         var labels = storedManifest.SortedLabels;
@@ -132,7 +133,7 @@ public sealed class PrometheusDomain : ServerDomain<PrometheusDesired, Prometheu
         // Derive the kind from the cluster key, because the kind in the stored manifest may have been edited. The policy checks for images
         // and privileges apply only to Prometheus and PrometheusAgent, so any other kind would bypass them.
         var kind = cluster.Domain == MonitoringKind.PrometheusAgent.Domain ? MonitoringKind.PrometheusAgent : MonitoringKind.Prometheus;
-        var prometheus = new MonitoringDocument(
+        var prometheus = new MonitoringManifest(
             cluster,
             location,
             storedManifest.BlobId,
@@ -144,7 +145,7 @@ public sealed class PrometheusDomain : ServerDomain<PrometheusDesired, Prometheu
         return new(cluster, location, storedManifest.BlobId, labels, annotations, prometheus, []) { Unread = UnreadFiles.All };
     }
 
-    protected override bool? SelectsFromCluster(PrometheusDesired desired) => desired.Document.SelectsFromCluster;
+    protected override bool? SelectsFromCluster(PrometheusDesired desired) => desired.Manifest.SelectsFromCluster;
 
     protected override async Task<PrometheusLive> RenderAsync(
         PrometheusDesired desired,
@@ -154,7 +155,7 @@ public sealed class PrometheusDomain : ServerDomain<PrometheusDesired, Prometheu
     {
         // After a scale-down, removed shards may be retained for their data. Such shards need a configuration without scrape jobs.
         var shardCount = live.Shards.Select(shard => shard.Index + 1).Append(desired.Shards).Max();
-        return live with { Rendered = await _assembly.RenderAsync(desired.Document, shardCount, live, cancellationToken) };
+        return live with { Rendered = await _assembly.RenderAsync(desired.Manifest, shardCount, live, cancellationToken) };
     }
 
     protected override Task<PrometheusLive> ObserveHealthAsync(

@@ -1,8 +1,8 @@
 using GitOpsOperator.Domains.Prometheus.Cli;
 using GitOpsOperator.Domains.Prometheus.Spec;
+using GitOpsOperator.Preview;
 using GitOpsOperator.Reconcile.Checking;
 using GitOpsOperator.Reconcile.Modules;
-using GitOpsOperator.Reconcile.Preview;
 
 namespace GitOpsOperator.Domains.Prometheus;
 
@@ -13,7 +13,7 @@ public sealed class PrometheusModule : IDomainModule
 
     public PrometheusModule() => Options = new("prometheus", _options) { Errors = _options.ListErrors, AssumedEnabled = ["enabled"] };
 
-    public ImmutableArray<DocumentKind> Kinds => MonitoringKind.All;
+    public ImmutableArray<ManifestKind> Kinds => MonitoringKind.All;
 
     public DomainOptions Options { get; }
 
@@ -23,14 +23,14 @@ public sealed class PrometheusModule : IDomainModule
 
     public ImmutableArray<DomainTool> Tools => [new("promtool", _options.Promtool)];
 
-    public IDocumentExplainer Explainer { get; } = new SelectionExplainer();
+    public IManifestExplainer Explainer { get; } = new SelectionExplainer();
 
-    public IDocumentCheck Check { get; } = new PrometheusCheck();
+    public IManifestCheck Check { get; } = new PrometheusCheck();
 
-    public DocumentTemplate Template =>
-        new("prometheus", "main", () => DocumentTemplate.ReadResource(typeof(PrometheusModule), "prometheus-example.yaml"), Schema: null);
+    public ManifestTemplate Template =>
+        new("prometheus", "main", () => ManifestTemplate.ReadResource(typeof(PrometheusModule), "prometheus-example.yaml"), Schema: null);
 
-    public IClusterDomain CreateDomain(DocumentKind clusterKind, DomainServices services) =>
+    public IClusterDomain CreateDomain(ManifestKind clusterKind, DomainServices services) =>
         new PrometheusDomain(services, _options, clusterKind);
 
     public static ICheckoutReader<RuleChange> CreateCheckoutReader() => new CheckoutRules(new PrometheusOptions().Promtool);

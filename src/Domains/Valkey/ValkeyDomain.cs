@@ -53,15 +53,15 @@ internal sealed class ValkeyDomain : ClusterDomain<ValkeyDesired, ValkeyLive, Va
 
     public override string Domain => ValkeyNames.Application;
 
-    public override bool IsChange(ClusterDocument document) =>
-        _observer.ReadObjects(document.Key).Record is { } record && record.Spec != ((ValkeyDocument)document).Spec;
+    public override bool IsChange(ClusterManifest manifest) =>
+        _observer.ReadObjects(manifest.Key).Record is { } record && record.Spec != ((ValkeyManifest)manifest).Spec;
 
     public override async Task<ImmutableArray<CertificateReport>> RenewCertificatesAsync(
         ClusterKey cluster,
         CancellationToken cancellationToken
     )
     {
-        var source = new DocumentSource(KnownOrigins.GetValueOrDefault(cluster)?.Repository ?? "", Commit: "");
+        var source = new ManifestRevision(KnownOrigins.GetValueOrDefault(cluster)?.Repository ?? "", Commit: "");
         if (LoadAccepted(cluster, source) is not { Spec.Tls: { } tls } accepted)
         {
             return [];
@@ -72,7 +72,7 @@ internal sealed class ValkeyDomain : ClusterDomain<ValkeyDesired, ValkeyLive, Va
         live = live with { Certificate = await certificates.ObserveAsync(tls, cancellationToken) };
         if (
             live is { Obstacle: null, Certificate.IsOutdated: true }
-            && Services.Admission.Admit(new(cluster, Disruptive: false, Urgent: false)) is null
+            && Services.ChangeControl.FindDenial(new(cluster, Disruptive: false, Urgent: false)) is null
         )
         {
             await new StepExecution(Services, View, accepted, live).RunAsync(
@@ -85,8 +85,8 @@ internal sealed class ValkeyDomain : ClusterDomain<ValkeyDesired, ValkeyLive, Va
         return ValkeyReport.ListCertificates(live);
     }
 
-    protected override ValkeyDesired BuildDesired(ClusterDocument document, DocumentSource source, ValkeyDesired? before) =>
-        new((ValkeyDocument)document, source, Services.Owner)
+    protected override ValkeyDesired BuildDesired(ClusterManifest manifest, ManifestRevision source, ValkeyDesired? before) =>
+        new((ValkeyManifest)manifest, source, Services.Owner)
         {
             OperatorNamespace = Services.Namespace,
             AssignsUserIds = _options.AssignUserIds,
@@ -96,7 +96,7 @@ internal sealed class ValkeyDomain : ClusterDomain<ValkeyDesired, ValkeyLive, Va
     protected override Task<ValkeyDesired> CompleteDesiredAsync(ValkeyDesired desired, CancellationToken cancellationToken) =>
         _backups.AddImageAsync(desired, _observer.ReadObjects(desired.Cluster).Record, cancellationToken);
 
-    protected override ValkeyDesired? LoadAccepted(ClusterKey cluster, DocumentSource source)
+    protected override ValkeyDesired? LoadAccepted(ClusterKey cluster, ManifestRevision source)
     {
         if (_observer.ReadObjects(cluster).Record is not { IsDeleted: false } record)
         {
@@ -104,12 +104,12 @@ internal sealed class ValkeyDomain : ClusterDomain<ValkeyDesired, ValkeyLive, Va
         }
 
         var none = ImmutableSortedDictionary<string, string>.Empty;
-        var document = new ValkeyDocument(cluster, new(record.Path, 1, 1), BlobId: "", none, none, record.Spec)
+        var manifest = new ValkeyManifest(cluster, new(record.Path, 1, 1), BlobId: "", none, none, record.Spec)
         {
             Policy = source.Policy,
             Suspend = record.IsSuspended,
         };
-        return BuildDesired(document, source with { Commit = record.Commit }, before: null) with { IsFromRecord = true };
+        return BuildDesired(manifest, source with { Commit = record.Commit }, before: null) with { IsFromRecord = true };
     }
 
     protected override async Task<ValkeyLive> ObserveAsync(ValkeyDesired desired, CancellationToken cancellationToken)
@@ -199,7 +199,7 @@ internal sealed class ValkeyDomain : ClusterDomain<ValkeyDesired, ValkeyLive, Va
         // The engine checks the record only without a manifest. Steps always use it, and a user of the namespace may have edited it.
         if (
             decision is Decision<ValkeyStep>.Act(var step and not WriteRecord)
-            && FindViolation(desired.Document.Policy, desired, live, step) is { } violation
+            && FindViolation(desired.Manifest.Policy, desired, live, step) is { } violation
         )
         {
             decision = new Decision<ValkeyStep>.Blocked(
@@ -227,18 +227,18 @@ internal sealed class ValkeyDomain : ClusterDomain<ValkeyDesired, ValkeyLive, Va
     }
 
     /// <summary>A deletion must not continue the rollout that it interrupts after its window has closed.</summary>
-    protected override (bool Urgent, bool? HasStarted) ClassifyForAdmission(ValkeyLive live, ValkeyStep step) =>
+    protected override (bool Urgent, bool? HasStarted) ClassifyUrgency(ValkeyLive live, ValkeyStep step) =>
         (false, step is DeleteObject ? false : null);
 
     protected override PodReplacement? FindReplacement(ValkeyDesired desired, ValkeyLive live, ValkeyStep step) =>
         ValkeyReplacements.Find(desired, live, step);
 
-    protected override bool IgnoresAdmission(ValkeyStep step) => step is WriteRecord { IsEvidence: true };
+    protected override bool BypassesChangeControl(ValkeyStep step) => step is WriteRecord { IsEvidence: true };
 
-    protected override PolicyViolations ValidateStoredManifest(DocumentPolicy policy, ValkeyDesired accepted, ValkeyLive live) =>
-        new(policy, "Valkey", accepted.Document with { Spec = live.Record?.Spec ?? accepted.Spec });
+    protected override PolicyViolations ValidateStoredManifest(ManifestPolicy policy, ValkeyDesired accepted, ValkeyLive live) =>
+        new(policy, "Valkey", accepted.Manifest with { Spec = live.Record?.Spec ?? accepted.Spec });
 
-    protected override Finding? FindViolation(DocumentPolicy policy, ValkeyDesired accepted, ValkeyLive live, ValkeyStep step)
+    protected override Finding? FindViolation(ManifestPolicy policy, ValkeyDesired accepted, ValkeyLive live, ValkeyStep step)
     {
         var violations = ValidateStoredManifest(policy, accepted, live);
         var mayCreatePod = step is AddReplica or RestartMember || step.FindTarget(live)?.Split('/')[0] is "StatefulSet" or "Pod";
@@ -260,7 +260,7 @@ internal sealed class ValkeyDomain : ClusterDomain<ValkeyDesired, ValkeyLive, Va
 
         if (step is WriteRecord write && write.EndsRollout(live))
         {
-            Services.Admission.ReleaseSlot(live.Cluster);
+            Services.ChangeControl.ReleaseSlot(live.Cluster);
         }
 
         var execution = new StepExecution(Services, View, desired, live);
@@ -302,7 +302,7 @@ internal sealed class ValkeyDomain : ClusterDomain<ValkeyDesired, ValkeyLive, Va
 
     protected override ImmutableArray<DriftEntry> ExplainDrift(ValkeyDesired desired, ImmutableArray<DriftEntry> entries)
     {
-        var pause = desired.Document.IsSuspended ? "no action while spec.suspend is true" : null;
+        var pause = desired.Manifest.IsSuspended ? "no action while spec.suspend is true" : null;
         return
         [
             .. from entry in entries

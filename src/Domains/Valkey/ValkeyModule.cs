@@ -13,7 +13,7 @@ public sealed class ValkeyModule : IDomainModule
 
     public ValkeyModule() => Options = new(ValkeyNames.Application, _options) { AssumedEnabled = ["enabled"] };
 
-    public ImmutableArray<DocumentKind> Kinds { get; } = [new ValkeyKind()];
+    public ImmutableArray<ManifestKind> Kinds { get; } = [new ValkeyKind()];
 
     public DomainOptions Options { get; }
 
@@ -21,17 +21,17 @@ public sealed class ValkeyModule : IDomainModule
 
     public bool NeedsSecrets => true;
 
-    public DocumentTemplate Template =>
+    public ManifestTemplate Template =>
         new(
             ValkeyNames.Application,
             "carts",
-            () => DocumentTemplate.ReadResource(typeof(ValkeyModule), "example.yaml"),
+            () => ManifestTemplate.ReadResource(typeof(ValkeyModule), "example.yaml"),
             () => EditorSchema.Write(Kinds[0], ValkeyFields.Table, ValkeyFields.Spec)
         );
 
     public IEnumerable<Command> CreateCommands(ProgramAccess program) => [SaveCommand.Create()];
 
-    public IClusterDomain CreateDomain(DocumentKind clusterKind, DomainServices services) => new ValkeyDomain(services, _options);
+    public IClusterDomain CreateDomain(ManifestKind clusterKind, DomainServices services) => new ValkeyDomain(services, _options);
 }
 
 /// <summary>The operator's settings for managing Valkey.</summary>

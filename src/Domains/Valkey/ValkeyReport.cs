@@ -12,7 +12,7 @@ internal static class ValkeyReport
 {
     public static ClusterReport Create(ValkeyDesired desired, ValkeyLive live, Decision<ValkeyStep> decision, string? note)
     {
-        var phase = DecisionReport.GetPhase(decision, desired.Document.IsSuspended);
+        var phase = DecisionReport.GetPhase(decision, desired.Manifest.IsSuspended);
         var step = DecisionReport.DescribeCurrentStep(decision, chosen => chosen.Describe(live).Sentence, note);
         var isDeleted = desired.Deletes(live.Record);
         var ready = CheckReadiness(live);
@@ -31,9 +31,9 @@ internal static class ValkeyReport
             Cluster = desired.Cluster,
             Uid = uid,
             Revision = desired.Commit,
-            Path = desired.Document.Entry.Path,
+            Path = desired.Manifest.Entry.Path,
             Desired = isDeleted ? "deleted" : $"{Plural.Format(desired.Spec.Size, "member")} of {desired.Spec.Version}",
-            Spec = desired.Document.WrittenSpec,
+            Spec = desired.Manifest.WrittenSpec,
             Phase = phase,
             Summary =
                 isDeleted && phase == ClusterPhase.Converged

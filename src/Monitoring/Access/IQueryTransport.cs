@@ -1,5 +1,5 @@
 using System.Net;
-using GitOpsOperator.Reconcile.Preview;
+using GitOpsOperator.Preview;
 
 namespace GitOpsOperator.Monitoring.Access;
 

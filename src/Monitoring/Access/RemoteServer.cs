@@ -1,7 +1,7 @@
 using System.Net;
 using System.Text;
 using System.Text.Json;
-using GitOpsOperator.Reconcile.Preview;
+using GitOpsOperator.Preview;
 
 namespace GitOpsOperator.Monitoring.Access;
 

@@ -1,5 +1,5 @@
 using System.Collections.Concurrent;
-using GitOpsOperator.Reconcile.References;
+using GitOpsOperator.Monitoring.References;
 
 namespace GitOpsOperator.Monitoring.Access;
 

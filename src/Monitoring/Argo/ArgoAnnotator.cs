@@ -97,7 +97,7 @@ public sealed partial class ArgoAnnotator(DomainServices services, KubernetesVie
         && !_failureTimes.ContainsKey(item.Metadata.Uid);
 
     private bool MayWrite(ClusterKey cluster) =>
-        services.Leadership.IsLeader && services.Admission.Admit(new(cluster, Disruptive: false, Urgent: false)) is null;
+        services.Leadership.IsLeader && services.ChangeControl.FindDenial(new(cluster, Disruptive: false, Urgent: false)) is null;
 
     private async Task PatchAsync<T>(ClusterKey cluster, WritableKind<T> kind, T item, CancellationToken cancellationToken)
         where T : class, IKubernetesObject<V1ObjectMeta>

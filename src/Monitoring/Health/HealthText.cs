@@ -1,5 +1,4 @@
 using GitOpsOperator.Reconcile.Health;
-using GitOpsOperator.Reconcile.Plans;
 
 namespace GitOpsOperator.Monitoring.Health;
 

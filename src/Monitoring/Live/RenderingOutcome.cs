@@ -1,4 +1,4 @@
-using GitOpsOperator.Reconcile.Checking;
+using GitOpsOperator.Monitoring.Checking;
 using GitOpsOperator.Reconcile.Plans;
 
 namespace GitOpsOperator.Monitoring.Live;

@@ -12,7 +12,7 @@ public abstract record ServersDesired(ClusterKey Cluster, OwnerId Owner, string 
     : IDesired
 {
     /// <summary>The manifest in Git.</summary>
-    public abstract ClusterDocument Source { get; }
+    public abstract ClusterManifest Source { get; }
 
     /// <summary>The kind of the manifest, such as <c>PrometheusAgent</c>.</summary>
     public abstract string Kind { get; }
@@ -26,7 +26,7 @@ public abstract record ServersDesired(ClusterKey Cluster, OwnerId Owner, string 
 
     public Blocker? SpecRejection { get; init; }
 
-    public abstract ServersDesired WithManifest(ClusterDocument manifest);
+    public abstract ServersDesired WithManifest(ClusterManifest manifest);
 
     /// <summary>The plan that a reviewer saw before the merge. Null if the change was not reviewed.</summary>
     public ReviewedPlan? Reviewed { get; init; }
@@ -64,7 +64,7 @@ public abstract record ServersDesired(ClusterKey Cluster, OwnerId Owner, string 
     /// option with an annotation, because prometheus-operator defines the manifest's spec fields.
     /// </summary>
     public bool RollsForRendering =>
-        Source.Annotations.GetValueOrDefault(ClusterDocument.RolloutPolicyAnnotation) == nameof(RolloutPolicy.Always);
+        Source.Annotations.GetValueOrDefault(ClusterManifest.RolloutPolicyAnnotation) == nameof(RolloutPolicy.Always);
 
     /// <summary>Whether the servers listen only on localhost.</summary>
     public bool ListensLocally => Spec["listenLocal"].Boolean == true;

@@ -1,6 +1,6 @@
 using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Drift.Owners;
-using GitOpsOperator.Reconcile.Rendering;
+using GitOpsOperator.Monitoring.PodSpecs;
 using k8s;
 using k8s.Models;
 

@@ -1,4 +1,4 @@
-using GitOpsOperator.Reconcile.Rendering;
+using GitOpsOperator.Monitoring.PodSpecs;
 
 namespace GitOpsOperator.Monitoring.Live;
 

@@ -17,10 +17,10 @@ public sealed class ChartOutput : IChartOutput
     private const string ConfigMap = "ConfigMap";
     private const string ServiceAccount = "ServiceAccount";
 
-    private readonly ImmutableArray<DocumentKind> _kinds;
+    private readonly ImmutableArray<ManifestKind> _kinds;
     private readonly ImmutableArray<ReleaseObject> _servers;
 
-    public ChartOutput(ImmutableArray<DocumentKind> kinds, SourceFile file)
+    public ChartOutput(ImmutableArray<ManifestKind> kinds, SourceFile file)
     {
         var text = HelmOutput.Decode(file);
         _kinds = kinds;
@@ -49,7 +49,7 @@ public sealed class ChartOutput : IChartOutput
 
     public ImmutableArray<SourceLocation> Unreadable { get; }
 
-    public DesiredState AddRenderedSpec(ClusterDocument manifest)
+    public DesiredState AddRenderedSpec(ClusterManifest manifest)
     {
         if (!manifest.AwaitsSpec)
         {
@@ -66,7 +66,7 @@ public sealed class ChartOutput : IChartOutput
         var message =
             $"the chart's output has no {kind.Name} {key.Namespace}/{key.Name}. "
             + "Run helm template with the name, namespace and values of each release that the folder follows";
-        return new([], [new(FindingSeverity.Error, manifest.Location, "spec", message, DocumentRules.MissingField.Id, key)]);
+        return new([], [new(FindingSeverity.Error, manifest.Location, "spec", message, ManifestRules.MissingField.Id, key)]);
     }
 
     private static bool HasData(SpecNode item) => item["apiVersion"].Text == "v1" && item["kind"].Text is Secret or ConfigMap;

@@ -6,8 +6,8 @@ namespace GitOpsOperator.Monitoring.Migration;
 public interface ISilenceApproval
 {
     /// <summary>Returns whether the takeover loses silences, based only on the manifest.</summary>
-    bool LosesSilences(ClusterDocument document);
+    bool LosesSilences(ClusterManifest manifest);
 
     /// <summary>Returns the digest that approves the loss, or null if the running StatefulSet keeps its silences or is missing.</summary>
-    Task<string?> ComputeDigestAsync(ClusterDocument document, IKubernetes client, CancellationToken cancellationToken);
+    Task<string?> ComputeDigestAsync(ClusterManifest manifest, IKubernetes client, CancellationToken cancellationToken);
 }

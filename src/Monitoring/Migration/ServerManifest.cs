@@ -38,12 +38,12 @@ internal static class ServerManifest
         var annotations = CopyPairs(server.Metadata["annotations"], []);
         if (release.FollowsChart)
         {
-            annotations[ClusterDocument.SpecFromAnnotation] = "Cluster";
+            annotations[ClusterManifest.SpecFromAnnotation] = "Cluster";
         }
 
         if (approval is not null)
         {
-            annotations[ClusterDocument.ApprovalAnnotation] = approval;
+            annotations[ClusterManifest.ApprovalAnnotation] = approval;
         }
 
         // The chart removes prometheus-operator's ServiceMonitor together with its Deployment. Both have the same name.

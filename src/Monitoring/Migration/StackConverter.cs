@@ -6,7 +6,7 @@ using GitOpsOperator.Reconcile.Commands;
 namespace GitOpsOperator.Monitoring.Migration;
 
 /// <summary>Writes the files that migrate a kube-prometheus-stack release, and prints the remaining commands.</summary>
-public sealed class StackConverter(ImmutableArray<DocumentKind> kinds, ISilenceApproval silences) : IManifestConverter
+public sealed class StackConverter(ImmutableArray<ManifestKind> kinds, ISilenceApproval silences) : IManifestConverter
 {
     private readonly StackOptions _options = new();
 
@@ -89,7 +89,7 @@ public sealed class StackConverter(ImmutableArray<DocumentKind> kinds, ISilenceA
     )
     {
         var converted = Render(approval: null);
-        if (converted.State.Documents is not [var document] || !silences.LosesSilences(document))
+        if (converted.State.Manifests is not [var document] || !silences.LosesSilences(document))
         {
             return converted;
         }
@@ -118,8 +118,8 @@ public sealed class StackConverter(ImmutableArray<DocumentKind> kinds, ISilenceA
         ConvertedServer Render(string? approval)
         {
             var text = ServerManifest.RenderYaml(release, server, approval);
-            var state = new DocumentReader(kinds).Read([new(path, "", Encoding.UTF8.GetBytes(text))]);
-            if (state.Documents is [{ AwaitsSpec: true } manifest])
+            var state = new ManifestReader(kinds).Read([new(path, "", Encoding.UTF8.GetBytes(text))]);
+            if (state.Manifests is [{ AwaitsSpec: true } manifest])
             {
                 state = ObjectSpec.Read(kinds.First(kind => kind.Name == server.Kind), manifest, server.SpecJson).ToDesiredState();
             }

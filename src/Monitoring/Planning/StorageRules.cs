@@ -1,7 +1,7 @@
 using GitOpsOperator.Monitoring.Live;
+using GitOpsOperator.Monitoring.PodSpecs;
 using GitOpsOperator.Monitoring.Steps;
 using GitOpsOperator.Reconcile.Deciding;
-using GitOpsOperator.Reconcile.Rendering;
 using static GitOpsOperator.Reconcile.Deciding.Decision<GitOpsOperator.Monitoring.Steps.ServerStep>;
 
 namespace GitOpsOperator.Monitoring.Planning;

@@ -1,5 +1,5 @@
+using GitOpsOperator.Monitoring.Checking;
 using GitOpsOperator.Monitoring.Steps;
-using GitOpsOperator.Reconcile.Checking;
 
 namespace GitOpsOperator.Monitoring.Planning;
 

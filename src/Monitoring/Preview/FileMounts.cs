@@ -1,4 +1,4 @@
-using GitOpsOperator.Reconcile.Preview;
+using GitOpsOperator.Preview;
 using GitOpsOperator.Specs.Yaml;
 
 namespace GitOpsOperator.Monitoring.Preview;

@@ -1,10 +1,10 @@
 using System.Text;
-using GitOpsOperator.Reconcile.Preview;
+using GitOpsOperator.Preview;
 
 namespace GitOpsOperator.Monitoring.Preview;
 
 /// <summary>Accounts for the rendered manifests of a kind whose specs a reader compares.</summary>
-public sealed class ManifestChanges(CheckoutComparison checkout, DocumentKind kind)
+public sealed class ManifestChanges(CheckoutComparison checkout, ManifestKind kind)
 {
     /// <summary>These labels change with each release, so no selector can rely on them.</summary>
     private static readonly string[] VersionLabels = ["app.kubernetes.io/version", "helm.sh/chart", "chart"];
@@ -38,7 +38,7 @@ public sealed class ManifestChanges(CheckoutComparison checkout, DocumentKind ki
         var isError = finding.Severity == FindingSeverity.Error;
         if (finding.Subject is { } subject)
         {
-            return subject.Domain == kind.Domain && (isError || finding.Rule == DocumentRules.UnknownField.Id);
+            return subject.Domain == kind.Domain && (isError || finding.Rule == ManifestRules.UnknownField.Id);
         }
 
         var text = checkout.After.Files.GetValueOrDefault(finding.Location.Path)?.Text ?? "";
@@ -100,13 +100,13 @@ public sealed class ManifestChanges(CheckoutComparison checkout, DocumentKind ki
         }
     }
 
-    private static bool IsSuccessor(ClusterDocument manifest, ClusterDocument removed) =>
+    private static bool IsSuccessor(ClusterManifest manifest, ClusterManifest removed) =>
         manifest.Key.Name == removed.Key.Name || manifest.DesiredFields.SequenceEqual(removed.DesiredFields);
 
-    public static bool HaveSameSelection(ClusterDocument before, ClusterDocument after) =>
+    public static bool HaveSameSelection(ClusterManifest before, ClusterManifest after) =>
         before.Key.Namespace == after.Key.Namespace
         && before.Labels.RemoveRange(VersionLabels).SequenceEqual(after.Labels.RemoveRange(VersionLabels));
 
-    private IEnumerable<ClusterDocument> ListManifests(CheckoutVersion version) =>
+    private IEnumerable<ClusterManifest> ListManifests(CheckoutVersion version) =>
         version.Manifests.Resources.Where(resource => resource.Key.Domain == kind.Domain);
 }

@@ -1,5 +1,5 @@
 using System.Text.RegularExpressions;
-using GitOpsOperator.Reconcile.Preview;
+using GitOpsOperator.Preview;
 
 namespace GitOpsOperator.Monitoring.Preview;
 

@@ -1,9 +1,9 @@
 using GitOpsOperator.Monitoring.Live;
 using GitOpsOperator.Monitoring.Pods;
-using GitOpsOperator.Reconcile.Rendering;
+using GitOpsOperator.Monitoring.PodSpecs;
 using GitOpsOperator.Specs.Kubernetes;
 using k8s.Models;
-using static GitOpsOperator.Reconcile.Rendering.KubernetesFields;
+using static GitOpsOperator.Monitoring.PodSpecs.KubernetesFields;
 
 namespace GitOpsOperator.Monitoring.Rendering;
 

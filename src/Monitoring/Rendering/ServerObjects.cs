@@ -1,6 +1,7 @@
 using System.Text.Json;
 using GitOpsOperator.Drift.Owners;
 using GitOpsOperator.Monitoring.Live;
+using GitOpsOperator.Monitoring.PodSpecs;
 using GitOpsOperator.Reconcile.Rendering;
 using GitOpsOperator.Reconcile.Writing;
 using k8s.Models;

@@ -1,10 +1,11 @@
 using GitOpsOperator.Drift.Owners;
 using GitOpsOperator.Monitoring.Live;
 using GitOpsOperator.Monitoring.Pods;
+using GitOpsOperator.Monitoring.PodSpecs;
 using GitOpsOperator.Reconcile.Rendering;
 using k8s;
 using k8s.Models;
-using static GitOpsOperator.Reconcile.Rendering.KubernetesFields;
+using static GitOpsOperator.Monitoring.PodSpecs.KubernetesFields;
 
 namespace GitOpsOperator.Monitoring.Rendering;
 

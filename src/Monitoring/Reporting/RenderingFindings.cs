@@ -1,14 +1,14 @@
+using GitOpsOperator.Monitoring.Checking;
 using GitOpsOperator.Monitoring.Live;
-using GitOpsOperator.Reconcile.Checking;
 
 namespace GitOpsOperator.Monitoring.Reporting;
 
 /// <summary>Converts the result of rendering a server's configuration to the output of <c>validate</c>.</summary>
 /// <param name="resources">The resources in Git that the server may select, keyed by <see cref="SelectedObject.Name"/>.</param>
 public sealed class RenderingFindings(
-    ClusterDocument server,
+    ClusterManifest server,
     RenderingOutcome outcome,
-    IReadOnlyDictionary<string, ClusterDocument> resources
+    IReadOnlyDictionary<string, ClusterManifest> resources
 )
 {
     public IEnumerable<Finding> ListErrors(Rule rule)

@@ -9,7 +9,7 @@ public sealed record Candidate(string Kind, ClusterKey Key, string Location, str
     public string Name { get; } = $"{Kind} {Key.Namespace}/{Key.Name}";
 
     /// <summary>The newest valid manifest, or null if the operator has none in memory.</summary>
-    public ClusterDocument? Document { get; init; }
+    public ClusterManifest? Manifest { get; init; }
 
     /// <summary>The resource's labels, or null if its manifest in Git is unreadable.</summary>
     public IReadOnlyDictionary<string, string>? Labels { get; init; }

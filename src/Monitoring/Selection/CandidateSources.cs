@@ -1,4 +1,4 @@
-using GitOpsOperator.Reconcile.References;
+using GitOpsOperator.Monitoring.References;
 using GitOpsOperator.Specs.Kubernetes;
 
 namespace GitOpsOperator.Monitoring.Selection;
@@ -8,14 +8,14 @@ namespace GitOpsOperator.Monitoring.Selection;
 /// its copy in the cluster is ignored, even if the manifest or file in Git is invalid.
 /// </summary>
 /// <param name="cluster">The resources in the cluster, or null if no cluster is available.</param>
-public sealed class CandidateSources(ClusterDocument server, ISelectableObjects? cluster)
+public sealed class CandidateSources(ClusterManifest server, ISelectableObjects? cluster)
 {
     private const string UnreadableError = "the manifest is invalid or unreadable. See the validation errors";
 
     private readonly SelectableObjects _live = cluster?.Current.FilterByPolicy(server) ?? SelectableObjects.None;
 
     /// <summary>The valid manifests in Git, and the previous versions of invalid manifests that are still in memory.</summary>
-    public required IReadOnlyList<ClusterDocument> GitManifests { get; init; }
+    public required IReadOnlyList<ClusterManifest> GitManifests { get; init; }
 
     public required IReadOnlyList<ClusterKey> InvalidKeys { get; init; }
 
@@ -51,10 +51,10 @@ public sealed class CandidateSources(ClusterDocument server, ISelectableObjects?
     {
         var invalidKeys = InvalidKeys.ToHashSet();
         var unreadable = ListUnreadable(invalidKeys).ToList();
-        var gitCandidates = GitManifests.Select(document =>
-            CreateCandidate(document, $"{document.Location.Path}:{document.Location.Line}", document.Location.Path) with
+        var gitCandidates = GitManifests.Select(manifest =>
+            CreateCandidate(manifest, $"{manifest.Location.Path}:{manifest.Location.Line}", manifest.Location.Path) with
             {
-                Error = invalidKeys.Contains(document.Key) ? UnreadableError : null,
+                Error = invalidKeys.Contains(manifest.Key) ? UnreadableError : null,
             }
         );
 
@@ -108,6 +108,6 @@ public sealed class CandidateSources(ClusterDocument server, ISelectableObjects?
         return valid.Concat(invalid);
     }
 
-    private Candidate CreateCandidate(ClusterDocument document, string location, string path) =>
-        new(FindKind(document.Key)!, document.Key, location, path) { Document = document, Labels = document.Labels };
+    private Candidate CreateCandidate(ClusterManifest manifest, string location, string path) =>
+        new(FindKind(manifest.Key)!, manifest.Key, location, path) { Manifest = manifest, Labels = manifest.Labels };
 }

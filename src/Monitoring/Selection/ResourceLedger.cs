@@ -1,5 +1,5 @@
 using GitOpsOperator.Monitoring.Live;
-using GitOpsOperator.Reconcile.References;
+using GitOpsOperator.Monitoring.References;
 
 namespace GitOpsOperator.Monitoring.Selection;
 
@@ -46,7 +46,7 @@ public abstract class ResourceLedger(ClusterKey server, IncompleteResources inco
         _entries[candidate.Name] = selection.IsSelected
             ? new(candidate, ResourceForm.Current, selection.Reason) { Error = candidate.Error }
             : new(candidate, ResourceForm.NotSelected, selection.Reason);
-        if (candidate is { Document: null, Error: { } error })
+        if (candidate is { Manifest: null, Error: { } error })
         {
             Reject(candidate.Name, error);
         }

@@ -15,7 +15,7 @@ public static class AlertDestinationValidator
     private const string SharedService = "alertmanager-operated";
 
     /// <summary>Both manifests get a warning, because a plan shows only the warnings of the manifests that change.</summary>
-    public static IEnumerable<Finding> Check(ClusterDocument manifest, IReadOnlyCollection<ClusterDocument> manifests) =>
+    public static IEnumerable<Finding> Check(ClusterManifest manifest, IReadOnlyCollection<ClusterManifest> manifests) =>
         from other in manifests
         let pair = manifest.Key.Domain == "prometheus" ? (Sender: manifest, Receiver: other) : (Sender: other, Receiver: manifest)
         where pair.Sender.Key.Domain == "prometheus" && pair.Receiver is { Key.Domain: "alertmanager", AwaitsSpec: false }
@@ -31,7 +31,7 @@ public static class AlertDestinationValidator
         );
 
     /// <summary>One matching entry is enough, because a Prometheus lists both the old and the new address during a change.</summary>
-    private static List<Mismatch> FindMismatches(ClusterDocument sender, ClusterDocument receiver)
+    private static List<Mismatch> FindMismatches(ClusterManifest sender, ClusterManifest receiver)
     {
         var server = ((IHasSpec)receiver).Spec;
 

@@ -1,6 +1,6 @@
 using GitOpsOperator.Monitoring.Live;
+using GitOpsOperator.Monitoring.References;
 using GitOpsOperator.Reconcile.Deciding;
-using GitOpsOperator.Reconcile.References;
 
 namespace GitOpsOperator.Monitoring.Upstream;
 
@@ -8,7 +8,7 @@ internal static class AcceptedSpec
 {
     /// <summary>Replaces a rejected spec with the stored one. The selected resources still come from the newest revision.</summary>
     /// <exception cref="MissingSpecException">The stored spec is missing or violates the repository's policy.</exception>
-    public static ServersDesired Restore(DocumentKind kind, ServersDesired desired, FollowedDocument? accepted, Blocker rejection)
+    public static ServersDesired Restore(ManifestKind kind, ServersDesired desired, StoredManifest? accepted, Blocker rejection)
     {
         if (accepted is not null && ObjectSpec.ReadStored(kind, desired.Source, accepted.Spec).Manifest is { } manifest)
         {

@@ -1,7 +1,7 @@
 using System.Text.Json.Nodes;
 using GitOpsOperator.Drift.Cache;
+using GitOpsOperator.Monitoring.References;
 using GitOpsOperator.Monitoring.Spec;
-using GitOpsOperator.Reconcile.References;
 using GitOpsOperator.Specs.Kubernetes;
 
 namespace GitOpsOperator.Monitoring.Upstream;
@@ -9,10 +9,10 @@ namespace GitOpsOperator.Monitoring.Upstream;
 /// <summary>The result of validating the spec of a Kubernetes object as if it were written in a manifest.</summary>
 /// <param name="Manifest">The manifest with that spec, or null if the spec is invalid or violates the repository's policy.</param>
 /// <param name="Findings">The errors and warnings, located at the manifest in Git.</param>
-public sealed record ObjectSpec(ClusterDocument? Manifest, ImmutableArray<Finding> Findings)
+public sealed record ObjectSpec(ClusterManifest? Manifest, ImmutableArray<Finding> Findings)
 {
     /// <summary>The object's <c>paused</c> field only stops prometheus-operator, so the manifest decides whether to pause.</summary>
-    public static ObjectSpec Read(DocumentKind kind, ClusterDocument manifest, string? specJson)
+    public static ObjectSpec Read(ManifestKind kind, ClusterManifest manifest, string? specJson)
     {
         var spec = JsonNode.Parse(specJson ?? "{}") as JsonObject ?? [];
         spec.Remove("paused");
@@ -20,10 +20,10 @@ public sealed record ObjectSpec(ClusterDocument? Manifest, ImmutableArray<Findin
     }
 
     /// <summary>Reads a spec that the operator has stored. It keeps <c>paused: false</c>, which is part of the spec's hash.</summary>
-    public static ObjectSpec ReadStored(DocumentKind kind, ClusterDocument manifest, string specJson) =>
+    public static ObjectSpec ReadStored(ManifestKind kind, ClusterManifest manifest, string specJson) =>
         Validate(kind, manifest, JsonNode.Parse(specJson) as JsonObject ?? []);
 
-    private static ObjectSpec Validate(DocumentKind kind, ClusterDocument manifest, JsonObject spec)
+    private static ObjectSpec Validate(ManifestKind kind, ClusterManifest manifest, JsonObject spec)
     {
         if (manifest.IsSuspended)
         {
@@ -35,17 +35,17 @@ public sealed record ObjectSpec(ClusterDocument? Manifest, ImmutableArray<Findin
             Metadata = new() { Name = manifest.Key.Name, NamespaceProperty = manifest.Key.Namespace },
             Spec = spec,
         };
-        var state = new DocumentReader([kind], policy: manifest.Policy).Read([
+        var state = new ManifestReader([kind], policy: manifest.Policy).Read([
             new("object.yaml", "", CustomObjectYaml.Write(kind, resource)),
         ]);
         return new(
-            state.Documents is [var parsed] ? manifest.WithSpecFrom(parsed) : null,
+            state.Manifests is [var parsed] ? manifest.WithSpecFrom(parsed) : null,
             [.. state.Findings.Select(finding => finding with { Location = manifest.Location, Subject = manifest.Key })]
         );
     }
 
     /// <summary>Works like <see cref="Read"/>, and also warns if prometheus-operator would reconcile the object too.</summary>
-    public static ObjectSpec ReadFollowed(DocumentKind kind, ClusterDocument manifest, string? specJson)
+    public static ObjectSpec ReadFollowed(ManifestKind kind, ClusterManifest manifest, string? specJson)
     {
         var spec = Read(kind, manifest, specJson);
         if (SpecNode.Parse(specJson ?? "{}")["paused"].Boolean == true)

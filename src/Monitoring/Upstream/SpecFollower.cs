@@ -2,8 +2,8 @@ using System.Net;
 using System.Runtime.CompilerServices;
 using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Monitoring.Live;
+using GitOpsOperator.Monitoring.References;
 using GitOpsOperator.Reconcile.Deciding;
-using GitOpsOperator.Reconcile.References;
 using GitOpsOperator.Reconcile.Writing;
 using k8s;
 using k8s.Autorest;
@@ -15,7 +15,7 @@ namespace GitOpsOperator.Monitoring.Upstream;
 /// Reads the specs of manifests that follow a Kubernetes object. Each pass reads the object by name instead of watching it, so that the
 /// request has only the permissions of the repository's service account.
 /// </summary>
-internal sealed class SpecFollower(IKubernetes client, DocumentKind kind)
+internal sealed class SpecFollower(IKubernetes client, ManifestKind kind)
 {
     private readonly ConditionalWeakTable<ServersDesired, Result> _results = [];
 
@@ -23,7 +23,7 @@ internal sealed class SpecFollower(IKubernetes client, DocumentKind kind)
     /// <exception cref="MissingSpecException">Neither the object nor the stored spec is usable.</exception>
     public async Task<ServersDesired> ResolveSpecAsync(
         ServersDesired declared,
-        Func<FollowedDocument?> readAccepted,
+        Func<StoredManifest?> readAccepted,
         CancellationToken cancellationToken
     )
     {
@@ -53,15 +53,15 @@ internal sealed class SpecFollower(IKubernetes client, DocumentKind kind)
         return desired;
     }
 
-    private ServersDesired UseAcceptedSpec(ServersDesired declared, FollowedDocument? accepted, string error)
+    private ServersDesired UseAcceptedSpec(ServersDesired declared, StoredManifest? accepted, string error)
     {
         var rejection = new Blocker(
-            ReconcileBlockers.DocumentUnusable,
+            ReconcileBlockers.ManifestUnusable,
             $"cannot use the spec of {kind.Name} {declared.Cluster.Namespace}/{declared.Cluster.Name} in Kubernetes: {error}",
             "Correct the object, or the values of the chart that renders it. Running pods keep their last accepted spec"
         )
         {
-            RefusesDocument = true,
+            RefusesManifest = true,
         };
         return AcceptedSpec.Restore(kind, declared, accepted, rejection);
     }

@@ -1,8 +1,8 @@
 using System.Runtime.CompilerServices;
 using GitOpsOperator.Monitoring.Live;
+using GitOpsOperator.Monitoring.References;
 using GitOpsOperator.Reconcile.Approvals;
 using GitOpsOperator.Reconcile.Deciding;
-using GitOpsOperator.Reconcile.References;
 using GitOpsOperator.Specs.Kubernetes;
 using GitOpsOperator.Specs.Yaml;
 
@@ -13,7 +13,7 @@ namespace GitOpsOperator.Monitoring.Upstream;
 /// unknown field alone may come from a newer prometheus-operator. The comparison uses the spec that is stored in Kubernetes, so a restarted
 /// operator, a plan and a review get the same result.
 /// </summary>
-public sealed class UnknownFieldGuard(DocumentKind kind)
+public sealed class UnknownFieldGuard(ManifestKind kind)
 {
     private const int MaxListedFields = 5;
 
@@ -22,7 +22,7 @@ public sealed class UnknownFieldGuard(DocumentKind kind)
 
     /// <summary>Returns the desired state, with the last accepted spec if the new spec needs an approval.</summary>
     /// <param name="readAccepted">Returns the manifest that the operator last stored, or null for a new server.</param>
-    public ServersDesired ChooseSpec(ServersDesired desired, Func<FollowedDocument?> readAccepted)
+    public ServersDesired ChooseSpec(ServersDesired desired, Func<StoredManifest?> readAccepted)
     {
         if (desired.Source.UnknownFields.IsEmpty || desired.Paused)
         {
@@ -34,7 +34,7 @@ public sealed class UnknownFieldGuard(DocumentKind kind)
             : desired;
     }
 
-    private static Blocker? FindBlocker(ServersDesired desired, FollowedDocument accepted)
+    private static Blocker? FindBlocker(ServersDesired desired, StoredManifest accepted)
     {
         var manifest = desired.Source;
         var addedFields = manifest.UnknownFields.Except(accepted.UnknownFields ?? []).Order(StringComparer.Ordinal).ToList();
@@ -52,17 +52,17 @@ public sealed class UnknownFieldGuard(DocumentKind kind)
             $"a key may be misspelled: the change removes {FormatFields(removedFields)} and adds the unknown {FormatFields(addedFields)}. "
                 + "The server keeps its last accepted spec",
             "Correct the key or its indentation. If the removal is intended, set the annotation "
-                + $"{ClusterDocument.ApprovalAnnotation}: \"{approvals}\" in the manifest at {manifest.Location}"
+                + $"{ClusterManifest.ApprovalAnnotation}: \"{approvals}\" in the manifest at {manifest.Location}"
         )
         {
             Approval = digest,
-            RefusesDocument = true,
+            RefusesManifest = true,
         };
     }
 
-    private static IEnumerable<string> FindRemoved(string path, SpecNode before, SpecNode after, ClusterDocument manifest)
+    private static IEnumerable<string> FindRemoved(string path, SpecNode before, SpecNode after, ClusterManifest manifest)
     {
-        if (!before.Exists || before == after || ClusterDocument.IsSuspendField(path))
+        if (!before.Exists || before == after || ClusterManifest.IsSuspendField(path))
         {
             return [];
         }

@@ -8,7 +8,7 @@ using k8s.Models;
 namespace GitOpsOperator.Monitoring.Upstream;
 
 /// <summary>Renders a report in the format of prometheus-operator, which kubectl shows in its columns.</summary>
-internal sealed class UpstreamStatus(DocumentKind kind, ServersDesired desired, CustomObject resource, DateTimeOffset now)
+internal sealed class UpstreamStatus(ManifestKind kind, ServersDesired desired, CustomObject resource, DateTimeOffset now)
 {
     /// <param name="context">The observation, or null if the pass failed.</param>
     public JsonObject Render(ServerComparison? context, ClusterReport report)
@@ -83,7 +83,7 @@ internal sealed class UpstreamStatus(DocumentKind kind, ServersDesired desired, 
         {
             var message =
                 $"The pods follow {desired.Source.Entry.Path} in Git, which differs from this object in "
-                + $"{string.Join(", ", fields)}. Edit that manifest, or set {ClusterDocument.SpecFromAnnotation}: Cluster in it";
+                + $"{string.Join(", ", fields)}. Edit that manifest, or set {ClusterManifest.SpecFromAnnotation}: Cluster in it";
             return RenderCondition("Reconciled", "False", "SpecIgnored", message);
         }
 

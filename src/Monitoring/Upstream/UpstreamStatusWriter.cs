@@ -16,7 +16,7 @@ using Microsoft.Extensions.Logging;
 namespace GitOpsOperator.Monitoring.Upstream;
 
 /// <summary>Writes the status of the Prometheus or Alertmanager object that a server follows or was taken over from.</summary>
-internal sealed partial class UpstreamStatusWriter(DomainServices services, DocumentKind kind)
+internal sealed partial class UpstreamStatusWriter(DomainServices services, ManifestKind kind)
 {
     /// <summary>prometheus-operator ignores an object, and writes no status, if this annotation names another controller.</summary>
     public const string ControllerAnnotation = "operator.prometheus.io/controller-id";
@@ -43,10 +43,10 @@ internal sealed partial class UpstreamStatusWriter(DomainServices services, Docu
     {
         var cluster = desired.Cluster;
         var mayHaveObject =
-            desired.Source.Annotations.ContainsKey(ClusterDocument.SpecFromAnnotation)
+            desired.Source.Annotations.ContainsKey(ClusterManifest.SpecFromAnnotation)
             || context?.Live.UsesSeparateFileNames == true
             || _lastWrites.ContainsKey(cluster);
-        if (!mayHaveObject || services.Admission.Admit(new(cluster, Disruptive: false, Urgent: false)) is not null)
+        if (!mayHaveObject || services.ChangeControl.FindDenial(new(cluster, Disruptive: false, Urgent: false)) is not null)
         {
             return;
         }

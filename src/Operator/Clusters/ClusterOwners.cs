@@ -53,14 +53,14 @@ internal sealed class ClusterOwners(
     /// the current repository URL and a file in the folder that is configured for this repository. If a Kustomization or an Argo CD
     /// Application includes the manifest, the annotations must name the file of that Kustomization or Application.
     /// </summary>
-    public bool HasOutdatedOrigin(ClusterDocument document, string repository, string url)
+    public bool HasOutdatedOrigin(ClusterManifest manifest, string repository, string url)
     {
-        if (!origins.TryGetValue(document.Key, out var origin))
+        if (!origins.TryGetValue(manifest.Key, out var origin))
         {
             return false;
         }
 
-        var hasEntryMoved = document.Origin is not null && origin.Path != document.Entry.Path;
+        var hasEntryMoved = manifest.Origin is not null && origin.Path != manifest.Entry.Path;
         return origin.Repository != url || scopes.Find(origin)?.Name != repository || hasEntryMoved;
     }
 

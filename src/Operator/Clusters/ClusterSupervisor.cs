@@ -40,16 +40,16 @@ internal sealed class ClusterSupervisor(
     /// The repository URL and file path to record on the cluster's objects. Null if the recorded values are already correct.
     /// </param>
     /// <returns>False if another repository already manages the cluster.</returns>
-    public bool TrySetDesired(string repository, ClusterDocument document, DocumentSource source, ClusterOrigin? origin = null)
+    public bool TrySetDesired(string repository, ClusterManifest manifest, ManifestRevision source, ClusterOrigin? origin = null)
     {
         lock (_lock)
         {
-            if (_isDisposed || !shard.Contains(document.Key))
+            if (_isDisposed || !shard.Contains(manifest.Key))
             {
                 return true;
             }
 
-            if (GetOrStartLoop(document.Key, repository) is not { } managed)
+            if (GetOrStartLoop(manifest.Key, repository) is not { } managed)
             {
                 return false;
             }
@@ -57,15 +57,15 @@ internal sealed class ClusterSupervisor(
             if (origin is not null && origin != managed.Origin)
             {
                 managed.Origin = origin;
-                managed.Start(token => _domains[document.Key.Domain].TakeOverAsync(document.Key, origin, token));
+                managed.Start(token => _domains[manifest.Key.Domain].TakeOverAsync(manifest.Key, origin, token));
             }
 
-            if (managed.Control.SetDesired(document, source))
+            if (managed.Control.SetDesired(manifest, source))
             {
-                reports.MarkReportPending(document.Key);
+                reports.MarkReportPending(manifest.Key);
             }
 
-            managed.LastManifest = document;
+            managed.LastManifest = manifest;
             managed.HasDesiredState = true;
             return true;
         }
@@ -115,7 +115,7 @@ internal sealed class ClusterSupervisor(
     public bool BelongsToAnotherShard(ClusterKey cluster) => !shard.Contains(cluster);
 
     /// <summary>Returns the last manifest that a cluster received from this process, or null if it has received none.</summary>
-    public ClusterDocument? FindLastManifest(ClusterKey cluster)
+    public ClusterManifest? FindLastManifest(ClusterKey cluster)
     {
         lock (_lock)
         {
@@ -123,17 +123,17 @@ internal sealed class ClusterSupervisor(
         }
     }
 
-    public bool IsChange(ClusterDocument document)
+    public bool IsChange(ClusterManifest manifest)
     {
         lock (_lock)
         {
-            if (_clusters.TryGetValue(document.Key, out var managed) && managed.LastManifest is { } lastManifest)
+            if (_clusters.TryGetValue(manifest.Key, out var managed) && managed.LastManifest is { } lastManifest)
             {
-                return document.DiffersFrom(lastManifest);
+                return manifest.DiffersFrom(lastManifest);
             }
         }
 
-        return _domains[document.Key.Domain].IsChange(document);
+        return _domains[manifest.Key.Domain].IsChange(manifest);
     }
 
     /// <summary>
@@ -141,7 +141,7 @@ internal sealed class ClusterSupervisor(
     /// monitor, rule or other selected resource. Errors in those resources are reported on the clusters that select them.
     /// </summary>
     /// <param name="source">The manifest's repository and commit, and the reason why the manifest cannot be used.</param>
-    public void KeepAccepted(ClusterKey cluster, string repository, DocumentSource source)
+    public void KeepAccepted(ClusterKey cluster, string repository, ManifestRevision source)
     {
         lock (_lock)
         {
@@ -172,17 +172,17 @@ internal sealed class ClusterSupervisor(
         string repository,
         string error,
         IReadOnlySet<ClusterKey>? inactiveClusters,
-        DocumentSource source
+        ManifestRevision source
     )
     {
         var reason = $"the operator has not been able to read repository '{repository}' since startup: {error}";
         var acceptedBlocker = new Blocker(
-            ReconcileBlockers.DocumentUnread,
+            ReconcileBlockers.ManifestUnread,
             reason,
             "Restore the operator's access to the repository. Until then, the operator uses the cluster's last accepted manifest"
         );
         var inactiveBlocker = new Blocker(
-            ReconcileBlockers.DocumentUnread,
+            ReconcileBlockers.ManifestUnread,
             reason,
             "Restore the operator's access to the repository. Until then, the operator only renews the cluster's expiring certificates"
         );

@@ -31,7 +31,7 @@ internal sealed class ManagedCluster(
     public bool HasDesiredState { get; set; }
 
     /// <summary>The last accepted manifest, or null if no manifest has been accepted yet.</summary>
-    public ClusterDocument? LastManifest { get; set; }
+    public ClusterManifest? LastManifest { get; set; }
 
     /// <summary>
     /// Starts a task that impersonates the repository's service account. The task is canceled by <see cref="StopAsync"/>.

@@ -9,7 +9,7 @@ internal sealed record RepositoryScope(string Name, string Url, string Path, Imm
     /// </summary>
     public string? ServiceAccount { get; init; }
 
-    public DocumentPolicy Policy { get; init; } = DocumentPolicy.Everything;
+    public ManifestPolicy Policy { get; init; } = ManifestPolicy.Everything;
 
     /// <summary>Returns whether a file is inside the folder. The file's path is relative to the repository's root.</summary>
     public bool Contains(string file) => Path.Length == 0 || file == Path || file.StartsWith($"{Path}/", StringComparison.Ordinal);

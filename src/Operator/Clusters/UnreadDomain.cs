@@ -24,13 +24,13 @@ internal sealed class UnreadDomain(string domain, string reason) : IClusterDomai
     public Task WaitSyncedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
     public Task<ImmutableArray<DriftEntry>> FindDriftsAsync(
-        ClusterDocument document,
-        DocumentSource source,
+        ClusterManifest manifest,
+        ManifestRevision source,
         CancellationToken cancellationToken
-    ) => throw CreateException(document.Key);
+    ) => throw CreateException(manifest.Key);
 
-    public Task<PlanView> PlanAsync(ClusterDocument document, DocumentSource source, CancellationToken cancellationToken) =>
-        throw CreateException(document.Key);
+    public Task<PlanView> PlanAsync(ClusterManifest manifest, ManifestRevision source, CancellationToken cancellationToken) =>
+        throw CreateException(manifest.Key);
 
     public IClusterControl CreateControl(ClusterKey cluster, Action onChanged) => throw CreateException(cluster);
 

@@ -1,5 +1,5 @@
 using GitOpsOperator.Operator.PullRequests;
-using GitOpsOperator.Reconcile.Preview;
+using GitOpsOperator.Preview;
 
 namespace GitOpsOperator.Operator.Configuration;
 

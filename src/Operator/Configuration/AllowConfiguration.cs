@@ -54,7 +54,7 @@ public sealed class AllowConfiguration
     [PresentWhenEmpty]
     public Collection<string>? OpenServices { get; set; }
 
-    internal DocumentPolicy Policy =>
+    internal ManifestPolicy Policy =>
         new()
         {
             Namespaces = [.. Namespaces],
@@ -67,7 +67,7 @@ public sealed class AllowConfiguration
             ImportFrom = ImportFrom is { } servers ? [.. servers] : null,
         };
 
-    internal IEnumerable<string> Validate(string path, ImmutableArray<DocumentKind> kinds)
+    internal IEnumerable<string> Validate(string path, ImmutableArray<ManifestKind> kinds)
     {
         (string Name, IList<string>? Allowed)[] lists =
         [

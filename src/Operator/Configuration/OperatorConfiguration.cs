@@ -104,9 +104,9 @@ public sealed class OperatorConfiguration
             .ToDictionary(options => options.Section, options => options.Values);
 
     /// <summary>The manifest kinds of the enabled workload types. The operator ignores other kinds.</summary>
-    public ImmutableArray<DocumentKind> Kinds => [.. Modules.Where(module => module.IsEnabled).SelectMany(module => module.Kinds)];
+    public ImmutableArray<ManifestKind> Kinds => [.. Modules.Where(module => module.IsEnabled).SelectMany(module => module.Kinds)];
 
-    internal ImmutableArray<DocumentKind> GetKinds(RepositoryConfiguration repository) =>
+    internal ImmutableArray<ManifestKind> GetKinds(RepositoryConfiguration repository) =>
         [.. Kinds, .. Operator.Modules.ListForeignKinds(Modules.Where(module => module.IsEnabled), repository.AlsoRead)];
 
     internal GitMirror OpenMirror(
@@ -121,7 +121,7 @@ public sealed class OperatorConfiguration
     /// Returns the policy for a repository's manifests. It combines the repository's <c>allow</c> section with the namespaces that the
     /// operator watches.
     /// </summary>
-    internal DocumentPolicy GetPolicy(RepositoryConfiguration repository) =>
+    internal ManifestPolicy GetPolicy(RepositoryConfiguration repository) =>
         repository.Allow.Policy with
         {
             VisibleNamespaces = [.. Namespaces],

@@ -1,6 +1,6 @@
 using System.Collections;
 using System.IO.Enumeration;
-using GitOpsOperator.Reconcile.Preview;
+using GitOpsOperator.Preview;
 using GitOpsOperator.Specs.Configuration;
 
 namespace GitOpsOperator.Operator.Configuration;

@@ -1,4 +1,4 @@
-using GitOpsOperator.Operator.Admission;
+using GitOpsOperator.Operator.ChangeControl;
 using GitOpsOperator.Operator.Clusters;
 using GitOpsOperator.Operator.Rollouts;
 using GitOpsOperator.Sync.Forges;

@@ -1,5 +1,5 @@
 using GitOpsOperator.Drift.Cache;
-using GitOpsOperator.Operator.Admission;
+using GitOpsOperator.Operator.ChangeControl;
 using GitOpsOperator.Operator.Clusters;
 using GitOpsOperator.Operator.Configuration;
 using GitOpsOperator.Operator.Outputs.Events;
@@ -33,7 +33,7 @@ internal static class ClusterServices
             .AddSingleton(provider => provider.GetRequiredService<OperatorState>().Clusters)
             .AddScoped<ReviewedPlans>();
 
-    public static IServiceCollection AddAdmission(this IServiceCollection services, OperatorConfiguration configuration)
+    public static IServiceCollection AddChangeControl(this IServiceCollection services, OperatorConfiguration configuration)
     {
         var (@namespace, name) = configuration.LeaseKey;
         List<string> stopConfigMapNames =
@@ -48,12 +48,12 @@ internal static class ClusterServices
             .AddSingleton(new BulkChangeLimit(configuration.Limits.ClustersChangedAtOnce))
             .AddSingleton(provider => provider.Create<DisruptionLimiter>(configuration.Limits.ClustersDisruptedAtOnce))
             .AddSingleton(provider => provider.Create<StopSwitch>(@namespace, stopConfigMapNames))
-            .AddSingleton<IAdmission>(provider =>
+            .AddSingleton<IChangeControl>(provider =>
             {
                 var reports = provider.GetRequiredService<ClusterReportStore>();
                 var windows = provider.GetByRepository<MaintenanceWindows>();
                 var stopSwitch = provider.GetRequiredService<StopSwitch>();
-                return provider.Create<OperatorAdmission>(
+                return provider.Create<OperatorChangeControl>(
                     () => stopSwitch.State,
                     (ClusterKey cluster) => reports.FindRepository(cluster) is { } name ? windows.GetValueOrDefault(name) : null
                 );
@@ -79,9 +79,9 @@ internal static class ClusterServices
         {
             Grace = configuration.Timing.Grace,
             Settle = configuration.Timing.Settle,
-            Admission = provider.GetRequiredService<IAdmission>(),
+            ChangeControl = provider.GetRequiredService<IChangeControl>(),
             Restarts = new(
-                () => provider.GetRequiredService<StopSwitch>().Map.Current?.GetAnnotation(ClusterDocument.RestartAnnotation),
+                () => provider.GetRequiredService<StopSwitch>().Map.Current?.GetAnnotation(ClusterManifest.RestartAnnotation),
                 provider.GetRequiredService<TimeProvider>()
             ),
             StepLimiter = new(StepConcurrencyLimiter.DefaultLimit, provider.GetRequiredService<TimeProvider>()),

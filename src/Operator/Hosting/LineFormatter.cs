@@ -1,4 +1,3 @@
-using GitOpsOperator.Reconcile.Plans;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Logging.Console;
 

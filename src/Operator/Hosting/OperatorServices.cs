@@ -16,7 +16,7 @@ internal static class OperatorServices
             .AddState(configuration)
             .AddKubernetes(configuration)
             .AddElection(configuration)
-            .AddAdmission(configuration)
+            .AddChangeControl(configuration)
             .AddDomains(configuration)
             .AddClusters(configuration)
             .AddRepositories(configuration)

@@ -1,5 +1,5 @@
 using GitOpsOperator.Drift.Cache;
-using GitOpsOperator.Operator.Admission;
+using GitOpsOperator.Operator.ChangeControl;
 using GitOpsOperator.Operator.Configuration;
 using GitOpsOperator.Operator.Outputs.CustomResources;
 using GitOpsOperator.Operator.Outputs.Events;

@@ -1,4 +1,4 @@
-using GitOpsOperator.Operator.Admission;
+using GitOpsOperator.Operator.ChangeControl;
 using GitOpsOperator.Operator.Clusters;
 using GitOpsOperator.Operator.Configuration;
 using GitOpsOperator.Operator.Outputs.StatusBranch;
@@ -43,12 +43,12 @@ internal static class RepositoryServices
             .AddSingleton<BudgetStart>()
             .AddScoped((_, repository) => repository.Scope)
             .AddScoped(
-                (_, repository) => new DocumentReader(configuration.GetKinds(repository), policy: configuration.GetPolicy(repository))
+                (_, repository) => new ManifestReader(configuration.GetKinds(repository), policy: configuration.GetPolicy(repository))
             )
             .AddScoped((provider, repository) => provider.GetRequiredService<RepositoryBudgets>().Memory[repository.Name])
             .AddScoped((provider, repository) => provider.Create<RepositoryMemory>(repository.Name, repository.MaxReadTime))
             .AddScoped((provider, repository) => provider.Create<RepositoryRollout>(repository.Name, repository.RolloutWaves))
-            .AddScoped((provider, repository) => provider.Create<RepositoryDocuments>(repository.Mode, CreateStatusReader(provider)))
+            .AddScoped((provider, repository) => provider.Create<RepositoryManifests>(repository.Mode, CreateStatusReader(provider)))
             .AddScoped(
                 (provider, repository) =>
                     configuration.OpenMirror(

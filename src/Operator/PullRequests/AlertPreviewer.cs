@@ -1,7 +1,7 @@
 using GitOpsOperator.Drift.Cache;
+using GitOpsOperator.Preview;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Modules;
-using GitOpsOperator.Reconcile.Preview;
 using GitOpsOperator.Reconcile.Writing;
 
 namespace GitOpsOperator.Operator.PullRequests;

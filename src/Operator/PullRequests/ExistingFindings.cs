@@ -23,7 +23,7 @@ internal sealed class ExistingFindings(IEnumerable<Finding> existing, IEnumerabl
         IEnumerable<SourceFile> files
     )
     {
-        var texts = new DocumentTexts(files);
+        var texts = new ManifestTexts(files);
         return WarningGroups
             .Split(findings)
             .GroupBy(finding => new FindingIdentity(

@@ -7,13 +7,13 @@ namespace GitOpsOperator.Operator.PullRequests;
 
 internal interface ILiveClusters
 {
-    Task<PlanForecast> PlanAsync(ClusterDocument document, DocumentSource source, CancellationToken cancellationToken);
+    Task<PlanForecast> PlanAsync(ClusterManifest manifest, ManifestRevision source, CancellationToken cancellationToken);
 
     /// <summary>
     /// Returns the differences between the live cluster and its accepted manifest. Changes that the proposed manifest would make are
     /// excluded.
     /// </summary>
-    Task<ImmutableArray<DriftFact>> FindDriftAsync(ClusterDocument document, DocumentSource source, CancellationToken cancellationToken);
+    Task<ImmutableArray<DriftFact>> FindDriftAsync(ClusterManifest manifest, ManifestRevision source, CancellationToken cancellationToken);
 
     /// <summary>
     /// Returns the subset of the given clusters that belong to another repository. Each cluster has a message that explains how to resolve

@@ -1,5 +1,5 @@
 using GitOpsOperator.Drift.Comparison;
-using GitOpsOperator.Operator.Admission;
+using GitOpsOperator.Operator.ChangeControl;
 using GitOpsOperator.Operator.Clusters;
 using GitOpsOperator.Operator.Records;
 using GitOpsOperator.Operator.Repositories;
@@ -34,22 +34,22 @@ internal sealed class LiveClusters(
     {
         var isHeld = state.Repositories[repository].Report.Findings.Any(finding => finding.Rule == BulkChangeLimit.Rule.Id);
         return isHeld && records is not null
-            ? await records.ReadAsync(AdmittedDocuments.GetRecordKey(repository), cancellationToken)
+            ? await records.ReadAsync(BulkChangeBaseline.GetRecordKey(repository), cancellationToken)
             : null;
     }
 
-    public async Task<PlanForecast> PlanAsync(ClusterDocument document, DocumentSource source, CancellationToken cancellationToken) =>
-        (await Impersonation.RunAsync(account, () => GetDomain(document.Key).PlanAsync(document, source, cancellationToken))).Forecast;
+    public async Task<PlanForecast> PlanAsync(ClusterManifest manifest, ManifestRevision source, CancellationToken cancellationToken) =>
+        (await Impersonation.RunAsync(account, () => GetDomain(manifest.Key).PlanAsync(manifest, source, cancellationToken))).Forecast;
 
     public async Task<ImmutableArray<DriftFact>> FindDriftAsync(
-        ClusterDocument document,
-        DocumentSource source,
+        ClusterManifest manifest,
+        ManifestRevision source,
         CancellationToken cancellationToken
     )
     {
         var drifts = await Impersonation.RunAsync(
             account,
-            () => GetDomain(document.Key).FindDriftsAsync(document, source, cancellationToken)
+            () => GetDomain(manifest.Key).FindDriftsAsync(manifest, source, cancellationToken)
         );
         return [.. drifts.Select(entry => entry.Fact).Where(fact => fact.IsDrift)];
     }

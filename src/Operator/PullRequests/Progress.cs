@@ -1,4 +1,4 @@
-using GitOpsOperator.Operator.Admission;
+using GitOpsOperator.Operator.ChangeControl;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Reconcile.Reporting;
@@ -36,11 +36,11 @@ internal sealed class Progress(GitMirror mirror, Proposals proposals, ILiveClust
     private ClusterProgress EvaluateCluster(
         ProposedChange change,
         string revision,
-        ClusterDocument? latestManifest,
+        ClusterManifest? latestManifest,
         ImmutableDictionary<ManifestFiles, string> commits
     )
     {
-        if (change.Document is not { } document)
+        if (change.Manifest is not { } manifest)
         {
             return new(change.Cluster, GetRemovalStage(change.Cluster, latestManifest));
         }
@@ -48,7 +48,7 @@ internal sealed class Progress(GitMirror mirror, Proposals proposals, ILiveClust
         // An invalid manifest in a later commit does not supersede the merged manifest, which remains in effect.
         var effectiveFields = latestManifest is null
             ? change.Fields
-            : ListEffectiveChanges(change.Fields, document, latestManifest.WithLastKnownGood(document));
+            : ListEffectiveChanges(change.Fields, manifest, latestManifest.WithLastKnownGood(manifest));
         if (effectiveFields.IsEmpty || (latestManifest is null && proposals.IsWithdrawn(revision, change.Cluster)))
         {
             return new(change.Cluster, ProgressStage.Superseded);
@@ -65,7 +65,7 @@ internal sealed class Progress(GitMirror mirror, Proposals proposals, ILiveClust
         }
 
         var isCurrent = latestManifest is null || report.Revision == commits.GetValueOrDefault(latestManifest.Files);
-        if (AdmissionBlockers.Contains(report.Blocker?.Rule))
+        if (ChangeControlBlockers.Contains(report.Blocker?.Rule))
         {
             // The change is only postponed, for example by a maintenance window. The review predicted this delay, so do not set
             // WorseThanReviewed. The steps of an older commit do not apply this pull request.
@@ -91,11 +91,11 @@ internal sealed class Progress(GitMirror mirror, Proposals proposals, ILiveClust
     /// </summary>
     private static ImmutableArray<FieldChange> ListEffectiveChanges(
         ImmutableArray<FieldChange> changes,
-        ClusterDocument merged,
-        ClusterDocument newest
+        ClusterManifest merged,
+        ClusterManifest newest
     )
     {
-        var desired = changes.RemoveAll(field => !ClusterDocument.IsDesiredField(field.Path));
+        var desired = changes.RemoveAll(field => !ClusterManifest.IsDesiredField(field.Path));
         return
         [
             .. (desired.IsEmpty ? changes : desired)
@@ -108,7 +108,7 @@ internal sealed class Progress(GitMirror mirror, Proposals proposals, ILiveClust
             merged.Fields.GetValueOrDefault(field.Path) == newest.Fields.GetValueOrDefault(field.Path);
     }
 
-    private ProgressStage GetRemovalStage(ClusterKey cluster, ClusterDocument? latestManifest)
+    private ProgressStage GetRemovalStage(ClusterKey cluster, ClusterManifest? latestManifest)
     {
         if (latestManifest is not null)
         {
@@ -121,7 +121,7 @@ internal sealed class Progress(GitMirror mirror, Proposals proposals, ILiveClust
     }
 
     private static ProgressStage GetPostponedStage(Blocker blocker) =>
-        blocker.Kind == AdmissionBlockers.WaveNotStarted ? ProgressStage.Underway : ProgressStage.Stopped;
+        blocker.Kind == ChangeControlBlockers.WaveNotStarted ? ProgressStage.Underway : ProgressStage.Stopped;
 
     private ClusterProgress EvaluateReport(ProposedChange change, ClusterReport report)
     {

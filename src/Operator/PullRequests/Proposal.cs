@@ -47,17 +47,17 @@ internal sealed record Proposal(
 /// <param name="Path">
 /// The file that defines the cluster after the merge. If the merge removes the manifest, this is the file that contained the manifest.
 /// </param>
-/// <param name="Document">The manifest after the merge, or null if the merge removes it.</param>
+/// <param name="Manifest">The manifest after the merge, or null if the merge removes it.</param>
 internal sealed record ProposedChange(
     ClusterKey Cluster,
     string Path,
-    DocumentChange Change,
+    ManifestChangeKind Change,
     ImmutableArray<FieldChange> Fields,
-    ClusterDocument? Document
+    ClusterManifest? Manifest
 )
 {
     /// <summary>The manifest before the merge, or null if the target branch has no valid manifest for the cluster.</summary>
-    public ClusterDocument? PreviousDocument { get; init; }
+    public ClusterManifest? PreviousManifest { get; init; }
 
     /// <summary>The file that defined or included a valid manifest that the merge removes. Null for other changes.</summary>
     public string? RemovedEntryPath { get; init; }

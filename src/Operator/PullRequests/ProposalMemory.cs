@@ -69,5 +69,5 @@ internal sealed class ProposalMemory(BudgetAccount account, TimeSpan maxReadTime
     private static long EstimateBytes(ProposedChange change) =>
         BytesPerChange
         + (2 * MemoryEstimate.MeasurePaths(change.Fields.Select(field => field.Path)))
-        + ((change.Document?.ResourceFiles.Count() ?? 0L) * IntPtr.Size);
+        + ((change.Manifest?.ResourceFiles.Count() ?? 0L) * IntPtr.Size);
 }

@@ -1,4 +1,4 @@
-using GitOpsOperator.Reconcile.Preview;
+using GitOpsOperator.Preview;
 using GitOpsOperator.Reconcile.Writing;
 
 namespace GitOpsOperator.Operator.PullRequests;
@@ -8,7 +8,7 @@ namespace GitOpsOperator.Operator.PullRequests;
 /// <param name="account">The service account to impersonate, as <c>NAMESPACE/NAME</c>, or null to use the operator's own account.</param>
 internal sealed class ProposalPreviewer(
     AlertPreviewer previewer,
-    Func<string, IReadOnlyDictionary<ClusterKey, ClusterDocument>> readManifests,
+    Func<string, IReadOnlyDictionary<ClusterKey, ClusterManifest>> readManifests,
     ILiveClusters clusters,
     string? account
 )
@@ -32,7 +32,7 @@ internal sealed class ProposalPreviewer(
     }
 
     public async Task<AlertPreview> PreviewAsync(Proposal proposal, CancellationToken cancellationToken) =>
-        proposal.Changes.Any(change => change.Document is not null && previewer.CanPreview(change.Cluster))
+        proposal.Changes.Any(change => change.Manifest is not null && previewer.CanPreview(change.Cluster))
             ? await Impersonation.RunAsync(account, () => previewer.PreviewAsync(() => ListClusters(proposal), cancellationToken))
             : AlertPreview.Empty;
 
@@ -42,11 +42,11 @@ internal sealed class ProposalPreviewer(
         List<PreviewedCluster> candidates =
         [
             .. from change in proposal.Changes
-            where change.Document is not null
-            select new PreviewedCluster(change.Document!, change.PreviousDocument),
-            .. from document in readManifests(proposal.Target).Values
-            where !changedKeys.Contains(document.Key)
-            select new PreviewedCluster(document, document),
+            where change.Manifest is not null
+            select new PreviewedCluster(change.Manifest!, change.PreviousManifest),
+            .. from manifest in readManifests(proposal.Target).Values
+            where !changedKeys.Contains(manifest.Key)
+            select new PreviewedCluster(manifest, manifest),
         ];
         var conflicts = clusters.FindOwnedByOthers(candidates.Select(cluster => cluster.Key));
         return candidates.Where(cluster => !conflicts.ContainsKey(cluster.Key));

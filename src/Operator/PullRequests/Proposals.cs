@@ -10,9 +10,9 @@ namespace GitOpsOperator.Operator.PullRequests;
 /// from a pull request is never executed.
 /// </summary>
 /// <param name="memory">The memory budget for reviews. Null in a CLI command, where no other repository shares the memory.</param>
-internal sealed class Proposals(GitMirror mirror, ImmutableArray<DocumentKind> kinds, DocumentPolicy policy, ProposalMemory? memory = null)
+internal sealed class Proposals(GitMirror mirror, ImmutableArray<ManifestKind> kinds, ManifestPolicy policy, ProposalMemory? memory = null)
 {
-    private readonly DocumentReader _reader = new(kinds, policy: policy);
+    private readonly ManifestReader _reader = new(kinds, policy: policy);
 
     private TargetRevisions Targets => field ??= new(mirror, _reader, memory);
 
@@ -117,7 +117,7 @@ internal sealed class Proposals(GitMirror mirror, ImmutableArray<DocumentKind> k
         return new(
             target,
             head,
-            paths.Keys.Union(after.Documents.Select(document => document.Key)).Count(),
+            paths.Keys.Union(after.Manifests.Select(manifest => manifest.Key)).Count(),
             ProposedChanges.Compute(before, after with { Findings = relevantFindings }, paths),
             newFindings,
             findings.Except(newFindings).Count(finding => finding.Severity == FindingSeverity.Error),
@@ -132,14 +132,14 @@ internal sealed class Proposals(GitMirror mirror, ImmutableArray<DocumentKind> k
 
     /// <summary>Returns the valid manifests of a revision, keyed by cluster.</summary>
     /// <exception cref="IOException">The revision is missing, or the local Git mirror is damaged.</exception>
-    public IReadOnlyDictionary<ClusterKey, ClusterDocument> ReadManifests(string revision) =>
-        ReadState(revision).Documents.ToDictionary(document => document.Key);
+    public IReadOnlyDictionary<ClusterKey, ClusterManifest> ReadManifests(string revision) =>
+        ReadState(revision).Manifests.ToDictionary(manifest => manifest.Key);
 
     /// <summary>
     /// Returns the same result as <see cref="ReadManifests"/>, or no manifests if the local Git mirror lacks the revision.
     /// </summary>
-    public IReadOnlyDictionary<ClusterKey, ClusterDocument> FindManifests(string revision) =>
-        mirror.HasCommit(revision) ? ReadManifests(revision) : ImmutableDictionary<ClusterKey, ClusterDocument>.Empty;
+    public IReadOnlyDictionary<ClusterKey, ClusterManifest> FindManifests(string revision) =>
+        mirror.HasCommit(revision) ? ReadManifests(revision) : ImmutableDictionary<ClusterKey, ClusterManifest>.Empty;
 
     /// <summary>
     /// Returns true if the revision has no manifest for the cluster. Returns false if the revision has an error that could hide the
@@ -160,10 +160,10 @@ internal sealed class Proposals(GitMirror mirror, ImmutableArray<DocumentKind> k
         var changedKeys = proposal.Changes.Select(change => change.Cluster).ToHashSet();
         var after = target with
         {
-            Documents =
+            Manifests =
             [
-                .. target.Documents.Where(document => !changedKeys.Contains(document.Key)),
-                .. proposal.Changes.Select(change => change.Document).OfType<ClusterDocument>(),
+                .. target.Manifests.Where(manifest => !changedKeys.Contains(manifest.Key)),
+                .. proposal.Changes.Select(change => change.Manifest).OfType<ClusterManifest>(),
             ],
             Findings = target.Findings.RemoveAll(finding => finding.Subject is not { } subject || changedKeys.Contains(subject)),
         };
@@ -186,7 +186,7 @@ internal sealed class Proposals(GitMirror mirror, ImmutableArray<DocumentKind> k
         ];
 
         Finding? FindCurrentError(Finding finding) =>
-            errors.Find(error => IsOfSameDocument(error, finding)) ?? (IsStillLost(finding) ? finding : null);
+            errors.Find(error => IsOfSameManifest(error, finding)) ?? (IsStillLost(finding) ? finding : null);
 
         bool IsStillLost(Finding finding) =>
             (finding.Rule == RepositoryValidationRules.NothingDefined.Id || finding.Rule == RepositoryValidationRules.FileTruncated.Id)
@@ -195,19 +195,19 @@ internal sealed class Proposals(GitMirror mirror, ImmutableArray<DocumentKind> k
             && FindLostManifests(new() { [cluster] = file }, state, state.Findings, Targets.Read(revision).Paths, truncations).Any();
     }
 
-    private static bool IsOfSameDocument(Finding first, Finding other) =>
+    private static bool IsOfSameManifest(Finding first, Finding other) =>
         first.Subject == other.Subject && (first.Subject is not null || first.Location.Path == other.Location.Path);
 
     /// <exception cref="IOException">The commit is missing, or the local Git mirror is damaged.</exception>
     public Proposal WithMergedManifests(Proposal proposal, string mergeCommit)
     {
-        var documents = ReadManifests(mergeCommit);
+        var manifests = ReadManifests(mergeCommit);
         return proposal with
         {
             Changes =
             [
                 .. proposal.Changes.Select(change =>
-                    documents.TryGetValue(change.Cluster, out var document) ? change with { Document = document } : change
+                    manifests.TryGetValue(change.Cluster, out var manifest) ? change with { Manifest = manifest } : change
                 ),
             ],
         };
@@ -229,18 +229,18 @@ internal sealed class Proposals(GitMirror mirror, ImmutableArray<DocumentKind> k
             paths,
             new("", mirror.Options.Url, mirror.Options.Path, []),
             files,
-            after.Documents,
+            after.Manifests,
             findings,
             exists: _ => false,
             isReleased: _ => false,
             truncations,
-            cluster => before?.Documents.FirstOrDefault(document => document.Key == cluster)?.Origin
+            cluster => before?.Manifests.FirstOrDefault(manifest => manifest.Key == cluster)?.Origin
         );
 
     /// <summary>Returns the file that defines each cluster, including clusters whose manifests are invalid.</summary>
     private Dictionary<ClusterKey, string> FindDefiningFiles(DesiredState state)
     {
-        var paths = state.Documents.ToDictionary(document => document.Key, document => document.Location.Path);
+        var paths = state.Manifests.ToDictionary(manifest => manifest.Key, manifest => manifest.Location.Path);
         foreach (var error in state.Findings.Where(finding => IsError(finding) && finding.Subject is { } key && IsCluster(key)))
         {
             paths.TryAdd(error.Subject!.Value, error.Location.Path);
@@ -263,7 +263,7 @@ internal sealed class Proposals(GitMirror mirror, ImmutableArray<DocumentKind> k
                 []
             ),
             RevisionFiles.Empty empty => new ReviewBlocker(
-                ProposalBlockers.NoDocuments,
+                ProposalBlockers.NoManifests,
                 empty.Message.TrimEnd('.'),
                 "Keep at least one YAML file in the folder that the operator watches",
                 []

@@ -7,15 +7,15 @@ internal static class ProposedChanges
     /// <param name="paths">The manifest file of each cluster that the target branch defines.</param>
     public static ImmutableArray<ProposedChange> Compute(DesiredState before, DesiredState after, Dictionary<ClusterKey, string> paths)
     {
-        var oldManifests = before.Documents.ToDictionary(document => document.Key);
-        var newKeys = after.Documents.Select(document => document.Key).ToHashSet();
-        var changes = after.Documents.Select(document => CreateChange(oldManifests.GetValueOrDefault(document.Key), document, paths));
+        var oldManifests = before.Manifests.ToDictionary(manifest => manifest.Key);
+        var newKeys = after.Manifests.Select(manifest => manifest.Key).ToHashSet();
+        var changes = after.Manifests.Select(manifest => CreateChange(oldManifests.GetValueOrDefault(manifest.Key), manifest, paths));
 
         // A manifest that becomes invalid does not count as removed. The cluster keeps its previous manifest, and the review reports the
         // validation error.
         var removals = paths
             .Where(entry => !newKeys.Contains(entry.Key) && after.IsRemovedFromGit(entry.Key))
-            .Select(entry => new ProposedChange(entry.Key, entry.Value, DocumentChange.Removed, [], null)
+            .Select(entry => new ProposedChange(entry.Key, entry.Value, ManifestChangeKind.Removed, [], null)
             {
                 RemovedEntryPath = oldManifests.GetValueOrDefault(entry.Key)?.Entry.Path,
             });
@@ -27,14 +27,14 @@ internal static class ProposedChanges
     /// </summary>
     public static ImmutableArray<ClusterKey> FindInvalid(DesiredState before, DesiredState after, Dictionary<ClusterKey, string> paths)
     {
-        var oldManifests = before.Documents.ToDictionary(document => document.Key);
-        var newManifests = after.Documents.ToDictionary(document => document.Key);
+        var oldManifests = before.Manifests.ToDictionary(manifest => manifest.Key);
+        var newManifests = after.Manifests.ToDictionary(manifest => manifest.Key);
         return [.. paths.Keys.Where(IsInvalid)];
 
         bool IsInvalid(ClusterKey key) =>
             newManifests.TryGetValue(key, out var proposed) ? LosesResource(proposed) : !after.IsRemovedFromGit(key);
 
-        bool LosesResource(ClusterDocument proposed) =>
+        bool LosesResource(ClusterManifest proposed) =>
             oldManifests.TryGetValue(proposed.Key, out var previous)
             && proposed.WithLastKnownGood(previous) is var effective
             && !ReferenceEquals(effective, proposed)
@@ -42,7 +42,7 @@ internal static class ProposedChanges
             && !proposed.Fields.SequenceEqual(previous.Fields);
     }
 
-    private static ProposedChange? CreateChange(ClusterDocument? previous, ClusterDocument proposed, Dictionary<ClusterKey, string> paths)
+    private static ProposedChange? CreateChange(ClusterManifest? previous, ClusterManifest proposed, Dictionary<ClusterKey, string> paths)
     {
         var key = proposed.Key;
 
@@ -59,10 +59,10 @@ internal static class ProposedChanges
 
         // Share unchanged fields with the previous manifest to save memory. A Prometheus manifest holds the fields of all its monitors, and
         // the manifest remains cached while the pull request is open.
-        var document = previous is null ? proposed : proposed.ShareFieldsWith(previous);
-        return new(key, proposed.Location.Path, isNew ? DocumentChange.Added : DocumentChange.Changed, fields, document)
+        var manifest = previous is null ? proposed : proposed.ShareFieldsWith(previous);
+        return new(key, proposed.Location.Path, isNew ? ManifestChangeKind.Added : ManifestChangeKind.Changed, fields, manifest)
         {
-            PreviousDocument = previous,
+            PreviousManifest = previous,
         };
     }
 }

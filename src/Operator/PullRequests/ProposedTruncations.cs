@@ -5,7 +5,7 @@ namespace GitOpsOperator.Operator.PullRequests;
 
 /// <summary>The truncated files before and after the merge of a pull request.</summary>
 /// <param name="tree">The tree that results from the merge.</param>
-internal sealed class ProposedTruncations(GitMirror mirror, DocumentReader reader, string target, string tree)
+internal sealed class ProposedTruncations(GitMirror mirror, ManifestReader reader, string target, string tree)
 {
     public TruncatedFiles AfterMerge { get; } =
         new(reader, path => mirror.ReadFileOfTree(tree, path) is { } file ? mirror.ReadFileVersions(target, path).Prepend(file) : []);

@@ -27,27 +27,27 @@ internal static class PullOutcome
     /// review of the same manifest still applies. Otherwise, a failed review would allow a riskier change after the merge.
     /// </summary>
     /// <param name="findEarlier">Returns the plan that was last shown for a manifest, or null if no plan was shown.</param>
-    public static ImmutableArray<(ClusterDocument Document, ReviewedPlan Plan)> ListReviewedPlans(
+    public static ImmutableArray<(ClusterManifest Document, ReviewedPlan Plan)> ListReviewedPlans(
         int number,
         Proposal proposal,
         Review review,
-        Func<ClusterDocument, ReviewedPlan?> findEarlier
+        Func<ClusterManifest, ReviewedPlan?> findEarlier
     )
     {
         var reviews = review.Clusters.ToDictionary(cluster => cluster.Cluster);
-        var plans = ImmutableArray.CreateBuilder<(ClusterDocument, ReviewedPlan)>();
-        foreach (var document in proposal.Changes.Select(change => change.Document).OfType<ClusterDocument>())
+        var plans = ImmutableArray.CreateBuilder<(ClusterManifest, ReviewedPlan)>();
+        foreach (var manifest in proposal.Changes.Select(change => change.Manifest).OfType<ClusterManifest>())
         {
-            var cluster = reviews.GetValueOrDefault(document.Key);
+            var cluster = reviews.GetValueOrDefault(manifest.Key);
             var reviewedPlan = cluster switch
             {
-                { Verdict: ReviewVerdict.Unknown } or { Plan.Verdict: PlanVerdict.Unknown } => findEarlier(document),
+                { Verdict: ReviewVerdict.Unknown } or { Plan.Verdict: PlanVerdict.Unknown } => findEarlier(manifest),
                 { Plan: { } plan } => PlanReview.Summarize(plan, $"pull request {number}"),
                 _ => null,
             };
             if (reviewedPlan is not null)
             {
-                plans.Add((document, reviewedPlan));
+                plans.Add((manifest, reviewedPlan));
             }
         }
 

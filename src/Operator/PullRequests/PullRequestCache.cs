@@ -1,4 +1,4 @@
-using GitOpsOperator.Reconcile.Preview;
+using GitOpsOperator.Preview;
 using GitOpsOperator.Reconcile.Reviews;
 using GitOpsOperator.Sync.Forges;
 

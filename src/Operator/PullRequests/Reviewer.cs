@@ -1,5 +1,5 @@
 using GitOpsOperator.Drift.Cache;
-using GitOpsOperator.Operator.Admission;
+using GitOpsOperator.Operator.ChangeControl;
 using GitOpsOperator.Operator.Repositories;
 using GitOpsOperator.Reconcile.Commands;
 using GitOpsOperator.Reconcile.Modules;
@@ -26,7 +26,7 @@ internal sealed partial class Reviewer(
     {
         var useLiveState = offlineReason is null;
         var conflicts = useLiveState
-            ? clusters.FindOwnedByOthers(proposal.Changes.Where(change => change.Document is not null).Select(change => change.Cluster))
+            ? clusters.FindOwnedByOthers(proposal.Changes.Where(change => change.Manifest is not null).Select(change => change.Cluster))
             : ImmutableDictionary<ClusterKey, string>.Empty;
         var reviews = ImmutableArray.CreateBuilder<ClusterReview>();
         foreach (var change in proposal.Changes.Where(change => !conflicts.ContainsKey(change.Cluster)))
@@ -64,7 +64,7 @@ internal sealed partial class Reviewer(
     {
         const int MaxNames = 3;
         var keys = proposal
-            .Changes.Where(change => change.Document is not null && clusters.BelongsToAnotherShard(change.Cluster))
+            .Changes.Where(change => change.Manifest is not null && clusters.BelongsToAnotherShard(change.Cluster))
             .Select(change => change.Cluster)
             .ToList();
         if (keys.Count == 0)
@@ -83,9 +83,9 @@ internal sealed partial class Reviewer(
     /// <summary>A proposal holds only the changed and removed clusters. The other clusters do not affect the outcome.</summary>
     private RevisionInput CreateInput(Proposal proposal)
     {
-        var existing = proposal.Changes.Where(change => change.Change != DocumentChange.Added).ToDictionary(change => change.Cluster);
-        var previousManifests = proposal.Changes.Select(change => change.PreviousDocument).OfType<ClusterDocument>();
-        return new([.. proposal.Changes.Select(change => change.Document).OfType<ClusterDocument>()], Findings: [])
+        var existing = proposal.Changes.Where(change => change.Change != ManifestChangeKind.Added).ToDictionary(change => change.Cluster);
+        var previousManifests = proposal.Changes.Select(change => change.PreviousManifest).OfType<ClusterManifest>();
+        return new([.. proposal.Changes.Select(change => change.Manifest).OfType<ClusterManifest>()], Findings: [])
         {
             Approvals = proposal.Approvals,
             PreviousManifests = previousManifests.ToDictionary(manifest => manifest.Key),
@@ -105,12 +105,12 @@ internal sealed partial class Reviewer(
     )
     {
         var review = new ClusterReview(change.Cluster, change.Change, change.Fields);
-        if (change.Document is not { } document)
+        if (change.Manifest is not { } manifest)
         {
             return review;
         }
 
-        review = review with { Location = document.Location };
+        review = review with { Location = manifest.Location };
         if (!useLiveState)
         {
             return review;
@@ -118,21 +118,21 @@ internal sealed partial class Reviewer(
 
         try
         {
-            var source = new DocumentSource(repositoryUrl, proposal.Head, mode)
+            var source = new ManifestRevision(repositoryUrl, proposal.Head, mode)
             {
                 Approvals = proposal.Approvals,
                 IsProposal = true,
                 Note = windows.FindDenial(change.Cluster)?.Reason,
             };
-            var plan = await clusters.PlanAsync(document, source, cancellationToken);
+            var plan = await clusters.PlanAsync(manifest, source, cancellationToken);
             var reviewWithSkipped = await AddSkippedAsync(review, change, plan, source, cancellationToken);
             return reviewWithSkipped with
             {
                 Plan = plan,
                 Approved = plan.Stop?.Approval is { } approval
-                    ? await clusters.PlanAsync(WithApproval(document, approval), source, cancellationToken)
+                    ? await clusters.PlanAsync(WithApproval(manifest, approval), source, cancellationToken)
                     : null,
-                Drift = await clusters.FindDriftAsync(document, source, cancellationToken),
+                Drift = await clusters.FindDriftAsync(manifest, source, cancellationToken),
             };
         }
         catch (Exception error) when (error is SecretsDeniedException or not CommandException && !cancellationToken.IsCancellationRequested)
@@ -158,11 +158,11 @@ internal sealed partial class Reviewer(
         ClusterReview review,
         ProposedChange change,
         PlanForecast plan,
-        DocumentSource source,
+        ManifestRevision source,
         CancellationToken cancellationToken
     )
     {
-        if (plan.Skipped.IsEmpty || change.PreviousDocument is not { } oldManifest)
+        if (plan.Skipped.IsEmpty || change.PreviousManifest is not { } oldManifest)
         {
             return review with { Skipped = plan.Skipped };
         }
@@ -179,12 +179,12 @@ internal sealed partial class Reviewer(
         };
     }
 
-    private static ClusterDocument WithApproval(ClusterDocument document, string approval) =>
-        document with
+    private static ClusterManifest WithApproval(ClusterManifest manifest, string approval) =>
+        manifest with
         {
-            Annotations = document.Annotations.SetItem(
-                ClusterDocument.ApprovalAnnotation,
-                string.Join(' ', document.Approvals.Append(approval))
+            Annotations = manifest.Annotations.SetItem(
+                ClusterManifest.ApprovalAnnotation,
+                string.Join(' ', manifest.Approvals.Append(approval))
             ),
         };
 

@@ -14,7 +14,7 @@ internal sealed record TargetRevision(
 
 /// <summary>Reads revisions of the target branch, and caches the last revision for the next pull request.</summary>
 /// <param name="memory">The memory budget for reviews. Null in a CLI command, where no other repository shares the memory.</param>
-internal sealed class TargetRevisions(GitMirror mirror, DocumentReader reader, ProposalMemory? memory)
+internal sealed class TargetRevisions(GitMirror mirror, ManifestReader reader, ProposalMemory? memory)
 {
     private const int MaxFailedCommits = 20;
 

@@ -9,7 +9,7 @@ namespace GitOpsOperator.Operator.PullRequests;
 /// <param name="IsLive">Returns whether a cluster is running with a spec that differs from the manifest.</param>
 internal sealed record LiveRollout(
     Func<RolloutTarget, CancellationToken, Task<RolloutInput>> CreateInputAsync,
-    Func<ClusterDocument, bool> IsLive
+    Func<ClusterManifest, bool> IsLive
 );
 
 /// <summary>Describes the waves of a pull request by running the rollout planner on the result of the merge.</summary>
@@ -17,7 +17,7 @@ internal sealed record LiveRollout(
 /// <param name="live">The state of the rollout, or null if it cannot be read.</param>
 internal sealed class WaveReviewer(
     Waves waves,
-    Func<string, IReadOnlyDictionary<ClusterKey, ClusterDocument>> readManifests,
+    Func<string, IReadOnlyDictionary<ClusterKey, ClusterManifest>> readManifests,
     LiveRollout? live
 )
 {
@@ -28,7 +28,7 @@ internal sealed class WaveReviewer(
         "the rollout's state was not read. This order assumes that no other rollout is in progress and that the change is not a rollback";
 
     /// <summary>The revisions that were read for the current target. During a rollout, every review needs the same ones.</summary>
-    private readonly Dictionary<string, IReadOnlyDictionary<ClusterKey, SourcedDocument>> _revisions = [];
+    private readonly Dictionary<string, IReadOnlyDictionary<ClusterKey, SourcedManifest>> _revisions = [];
 
     private string? _target;
 
@@ -82,25 +82,25 @@ internal sealed class WaveReviewer(
         // While the bulk change limit holds a commit, the changes include its edits of manifests that the pull request makes invalid.
         var changes = proposal.Changes.ExceptBy(proposal.InvalidClusters, change => change.Cluster).ToDictionary(change => change.Cluster);
         var unchanged = GetManifests(proposal.Target)
-            .Values.ExceptBy(changes.Keys.Concat(proposal.InvalidClusters), document => document.Cluster);
-        var changed = changes.Values.Select(change => change.Document).OfType<ClusterDocument>();
+            .Values.ExceptBy(changes.Keys.Concat(proposal.InvalidClusters), manifest => manifest.Cluster);
+        var changed = changes.Values.Select(change => change.Manifest).OfType<ClusterManifest>();
         return new(
             Merge,
-            [.. unchanged, .. changed.Select(document => new SourcedDocument(document, new("", Merge)))],
+            [.. unchanged, .. changed.Select(manifest => new SourcedManifest(manifest, new("", Merge)))],
             InvalidClusters: [],
             IsComplete: false,
             GetManifests,
-            liveRollout?.IsLive ?? (document => changes.GetValueOrDefault(document.Key)?.Change == DocumentChange.Changed),
+            liveRollout?.IsLive ?? (manifest => changes.GetValueOrDefault(manifest.Key)?.Change == ManifestChangeKind.Changed),
             (cluster, _, _) => proposal.Findings.Any(finding => finding.Subject == cluster)
         );
     }
 
-    private IReadOnlyDictionary<ClusterKey, SourcedDocument> GetManifests(string revision)
+    private IReadOnlyDictionary<ClusterKey, SourcedManifest> GetManifests(string revision)
     {
         if (!_revisions.TryGetValue(revision, out var manifests))
         {
             manifests = readManifests(revision)
-                .ToDictionary(entry => entry.Key, entry => new SourcedDocument(entry.Value, new("", revision)));
+                .ToDictionary(entry => entry.Key, entry => new SourcedManifest(entry.Value, new("", revision)));
             _revisions[revision] = manifests;
         }
 

@@ -1,4 +1,4 @@
-using GitOpsOperator.Operator.Admission;
+using GitOpsOperator.Operator.ChangeControl;
 using GitOpsOperator.Reconcile.Deciding;
 
 namespace GitOpsOperator.Operator.Repositories;
@@ -17,25 +17,25 @@ internal static class KeptClusters
     {
         if (error.Rule == BulkChangeLimit.Rule.Id)
         {
-            return new(AdmissionBlockers.TooManyChanged, error.Message, "Add the approval annotation in Git, or revert the changes")
+            return new(ChangeControlBlockers.TooManyChanged, error.Message, "Add the approval annotation in Git, or revert the changes")
             {
-                RefusesDocument = true,
+                RefusesManifest = true,
             };
         }
 
         var field = error.Field.Length == 0 ? "" : $"{error.Field}: ";
         return new(
-            ReconcileBlockers.DocumentUnusable,
+            ReconcileBlockers.ManifestUnusable,
             $"the latest manifest is invalid: {error.Location}: {field}{error.Message}",
             wasAccepted ? $"{DescribeFix(error)}. The last accepted manifest remains in effect for now" : "Correct the manifest in Git"
         )
         {
-            RefusesDocument = true,
+            RefusesManifest = true,
         };
     }
 
     private static string DescribeFix(Finding error) =>
-        error.Rule == DocumentRules.NamespaceNotAllowed.Id
+        error.Rule == ManifestRules.NamespaceNotAllowed.Id
             ? "Allow the namespace again in the operator's configuration. Do not change the manifest's namespace, "
                 + "because that would create a new, empty cluster"
             : "Correct the manifest in Git";

@@ -25,7 +25,7 @@ internal static class LostManifests
         IReadOnlyDictionary<ClusterKey, string> previousPaths,
         RepositoryScope scope,
         RevisionPaths files,
-        ImmutableArray<ClusterDocument> documents,
+        ImmutableArray<ClusterManifest> manifests,
         ImmutableArray<Finding> findings,
         Func<string, bool> exists,
         Func<ClusterKey, bool> isReleased,
@@ -35,9 +35,9 @@ internal static class LostManifests
     {
         var errors = findings.Where(finding => finding.Severity == FindingSeverity.Error);
         var fileErrors = findings.Where(IsUnreadableFile).DistinctBy(finding => finding.Location.Path).ToList();
-        var manifestPaths = documents.Select(document => document.Location.Path).ToHashSet();
-        var definedKeys = documents
-            .Select(document => document.Key)
+        var manifestPaths = manifests.Select(manifest => manifest.Location.Path).ToHashSet();
+        var definedKeys = manifests
+            .Select(manifest => manifest.Key)
             .Concat(findings.Select(finding => finding.Subject).OfType<ClusterKey>());
         return previousPaths
             .ExceptBy(definedKeys, entry => entry.Key)
@@ -90,7 +90,7 @@ internal static class LostManifests
     /// <param name="clusters">The previously managed clusters whose manifests this process has never read.</param>
     public static IEnumerable<Finding> FindMoved(
         IEnumerable<ClusterKey> clusters,
-        ImmutableArray<ClusterDocument> documents,
+        ImmutableArray<ClusterManifest> manifests,
         ImmutableArray<Finding> findings
     )
     {
@@ -101,7 +101,7 @@ internal static class LostManifests
 
         var errors = findings.Where(finding => finding.Severity == FindingSeverity.Error);
         return clusters
-            .Except(documents.Select(document => document.Key))
+            .Except(manifests.Select(manifest => manifest.Key))
             .Except(errors.Select(error => error.Subject).OfType<ClusterKey>())
             .Order()
             .Select(cluster => CreateMovedError(cluster, fileError));

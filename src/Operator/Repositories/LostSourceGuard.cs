@@ -25,7 +25,7 @@ internal sealed class LostSourceGuard(RepositoryScope scope, GitMirror mirror, R
             return;
         }
 
-        var baseline = await records.ReadAsync(AdmittedDocuments.GetRecordKey(scope.Name), cancellationToken);
+        var baseline = await records.ReadAsync(BulkChangeBaseline.GetRecordKey(scope.Name), cancellationToken);
         var files = baseline is not null && baseline != head && mirror.HasCommit(baseline) ? mirror.ReadFiles(baseline) : null;
         _baselineFailure = files is RevisionFiles.BuildFailed or RevisionFiles.TooLarge ? (RevisionFiles.Unusable)files : null;
         if (_baselineFailure is null)

@@ -10,18 +10,18 @@ internal sealed class MissingManifestCheck(RepositoryScope scope, GitMirror mirr
     public IEnumerable<Finding> FindLost(
         string revision,
         RevisionFiles.Read files,
-        RevisionDocuments manifests,
+        RevisionManifests manifests,
         IReadOnlyDictionary<ClusterKey, string?> managedPaths,
-        RepositoryDocuments documents
+        RepositoryManifests documents
     )
     {
         var findings = manifests.Findings;
 
         // An orphan has no manifest that could be lost, regardless of what its former file contains now.
-        ImmutableArray<ClusterDocument> validManifests = [.. manifests.Documents.Select(document => document.Document)];
+        ImmutableArray<ClusterManifest> validManifests = [.. manifests.Manifests.Select(manifest => manifest.Manifest)];
         var paths = clusters
             .ListRunning(scope.Name)
-            .ExceptBy(validManifests.Select(document => document.Key), entry => entry.Key)
+            .ExceptBy(validManifests.Select(manifest => manifest.Key), entry => entry.Key)
             .Where(entry => !IsOrphan(entry.Key))
             .ToDictionary(entry => entry.Key, entry => entry.Value.Path);
         foreach (var (cluster, file) in managedPaths)

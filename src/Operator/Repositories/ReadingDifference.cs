@@ -32,10 +32,10 @@ internal static class ReadingDifference
     /// <summary>
     /// Returns the manifest of every cluster and selected resource in the state. The value is null if the manifest has an error.
     /// </summary>
-    private static Dictionary<ClusterKey, ClusterDocument?> IndexManifests(DesiredState? state)
+    private static Dictionary<ClusterKey, ClusterManifest?> IndexManifests(DesiredState? state)
     {
-        var manifests = (state?.Documents ?? []).Concat(state?.Resources ?? []);
-        var byKey = manifests.ToDictionary(item => item.Key, ClusterDocument? (item) => item);
+        var manifests = (state?.Manifests ?? []).Concat(state?.Resources ?? []);
+        var byKey = manifests.ToDictionary(item => item.Key, ClusterManifest? (item) => item);
         foreach (var subject in FindErrors(state).Select(error => error.Subject).OfType<ClusterKey>())
         {
             byKey.TryAdd(subject, null);
@@ -44,7 +44,7 @@ internal static class ReadingDifference
         return byKey;
     }
 
-    private static bool IsSame(ClusterDocument? before, ClusterDocument? after) =>
+    private static bool IsSame(ClusterManifest? before, ClusterManifest? after) =>
         before is null || after is null ? before == after : before.Fields.SequenceEqual(after.Fields);
 
     private static IEnumerable<Finding> FindErrors(DesiredState? state) =>

@@ -14,7 +14,7 @@ namespace GitOpsOperator.Operator.Repositories;
 internal sealed class RenderChoice(
     RepositoryScope scope,
     GitMirror mirror,
-    DocumentReader reader,
+    ManifestReader reader,
     ClusterSupervisor clusters,
     RepositoryRecords records
 )
@@ -97,7 +97,7 @@ internal sealed class RenderChoice(
         }
 
         // Compare the render modes at the revision that the clusters run, because a newer revision may already rely on Kustomize.
-        var baseline = await records.ReadAsync(AdmittedDocuments.GetRecordKey(scope.Name), cancellationToken);
+        var baseline = await records.ReadAsync(BulkChangeBaseline.GetRecordKey(scope.Name), cancellationToken);
         var effectiveRevision = baseline is not null && mirror.HasCommit(baseline) ? baseline : revision;
         var filesV1 = mirror.ReadFiles(effectiveRevision, mode: RenderMode.KustomizeV1);
         var filesV2 = mirror.ReadFiles(effectiveRevision, mode: RenderMode.KustomizeV2);

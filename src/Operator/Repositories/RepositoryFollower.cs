@@ -1,4 +1,4 @@
-using GitOpsOperator.Operator.Admission;
+using GitOpsOperator.Operator.ChangeControl;
 using GitOpsOperator.Operator.Clusters;
 using GitOpsOperator.Operator.State;
 using GitOpsOperator.Sync.Files;
@@ -17,7 +17,7 @@ internal sealed partial class RepositoryFollower(
     GitMirror mirror,
     RenderChoice rendering,
     LostSourceGuard sources,
-    RepositoryDocuments documents,
+    RepositoryManifests documents,
     RevisionHandover handover,
     ClusterSupervisor clusters,
     RepositorySnapshots snapshots,
@@ -151,7 +151,7 @@ internal sealed partial class RepositoryFollower(
 
     /// <summary>Reads the repository's current manifests without applying them. The live state must already be loaded.</summary>
     /// <exception cref="IOException">The repository cannot be read. The message contains the cause.</exception>
-    public async Task<RevisionDocuments> ReadWithoutApplyingAsync(CancellationToken cancellationToken)
+    public async Task<RevisionManifests> ReadWithoutApplyingAsync(CancellationToken cancellationToken)
     {
         if (await PollAsync(acceptsRevision: false, cancellationToken) is { } error)
         {
@@ -169,10 +169,10 @@ internal sealed partial class RepositoryFollower(
         }
 
         var manifests = documents.ParseManifests(revision, content);
-        var conflicts = clusters.Owners.FindOwnedByOthers(manifests.Documents.Select(manifest => manifest.Cluster), Name);
+        var conflicts = clusters.Owners.FindOwnedByOthers(manifests.Manifests.Select(manifest => manifest.Cluster), Name);
         var outcome = RevisionEvaluation.Evaluate(manifests.CreateInput(clusters.ListRunning(Name)) with { Conflicts = conflicts });
         var findings = manifests.Findings.AddRange(outcome.ConflictErrors).AddRange(rendering.GetWarnings(revision, meter: null));
-        return new(outcome.SelectForPlans(manifests.Documents), findings) { Revision = revision };
+        return new(outcome.SelectForPlans(manifests.Manifests), findings) { Revision = revision };
     }
 
     /// <returns>The sync error, or null if the poll succeeded.</returns>
@@ -273,7 +273,7 @@ internal sealed partial class RepositoryFollower(
         findings = findings.AddRange(renderWarnings);
         if (revision != before.Applied?.Revision)
         {
-            LogRevisionLoaded(Name, revision, manifests.Documents.Length, findings.Length);
+            LogRevisionLoaded(Name, revision, manifests.Manifests.Length, findings.Length);
         }
 
         return before with

@@ -30,7 +30,7 @@ internal sealed class RepositoryMemory(
     /// The size in bytes of the manifests in the last revision that passed the memory check. The initial value is <c>long.MaxValue</c>. The
     /// first revision after startup therefore passes if all of its clusters are already running.
     /// </summary>
-    private long _documentBytes = long.MaxValue;
+    private long _manifestBytes = long.MaxValue;
 
     /// <summary>
     /// The number of bytes that the manifests used before the restart. This memory remains reserved until a revision is accepted.
@@ -65,9 +65,9 @@ internal sealed class RepositoryMemory(
     /// </summary>
     /// <exception cref="IOException">The API server does not respond.</exception>
     public Task StoreManifestSizeAsync(CancellationToken cancellationToken) =>
-        _documentBytes == long.MaxValue
+        _manifestBytes == long.MaxValue
             ? Task.CompletedTask
-            : records.WriteAsync(RecordKey, (_documentBytes / Mebibyte).ToString(CultureInfo.InvariantCulture), cancellationToken);
+            : records.WriteAsync(RecordKey, (_manifestBytes / Mebibyte).ToString(CultureInfo.InvariantCulture), cancellationToken);
 
     /// <summary>
     /// Creates a meter that enforces the budget while a revision is read. The meter allows some extra memory, so that a repository with an
@@ -85,7 +85,7 @@ internal sealed class RepositoryMemory(
     /// <exception cref="OverBudgetException">The new revision exceeds the budget. The previous revision remains in effect.</exception>
     private void ReserveForRevision(string revision, DesiredState state)
     {
-        var definedKeys = state.Documents.Select(document => document.Key).Where(key => !clusters.BelongsToAnotherShard(key)).ToHashSet();
+        var definedKeys = state.Manifests.Select(manifest => manifest.Key).Where(key => !clusters.BelongsToAnotherShard(key)).ToHashSet();
         var managedKeys = clusters
             .ListByRepository(repository)
             .Keys.Union(clusters.ListRunning(repository).Select(entry => entry.Key))
@@ -93,7 +93,7 @@ internal sealed class RepositoryMemory(
 
         // A cluster whose manifest was removed still has its reconcile loop and cached objects.
         var requiredBytes = state.Bytes + (definedKeys.Union(managedKeys).Count() * BytesPerCluster);
-        var addsNothing = definedKeys.IsSubsetOf(managedKeys) && state.Bytes <= _documentBytes;
+        var addsNothing = definedKeys.IsSubsetOf(managedKeys) && state.Bytes <= _manifestBytes;
         if (!addsNothing && !_revisionClaim.TryResize(requiredBytes))
         {
             var subject =
@@ -102,7 +102,7 @@ internal sealed class RepositoryMemory(
         }
 
         _revisionClaim.Set(requiredBytes);
-        _documentBytes = state.Bytes;
+        _manifestBytes = state.Bytes;
         _restoredBytes = 0;
     }
 

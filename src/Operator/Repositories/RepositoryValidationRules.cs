@@ -56,6 +56,6 @@ internal static class RepositoryValidationRules
     ];
 
     /// <param name="reason">The description of the conflict, including how to resolve it.</param>
-    public static Finding CreateOwnershipConflict(ClusterDocument document, string reason) =>
-        new(FindingSeverity.Error, document.Location, "metadata.name", reason, OtherRepository.Id, document.Key);
+    public static Finding CreateOwnershipConflict(ClusterManifest manifest, string reason) =>
+        new(FindingSeverity.Error, manifest.Location, "metadata.name", reason, OtherRepository.Id, manifest.Key);
 }

@@ -1,4 +1,4 @@
-using GitOpsOperator.Operator.Admission;
+using GitOpsOperator.Operator.ChangeControl;
 using GitOpsOperator.Operator.Clusters;
 using GitOpsOperator.Operator.Records;
 using GitOpsOperator.Operator.Rollouts;
@@ -28,7 +28,7 @@ internal sealed class RevisionHandover(
 )
 {
     private readonly MissingManifestCheck _missingCheck = new(scope, mirror, clusters);
-    private readonly AdmittedDocuments _baseline = new(scope.Name, records);
+    private readonly BulkChangeBaseline _baseline = new(scope.Name, records);
 
     private Dictionary<ClusterKey, OwnershipConflict> _conflicts = [];
 
@@ -48,8 +48,8 @@ internal sealed class RevisionHandover(
     public async Task<ImmutableArray<Finding>> ApplyAsync(
         string revision,
         RevisionFiles.Read files,
-        RevisionDocuments manifests,
-        RepositoryDocuments documents,
+        RevisionManifests manifests,
+        RepositoryManifests documents,
         RenderMode? previousMode,
         CancellationToken cancellationToken
     )
@@ -57,7 +57,7 @@ internal sealed class RevisionHandover(
         var baseline = await _baseline.ReadAsync(
             commit =>
                 commit == revision && previousMode is null
-                    ? manifests.Documents.ToDictionary(document => document.Cluster)
+                    ? manifests.Manifests.ToDictionary(manifest => manifest.Cluster)
                     : documents.ReadManifests(commit, previousMode),
             cancellationToken
         );
@@ -78,7 +78,7 @@ internal sealed class RevisionHandover(
         ImmutableArray<ClusterKey> invalidKeys = [.. assignments.Blockers.Keys.Where(assignments.WasAccepted)];
         ReportUnusedPatterns(assignments, manifests);
         HoldBulkChange(assignments, input, outcome);
-        var validManifests = outcome.SelectAccepted(manifests.Documents);
+        var validManifests = outcome.SelectAccepted(manifests.Manifests);
         await UpdateBaselineAsync(revision, validManifests, outcome, cancellationToken);
 
         // No request may fail after the decision. The rollout would otherwise treat a cluster's old report as the result of the change.
@@ -105,20 +105,20 @@ internal sealed class RevisionHandover(
         return assignments.Findings.RemoveAll(finding => finding.Subject is { } subject && clusters.BelongsToAnotherShard(subject));
     }
 
-    private Dictionary<ClusterKey, OwnershipConflict> FindConflicts(ClusterOwners owners, RevisionDocuments manifests) =>
+    private Dictionary<ClusterKey, OwnershipConflict> FindConflicts(ClusterOwners owners, RevisionManifests manifests) =>
         manifests
-            .Documents.Select(document => (document.Cluster, Reason: FindConflict(owners, document.Cluster)))
+            .Manifests.Select(manifest => (manifest.Cluster, Reason: FindConflict(owners, manifest.Cluster)))
             .Where(entry => entry.Reason is not null)
             .ToDictionary(entry => entry.Cluster, entry => entry.Reason!);
 
-    private RevisionInput CreateInput(string revision, RevisionFiles.Read files, RevisionDocuments manifests, RepositoryDocuments documents)
+    private RevisionInput CreateInput(string revision, RevisionFiles.Read files, RevisionManifests manifests, RepositoryManifests documents)
     {
         var managedPaths = clusters.ListByRepository(scope.Name);
 
         // The status branch shows whether a cluster already received its manifest before the restart. Such a manifest is not a new
         // change. If a safety rule refused the manifest, the cluster's last accepted manifest may still be an older one.
         var assignedKeys = manifests
-            .Documents.Where(manifest => manifest.Source.RecordedStatus?.Revision == manifest.Source.Commit)
+            .Manifests.Where(manifest => manifest.Source.RecordedStatus?.Revision == manifest.Source.Commit)
             .Select(manifest => manifest.Cluster)
             .ToHashSet();
         return manifests.CreateInput(clusters.ListRunning(scope.Name)) with
@@ -153,7 +153,7 @@ internal sealed class RevisionHandover(
         return assignments;
     }
 
-    private void ReportUnusedPatterns(Assignments assignments, RevisionDocuments manifests)
+    private void ReportUnusedPatterns(Assignments assignments, RevisionManifests manifests)
     {
         if (assignments.AllFilesReadable)
         {
@@ -161,7 +161,7 @@ internal sealed class RevisionHandover(
                 UnusedPatterns.Find(
                     rollout.Waves,
                     windows,
-                    [.. manifests.Documents.Select(document => document.Document)],
+                    [.. manifests.Manifests.Select(manifest => manifest.Manifest)],
                     [.. assignments.Blockers.Keys]
                 )
             );
@@ -179,17 +179,17 @@ internal sealed class RevisionHandover(
         }
 
         // A revision that changes only selected resources withdraws no change.
-        bool IsUnedited(ClusterDocument manifest)
+        bool IsUnedited(ClusterManifest manifest)
         {
             var previous = clusters.FindLastManifest(manifest.Key) ?? input.PreviousManifests.GetValueOrDefault(manifest.Key);
             return previous is not null
-                && ManifestDigest.FromDocument(manifest).EqualsExceptForResources(ManifestDigest.FromDocument(previous));
+                && ManifestDigest.FromManifest(manifest).EqualsExceptForResources(ManifestDigest.FromManifest(previous));
         }
     }
 
     private async Task UpdateBaselineAsync(
         string revision,
-        ImmutableArray<SourcedDocument> validManifests,
+        ImmutableArray<SourcedManifest> validManifests,
         RevisionOutcome outcome,
         CancellationToken cancellationToken
     )
@@ -200,13 +200,13 @@ internal sealed class RevisionHandover(
             return;
         }
 
-        var manifests = validManifests.Select(manifest => manifest.Document);
+        var manifests = validManifests.Select(manifest => manifest.Manifest);
         await _baseline.SetBaselineAsync(revision, manifests, outcome.RemovedKeys, cancellationToken);
     }
 
     private void AssignManifests(
         Assignments assignments,
-        ImmutableArray<SourcedDocument> validManifests,
+        ImmutableArray<SourcedManifest> validManifests,
         IReadOnlyDictionary<ClusterKey, HeldCluster> holds
     )
     {
@@ -226,15 +226,15 @@ internal sealed class RevisionHandover(
                 var reason = conflict.Describe(manifest.Cluster, scope.Name);
                 assignments.Conflicts[manifest.Cluster] = conflict;
                 assignments.Findings = assignments.Findings.Add(
-                    RepositoryValidationRules.CreateOwnershipConflict(manifest.Document, reason)
+                    RepositoryValidationRules.CreateOwnershipConflict(manifest.Manifest, reason)
                 );
             }
         }
     }
 
-    private void KeepBlockedClusters(Assignments assignments, string revision, RevisionDocuments manifests, RepositoryDocuments documents)
+    private void KeepBlockedClusters(Assignments assignments, string revision, RevisionManifests manifests, RepositoryManifests documents)
     {
-        ImmutableArray<string> approvals = [.. manifests.Documents.SelectMany(document => document.Document.Approvals)];
+        ImmutableArray<string> approvals = [.. manifests.Manifests.SelectMany(manifest => manifest.Manifest.Approvals)];
         foreach (var (cluster, blocker) in assignments.Blockers)
         {
             // KeepAccepted makes this repository the cluster's owner. An invalid manifest must not let the repository claim a cluster whose
@@ -270,9 +270,9 @@ internal sealed class RevisionHandover(
     /// Returns the older manifest that a cluster keeps using until its rollout wave starts. Returns null if no known revision contains that
     /// manifest. Approval and tombstone annotations wait too, because their effect depends on the spec in the same commit.
     /// </summary>
-    private static SourcedDocument? FindEffectiveManifest(SourcedDocument manifest, HeldCluster hold)
+    private static SourcedManifest? FindEffectiveManifest(SourcedManifest manifest, HeldCluster hold)
     {
-        if (hold.Document is not var (document, source))
+        if (hold.Manifest is not var (document, source))
         {
             return null;
         }
@@ -289,7 +289,7 @@ internal sealed class RevisionHandover(
         );
     }
 
-    private bool TryAssignManifest(SourcedDocument manifest, ClusterOwners owners)
+    private bool TryAssignManifest(SourcedManifest manifest, ClusterOwners owners)
     {
         var (document, source) = manifest;
         var origin = owners.HasOutdatedOrigin(document, scope.Name, source.Repository)

@@ -7,7 +7,7 @@ namespace GitOpsOperator.Operator.Repositories;
 /// operator and a pull request review get the same result. Each instance covers one revision.
 /// </summary>
 /// <param name="readVersions">Returns the versions of a file, newest first.</param>
-internal sealed class TruncatedFiles(DocumentReader reader, Func<string, IEnumerable<SourceFile>> readVersions)
+internal sealed class TruncatedFiles(ManifestReader reader, Func<string, IEnumerable<SourceFile>> readVersions)
 {
     /// <summary>
     /// The maximum number of file versions to examine. Without a limit, the search would read the whole history of an append-only file.

@@ -1,19 +1,19 @@
-using GitOpsOperator.Operator.Admission;
+using GitOpsOperator.Operator.ChangeControl;
 using GitOpsOperator.Operator.Rollouts;
 
 namespace GitOpsOperator.Operator.Repositories;
 
 internal static class UnusedPatterns
 {
-    /// <param name="documents">The valid manifests.</param>
+    /// <param name="manifests">The valid manifests.</param>
     public static IEnumerable<Finding> Find(
         Waves waves,
         MaintenanceWindows windows,
-        ImmutableArray<ClusterDocument> documents,
+        ImmutableArray<ClusterManifest> manifests,
         ImmutableArray<ClusterKey> invalidKeys
     )
     {
-        var clusters = documents.Select(document => document.Key).Concat(invalidKeys).ToHashSet();
+        var clusters = manifests.Select(manifest => manifest.Key).Concat(invalidKeys).ToHashSet();
         foreach (var pattern in FindUnused(windows.Patterns, clusters))
         {
             yield return CreateWarning("maintenanceWindows.clusters", $"pattern '{pattern}' in a maintenance window matches no cluster");
@@ -29,7 +29,7 @@ internal static class UnusedPatterns
 
             // The labels of an invalid manifest are unknown, so its cluster may belong to this wave.
             var mayHaveInvalid = invalidKeys.Any(cluster => ClusterPatterns.Match(wave.Clusters, cluster));
-            if (unusedPatterns.Count == 0 && !mayHaveInvalid && !documents.Any(document => waves.All[waves.IndexOf(document)] == wave))
+            if (unusedPatterns.Count == 0 && !mayHaveInvalid && !manifests.Any(manifest => waves.All[waves.IndexOf(manifest)] == wave))
             {
                 yield return CreateWarning(
                     "waves",

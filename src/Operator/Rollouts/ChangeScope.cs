@@ -12,15 +12,15 @@ internal sealed class ChangeScope
     private readonly List<ManifestDigest> _earlier;
 
     /// <param name="before">The cluster's manifest in the base revision, or null if it has none.</param>
-    public ChangeScope(RolloutMember member, ClusterDocument? before, ClusterDocument desired)
+    public ChangeScope(RolloutMember member, ClusterManifest? before, ClusterManifest desired)
     {
-        _desired = ManifestDigest.FromDocument(desired);
+        _desired = ManifestDigest.FromManifest(desired);
         _hasBaseConfig = desired.HasBaseResource;
 
         // The report of a cluster that is behind describes edits that the newest revision may have reverted.
         var running = member.IsBehind ? member.Running.Value : _desired;
         ManifestDigest?[] manifests =
-            before is null || running is null ? [] : [ManifestDigest.FromDocument(before), member.Settled, running];
+            before is null || running is null ? [] : [ManifestDigest.FromManifest(before), member.Settled, running];
         _earlier = [.. manifests.OfType<ManifestDigest>().Where(manifest => manifest.Spec != _desired.Spec)];
     }
 

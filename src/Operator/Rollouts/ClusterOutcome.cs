@@ -1,4 +1,4 @@
-using GitOpsOperator.Operator.Admission;
+using GitOpsOperator.Operator.ChangeControl;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Reporting;
 
@@ -22,14 +22,14 @@ internal static class ClusterOutcomes
     /// <summary>The blockers that delay a cluster but do not count as a rollout failure.</summary>
     private static readonly BlockerRule[] DelayRules =
     [
-        AdmissionBlockers.OperatorStopped,
-        AdmissionBlockers.MaintenanceWindow,
-        AdmissionBlockers.TooManyAtOnce,
-        AdmissionBlockers.WaveNotStarted,
-        AdmissionBlockers.RolloutStopped,
-        AdmissionBlockers.TooManyChanged,
-        ReconcileBlockers.DocumentUnusable,
-        ReconcileBlockers.DocumentUnread,
+        ChangeControlBlockers.OperatorStopped,
+        ChangeControlBlockers.MaintenanceWindow,
+        ChangeControlBlockers.TooManyAtOnce,
+        ChangeControlBlockers.WaveNotStarted,
+        ChangeControlBlockers.RolloutStopped,
+        ChangeControlBlockers.TooManyChanged,
+        ReconcileBlockers.ManifestUnusable,
+        ReconcileBlockers.ManifestUnread,
         ReconcileBlockers.NeedsApproval,
         ReconcileBlockers.Waiting,
         ReconcileBlockers.PassFailed,

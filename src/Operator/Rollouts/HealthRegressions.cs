@@ -15,8 +15,8 @@ internal static class HealthRegressions
     public static RolloutMember EvaluateMember(
         RolloutMember member,
         ClusterReport? report,
-        ClusterDocument? before,
-        ClusterDocument desired,
+        ClusterManifest? before,
+        ClusterManifest desired,
         TimeSpan soak
     )
     {
@@ -27,7 +27,7 @@ internal static class HealthRegressions
 
         var baseline = new HealthBaseline(digests);
         var scope = new ChangeScope(member, before, desired);
-        var changesServer = before is not null && !ManifestDigest.FromDocument(before).HasSameOwnFields(member.Desired!);
+        var changesServer = before is not null && !ManifestDigest.FromManifest(before).HasSameOwnFields(member.Desired!);
         var results = report!.Health.Where(result => !baseline.WasUnknown(result.Check)).ToList();
         var problems = (
             from result in results
@@ -99,7 +99,7 @@ internal static class HealthRegressions
                 return hasWorked && changesServer;
             }
 
-            var hasExisted = problem.Resource is { } name && before is not null && ManifestDigest.FromDocument(before).HasResource(name);
+            var hasExisted = problem.Resource is { } name && before is not null && ManifestDigest.FromManifest(before).HasResource(name);
             return !check.IsAdvisory || hasWorked || (hasExisted && !baseline.ListsAllWork(check));
         }
 

@@ -6,7 +6,7 @@ namespace GitOpsOperator.Operator.Rollouts;
 internal sealed class InvalidFiles(GitMirror mirror, string revision, ImmutableArray<Finding> findings)
 {
     /// <inheritdoc cref="InvalidFilesChanged"/>
-    public bool HaveChanged(ClusterKey cluster, ClusterDocument? lastValid, string since)
+    public bool HaveChanged(ClusterKey cluster, ClusterManifest? lastValid, string since)
     {
         if (lastValid is null || !mirror.HasCommit(since))
         {

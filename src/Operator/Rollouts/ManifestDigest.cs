@@ -18,13 +18,13 @@ internal sealed class ManifestDigest
 
     private static readonly string HibernateField = ContentDigest.Compute([HibernatePath]);
 
-    private static readonly ConditionalWeakTable<ClusterDocument, ManifestDigest> Cache = [];
+    private static readonly ConditionalWeakTable<ClusterManifest, ManifestDigest> Cache = [];
 
-    private readonly ClusterDocument _document;
+    private readonly ClusterManifest _manifest;
 
-    private ManifestDigest(ClusterDocument document)
+    private ManifestDigest(ClusterManifest manifest)
     {
-        _document = document;
+        _manifest = manifest;
         Spec = ComputeDigest(DesiredFields);
     }
 
@@ -32,30 +32,30 @@ internal sealed class ManifestDigest
     public string Spec { get; }
 
     /// <summary>The value of the tombstone annotation, or null if the manifest does not request a deletion.</summary>
-    public string? Tombstone => _document.Annotations.GetValueOrDefault(ClusterDocument.TombstoneAnnotation);
+    public string? Tombstone => _manifest.Annotations.GetValueOrDefault(ClusterManifest.TombstoneAnnotation);
 
     /// <summary>True if the manifest hibernates or deletes the cluster. Such a cluster converges without running any member.</summary>
     private bool StopsMembers =>
-        Tombstone is not null || (bool.TryParse(_document.Fields.GetValueOrDefault(HibernatePath), out var isSet) && isSet);
+        Tombstone is not null || (bool.TryParse(_manifest.Fields.GetValueOrDefault(HibernatePath), out var isSet) && isSet);
 
     private IEnumerable<KeyValuePair<string, string>> DesiredFields =>
-        _document.DesiredFields.Where(entry => !ClusterDocument.IsSuspendField(entry.Key));
+        _manifest.DesiredFields.Where(entry => !ClusterManifest.IsSuspendField(entry.Key));
 
-    private IEnumerable<KeyValuePair<string, string>> OwnFields => _document.DesiredFields.Where(entry => !IsInResource(entry.Key));
+    private IEnumerable<KeyValuePair<string, string>> OwnFields => _manifest.DesiredFields.Where(entry => !IsInResource(entry.Key));
 
     private Dictionary<string, string> Values =>
         field ??= DesiredFields
             .GroupBy(entry => GetFieldName(entry.Key))
             .ToDictionary(group => ContentDigest.Compute([group.Key]), group => ComputeDigest(group)[..8]);
 
-    private string SpecWithoutWording => field ??= ComputeDigest(DesiredFields.Where(entry => !_document.IsWording(entry.Key)));
+    private string SpecWithoutWording => field ??= ComputeDigest(DesiredFields.Where(entry => !_manifest.IsWording(entry.Key)));
 
     private HashSet<string> Lists =>
         field ??= [
             .. from entry in DesiredFields let name = GetFieldName(entry.Key) where name != entry.Key select ContentDigest.Compute([name]),
         ];
 
-    public static ManifestDigest FromDocument(ClusterDocument document) => Cache.GetValue(document, static key => new(key));
+    public static ManifestDigest FromManifest(ClusterManifest manifest) => Cache.GetValue(manifest, static key => new(key));
 
     public bool HasEdit(FieldEdit edit) => edit.Value == (edit.IsEntireSpec ? Spec : Values.GetValueOrDefault(edit.Field, Absent));
 
@@ -88,10 +88,10 @@ internal sealed class ManifestDigest
 
     public bool UndoesEdit(FieldEdit edit) => edit.Replaces is { } value && HasEdit(new(edit.Field, value));
 
-    public bool HasApprovalMissingFrom(ManifestDigest other) => _document.Approvals.Except(other._document.Approvals).Any();
+    public bool HasApprovalMissingFrom(ManifestDigest other) => _manifest.Approvals.Except(other._manifest.Approvals).Any();
 
     public bool HasSameAuthorizations(ManifestDigest other) =>
-        Tombstone == other.Tombstone && _document.Approvals.SequenceEqual(other._document.Approvals);
+        Tombstone == other.Tombstone && _manifest.Approvals.SequenceEqual(other._manifest.Approvals);
 
     /// <param name="before">The previous manifest, or null if it is unknown. In that case, every field counts as edited.</param>
     public ImmutableArray<FieldEdit> ListEditsSince(ManifestDigest? before)

@@ -7,8 +7,8 @@ using GitOpsOperator.Reconcile.Reporting;
 namespace GitOpsOperator.Operator.Rollouts;
 
 /// <summary>A cluster that keeps running an older revision while it waits for the rollout.</summary>
-/// <param name="Document">The manifest that the cluster still uses, or null if no known revision contains that manifest.</param>
-internal sealed record HeldCluster(Blocker Reason, SourcedDocument? Document);
+/// <param name="Manifest">The manifest that the cluster still uses, or null if no known revision contains that manifest.</param>
+internal sealed record HeldCluster(Blocker Reason, SourcedManifest? Manifest);
 
 /// <summary>Rolls out a repository's revisions to its clusters in waves, and persists the progress.</summary>
 internal sealed class RepositoryRollout(
@@ -66,7 +66,7 @@ internal sealed class RepositoryRollout(
             .Members.Where(member => member.Stage is not (RolloutStage.Soaking or RolloutStage.Done))
             .Select(member => member.Key)
             .ToHashSet();
-        await _reviews.StorePlansAsync(target.Documents.Where(document => pendingKeys.Contains(document.Cluster)), cancellationToken);
+        await _reviews.StorePlansAsync(target.Manifests.Where(manifest => pendingKeys.Contains(manifest.Cluster)), cancellationToken);
         var writeResult = current is null
             ? RecordWrite.Denied
             : await records.StoreAsync(_key, RolloutRecord.Write(plan.Rollout), cancellationToken);
@@ -104,7 +104,7 @@ internal sealed class RepositoryRollout(
     }
 
     /// <inheritdoc cref="WaitingReviews.RestorePlan"/>
-    public SourcedDocument RestoreReview(SourcedDocument document) => _reviews.RestorePlan(document);
+    public SourcedManifest RestoreReview(SourcedManifest manifest) => _reviews.RestorePlan(manifest);
 
     /// <summary>Returns the planner's input for a revision. This method changes nothing, so reviews can call it at any time.</summary>
     /// <exception cref="IOException">The API server does not respond.</exception>

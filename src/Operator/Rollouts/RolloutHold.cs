@@ -1,4 +1,4 @@
-using GitOpsOperator.Operator.Admission;
+using GitOpsOperator.Operator.ChangeControl;
 using GitOpsOperator.Reconcile.Approvals;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Plans;
@@ -18,7 +18,7 @@ internal sealed record RolloutHold(Blocker Blocker, bool NeedsPerson)
     public static RolloutHold CreateForInactiveReplica() =>
         new(
             new(
-                AdmissionBlockers.WaveNotStarted,
+                ChangeControlBlockers.WaveNotStarted,
                 "the rollout is paused because the operator is not currently allowed to make changes",
                 "The rollout resumes automatically when changes are allowed again"
             ),
@@ -48,12 +48,12 @@ internal sealed record RolloutHold(Blocker Blocker, bool NeedsPerson)
                 $"Fix the error in the status of {member.Key}, remove the resource from Git, or revert the change"
             )
             : (DescribeInvalid(member), "Correct the manifest in Git");
-        return new(new(AdmissionBlockers.WaveNotStarted, $"{waveLabel}, in which {cause}", fix), NeedsPerson: true);
+        return new(new(ChangeControlBlockers.WaveNotStarted, $"{waveLabel}, in which {cause}", fix), NeedsPerson: true);
     }
 
     /// <summary>Returns the hold of a later wave that waits for the wave with this hold.</summary>
     public RolloutHold ToLaterWaveHold(string waveLabel) =>
-        Blocker.Kind == AdmissionBlockers.RolloutStopped
+        Blocker.Kind == ChangeControlBlockers.RolloutStopped
             ? this
             : this with
             {
@@ -117,7 +117,7 @@ internal sealed record RolloutHold(Blocker Blocker, bool NeedsPerson)
     public static RolloutHold CreateForUntestedFix(string waveLabel, List<MissingEvidence> missing) =>
         new(
             new(
-                AdmissionBlockers.WaveNotStarted,
+                ChangeControlBlockers.WaveNotStarted,
                 $"{waveLabel} is waiting for wave '{missing[0].Wave.Name}' to test the same change",
                 $"The rollout continues automatically. {DescribeShortcut(missing)}"
             ),
@@ -131,10 +131,10 @@ internal sealed record RolloutHold(Blocker Blocker, bool NeedsPerson)
     }
 
     private static RolloutHold CreateWait(string reason) =>
-        new(new(AdmissionBlockers.WaveNotStarted, reason, "The rollout continues automatically"), NeedsPerson: false);
+        new(new(ChangeControlBlockers.WaveNotStarted, reason, "The rollout continues automatically"), NeedsPerson: false);
 
     private static RolloutHold CreateStop(string reason, string fix) =>
-        new(new(AdmissionBlockers.RolloutStopped, reason, fix), NeedsPerson: true);
+        new(new(ChangeControlBlockers.RolloutStopped, reason, fix), NeedsPerson: true);
 
     /// <summary>Returns the commits that made the edits with which a cluster failed, newest first.</summary>
     private static IEnumerable<string> FindFailedCommits(RolloutMember member, ImmutableArray<RolloutChange> changes) =>

@@ -16,9 +16,9 @@ internal sealed class RolloutInput(
 {
     private const int MaxCommits = 3;
 
-    private readonly Dictionary<string, IReadOnlyDictionary<ClusterKey, SourcedDocument>> _revisions = new()
+    private readonly Dictionary<string, IReadOnlyDictionary<ClusterKey, SourcedManifest>> _revisions = new()
     {
-        [target.Revision] = target.Documents.ToDictionary(document => document.Cluster),
+        [target.Revision] = target.Manifests.ToDictionary(manifest => manifest.Cluster),
     };
 
     private int? _retestedWaves;
@@ -41,11 +41,11 @@ internal sealed class RolloutInput(
     public DateTimeOffset Now => now;
 
     /// <summary>The manifests of the base revision whose clusters the target no longer defines.</summary>
-    private List<ClusterDocument> RemovedManifests =>
+    private List<ClusterManifest> RemovedManifests =>
         field ??= [
             .. ReadRevision(rollout.Base)
                 .ExceptBy(ReadRevision(target.Revision).Keys.Concat(target.InvalidClusters), entry => entry.Key)
-                .Select(entry => entry.Value.Document),
+                .Select(entry => entry.Value.Manifest),
         ];
 
     /// <summary>
@@ -53,60 +53,60 @@ internal sealed class RolloutInput(
     /// before this index therefore repeat their soak time.
     /// </summary>
     private int RetestedWaves =>
-        _retestedWaves ??= target.Documents.Max(sourced =>
-            rollout.IsMissing && target.IsLive(sourced.Document) ? waves.IndexOf(sourced.Document) : 0
+        _retestedWaves ??= target.Manifests.Max(sourced =>
+            rollout.IsMissing && target.IsLive(sourced.Manifest) ? waves.IndexOf(sourced.Manifest) : 0
         );
 
     public RolloutInput WithTarget(RolloutTarget other) =>
         new(waves, rollout, other, findReport, now) { FindLastReport = FindLastReport, Pause = Pause };
 
     public ImmutableArray<RolloutMember> ListMembers() =>
-        [.. target.Documents.Select(CreateMember).Concat(target.InvalidClusters.Select(CreateInvalidMember)).OrderBy(member => member.Key)];
+        [.. target.Manifests.Select(CreateMember).Concat(target.InvalidClusters.Select(CreateInvalidMember)).OrderBy(member => member.Key)];
 
     /// <summary>Returns the manifest that a cluster has received, or null if no known revision contains that manifest.</summary>
-    public SourcedDocument? FindRunningManifest(ClusterKey cluster) =>
+    public SourcedManifest? FindRunningManifest(ClusterKey cluster) =>
         ReadRevision(rollout.Entries.GetValueOrDefault(cluster)?.Revision ?? rollout.Base).GetValueOrDefault(cluster);
 
     /// <summary>Returns whether the base revision has a manifest that a waiting cluster can keep using.</summary>
     public bool HasActiveBase(ClusterKey cluster) =>
-        ReadRevision(rollout.Base).GetValueOrDefault(cluster) is { Document.IsSuspended: false };
+        ReadRevision(rollout.Base).GetValueOrDefault(cluster) is { Manifest.IsSuspended: false };
 
-    private RolloutMember CreateMember(SourcedDocument sourced)
+    private RolloutMember CreateMember(SourcedManifest sourced)
     {
-        var document = sourced.Document;
-        var before = FindBaseManifest(document);
-        var effective = before?.Key == document.Key ? document.WithLastKnownGood(before) : document;
-        var desired = ManifestDigest.FromDocument(effective);
-        var entry = rollout.Entries.GetValueOrDefault(document.Key);
-        var runningSpec = entry?.Spec ?? FindBaseSpec(document, before);
-        var settled = FindSettledManifest(document.Key) ?? before;
-        var wave = waves.IndexOf(document, settled);
+        var manifest = sourced.Manifest;
+        var before = FindBaseManifest(manifest);
+        var effective = before?.Key == manifest.Key ? manifest.WithLastKnownGood(before) : manifest;
+        var desired = ManifestDigest.FromManifest(effective);
+        var entry = rollout.Entries.GetValueOrDefault(manifest.Key);
+        var runningSpec = entry?.Spec ?? FindBaseSpec(manifest, before);
+        var settled = FindSettledManifest(manifest.Key) ?? before;
+        var wave = waves.IndexOf(manifest, settled);
         var isRetested = runningSpec is null && wave < RetestedWaves;
-        var isUnreadable = desired.Spec != ManifestDigest.FromDocument(document).Spec;
-        var settledManifest = entry?.SettledRevision is null ? before : FindSettledManifest(document.Key);
-        var isRenamed = entry is null && before is not null && before.Key != document.Key;
-        var member = CreateMember(document.Key, wave, desired, isRetested ? RolloutEntry.UnknownSpec : runningSpec, before) with
+        var isUnreadable = desired.Spec != ManifestDigest.FromManifest(manifest).Spec;
+        var settledManifest = entry?.SettledRevision is null ? before : FindSettledManifest(manifest.Key);
+        var isRenamed = entry is null && before is not null && before.Key != manifest.Key;
+        var member = CreateMember(manifest.Key, wave, desired, isRetested ? RolloutEntry.UnknownSpec : runningSpec, before) with
         {
-            IsSuspended = document.IsSuspended,
+            IsSuspended = manifest.IsSuspended,
 
             // A typo in the name of a canary creates a new cluster. Later waves then wait for that cluster instead of the original.
-            StartsImmediately = isRetested || (isRenamed && !target.IsLive(document)),
+            StartsImmediately = isRetested || (isRenamed && !target.IsLive(manifest)),
             Settled = entry is null ? null : ComputeDigest(settledManifest, before),
-            HasMoved = settled is not null && waves.IndexOf(settled) != waves.IndexOf(document),
+            HasMoved = settled is not null && waves.IndexOf(settled) != waves.IndexOf(manifest),
             IsUnreadable = isUnreadable,
         };
 
-        member = HealthRegressions.EvaluateMember(member, findReport(document.Key), before, effective, waves.All[wave].Soak);
+        member = HealthRegressions.EvaluateMember(member, findReport(manifest.Key), before, effective, waves.All[wave].Soak);
 
         // The report of a cluster that is behind describes an older spec, which the newest revision may correct.
         if (member.IsBehind)
         {
-            var undone = ReadRevision(entry?.UndoneRevision).GetValueOrDefault(document.Key)?.Document;
+            var undone = ReadRevision(entry?.UndoneRevision).GetValueOrDefault(manifest.Key)?.Manifest;
             member = member with { Undone = ComputeDigest(undone, before) };
         }
         else
         {
-            member = member with { LostResource = SkippedResources.FindCausedByChange(findReport(document.Key), entry, before, effective) };
+            member = member with { LostResource = SkippedResources.FindCausedByChange(findReport(manifest.Key), entry, before, effective) };
         }
 
         var isRecorded = member.RunningSpec is null || rollout.SeenRevision == target.Revision;
@@ -119,8 +119,8 @@ internal sealed class RolloutInput(
     /// </summary>
     private RolloutMember CreateInvalidMember(ClusterKey cluster)
     {
-        var baseManifest = ReadRevision(rollout.Base).GetValueOrDefault(cluster)?.Document;
-        var running = FindRunningManifest(cluster)?.Document;
+        var baseManifest = ReadRevision(rollout.Base).GetValueOrDefault(cluster)?.Manifest;
+        var running = FindRunningManifest(cluster)?.Manifest;
         var wave = running is null ? waves.IndexOf(cluster) : waves.IndexOf(running, FindSettledManifest(cluster) ?? baseManifest);
         return CreateMember(cluster, wave, desired: null, rollout.Entries.GetValueOrDefault(cluster)?.Spec, baseManifest) with
         {
@@ -133,7 +133,7 @@ internal sealed class RolloutInput(
         };
     }
 
-    private RolloutMember CreateMember(ClusterKey cluster, int wave, ManifestDigest? desired, string? runningSpec, ClusterDocument? before)
+    private RolloutMember CreateMember(ClusterKey cluster, int wave, ManifestDigest? desired, string? runningSpec, ClusterManifest? before)
     {
         var entry = rollout.Entries.GetValueOrDefault(cluster);
         var report = findReport(cluster);
@@ -147,25 +147,25 @@ internal sealed class RolloutInput(
         {
             Entry = entry,
             FormerSpecs = rollout.PreviousSpecs.GetValueOrDefault(cluster, []),
-            Running = new(() => ComputeDigest(FindRunningManifest(cluster)?.Document, before), LazyThreadSafetyMode.None),
+            Running = new(() => ComputeDigest(FindRunningManifest(cluster)?.Manifest, before), LazyThreadSafetyMode.None),
             Outcome = outcome,
             IsBlocked = ClusterOutcomes.IsBlocked(lastReport),
             Skipped = SkippedResources.ListDigests(lastReport, desired),
-            Problems = HealthBaseline.ListDigests(lastReport, desired, target.Documents.Count),
+            Problems = HealthBaseline.ListDigests(lastReport, desired, target.Manifests.Count),
             SoakEnd = soakStart + waves.All[wave].Soak,
             Now = now,
         };
     }
 
-    private RolloutMember AddEdits(RolloutMember member, SourcedDocument sourced, ClusterDocument? before)
+    private RolloutMember AddEdits(RolloutMember member, SourcedManifest sourced, ClusterManifest? before)
     {
         var previous = ReadRevision(rollout.SeenRevision ?? rollout.Base).GetValueOrDefault(member.Key);
-        var baseline = ComputeDigest(previous?.Document, before);
-        var wasReadable = previous is not null && ManifestDigest.FromDocument(previous.Document).Spec == baseline?.Spec;
+        var baseline = ComputeDigest(previous?.Manifest, before);
+        var wasReadable = previous is not null && ManifestDigest.FromManifest(previous.Manifest).Spec == baseline?.Spec;
         if (baseline is null && member.IsBehind)
         {
             // The manifest was invalid, missing or named differently in the previous revision.
-            baseline = member.Running.Value ?? (before is null ? null : ManifestDigest.FromDocument(before));
+            baseline = member.Running.Value ?? (before is null ? null : ManifestDigest.FromManifest(before));
         }
 
         var edits = baseline is null && !member.IsBehind ? [] : member.Desired!.ListEditsSince(baseline);
@@ -188,7 +188,7 @@ internal sealed class RolloutInput(
         {
             Edits = [.. edits.Select(edit => edit with { Replaces = baseline?.FindDifferentList(edit.Field, member.Running.Value) })],
             HasUnreadableEdits =
-                member.IsUnreadable && (wasReadable || ChangesInvalidFiles(member.Key, sourced.Document.WithLastKnownGood(before!))),
+                member.IsUnreadable && (wasReadable || ChangesInvalidFiles(member.Key, sourced.Manifest.WithLastKnownGood(before!))),
             IsReturning = previous is null,
             Previous = previous is null ? null : baseline,
             Commits = ListCommits(sourced, previous),
@@ -199,7 +199,7 @@ internal sealed class RolloutInput(
     /// Ensures that every difference between the running spec and Git belongs to a change. A difference is unrecorded if the manifest was
     /// invalid when it was committed, and has become valid without a commit.
     /// </summary>
-    private RolloutMember AddUnrecordedEdits(RolloutMember member, SourcedDocument sourced)
+    private RolloutMember AddUnrecordedEdits(RolloutMember member, SourcedManifest sourced)
     {
         if (!member.IsBehind || member.Running.Value is not { } running)
         {
@@ -219,14 +219,14 @@ internal sealed class RolloutInput(
     }
 
     /// <summary>Returns the manifest that a cluster last ran outside a rollout, or null if it is in the base revision or unknown.</summary>
-    private ClusterDocument? FindSettledManifest(ClusterKey cluster) =>
-        ReadRevision(rollout.Entries.GetValueOrDefault(cluster)?.SettledRevision).GetValueOrDefault(cluster)?.Document;
+    private ClusterManifest? FindSettledManifest(ClusterKey cluster) =>
+        ReadRevision(rollout.Entries.GetValueOrDefault(cluster)?.SettledRevision).GetValueOrDefault(cluster)?.Manifest;
 
-    private bool ChangesInvalidFiles(ClusterKey cluster, ClusterDocument? lastValid) =>
+    private bool ChangesInvalidFiles(ClusterKey cluster, ClusterManifest? lastValid) =>
         (rollout.SeenRevision ?? rollout.Base) is not { } previous || target.ChangesInvalidFiles(cluster, lastValid, previous);
 
     /// <summary>Returns the commits that changed a manifest or its selected resources. The newest commit may be unrelated.</summary>
-    private ImmutableArray<string> ListCommits(SourcedDocument current, SourcedDocument? previous)
+    private ImmutableArray<string> ListCommits(SourcedManifest current, SourcedManifest? previous)
     {
         return
         [
@@ -237,51 +237,51 @@ internal sealed class RolloutInput(
                 .Select(PlanText.ShortenCommit),
         ];
 
-        static IEnumerable<string> ListSourceCommits(SourcedDocument? document) =>
-            document is null ? [] : document.Source.ResourceCommits.Values.Order(StringComparer.Ordinal).Prepend(document.Source.Commit);
+        static IEnumerable<string> ListSourceCommits(SourcedManifest? manifest) =>
+            manifest is null ? [] : manifest.Source.ResourceCommits.Values.Order(StringComparer.Ordinal).Prepend(manifest.Source.Commit);
     }
 
     /// <summary>Returns the cluster's manifest in the base revision. For a renamed cluster, this manifest has the old name.</summary>
-    private ClusterDocument? FindBaseManifest(ClusterDocument document) =>
-        ReadRevision(rollout.Base).GetValueOrDefault(document.Key)?.Document
+    private ClusterManifest? FindBaseManifest(ClusterManifest document) =>
+        ReadRevision(rollout.Base).GetValueOrDefault(document.Key)?.Manifest
         ?? RemovedManifests.Find(manifest =>
             manifest.Key.Domain == document.Key.Domain && manifest.Location.Path == document.Location.Path
         );
 
-    private string? FindBaseSpec(ClusterDocument document, ClusterDocument? before)
+    private string? FindBaseSpec(ClusterManifest manifest, ClusterManifest? before)
     {
         if (before is not null)
         {
-            return ManifestDigest.FromDocument(before).Spec;
+            return ManifestDigest.FromManifest(before).Spec;
         }
 
-        return target.IsLive(document) ? RolloutEntry.UnknownSpec : null;
+        return target.IsLive(manifest) ? RolloutEntry.UnknownSpec : null;
     }
 
     /// <summary>A selected resource that is invalid in a revision keeps its content from the base revision.</summary>
-    private static ManifestDigest? ComputeDigest(ClusterDocument? document, ClusterDocument? before)
+    private static ManifestDigest? ComputeDigest(ClusterManifest? manifest, ClusterManifest? before)
     {
-        if (document is null)
+        if (manifest is null)
         {
             return null;
         }
 
-        return ManifestDigest.FromDocument(before?.Key == document.Key ? document.WithLastKnownGood(before) : document);
+        return ManifestDigest.FromManifest(before?.Key == manifest.Key ? manifest.WithLastKnownGood(before) : manifest);
     }
 
-    private IReadOnlyDictionary<ClusterKey, SourcedDocument> ReadRevision(string? revision)
+    private IReadOnlyDictionary<ClusterKey, SourcedManifest> ReadRevision(string? revision)
     {
         if (revision is null)
         {
-            return ImmutableDictionary<ClusterKey, SourcedDocument>.Empty;
+            return ImmutableDictionary<ClusterKey, SourcedManifest>.Empty;
         }
 
-        if (!_revisions.TryGetValue(revision, out var documents))
+        if (!_revisions.TryGetValue(revision, out var manifests))
         {
-            documents = target.ReadRevision(revision);
-            _revisions[revision] = documents;
+            manifests = target.ReadRevision(revision);
+            _revisions[revision] = manifests;
         }
 
-        return documents;
+        return manifests;
     }
 }

@@ -1,4 +1,4 @@
-using GitOpsOperator.Operator.Admission;
+using GitOpsOperator.Operator.ChangeControl;
 using GitOpsOperator.Operator.State;
 
 namespace GitOpsOperator.Operator.Rollouts;
@@ -51,7 +51,7 @@ internal sealed class RolloutPlanner
             input.Waves,
             _changes,
             _members,
-            input.Target.Documents.SelectMany(sourced => sourced.Document.Approvals).ToHashSet()
+            input.Target.Manifests.SelectMany(sourced => sourced.Manifest.Approvals).ToHashSet()
         );
         var failed = _members.Values.Where(member => member.Stage == RolloutStage.Failed).ToList();
         _failureHold =
@@ -86,7 +86,7 @@ internal sealed class RolloutPlanner
             }
         }
 
-        var stop = _failureHold ?? _holds.Values.FirstOrDefault(hold => hold.Blocker.Kind == AdmissionBlockers.RolloutStopped);
+        var stop = _failureHold ?? _holds.Values.FirstOrDefault(hold => hold.Blocker.Kind == ChangeControlBlockers.RolloutStopped);
         return new(
             RolloutTransitions.Continue(_input, _members, _changes, _holds.ContainsKey),
             activeMembers,
@@ -161,7 +161,7 @@ internal sealed class RolloutPlanner
 
         var stopHold = members
             .Select(member => _holds.GetValueOrDefault(member.Key))
-            .FirstOrDefault(hold => hold?.Blocker.Kind == AdmissionBlockers.RolloutStopped);
+            .FirstOrDefault(hold => hold?.Blocker.Kind == ChangeControlBlockers.RolloutStopped);
         return stopHold ?? (members.All(IsFinished) ? null : RolloutHold.CreateForSoak(waveLabel, wave));
     }
 

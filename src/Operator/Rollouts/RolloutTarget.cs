@@ -3,14 +3,14 @@ using GitOpsOperator.Operator.Clusters;
 namespace GitOpsOperator.Operator.Rollouts;
 
 /// <summary>Returns a repository's manifests at a revision, keyed by cluster. The result is empty if the revision is missing.</summary>
-internal delegate IReadOnlyDictionary<ClusterKey, SourcedDocument> RevisionManifestReader(string revision);
+internal delegate IReadOnlyDictionary<ClusterKey, SourcedManifest> RevisionManifestReader(string revision);
 
 /// <summary>Returns whether the files that contain a cluster's validation errors have changed since an earlier revision.</summary>
 /// <param name="lastValid">The last valid manifest of the cluster, or null if it is unknown.</param>
-internal delegate bool InvalidFilesChanged(ClusterKey cluster, ClusterDocument? lastValid, string since);
+internal delegate bool InvalidFilesChanged(ClusterKey cluster, ClusterManifest? lastValid, string since);
 
 /// <summary>A revision to roll out. This is either the newest revision of a repository or the result of merging a pull request.</summary>
-/// <param name="Documents">The valid manifests of the revision.</param>
+/// <param name="Manifests">The valid manifests of the revision.</param>
 /// <param name="InvalidClusters">The existing clusters whose manifests in the revision are invalid.</param>
 /// <param name="IsComplete">Whether every manifest in the revision can be applied, so that no cluster depends on an older revision.</param>
 /// <param name="IsLive">
@@ -19,10 +19,10 @@ internal delegate bool InvalidFilesChanged(ClusterKey cluster, ClusterDocument? 
 /// </param>
 internal sealed record RolloutTarget(
     string Revision,
-    IReadOnlyCollection<SourcedDocument> Documents,
+    IReadOnlyCollection<SourcedManifest> Manifests,
     IReadOnlyCollection<ClusterKey> InvalidClusters,
     bool IsComplete,
     RevisionManifestReader ReadRevision,
-    Func<ClusterDocument, bool> IsLive,
+    Func<ClusterManifest, bool> IsLive,
     InvalidFilesChanged ChangesInvalidFiles
 );

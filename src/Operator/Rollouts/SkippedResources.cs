@@ -23,13 +23,13 @@ internal static class SkippedResources
         }
 
         var digests = ListNames(report, desired).Select(ComputeDigest).ToImmutableArray();
-        var isObserved = report.Blocker?.Kind != ReconcileBlockers.PassFailed && report.Blocker?.Kind != ReconcileBlockers.DocumentUnread;
+        var isObserved = report.Blocker?.Kind != ReconcileBlockers.PassFailed && report.Blocker?.Kind != ReconcileBlockers.ManifestUnread;
         return isObserved && digests.Length <= MaxStored ? digests : null;
     }
 
     /// <summary>Returns the name of a skipped resource that the change edits, or that the cluster did not skip before it started.</summary>
     /// <param name="before">The cluster's manifest in the base revision, or null if it has none.</param>
-    public static string? FindCausedByChange(ClusterReport? report, RolloutEntry? entry, ClusterDocument? before, ClusterDocument desired)
+    public static string? FindCausedByChange(ClusterReport? report, RolloutEntry? entry, ClusterManifest? before, ClusterManifest desired)
     {
         if (report is not { Skipped: { IsEmpty: false } skipped })
         {
@@ -38,7 +38,7 @@ internal static class SkippedResources
 
         if (entry is { Kind: EntryKind.Started, Skipped: { } skippedBefore })
         {
-            var skippedNames = ListNames(report, ManifestDigest.FromDocument(desired));
+            var skippedNames = ListNames(report, ManifestDigest.FromManifest(desired));
             if (skippedNames.FirstOrDefault(name => !skippedBefore.Contains(ComputeDigest(name))) is { } newlySkipped)
             {
                 return newlySkipped;

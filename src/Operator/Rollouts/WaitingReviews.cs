@@ -23,7 +23,7 @@ internal sealed class WaitingReviews(string repository, RepositoryRecords record
 
     /// <summary>Stores the plans of the given manifests, and forgets all other plans.</summary>
     /// <exception cref="IOException">The API server does not respond.</exception>
-    public async Task StorePlansAsync(IEnumerable<SourcedDocument> documents, CancellationToken cancellationToken)
+    public async Task StorePlansAsync(IEnumerable<SourcedManifest> manifests, CancellationToken cancellationToken)
     {
         if (!_isRead)
         {
@@ -38,24 +38,24 @@ internal sealed class WaitingReviews(string repository, RepositoryRecords record
         }
 
         _plans = IndexByDigest(
-            from document in documents
-            let plan = RestorePlan(document).Source.Reviewed
+            from manifest in manifests
+            let plan = RestorePlan(manifest).Source.Reviewed
             where plan is not null
-            select (ComputeDigest(document.Document), plan)
+            select (ComputeDigest(manifest.Manifest), plan)
         );
         var groups = _plans.GroupBy(entry => entry.Value, entry => entry.Key).Select(group => new PlanGroup(group.Key, [.. group]));
         await records.StoreAsync(_key, JsonSerializer.Serialize(groups), cancellationToken);
     }
 
     /// <summary>Adds the stored plan to a manifest that this process has not reviewed itself.</summary>
-    public SourcedDocument RestorePlan(SourcedDocument document) =>
-        document.Source.Reviewed is null && _plans.Count > 0 && _plans.TryGetValue(ComputeDigest(document.Document), out var plan)
-            ? new(document.Document, document.Source with { Reviewed = plan })
-            : document;
+    public SourcedManifest RestorePlan(SourcedManifest manifest) =>
+        manifest.Source.Reviewed is null && _plans.Count > 0 && _plans.TryGetValue(ComputeDigest(manifest.Manifest), out var plan)
+            ? new(manifest.Manifest, manifest.Source with { Reviewed = plan })
+            : manifest;
 
     /// <summary>The digest covers all fields, because any later edit of the manifest overrides the review.</summary>
-    private static string ComputeDigest(ClusterDocument document) =>
-        ContentDigest.Compute(document.Fields.SelectMany(entry => new[] { entry.Key, entry.Value }).Prepend($"{document.Key}"))[..10];
+    private static string ComputeDigest(ClusterManifest manifest) =>
+        ContentDigest.Compute(manifest.Fields.SelectMany(entry => new[] { entry.Key, entry.Value }).Prepend($"{manifest.Key}"))[..10];
 
     private static Dictionary<string, ReviewedPlan> ParsePlans(string? text)
     {

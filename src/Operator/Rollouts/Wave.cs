@@ -1,4 +1,4 @@
-using GitOpsOperator.Operator.Admission;
+using GitOpsOperator.Operator.ChangeControl;
 using GitOpsOperator.Specs.Kubernetes;
 
 namespace GitOpsOperator.Operator.Rollouts;
@@ -10,8 +10,8 @@ namespace GitOpsOperator.Operator.Rollouts;
 /// <param name="AtOnce">The maximum number of clusters that are updated concurrently, or 0 for no limit.</param>
 internal sealed record Wave(string Name, LabelSelector? Selector, ImmutableArray<string> Clusters, TimeSpan Soak, int AtOnce)
 {
-    public bool Matches(ClusterDocument document) =>
-        Selector?.FindMismatch(document.Labels) is null && ClusterPatterns.Match(Clusters, document.Key);
+    public bool Matches(ClusterManifest manifest) =>
+        Selector?.FindMismatch(manifest.Labels) is null && ClusterPatterns.Match(Clusters, manifest.Key);
 }
 
 /// <summary>The order in which the clusters of a repository receive a commit.</summary>
@@ -28,15 +28,15 @@ internal sealed class Waves(IEnumerable<Wave> waves, int stopAfterFailures)
     /// <summary>True if no waves are configured. Without waves, all clusters receive a commit at the same time.</summary>
     public bool IsEmpty => All.Length == 1;
 
-    public int IndexOf(ClusterDocument document) => All.IndexOf(All.First(wave => wave.Matches(document)));
+    public int IndexOf(ClusterManifest manifest) => All.IndexOf(All.First(wave => wave.Matches(manifest)));
 
     /// <summary>
     /// Returns the index of the wave in which a cluster receives a change. If the change moves the cluster to another wave, the earlier of
     /// the two waves is used. A typo in the label of a canary cluster therefore cannot skip the canary stage.
     /// </summary>
     /// <param name="previous">The manifest before the change, or null for a new cluster.</param>
-    public int IndexOf(ClusterDocument document, ClusterDocument? previous) =>
-        previous is null ? IndexOf(document) : Math.Min(IndexOf(document), IndexOf(previous));
+    public int IndexOf(ClusterManifest manifest, ClusterManifest? previous) =>
+        previous is null ? IndexOf(manifest) : Math.Min(IndexOf(manifest), IndexOf(previous));
 
     /// <summary>Returns the index of the first wave whose name patterns match the cluster. Labels are ignored.</summary>
     public int IndexOf(ClusterKey cluster) => All.IndexOf(All.First(wave => ClusterPatterns.Match(wave.Clusters, cluster)));

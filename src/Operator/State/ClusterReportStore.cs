@@ -308,7 +308,7 @@ internal sealed class ClusterReportStore
 
     private bool IsOrphan(ClusterReport report) =>
         !_owners.ContainsKey(report.Cluster)
-        && (report.Phase == ClusterPhase.Orphaned || report.Blocker?.Kind == ReconcileBlockers.DocumentUnread);
+        && (report.Phase == ClusterPhase.Orphaned || report.Blocker?.Kind == ReconcileBlockers.ManifestUnread);
 
     private ClusterReport WithFindings(string repository, ClusterReport report) =>
         _findings.TryGetValue(repository, out var findings) && findings.Texts.Contains(report.Cluster)

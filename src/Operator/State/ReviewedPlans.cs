@@ -9,11 +9,11 @@ namespace GitOpsOperator.Operator.State;
 /// </summary>
 internal sealed class ReviewedPlans
 {
-    private readonly Dictionary<(int Number, bool IsQueued), ImmutableArray<(ClusterDocument Document, ReviewedPlan Plan)>> _plans = [];
+    private readonly Dictionary<(int Number, bool IsQueued), ImmutableArray<(ClusterManifest Document, ReviewedPlan Plan)>> _plans = [];
     private readonly Lock _lock = new();
 
     /// <param name="isQueued">True for the plans of its merge queue entry, which include the entries ahead of it.</param>
-    public void Set(int number, ImmutableArray<(ClusterDocument Document, ReviewedPlan Plan)> plans, bool isQueued = false)
+    public void Set(int number, ImmutableArray<(ClusterManifest Document, ReviewedPlan Plan)> plans, bool isQueued = false)
     {
         lock (_lock)
         {
@@ -34,7 +34,7 @@ internal sealed class ReviewedPlans
     /// Returns the plan that was published for a manifest with identical content, or null if no plan matches. If several plans match, the
     /// newest pull request wins. A plan in a comment precedes the plan of a merge queue entry, because reviewers saw the comment.
     /// </summary>
-    public ReviewedPlan? Find(ClusterDocument document)
+    public ReviewedPlan? Find(ClusterManifest manifest)
     {
         lock (_lock)
         {
@@ -42,7 +42,7 @@ internal sealed class ReviewedPlans
                 .OrderBy(entry => entry.Key.IsQueued)
                 .ThenByDescending(entry => entry.Key.Number)
                 .SelectMany(entry => entry.Value)
-                .FirstOrDefault(entry => entry.Document.Key == document.Key && entry.Document.Fields.SequenceEqual(document.Fields))
+                .FirstOrDefault(entry => entry.Document.Key == manifest.Key && entry.Document.Fields.SequenceEqual(manifest.Fields))
                 .Plan;
         }
     }

@@ -18,7 +18,7 @@ public static class ApprovalAdvice
             + $"(keep the digests of unfinished changes, separated by commas)";
     }
 
-    public static string Describe(string digest, ClusterDocument document, string? manifest = null) =>
+    public static string Describe(string digest, ClusterManifest document, string? manifest = null) =>
         Describe(new BlockerFix.Approve(digest), document.Approvals, manifest).ToString();
 
     public static string DescribeForRepository(string digest) =>

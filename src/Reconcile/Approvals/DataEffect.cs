@@ -34,16 +34,16 @@ public static class ApprovalDigest
 public static class ApprovalRules
 {
     /// <summary>Returns a blocker that describes the data loss and explains how to approve it.</summary>
-    public static Blocker CreateBlocker(ClusterDocument document, ImmutableArray<DataEffect> effects, string digest)
+    public static Blocker CreateBlocker(ClusterManifest manifest, ImmutableArray<DataEffect> effects, string digest)
     {
         var losses = string.Join("; ", effects.Select(effect => effect.Loss).Distinct());
-        var staleApprovalNote = document.Approvals.IsEmpty
+        var staleApprovalNote = manifest.Approvals.IsEmpty
             ? ""
-            : $". The approval in the manifest ({string.Join(", ", document.Approvals)}) is for a different change or was already used";
+            : $". The approval in the manifest ({string.Join(", ", manifest.Approvals)}) is for a different change or was already used";
         return new(
             ReconcileBlockers.NeedsApproval,
             $"this change cannot be undone: {losses}{staleApprovalNote}",
-            "To approve the change, " + ApprovalAdvice.Describe(digest, document, $"the manifest in {document.Location.Path}")
+            "To approve the change, " + ApprovalAdvice.Describe(digest, manifest, $"the manifest in {manifest.Location.Path}")
         )
         {
             Approval = digest,

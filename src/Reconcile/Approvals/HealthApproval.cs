@@ -8,15 +8,15 @@ namespace GitOpsOperator.Reconcile.Approvals;
 /// </summary>
 public static class HealthApproval
 {
-    public static bool IsApproved(ClusterDocument document) =>
-        !document.Approvals.IsEmpty && document.Approvals.Contains(Compute(document));
+    public static bool IsApproved(ClusterManifest manifest) =>
+        !manifest.Approvals.IsEmpty && manifest.Approvals.Contains(Compute(manifest));
 
-    public static string Compute(ClusterDocument document) =>
-        ContentDigest.Compute(["health", $"{document.Key}", .. document.DesiredFields.Select(entry => $"{entry.Key}={entry.Value}")]);
+    public static string Compute(ClusterManifest manifest) =>
+        ContentDigest.Compute(["health", $"{manifest.Key}", .. manifest.DesiredFields.Select(entry => $"{entry.Key}={entry.Value}")]);
 
     /// <summary>Returns the instructions for ending a check's failure and for giving the approval, without a trailing period.</summary>
-    public static string Describe(ClusterDocument document, HealthCheck? check = null) =>
+    public static string Describe(ClusterManifest manifest, HealthCheck? check = null) =>
         (check?.RecoveryHint is { } hint ? $"{hint}. " : "")
         + "If the problem is expected, "
-        + ApprovalAdvice.Describe(Compute(document), document, $"the manifest of {document.Key}");
+        + ApprovalAdvice.Describe(Compute(manifest), manifest, $"the manifest of {manifest.Key}");
 }

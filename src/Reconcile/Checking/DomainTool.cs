@@ -5,5 +5,13 @@ namespace GitOpsOperator.Reconcile.Checking;
 public sealed record DomainTool(string Program, string Folder)
 {
     /// <summary>The installed versions. Empty if the folder does not exist.</summary>
-    public IReadOnlyList<string> Versions => [.. ConfigurationTool.ListVersionFolders(Folder, Program).Order(StringComparer.Ordinal)];
+    public IReadOnlyList<string> Versions => [.. ListVersionFolders(Folder, Program).Order(StringComparer.Ordinal)];
+
+    public static IEnumerable<string> ListVersionFolders(string folder, string program) =>
+        Directory.Exists(folder)
+            ? Directory
+                .GetDirectories(folder)
+                .Where(path => File.Exists(Path.Combine(path, program)))
+                .Select(path => Path.GetFileName(path))
+            : [];
 }

@@ -1,6 +1,5 @@
 using System.CommandLine;
 using System.Text.RegularExpressions;
-using GitOpsOperator.Reconcile.Plans;
 
 namespace GitOpsOperator.Reconcile.Commands;
 

@@ -33,7 +33,7 @@ public sealed record Blocker(BlockerRule Kind, string Reason, string Remediation
     public bool NeedsApproval() => Approval is not null || Kind == ReconcileBlockers.NeedsApproval;
 
     /// <summary>True if the operator rejected the newest manifest in Git. In that case, only a new commit can clear this blocker.</summary>
-    public bool RefusesDocument { get; init; }
+    public bool RefusesManifest { get; init; }
 
     /// <summary>
     /// True if this blocker holds a newer manifest that may withdraw a change in the cluster's current manifest. The cluster then begins no

@@ -17,7 +17,7 @@ public abstract record BlockerFix
         /// <summary>The members that would lose their data. Empty if the data loss is not limited to specific members.</summary>
         public ImmutableArray<string> Members { get; init; } = [];
 
-        public override string Text => $"{ClusterDocument.ApprovalAnnotation}: \"{Digest}\"";
+        public override string Text => $"{ClusterManifest.ApprovalAnnotation}: \"{Digest}\"";
     }
 
     /// <summary>
@@ -26,7 +26,7 @@ public abstract record BlockerFix
     /// </summary>
     public sealed record DeleteCluster(string Uid) : BlockerFix
     {
-        public override string Text => $"{ClusterDocument.TombstoneAnnotation}: \"{Uid}\"";
+        public override string Text => $"{ClusterManifest.TombstoneAnnotation}: \"{Uid}\"";
     }
 
     /// <param name="IsForced">Whether to delete the pod without waiting for the kubelet, because the node is permanently lost.</param>

@@ -13,14 +13,14 @@ public static class ReconcileBlockers
     /// The newest manifest in Git is invalid or ambiguous. The operator continues to use the last accepted manifest, even after a restart.
     /// </summary>
     /// <remarks>Fix the error at the location shown in the message.</remarks>
-    public static readonly BlockerRule DocumentUnusable = new("document-unusable");
+    public static readonly BlockerRule ManifestUnusable = new("document-unusable");
 
     /// <summary>
     /// The operator has not been able to read the cluster's repository since startup, so it uses the last accepted manifest. It does not
     /// change a cluster that was suspended or removed from Git.
     /// </summary>
     /// <remarks>Restore the operator's access to the repository. The message shows the error.</remarks>
-    public static readonly BlockerRule DocumentUnread = new("document-unread");
+    public static readonly BlockerRule ManifestUnread = new("document-unread");
 
     /// <summary>
     /// The manifest in Git has been unusable since the operator started, so the operator uses the last accepted manifest. The <c>allow</c>

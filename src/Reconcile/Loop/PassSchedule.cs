@@ -5,20 +5,20 @@ namespace GitOpsOperator.Reconcile.Loop;
 /// <summary>Schedules a cluster's next reconcile pass. The pass starts after a delay, or earlier if a change is signaled.</summary>
 /// <param name="requests">Signaled when a new manifest arrives or an immediate pass is requested.</param>
 /// <param name="cluster">Signaled when one of the cluster's Kubernetes objects changes.</param>
-/// <param name="admission">Signaled when a postponed step may be able to run.</param>
+/// <param name="changeControlSignal">Signaled when a postponed step may be able to run.</param>
 internal sealed class PassSchedule(
     ReconcileTiming timing,
     TimeProvider time,
     ChangeSignal requests,
     ChangeSignal cluster,
-    ChangeSignal admission
+    ChangeSignal changeControlSignal
 )
 {
     private const int SlotsPerResync = 15;
 
     private int _waits;
     private bool _isPostponed;
-    private (long Requests, long Cluster, long Admission) _signalCounts;
+    private (long Requests, long Cluster, long ChangeControl) _signalCounts;
 
     /// <summary>The number of consecutive failed reconcile passes.</summary>
     public int Failures { get; private set; }
@@ -32,7 +32,7 @@ internal sealed class PassSchedule(
     /// Marks the start of a reconcile pass. Call this method before reading any state, so that every change after the read triggers another
     /// pass.
     /// </summary>
-    public void BeginPass() => _signalCounts = (requests.Count, cluster.Count, admission.Count);
+    public void BeginPass() => _signalCounts = (requests.Count, cluster.Count, changeControlSignal.Count);
 
     /// <summary>
     /// Waits until a new manifest arrives or a reconcile pass is requested. Only events after the last call to <see cref="BeginPass"/>
@@ -93,11 +93,11 @@ internal sealed class PassSchedule(
             triggers.Add(cluster.WaitAsync(_signalCounts.Cluster, cancellation.Token));
         }
 
-        // Wake this cluster on a signal from IAdmission only if the cluster has a postponed step. Otherwise, each signal would wake every
+        // Wake this cluster on a signal from IChangeControl only if the cluster has a postponed step. Otherwise, each signal would wake every
         // cluster.
         if (_isPostponed)
         {
-            triggers.Add(admission.WaitAsync(_signalCounts.Admission, cancellation.Token));
+            triggers.Add(changeControlSignal.WaitAsync(_signalCounts.ChangeControl, cancellation.Token));
         }
 
         var firstTrigger = await Task.WhenAny(triggers);

@@ -27,7 +27,7 @@ internal static class KubernetesValue
             if (KubernetesFieldError.Find(() => KubernetesJson.Deserialize<T>(field)) is { } error)
             {
                 var subPath = error.Path.StartsWith($".{name}", StringComparison.Ordinal) ? error.Path[(name.Length + 1)..] : "";
-                fields.Findings.AddError(fields.GetLocation(name), fields.GetPath(name) + subPath, error.Message, DocumentRules.FieldValue);
+                fields.Findings.AddError(fields.GetLocation(name), fields.GetPath(name) + subPath, error.Message, ManifestRules.FieldValue);
             }
         }
     }

@@ -19,11 +19,11 @@ public static class LifecycleReader
     public static bool ReadMayBeDeleted(SpecSection spec, Metadata? metadata)
     {
         var policy = spec["deletionPolicy"].Text;
-        if (policy != DeletePolicy && metadata?.Annotations.ContainsKey(ClusterDocument.TombstoneAnnotation) == true)
+        if (policy != DeletePolicy && metadata?.Annotations.ContainsKey(ClusterManifest.TombstoneAnnotation) == true)
         {
             spec.Warn(
                 "deletionPolicy",
-                $"the {ClusterDocument.TombstoneAnnotation} annotation has no effect unless deletionPolicy is {DeletePolicy}",
+                $"the {ClusterManifest.TombstoneAnnotation} annotation has no effect unless deletionPolicy is {DeletePolicy}",
                 MemberRules.DeletionPolicy
             );
         }

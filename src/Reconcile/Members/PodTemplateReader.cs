@@ -112,7 +112,7 @@ public sealed class PodTemplateReader(
                 if (!hasHandler)
                 {
                     var message = $"the probe has no handler. Set one of {string.Join(", ", ProbeHandlers)}";
-                    FindLastWith(probe).AddError(probe, message, DocumentRules.FieldValue);
+                    FindLastWith(probe).AddError(probe, message, ManifestRules.FieldValue);
                 }
             }
 

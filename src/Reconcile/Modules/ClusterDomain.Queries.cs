@@ -9,31 +9,31 @@ namespace GitOpsOperator.Reconcile.Modules;
 // Computes plans, drift reports and explanations for commands and pull requests, outside the reconcile loops.
 public abstract partial class ClusterDomain<TDesired, TLive, TStep>
 {
-    public async Task<PlanView> PlanAsync(ClusterDocument document, DocumentSource source, CancellationToken cancellationToken)
+    public async Task<PlanView> PlanAsync(ClusterManifest manifest, ManifestRevision source, CancellationToken cancellationToken)
     {
         try
         {
-            var desired = await BuildProposalAsync(document, source, cancellationToken);
-            var live = await ObserveForPlanAsync(desired, FindLastObservation(document.Key), cancellationToken);
+            var desired = await BuildProposalAsync(manifest, source, cancellationToken);
+            var live = await ObserveForPlanAsync(desired, FindLastObservation(manifest.Key), cancellationToken);
             Services.Connections?.EnsureReached();
             var plan = await PlanWithPreflightAsync(desired, live, cancellationToken);
             return PlanView.Create(desired.SpecRejection is { } rejection ? plan.WithPendingCommit(rejection) : plan, source);
         }
         catch (MissingSpecException exception)
         {
-            return PlanView.Create(PlanGuard.CreateUnknownPlan(document.Key, source.Commit, exception.Blocker), source);
+            return PlanView.Create(PlanGuard.CreateUnknownPlan(manifest.Key, source.Commit, exception.Blocker), source);
         }
     }
 
     public async Task<ImmutableArray<PlanView>> PlanAfterLossAsync(
         Loss loss,
-        ClusterDocument document,
-        DocumentSource source,
+        ClusterManifest manifest,
+        ManifestRevision source,
         CancellationToken cancellationToken
     )
     {
-        var desired = await BuildProposalAsync(document, source, cancellationToken);
-        var live = await ObserveForPlanAsync(desired, FindLastObservation(document.Key), cancellationToken);
+        var desired = await BuildProposalAsync(manifest, source, cancellationToken);
+        var live = await ObserveForPlanAsync(desired, FindLastObservation(manifest.Key), cancellationToken);
         Services.Connections?.EnsureReached();
         try
         {
@@ -61,20 +61,20 @@ public abstract partial class ClusterDomain<TDesired, TLive, TStep>
     protected internal virtual ExpectedObjects ListExpectedObjects(TDesired desired, TLive live) => new(desired.Cluster, []);
 
     public async Task<ImmutableArray<DriftEntry>> FindDriftsAsync(
-        ClusterDocument document,
-        DocumentSource source,
+        ClusterManifest manifest,
+        ManifestRevision source,
         CancellationToken cancellationToken
     )
     {
-        var desired = await BuildProposalAsync(document, source, cancellationToken);
+        var desired = await BuildProposalAsync(manifest, source, cancellationToken);
         var ledger = new DriftLedger(new(), Services.Time);
         ledger.RecordObservation(GetDrifts(await ObserveForCommandAsync(desired, cancellationToken)));
         return ExplainDrift(desired, ledger.Entries);
     }
 
-    public async Task<string> ExplainAsync(ClusterDocument document, DocumentSource source, CancellationToken cancellationToken)
+    public async Task<string> ExplainAsync(ClusterManifest manifest, ManifestRevision source, CancellationToken cancellationToken)
     {
-        var desired = await BuildProposalAsync(document, source, cancellationToken);
+        var desired = await BuildProposalAsync(manifest, source, cancellationToken);
         return Explain(desired, AssumeStable(await ObserveForCommandAsync(desired, cancellationToken)), _ => false);
     }
 
@@ -108,10 +108,10 @@ public abstract partial class ClusterDomain<TDesired, TLive, TStep>
     }
 
     /// <summary>Observes the cluster for a manifest that may not be merged yet, without computing a plan.</summary>
-    protected async Task<(TDesired Desired, TLive Live)> ObserveProposalAsync(ClusterDocument document, CancellationToken cancellationToken)
+    protected async Task<(TDesired Desired, TLive Live)> ObserveProposalAsync(ClusterManifest manifest, CancellationToken cancellationToken)
     {
-        var desired = await BuildProposalAsync(document, new("", "") { IsProposal = true }, cancellationToken);
-        return (desired, await ObserveForPlanAsync(desired, FindLastObservation(document.Key), cancellationToken));
+        var desired = await BuildProposalAsync(manifest, new("", "") { IsProposal = true }, cancellationToken);
+        return (desired, await ObserveForPlanAsync(desired, FindLastObservation(manifest.Key), cancellationToken));
     }
 
     protected string? DescribeUnresponsive(TLive live) => Services.Connections?.DescribeUnresponsive([.. ListUnresponsive(live)]);
@@ -164,9 +164,9 @@ public abstract partial class ClusterDomain<TDesired, TLive, TStep>
     /// Returns the desired state that the cluster's reconcile loop would use if this manifest were in Git. If a selected resource, such as
     /// a monitor, cannot be read, the result contains the last known good version of that resource.
     /// </summary>
-    private Task<TDesired> BuildProposalAsync(ClusterDocument document, DocumentSource source, CancellationToken cancellationToken) =>
+    private Task<TDesired> BuildProposalAsync(ClusterManifest manifest, ManifestRevision source, CancellationToken cancellationToken) =>
         // Results are cached on the manifest. With a copy, an open pull request does not keep its rendered files in memory.
-        CompleteDesiredAsync(BuildDesired(document with { }, source, FindControl(document.Key)?.Desired), cancellationToken);
+        CompleteDesiredAsync(BuildDesired(manifest with { }, source, FindControl(manifest.Key)?.Desired), cancellationToken);
 
     private TLive? FindLastObservation(ClusterKey cluster) => FindControl(cluster)?.Observed;
 }

@@ -35,7 +35,7 @@ namespace GitOpsOperator.Reconcile.Modules;
 /// </description>
 /// </item>
 /// <item>
-/// <term><see cref="Decision{TStep}.Act"/>, and <see cref="IAdmission"/> postpones the step</term>
+/// <term><see cref="Decision{TStep}.Act"/>, and <see cref="IChangeControl"/> postpones the step</term>
 /// <description>
 /// If <see cref="DecideWhilePostponed"/> returns another step, the loop executes that step instead. Otherwise, the cluster waits or is
 /// blocked as described below. A change in admission also triggers the next pass, which makes a new decision.
@@ -101,7 +101,7 @@ public abstract partial class ClusterDomain<TDesired, TLive, TStep>(DomainServic
     /// <param name="before">
     /// The cluster's previous desired state, or null if this operator process has not built a desired state for the cluster yet.
     /// </param>
-    protected internal abstract TDesired BuildDesired(ClusterDocument document, DocumentSource source, TDesired? before);
+    protected internal abstract TDesired BuildDesired(ClusterManifest manifest, ManifestRevision source, TDesired? before);
 
     /// <summary>Adds the spec to a desired state whose manifest takes it from Kubernetes. Runs before each observation.</summary>
     /// <exception cref="MissingSpecException">No usable spec is known.</exception>
@@ -126,25 +126,25 @@ public abstract partial class ClusterDomain<TDesired, TLive, TStep>(DomainServic
     /// null if no manifest is stored.
     /// </summary>
     /// <param name="source">The information about the cluster that is available without the manifest.</param>
-    protected internal virtual TDesired? LoadAccepted(ClusterKey cluster, DocumentSource source) => null;
+    protected internal virtual TDesired? LoadAccepted(ClusterKey cluster, ManifestRevision source) => null;
 
     /// <summary>
     /// Checks a step against the repository's policy when the desired state comes from <see cref="LoadAccepted"/>. Returns the violation,
     /// or null if the step may run.
     /// </summary>
-    protected internal virtual Finding? FindViolation(DocumentPolicy policy, TDesired accepted, TLive live, TStep step) => null;
+    protected internal virtual Finding? FindViolation(ManifestPolicy policy, TDesired accepted, TLive live, TStep step) => null;
 
     /// <summary>
     /// Checks the last accepted manifest against the repository's policy and returns all violations. Returns null if this workload type
     /// does not store accepted manifests.
     /// </summary>
-    protected internal virtual PolicyViolations? ValidateStoredManifest(DocumentPolicy policy, TDesired accepted, TLive live) => null;
+    protected internal virtual PolicyViolations? ValidateStoredManifest(ManifestPolicy policy, TDesired accepted, TLive live) => null;
 
     /// <summary>
     /// Checks the last accepted manifest against the repository's policy and adds the violations to the live state. The planner uses the
     /// violations to avoid steps that the policy forbids.
     /// </summary>
-    protected internal virtual TLive WithPolicyViolations(DocumentPolicy policy, TDesired accepted, TLive live) => live;
+    protected internal virtual TLive WithPolicyViolations(ManifestPolicy policy, TDesired accepted, TLive live) => live;
 
     /// <summary>
     /// Observes the cluster without changing it. Drift entries in the result have no timestamps, because the reconcile loop adds them
@@ -171,7 +171,7 @@ public abstract partial class ClusterDomain<TDesired, TLive, TStep>(DomainServic
     /// Decides how to proceed while a disruptive step is postponed, for example until a maintenance window opens. Returns either a step
     /// that does not depend on the postponed step, or an additional blocker to report. Returns null if there is no such step or blocker.
     /// </summary>
-    /// <param name="mayRun">Returns true if <c>IAdmission</c> allows a step to run now.</param>
+    /// <param name="mayRun">Returns true if <c>IChangeControl</c> allows a step to run now.</param>
     protected internal virtual (Decision<TStep> Decision, string Rule)? DecideWhilePostponed(
         TDesired desired,
         TLive live,
@@ -197,10 +197,10 @@ public abstract partial class ClusterDomain<TDesired, TLive, TStep>(DomainServic
     /// <summary>
     /// Returns <see cref="StepRequest.Urgent"/> and <see cref="StepRequest.HasStarted"/> for a step. By default, no step is urgent.
     /// </summary>
-    protected internal virtual (bool Urgent, bool? HasStarted) ClassifyForAdmission(TLive live, TStep step) => (false, null);
+    protected internal virtual (bool Urgent, bool? HasStarted) ClassifyUrgency(TLive live, TStep step) => (false, null);
 
     /// <summary>Returns true for a step that only stores an observation, so that even an emergency stop does not postpone it.</summary>
-    protected internal virtual bool IgnoresAdmission(TStep step) => false;
+    protected internal virtual bool BypassesChangeControl(TStep step) => false;
 
     /// <summary>
     /// Returns how long it takes until the cluster's next timer expires, such as the wait for the cluster to stabilize. Returns null if no
@@ -277,7 +277,7 @@ public abstract partial class ClusterDomain<TDesired, TLive, TStep>(DomainServic
         CancellationToken cancellationToken
     ) => Task.FromResult(ImmutableArray<CertificateReport>.Empty);
 
-    public abstract bool IsChange(ClusterDocument document);
+    public abstract bool IsChange(ClusterManifest manifest);
 
     public IClusterControl CreateControl(ClusterKey cluster, Action onChanged)
     {

@@ -13,35 +13,35 @@ internal sealed partial class ClusterLoop<TDesired, TLive, TStep>
     /// The manifest and source that <see cref="_target"/> was built from. Null if the target was rebuilt from the last accepted manifest
     /// that is stored in Kubernetes.
     /// </summary>
-    private (ClusterDocument Document, DocumentSource Source)? _applied;
+    private (ClusterManifest Document, ManifestRevision Source)? _applied;
 
     /// <summary>
     /// The Git revision that was current when the operator rebuilt <see cref="_target"/> from the last accepted manifest.
     /// </summary>
-    private DocumentSource? _acceptedSource;
+    private ManifestRevision? _acceptedSource;
 
-    public bool SetDesired(ClusterDocument document, DocumentSource source)
+    public bool SetDesired(ClusterManifest manifest, ManifestRevision source)
     {
         // Skip the reconcile pass if the commit does not affect this cluster, which is the usual case. After a failed pass, run a pass
         // anyway, because the cause of the failure may have been fixed.
-        if (IsCurrent && _lastPass is not null && HasSameInputs(document, source))
+        if (IsCurrent && _lastPass is not null && HasSameInputs(manifest, source))
         {
             return false;
         }
 
         ResumeStatus(source);
-        SetTarget(new(_domain.BuildDesired(document, source, _target?.Desired), source.HoldReason));
-        _applied = (document, source.DecisionInputs);
+        SetTarget(new(_domain.BuildDesired(manifest, source, _target?.Desired), source.HoldReason));
+        _applied = (manifest, source.DecisionInputs);
         return true;
     }
 
-    private bool HasSameInputs(ClusterDocument document, DocumentSource source) =>
+    private bool HasSameInputs(ClusterManifest manifest, ManifestRevision source) =>
         _target?.HoldReason == source.HoldReason
-        && _applied is var (appliedDocument, appliedSource)
-        && appliedDocument.Equals(document)
+        && _applied is var (appliedManifest, appliedSource)
+        && appliedManifest.Equals(manifest)
         && appliedSource.LeadsToSameDecisions(source);
 
-    public bool KeepAccepted(DocumentSource source)
+    public bool KeepAccepted(ManifestRevision source)
     {
         ResumeStatus(source);
 
@@ -55,19 +55,19 @@ internal sealed partial class ClusterLoop<TDesired, TLive, TStep>
             _acceptedSource = source.DecisionInputs;
         }
         else if (
-            _applied is var (document, appliedSource)
-            && !source.Approvals.Union(document.Approvals).SequenceEqual(appliedSource.Approvals)
+            _applied is var (manifest, appliedSource)
+            && !source.Approvals.Union(manifest.Approvals).SequenceEqual(appliedSource.Approvals)
         )
         {
             // A repair may need the approval, so it must not wait for the newer manifest.
             var approvedSource = appliedSource with
             {
-                Approvals = [.. source.Approvals.Union(document.Approvals)],
+                Approvals = [.. source.Approvals.Union(manifest.Approvals)],
                 ReadStoredReport = source.ReadStoredReport,
                 RecordedStatus = source.RecordedStatus,
             };
-            desired = _domain.BuildDesired(document, approvedSource, desired);
-            _applied = (document, approvedSource.DecisionInputs);
+            desired = _domain.BuildDesired(manifest, approvedSource, desired);
+            _applied = (manifest, approvedSource.DecisionInputs);
         }
 
         if (desired is null)
@@ -92,7 +92,7 @@ internal sealed partial class ClusterLoop<TDesired, TLive, TStep>
     /// <summary>
     /// Initializes the status from the last status in Git, so that the cluster's UID is preserved even if no reconcile pass succeeds.
     /// </summary>
-    private void ResumeStatus(DocumentSource source)
+    private void ResumeStatus(ManifestRevision source)
     {
         if (_status.Report is not null)
         {

@@ -23,7 +23,7 @@ internal sealed partial class ClusterLoop<TDesired, TLive, TStep> : IClusterCont
     private readonly ClusterStatus _status;
     private readonly DriftLedger _drifts;
     private readonly RestartGate _restartGate;
-    private readonly StepAdmission<TDesired, TLive, TStep> _admission;
+    private readonly StepClearance<TDesired, TLive, TStep> _clearance;
     private readonly StepRunner<TDesired, TLive, TStep> _runner;
     private readonly PassReporter<TDesired, TLive, TStep> _reporter;
     private readonly PassExplainer<TDesired, TLive, TStep> _explainer;
@@ -45,7 +45,7 @@ internal sealed partial class ClusterLoop<TDesired, TLive, TStep> : IClusterCont
         _status = new(cluster, _services.Notify, onChanged, _services.Time);
         _drifts = new(new(), _services.Time);
         _restartGate = new(_services, domain.View, domain.Preflight, _status.AddEvent);
-        _admission = new(domain, cluster, _drifts, _restartGate, RecordDecision);
+        _clearance = new(domain, cluster, _drifts, _restartGate, RecordDecision);
         _runner = new(domain, cluster, _drifts);
         _reporter = new(domain, cluster, _status, _drifts, _services.Loggers.CreateLogger(domain.GetType()));
         _explainer = new(domain);
@@ -55,7 +55,7 @@ internal sealed partial class ClusterLoop<TDesired, TLive, TStep> : IClusterCont
             _services.Time,
             _requests,
             domain.View.GetChangeSignal(cluster.Namespace, cluster.Name),
-            _services.Admission.Changes
+            _services.ChangeControl.Changes
         );
     }
 
@@ -91,7 +91,7 @@ internal sealed partial class ClusterLoop<TDesired, TLive, TStep> : IClusterCont
     /// <summary>Plans the remaining steps as of the last reconcile pass. Returns null if no pass is available.</summary>
     public PlanView? Plan() =>
         _target is { } target && _lastPass is { } lastPass
-            ? _explainer.Plan(target.ChoosePlannableTarget(lastPass.Target), lastPass, _applied?.Source ?? new DocumentSource("", ""))
+            ? _explainer.Plan(target.ChoosePlannableTarget(lastPass.Target), lastPass, _applied?.Source ?? new ManifestRevision("", ""))
             : null;
 
     public async Task RunAsync(CancellationToken cancellationToken)
@@ -102,7 +102,7 @@ internal sealed partial class ClusterLoop<TDesired, TLive, TStep> : IClusterCont
         }
         finally
         {
-            _services.Admission.ReleaseSlot(_cluster);
+            _services.ChangeControl.ReleaseSlot(_cluster);
             _lastPass = null;
             WatchReferences(null);
             Interlocked.Exchange(ref _requestedPass, null)?.TrySetResult();
@@ -164,19 +164,19 @@ internal sealed partial class ClusterLoop<TDesired, TLive, TStep> : IClusterCont
                 decidedPass = await ObserveAndDecideAsync(latestTarget, cancellationToken);
             }
 
-            var admittedPass = await _admission.AdmitAsync(decidedPass, cancellationToken);
-            await _externalChanges.HandleAsync(admittedPass, cancellationToken);
+            var clearedPass = await _clearance.ClearAsync(decidedPass, cancellationToken);
+            await _externalChanges.HandleAsync(clearedPass, cancellationToken);
             try
             {
-                executedPass = await _runner.ExecuteAsync(admittedPass, cancellationToken);
+                executedPass = await _runner.ExecuteAsync(clearedPass, cancellationToken);
             }
             catch (Exception) when (!cancellationToken.IsCancellationRequested)
             {
-                _reporter.ReportHealthChange(admittedPass);
+                _reporter.ReportHealthChange(clearedPass);
                 throw;
             }
 
-            _admission.UpdateSlot(executedPass);
+            _clearance.UpdateSlot(executedPass);
         }
 
         ReportPass(executedPass);
@@ -256,7 +256,7 @@ internal sealed partial class ClusterLoop<TDesired, TLive, TStep> : IClusterCont
         {
             // Let another cluster start a disruptive change only after this cluster has failed repeatedly. After a single failure, this
             // cluster keeps its disruption slot so that it can finish its change.
-            _services.Admission.ReleaseSlot(_cluster);
+            _services.ChangeControl.ReleaseSlot(_cluster);
         }
 
         var isFirstPass = _reportedTarget != target;

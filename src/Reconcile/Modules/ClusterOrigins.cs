@@ -49,11 +49,11 @@ internal sealed partial class ClusterOrigins(DomainServices services, Kubernetes
         var failures = 0;
         while (true)
         {
-            var changeCount = services.Admission.Changes.Count;
-            var areChangesStopped = services.Admission.Admit(new(cluster, Disruptive: false, Urgent: false)) is not null;
+            var changeCount = services.ChangeControl.Changes.Count;
+            var areChangesStopped = services.ChangeControl.FindDenial(new(cluster, Disruptive: false, Urgent: false)) is not null;
             if (areChangesStopped)
             {
-                await services.Admission.Changes.WaitAsync(changeCount, cancellationToken);
+                await services.ChangeControl.Changes.WaitAsync(changeCount, cancellationToken);
                 continue;
             }
 

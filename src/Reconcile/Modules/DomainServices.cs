@@ -28,7 +28,7 @@ public sealed record DomainServices(
     /// <summary>How long a cluster must be stable before the operator runs the next disruptive step. Default: 10 s.</summary>
     public TimeSpan Settle { get; init; } = TimeSpan.FromSeconds(10);
 
-    public IAdmission Admission { get; init; } = OpenAdmission.Instance;
+    public IChangeControl ChangeControl { get; init; } = UnrestrictedChangeControl.Instance;
 
     public RestartRequests Restarts { get; init; } = new(() => null, Time);
 

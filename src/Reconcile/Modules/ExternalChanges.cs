@@ -73,7 +73,7 @@ internal sealed class ExternalChanges<TDesired, TLive, TStep>(
             from item in expected.Items.OfType<ExpectedObject>()
             let live = expected.FindLive(domain.View, item)
             where live is not null && RestoredObject.NeedsOwner(live)
-            where services.Admission.Admit(new(cluster, Disruptive: false, Urgent: false)) is null
+            where services.ChangeControl.FindDenial(new(cluster, Disruptive: false, Urgent: false)) is null
             let rendered = expected.Render(domain.View, item.Target)
             where rendered is not null
             select rendered;

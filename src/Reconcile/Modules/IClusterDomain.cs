@@ -54,13 +54,17 @@ public interface IClusterDomain
     /// Returns true if the manifest's spec differs from the spec that the operator last accepted for the cluster. Returns false if this
     /// workload type does not store the accepted spec.
     /// </summary>
-    bool IsChange(ClusterDocument document) => false;
+    bool IsChange(ClusterManifest manifest) => false;
 
     /// <summary>Returns the differences between the live cluster and a manifest, without changing the cluster.</summary>
-    Task<ImmutableArray<DriftEntry>> FindDriftsAsync(ClusterDocument document, DocumentSource source, CancellationToken cancellationToken);
+    Task<ImmutableArray<DriftEntry>> FindDriftsAsync(
+        ClusterManifest manifest,
+        ManifestRevision source,
+        CancellationToken cancellationToken
+    );
 
     /// <summary>Plans the steps that would make the live cluster match a manifest, without changing the cluster.</summary>
-    Task<PlanView> PlanAsync(ClusterDocument document, DocumentSource source, CancellationToken cancellationToken);
+    Task<PlanView> PlanAsync(ClusterManifest manifest, ManifestRevision source, CancellationToken cancellationToken);
 
     /// <summary>
     /// Returns one recovery plan for each member, node or zone that the live cluster could lose. The result is empty if this workload type
@@ -68,13 +72,13 @@ public interface IClusterDomain
     /// </summary>
     Task<ImmutableArray<PlanView>> PlanAfterLossAsync(
         Loss loss,
-        ClusterDocument document,
-        DocumentSource source,
+        ClusterManifest manifest,
+        ManifestRevision source,
         CancellationToken cancellationToken
     ) => Task.FromResult(ImmutableArray<PlanView>.Empty);
 
-    async Task<string> ExplainAsync(ClusterDocument document, DocumentSource source, CancellationToken cancellationToken) =>
-        (await PlanAsync(document, source, cancellationToken)).Text;
+    async Task<string> ExplainAsync(ClusterManifest manifest, ManifestRevision source, CancellationToken cancellationToken) =>
+        (await PlanAsync(manifest, source, cancellationToken)).Text;
 
     /// <summary>
     /// Returns the same explanation as <see cref="ExplainAsync"/>, based on the cluster's last reconcile pass. Returns null if no pass is
@@ -109,14 +113,14 @@ public interface IClusterControl
     /// wins.
     /// </summary>
     /// <returns>False if a reconcile pass has already processed the same manifest. In that case, no new pass is requested.</returns>
-    bool SetDesired(ClusterDocument document, DocumentSource source);
+    bool SetDesired(ClusterManifest manifest, ManifestRevision source);
 
     /// <summary>Continues to reconcile the cluster with its last valid manifest, because the current manifest is unusable.</summary>
     /// <param name="source">
-    /// The revision that contains the unusable manifest. <see cref="DocumentSource.HoldReason"/> contains the reason.
+    /// The revision that contains the unusable manifest. <see cref="ManifestRevision.HoldReason"/> contains the reason.
     /// </param>
     /// <returns>False if no valid manifest is known, in which case the cluster cannot be reconciled.</returns>
-    bool KeepAccepted(DocumentSource source);
+    bool KeepAccepted(ManifestRevision source);
 
     /// <summary>
     /// Runs reconcile passes until canceled. On cancellation, a running step normally finishes first. However, a step that defines its own
@@ -130,7 +134,7 @@ public interface IClusterControl
 /// </summary>
 /// <param name="Commit">The last commit that changed the manifest.</param>
 /// <param name="Mode">The drift mode to use if the manifest does not specify one.</param>
-public sealed record DocumentSource(string Repository, string Commit, DriftMode Mode = DriftMode.Correct)
+public sealed record ManifestRevision(string Repository, string Commit, DriftMode Mode = DriftMode.Correct)
 {
     private static readonly Func<ClusterReport?> NoReport = () => null;
 
@@ -150,7 +154,7 @@ public sealed record DocumentSource(string Repository, string Commit, DriftMode 
     /// The policy that restricts the repository's manifests. The policy also applies when the operator reads the last accepted manifest
     /// from Kubernetes.
     /// </summary>
-    public DocumentPolicy Policy { get; init; } = DocumentPolicy.Everything;
+    public ManifestPolicy Policy { get; init; } = ManifestPolicy.Everything;
 
     /// <summary>The plan that reviewers saw for this change. Null if the change was not reviewed.</summary>
     public ReviewedPlan? Reviewed { get; init; }
@@ -184,7 +188,7 @@ public sealed record DocumentSource(string Repository, string Commit, DriftMode 
     /// A copy of this source that is suitable for comparison. The copy omits the fields that change whenever the operator writes the
     /// cluster's status, because no decision depends on those fields.
     /// </summary>
-    internal DocumentSource DecisionInputs =>
+    internal ManifestRevision DecisionInputs =>
         this with
         {
             ReadStoredReport = NoReport,
@@ -192,7 +196,7 @@ public sealed record DocumentSource(string Repository, string Commit, DriftMode 
         };
 
     /// <summary>Returns true if the planner would make the same decisions for both sources. Collections are compared by content.</summary>
-    internal bool LeadsToSameDecisions(DocumentSource other) =>
+    internal bool LeadsToSameDecisions(ManifestRevision other) =>
         DecisionInputs == other.DecisionInputs with { Approvals = Approvals, ResourceCommits = ResourceCommits }
         && Approvals.SequenceEqual(other.Approvals)
         && ResourceCommits.Count == other.ResourceCommits.Count
@@ -214,7 +218,7 @@ public sealed record RecordedClusterStatus(string Uid, string? NextMember)
 public sealed record PlanView(PlanForecast Forecast, string Text, string Markdown, string Json)
 {
     /// <summary>Renders a plan. If the source has a note and the plan has steps, the note is added to the plan's assumptions.</summary>
-    public static PlanView Create(PlanForecast plan, DocumentSource source)
+    public static PlanView Create(PlanForecast plan, ManifestRevision source)
     {
         var annotatedPlan = source.Note is { } note && !plan.Steps.IsEmpty ? plan with { Assumptions = plan.Assumptions.Add(note) } : plan;
         return new(annotatedPlan, PlanText.Write(annotatedPlan), PlanMarkdown.Write(annotatedPlan), PlanJson.Write(annotatedPlan));

@@ -14,13 +14,13 @@ public interface IDomainModule
     /// The manifest kinds that this module reads. A manifest of the first kind in the list always defines a cluster. Manifests of the other
     /// kinds may also define clusters.
     /// </summary>
-    ImmutableArray<DocumentKind> Kinds { get; }
+    ImmutableArray<ManifestKind> Kinds { get; }
 
     /// <summary>
     /// The custom resource kinds of other operators that this module can also read. The module reads such a kind only if the repository's
     /// configuration lists the kind's API group.
     /// </summary>
-    ImmutableArray<DocumentKind> ForeignKinds => [];
+    ImmutableArray<ManifestKind> ForeignKinds => [];
 
     /// <summary>This module's section of the operator's configuration, or null if the module has no options.</summary>
     DomainOptions? Options => null;
@@ -42,18 +42,18 @@ public interface IDomainModule
     IEnumerable<Command> CreateCommands(ProgramAccess program) => [];
 
     /// <summary>The template for new manifests, or null if this module has no template.</summary>
-    DocumentTemplate? Template => null;
+    ManifestTemplate? Template => null;
 
     /// <summary>The component that explains manifests without a live cluster. Null if this module has no such component.</summary>
-    IDocumentExplainer? Explainer => null;
+    IManifestExplainer? Explainer => null;
 
     /// <summary>The check that validates manifests with an external tool, such as promtool. Null if this module has no such tool.</summary>
-    IDocumentCheck? Check => null;
+    IManifestCheck? Check => null;
 
     /// <summary>
     /// Creates the object that manages all clusters of one kind. If the module is enabled, this method is called once for each manifest
     /// kind that defines clusters.
     /// </summary>
     /// <param name="clusterKind">The kind of cluster to manage, which is one of <see cref="Kinds"/>.</param>
-    IClusterDomain CreateDomain(DocumentKind clusterKind, DomainServices services);
+    IClusterDomain CreateDomain(ManifestKind clusterKind, DomainServices services);
 }

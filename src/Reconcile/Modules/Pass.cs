@@ -12,7 +12,7 @@ internal sealed record Pass<TDesired, TLive, TStep>(PassTarget<TDesired> Target,
     /// <summary>The live state exactly as observed, without the policy violations that are added later in the reconcile pass.</summary>
     public required TLive Observed { get; init; }
 
-    /// <summary>The step that <c>IAdmission</c> or the repository's policy postponed, or null if no step was postponed.</summary>
+    /// <summary>The step that <c>IChangeControl</c> or the repository's policy postponed, or null if no step was postponed.</summary>
     public TStep? PostponedStep { get; init; }
 
     /// <summary>The reason why the restart gate stopped the planner's step, or null. The planner and its plans do not know it.</summary>

@@ -18,7 +18,7 @@ internal sealed class PassExplainer<TDesired, TLive, TStep>(ClusterDomain<TDesir
         return postponedNote.Length + pendingNote.Length > 0 ? $"{text.TrimEnd('\n')}{postponedNote}{pendingNote}\n" : text;
     }
 
-    public PlanView Plan(PassTarget<TDesired> target, Pass<TDesired, TLive, TStep> lastPass, DocumentSource source)
+    public PlanView Plan(PassTarget<TDesired> target, Pass<TDesired, TLive, TStep> lastPass, ManifestRevision source)
     {
         var plan = domain.PlanWithNote(target.Desired, lastPass.Live);
         if (target.HoldReason is { } hold)

@@ -25,7 +25,7 @@ internal sealed class PassTarget<TDesired>(TDesired desired, Blocker? holdReason
     /// <summary>
     /// The repository's policy, against which each step is checked. Set only if the manifest was read from Kubernetes instead of Git.
     /// </summary>
-    public DocumentPolicy? Policy { get; init; }
+    public ManifestPolicy? Policy { get; init; }
 
     /// <summary>Returns the target for a spec that was read from Kubernetes. An unchanged spec keeps the same target.</summary>
     public PassTarget<TDesired> WithResolvedSpec(TDesired resolvedDesired, Blocker? rejection)

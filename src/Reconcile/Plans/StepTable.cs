@@ -1,5 +1,5 @@
 using System.Text;
-using static GitOpsOperator.Reconcile.Plans.MarkdownText;
+using static GitOpsOperator.Specs.MarkdownText;
 
 namespace GitOpsOperator.Reconcile.Plans;
 

@@ -297,7 +297,7 @@ public sealed record ClusterReport
             return report with { Blocker = Blocker with { Approval = Blocker.Approval ?? hold.Approval } };
         }
 
-        if (hold.RefusesDocument || hold.Kind == ReconcileBlockers.DocumentUnread)
+        if (hold.RefusesManifest || hold.Kind == ReconcileBlockers.ManifestUnread)
         {
             return report;
         }
@@ -314,7 +314,7 @@ public sealed record ClusterReport
 
     /// <summary>If the newest manifest was rejected, returns the report with an <c>Accepted</c> condition that states the reason.</summary>
     private ClusterReport WithRefusal(Blocker blocker) =>
-        blocker.RefusesDocument
+        blocker.RefusesManifest
             ? this with
             {
                 Conditions =

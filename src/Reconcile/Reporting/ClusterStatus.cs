@@ -61,7 +61,7 @@ internal sealed class ClusterStatus(ClusterKey cluster, Action<ClusterEvent> not
     /// <param name="hold">The reason why the newest manifest is not active, or null if it is active.</param>
     public void RecordRefusal(Blocker? hold)
     {
-        if (hold is { RefusesDocument: true } && hold != _refusal)
+        if (hold is { RefusesManifest: true } && hold != _refusal)
         {
             var text = $"manifest rejected: {hold.Reason}. {hold.Remediation}";
             _history.Add(new(cluster, ClusterEventKind.DocumentRefused, ConditionReason.FromRule(hold.Rule), text));

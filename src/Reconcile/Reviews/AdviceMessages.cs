@@ -1,5 +1,5 @@
 using GitOpsOperator.Reconcile.Plans;
-using static GitOpsOperator.Reconcile.Plans.MarkdownText;
+using static GitOpsOperator.Specs.MarkdownText;
 
 namespace GitOpsOperator.Reconcile.Reviews;
 

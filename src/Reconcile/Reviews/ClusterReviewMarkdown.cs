@@ -2,7 +2,7 @@ using System.Text;
 using GitOpsOperator.Drift.Comparison;
 using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Reconcile.Steps;
-using static GitOpsOperator.Reconcile.Plans.MarkdownText;
+using static GitOpsOperator.Specs.MarkdownText;
 
 namespace GitOpsOperator.Reconcile.Reviews;
 
@@ -69,8 +69,8 @@ internal static class ClusterReviewMarkdown
     private static string DescribeChange(ClusterReview review) =>
         review switch
         {
-            { Change: DocumentChange.Added } => "new cluster",
-            { Change: DocumentChange.Removed } => "removed from Git",
+            { Change: ManifestChangeKind.Added } => "new cluster",
+            { Change: ManifestChangeKind.Removed } => "removed from Git",
             { Fields.Length: > 0 and <= MaxNamed } => string.Join(
                 ", ",
                 review.Fields.Select(field =>
@@ -83,7 +83,7 @@ internal static class ClusterReviewMarkdown
     private static string Summarize(ClusterReview review) =>
         review switch
         {
-            { Change: DocumentChange.Removed } => "removed from Git",
+            { Change: ManifestChangeKind.Removed } => "removed from Git",
             { Skipped.IsEmpty: false } => ReviewMessages.DescribeSkipped(review.Skipped.Length),
             { Error: not null } => "cannot compute the plan",
             { Plan: { } plan } => PlanText.FormatSummary(plan),
@@ -113,7 +113,7 @@ internal static class ClusterReviewMarkdown
     }
 
     private static bool FitsInRow(ClusterReview review) =>
-        review.Change == DocumentChange.Changed
+        review.Change == ManifestChangeKind.Changed
         && review.Fields.Length <= MaxNamed
         && review.Fields.All(field => (field.OldValue ?? "").Length <= 40 && (field.NewValue ?? "").Length <= 40);
 

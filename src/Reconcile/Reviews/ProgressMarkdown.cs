@@ -1,7 +1,7 @@
 using System.Text;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Plans;
-using static GitOpsOperator.Reconcile.Plans.MarkdownText;
+using static GitOpsOperator.Specs.MarkdownText;
 
 namespace GitOpsOperator.Reconcile.Reviews;
 

@@ -22,7 +22,7 @@ public static class ProposalBlockers
     /// mistake and makes no changes.
     /// </summary>
     /// <remarks>Keep at least one manifest in the folder.</remarks>
-    public static readonly BlockerRule NoDocuments = new("no-documents");
+    public static readonly BlockerRule NoManifests = new("no-documents");
 
     /// <summary>Kustomize cannot build the result of the merge.</summary>
     /// <remarks>Fix the file named in the error, and push again.</remarks>

@@ -1,8 +1,8 @@
 using GitOpsOperator.Drift.Comparison;
+using GitOpsOperator.Preview;
 using GitOpsOperator.Reconcile.Commands;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Plans;
-using GitOpsOperator.Reconcile.Preview;
 using GitOpsOperator.Reconcile.Steps;
 
 namespace GitOpsOperator.Reconcile.Reviews;
@@ -90,7 +90,7 @@ public sealed record ReviewBlocker(Blocker Cause, ImmutableArray<string> Paths)
 /// <param name="Error">The error that prevented reviewing the cluster, or null if no error occurred.</param>
 public sealed record ClusterReview(
     ClusterKey Cluster,
-    DocumentChange Change,
+    ManifestChangeKind Change,
     ImmutableArray<FieldChange> Fields,
     PlanForecast? Plan = null,
     string? Error = null
@@ -112,7 +112,7 @@ public sealed record ClusterReview(
     public ReviewVerdict Verdict =>
         this switch
         {
-            { Change: DocumentChange.Removed } => ReviewVerdict.LetsGo,
+            { Change: ManifestChangeKind.Removed } => ReviewVerdict.LetsGo,
             { Skipped.IsEmpty: false } or { IsForbidden: true } => ReviewVerdict.Refused,
             { Error: not null } or { Plan.Verdict: PlanVerdict.Unknown } => ReviewVerdict.Unknown,
             { Plan: null } => ReviewVerdict.Unplanned,
@@ -132,7 +132,7 @@ public sealed record ClusterReview(
     public bool NeedsApproval => Plan?.Stop?.Approval is not null;
 }
 
-public enum DocumentChange
+public enum ManifestChangeKind
 {
     Added,
     Changed,

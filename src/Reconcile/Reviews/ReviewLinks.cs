@@ -1,5 +1,3 @@
-using GitOpsOperator.Reconcile.Plans;
-
 namespace GitOpsOperator.Reconcile.Reviews;
 
 /// <param name="File">Returns the URL of a line in the reviewed commit, or null if no URL is available.</param>

@@ -1,7 +1,7 @@
 using System.Text;
+using GitOpsOperator.Preview;
 using GitOpsOperator.Reconcile.Plans;
-using GitOpsOperator.Reconcile.Preview;
-using static GitOpsOperator.Reconcile.Plans.MarkdownText;
+using static GitOpsOperator.Specs.MarkdownText;
 
 namespace GitOpsOperator.Reconcile.Reviews;
 

@@ -30,9 +30,9 @@ public static class ConfigParser
     private static string Describe(Finding error) =>
         error.Rule switch
         {
-            var rule when rule == DocumentRules.TooManyNodes.Id => $"has more than {Limits.NodesPerDocument} keys and values",
-            var rule when rule == DocumentRules.TooDeep.Id => $"has more than {Limits.Depth} levels of nesting",
-            var rule when rule == DocumentRules.YamlKey.Id => "has a key that is not a string",
+            var rule when rule == ManifestRules.TooManyNodes.Id => $"has more than {Limits.NodesPerDocument} keys and values",
+            var rule when rule == ManifestRules.TooDeep.Id => $"has more than {Limits.Depth} levels of nesting",
+            var rule when rule == ManifestRules.YamlKey.Id => "has a key that is not a string",
             _ => $"is not valid YAML (line {error.Location.Line}, column {error.Location.Column})",
         };
 

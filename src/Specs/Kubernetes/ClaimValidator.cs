@@ -85,7 +85,7 @@ internal static class ClaimValidator
                     "labels",
                     key,
                     $"invalid label {DisplayText.Quote(key.Text)}. Limit the name and value to 63 letters, digits, '-', '_' and '.' each",
-                    DocumentRules.FieldValue
+                    ManifestRules.FieldValue
                 );
             }
         }
@@ -97,7 +97,7 @@ internal static class ClaimValidator
                 "annotations",
                 key,
                 $"invalid annotation key {DisplayText.Quote(key.Text)}. Use a key such as example.com/team",
-                DocumentRules.FieldValue
+                ManifestRules.FieldValue
             );
         }
     }

@@ -8,21 +8,21 @@ public static class PossibleSelection
 {
     /// <param name="selector">The label selector for resources. An absent selector matches no resources.</param>
     /// <param name="namespaces">The label selector for namespaces. An absent selector matches only <paramref name="ownNamespace"/>.</param>
-    public static bool Includes(SpecNode selector, SpecNode namespaces, string ownNamespace, ClusterDocument document)
+    public static bool Includes(SpecNode selector, SpecNode namespaces, string ownNamespace, ClusterManifest manifest)
     {
-        if (!selector.Exists || new LabelSelector(selector).FindMismatch(document.Labels) is not null)
+        if (!selector.Exists || new LabelSelector(selector).FindMismatch(manifest.Labels) is not null)
         {
             return false;
         }
 
         if (!namespaces.Exists)
         {
-            return document.Key.Namespace == ownNamespace;
+            return manifest.Key.Namespace == ownNamespace;
         }
 
         var namespaceSelector = new LabelSelector(namespaces);
         return !NamespaceLabels.UsesOnlyName(namespaceSelector)
-            || namespaceSelector.FindMismatch(NamespaceLabels.GetBuiltIn(document.Key.Namespace)) is null;
+            || namespaceSelector.FindMismatch(NamespaceLabels.GetBuiltIn(manifest.Key.Namespace)) is null;
     }
 
     /// <summary>
@@ -32,7 +32,7 @@ public static class PossibleSelection
     /// <param name="resources">The selected resources, keyed by kind and name, such as <c>PrometheusRule monitoring/main</c>.</param>
     public static ImmutableSortedDictionary<string, string> MergeFields(
         ImmutableSortedDictionary<string, string> ownFields,
-        IEnumerable<KeyValuePair<string, ClusterDocument>> resources
+        IEnumerable<KeyValuePair<string, ClusterManifest>> resources
     )
     {
         var resourceFields =

@@ -57,7 +57,7 @@ public static class ResourcesReader
                 if (!IsResource(name))
                 {
                     var message = $"unknown container resource. {DisplayText.AsSentence(NearestName.FormatHint(name, StandardResources))}";
-                    list.Findings.AddError(list.GetLocation(name), list.GetPath(name), message, DocumentRules.ResourceName);
+                    list.Findings.AddError(list.GetLocation(name), list.GetPath(name), message, ManifestRules.ResourceName);
                 }
                 else if (ReadQuantity(list, name, isBytes: name is "memory" or "ephemeral-storage", zeroAllowed: true) is { } quantity)
                 {

@@ -112,7 +112,7 @@ internal static class SchedulingValidator
                 field,
                 key,
                 $"invalid label key {DisplayText.Quote(key.GetText()!)}. Use a key such as disk or example.com/disk",
-                DocumentRules.FieldValue
+                ManifestRules.FieldValue
             ));
 
     private static IEnumerable<StructureError> ValidateValues(string field, IEnumerable<YamlNode> values) =>
@@ -123,7 +123,7 @@ internal static class SchedulingValidator
                 value,
                 $"invalid label value {DisplayText.Quote(value.GetText()!)}. Use at most 63 letters, digits, '-', '_' and '.', "
                     + "starting and ending with a letter or digit",
-                DocumentRules.FieldValue
+                ManifestRules.FieldValue
             ));
 
     private static List<YamlNode> GetItems(YamlNode? list) => (list as YamlSequence)?.Items ?? [];
@@ -162,7 +162,7 @@ internal static class SchedulingValidator
                 "except",
                 item,
                 $"{DisplayText.Quote(item.GetText()!)} must be a strict subset of {cidr}",
-                DocumentRules.FieldValue
+                ManifestRules.FieldValue
             ));
     }
 
@@ -189,7 +189,7 @@ internal static class SchedulingValidator
                 "mismatchLabelKeys",
                 key,
                 $"{DisplayText.Quote(key.GetText()!)} is also in matchLabelKeys. Remove the key from one of the two lists",
-                DocumentRules.FieldValue
+                ManifestRules.FieldValue
             ));
         return fields.SelectMany(field => ValidateKeys(field, GetItems(term[field]))).Concat(contradictions);
     }

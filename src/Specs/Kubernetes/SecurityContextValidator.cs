@@ -79,7 +79,7 @@ internal static partial class SecurityContextValidator
                 "supplementalGroups",
                 group,
                 $"invalid group ID {group.GetText()}. Use a value from 0 to {int.MaxValue}",
-                DocumentRules.FieldValue
+                ManifestRules.FieldValue
             ));
 
     private static IEnumerable<StructureError> ValidateSysctls(YamlMapping context)
@@ -96,12 +96,12 @@ internal static partial class SecurityContextValidator
             if (name.Length > 253 || !SysctlNameRegex().IsMatch(name))
             {
                 var message = $"invalid sysctl name {DisplayText.Quote(name)}. Use a name such as net.core.somaxconn";
-                yield return new("sysctls", sysctl, message, DocumentRules.FieldValue);
+                yield return new("sysctls", sysctl, message, ManifestRules.FieldValue);
             }
             else if (!names.Add(name))
             {
                 var message = $"duplicate sysctl {DisplayText.Quote(name)}. Remove one of the entries";
-                yield return new("sysctls", sysctl, message, DocumentRules.FieldValue);
+                yield return new("sysctls", sysctl, message, ManifestRules.FieldValue);
             }
         }
     }

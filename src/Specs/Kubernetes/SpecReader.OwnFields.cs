@@ -32,7 +32,7 @@ public sealed partial class SpecReader
 
             if (!values.TryGetValue(field.Name, out var value))
             {
-                value = BuildNode(json => WriteOwnField(json, spec, field, DocumentRules.FieldValue));
+                value = BuildNode(json => WriteOwnField(json, spec, field, ManifestRules.FieldValue));
                 values.Add(field.Name, value);
             }
 
@@ -109,7 +109,7 @@ public sealed partial class SpecReader
         {
             // The usual message quotes the value, which would copy a password into logs and the status.
             var advice = DisplayText.AsSentence(field.Advice);
-            fields.AddError(field.Name, $"wrong type: a secret value must not be stored in Git. {advice}", DocumentRules.WrongType);
+            fields.AddError(field.Name, $"wrong type: a secret value must not be stored in Git. {advice}", ManifestRules.WrongType);
             json.WriteNullValue();
             return;
         }

@@ -90,7 +90,7 @@ public sealed partial class SpecReader(
             else if (field is { IsRequired: true, Default: null } && mapping[field.Name] is not YamlRefused)
             {
                 var fieldPath = FindingList.JoinPath(path, field.Name);
-                findings.AddError(mapping.Location, fieldPath, "missing required field", DocumentRules.MissingField);
+                findings.AddError(mapping.Location, fieldPath, "missing required field", ManifestRules.MissingField);
             }
         }
     }
@@ -194,7 +194,7 @@ public sealed partial class SpecReader(
         foreach (var (index, entry, key) in KeyedLists.FindDuplicates(list, path))
         {
             var message = $"an earlier entry has the same {key}. Remove one of the two entries";
-            findings.AddError(entry.Location, $"{path}[{index}]", message, DocumentRules.FieldValue);
+            findings.AddError(entry.Location, $"{path}[{index}]", message, ManifestRules.FieldValue);
         }
     }
 
@@ -251,7 +251,7 @@ public sealed partial class SpecReader(
         }
 
         var message = $"invalid value {DisplayText.Quote(text)}. {DisplayText.AsSentence(advice)}";
-        findings.AddValueError(scalar, scalar.Location, path, message, DocumentRules.FieldValue);
+        findings.AddValueError(scalar, scalar.Location, path, message, ManifestRules.FieldValue);
         return false;
     }
 

@@ -12,8 +12,8 @@ internal readonly record struct StructureError(string Field, YamlNode Node, stri
     public string? Parent { get; init; }
 
     public static StructureError ForValue(YamlMapping structure, string field, string message) =>
-        new(field, structure[field] ?? structure, message, DocumentRules.FieldValue);
+        new(field, structure[field] ?? structure, message, ManifestRules.FieldValue);
 
     public static StructureError ForMissing(YamlMapping structure, string field, string message) =>
-        new(field, structure[field] ?? structure, $"missing required field. {DisplayText.AsSentence(message)}", DocumentRules.MissingField);
+        new(field, structure[field] ?? structure, $"missing required field. {DisplayText.AsSentence(message)}", ManifestRules.MissingField);
 }

@@ -85,7 +85,7 @@ internal static partial class VolumeDriverValidator
                 option.Key,
                 $"invalid option "
                     + $"{DisplayText.Quote(option.Key.Text)}: the prefixes kubernetes.io and k8s.io are reserved. Remove the option",
-                DocumentRules.FieldValue
+                ManifestRules.FieldValue
             ));
 
     private static IEnumerable<StructureError> ValidateFlocker(YamlMapping volume)

@@ -60,7 +60,7 @@ internal static partial class VolumeFileValidator
             if (file["path"].GetText() is { Length: > 0 } path && !paths.Add(path))
             {
                 var message = $"duplicate file path {DisplayText.Quote(path)}. Use a different path for each item";
-                yield return new("sources", file, message, DocumentRules.FieldValue);
+                yield return new("sources", file, message, ManifestRules.FieldValue);
             }
         }
     }

@@ -12,7 +12,7 @@ internal static class DeliverySemantics
         ("kustomize.toolkit.fluxcd.io/reconcile", "disabled", "Flux"),
     ];
 
-    public static IEnumerable<Finding> WarnOfSkipAnnotations(ClusterDocument manifest) =>
+    public static IEnumerable<Finding> WarnOfSkipAnnotations(ClusterManifest manifest) =>
         from annotation in SkipAnnotations
         where annotation.Value.Equals(manifest.Annotations.GetValueOrDefault(annotation.Name), StringComparison.OrdinalIgnoreCase)
         let message = $"{annotation.Name}: {annotation.Value} stops {annotation.Tool}, but the operator still applies the manifest. "
@@ -22,7 +22,7 @@ internal static class DeliverySemantics
             manifest.Location,
             "metadata.annotations",
             message,
-            DocumentRules.Annotation.Id,
+            ManifestRules.Annotation.Id,
             manifest.Key
         )
         {
@@ -47,7 +47,7 @@ internal static class DeliverySemantics
             foreach (var (index, _, source) in application)
             {
                 contents[index] = RemoveOverridden(contents[index], lastDefinitions, FindUnreadableOverride);
-                if (contents[index].Findings.Any(finding => finding.IsOfUnknownDocument))
+                if (contents[index].Findings.Any(finding => finding.IsOfUnknownManifest))
                 {
                     laterUnreadable.Add((files[index], source.Index));
                 }
@@ -73,28 +73,28 @@ internal static class DeliverySemantics
     )
     {
         var findings = content.Findings.RemoveAll(finding => finding.Subject is { } key && lastDefinitions.ContainsKey(key));
-        var documents = content.Documents;
-        foreach (var document in content.Documents.Where(document => document is { Key: not null, IsRequest: false }).Reverse())
+        var manifests = content.Manifests;
+        foreach (var manifest in content.Manifests.Where(manifest => manifest is { Key: not null, IsRequest: false }).Reverse())
         {
-            var key = document.Key!.Value;
-            if (!lastDefinitions.TryAdd(key, document.Location))
+            var key = manifest.Key!.Value;
+            if (!lastDefinitions.TryAdd(key, manifest.Location))
             {
                 var message = $"{key} is overridden by {lastDefinitions[key]}, because Argo CD uses an Application's last definition";
-                documents = documents.Remove(document);
+                manifests = manifests.Remove(manifest);
                 findings = findings.Add(
-                    new(FindingSeverity.Warning, document.Location, "", message, DocumentRules.DefinedTwice.Id, key) { Cause = "" }
+                    new(FindingSeverity.Warning, manifest.Location, "", message, ManifestRules.DefinedTwice.Id, key) { Cause = "" }
                 );
             }
             else if (findUnreadableOverride(key) is { } unreadablePath)
             {
                 var message = $"cannot check whether {unreadablePath} overrides {key}. Correct that file";
-                findings = findings.Add(new(FindingSeverity.Error, document.Location, "", message, DocumentRules.DefinedTwice.Id, key));
+                findings = findings.Add(new(FindingSeverity.Error, manifest.Location, "", message, ManifestRules.DefinedTwice.Id, key));
             }
         }
 
         return content with
         {
-            Documents = documents,
+            Manifests = manifests,
             Findings = findings,
         };
     }

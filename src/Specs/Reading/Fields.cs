@@ -35,7 +35,7 @@ public class Fields(YamlMapping mapping, string path, FindingList findings)
             GetLocation(name),
             GetPath(name),
             $"missing required field. {DisplayText.AsSentence(advice)}",
-            DocumentRules.MissingField
+            ManifestRules.MissingField
         );
 
     public BigInteger? ReadInteger(string name, string advice)
@@ -74,7 +74,7 @@ public class Fields(YamlMapping mapping, string path, FindingList findings)
         switch (node)
         {
             case YamlScalar { Type: ScalarType.Null }:
-                findings.AddError(node.Location, field, $"missing value. {DisplayText.AsSentence(advice)}", DocumentRules.WrongType);
+                findings.AddError(node.Location, field, $"missing value. {DisplayText.AsSentence(advice)}", ManifestRules.WrongType);
                 return null;
             case YamlScalar scalar:
                 return findings.ReadText(scalar, field, $"{advice}. To specify a string, put the value in quotes");
@@ -107,7 +107,7 @@ public class Fields(YamlMapping mapping, string path, FindingList findings)
         if (mapping[name] is YamlScalar { Type: ScalarType.Null })
         {
             var message = $"missing value. {DisplayText.AsSentence(advice)}. Alternatively, remove the line";
-            findings.AddError(GetLocation(name), GetPath(name), message, DocumentRules.WrongType);
+            findings.AddError(GetLocation(name), GetPath(name), message, ManifestRules.WrongType);
         }
 
         return Read<YamlScalar>(name, advice);

@@ -3,7 +3,7 @@ using GitOpsOperator.Specs.Yaml;
 namespace GitOpsOperator.Specs.Reading;
 
 /// <summary>The manifests and findings of one file. The result depends only on the file's path and content.</summary>
-public sealed record FileContent(ImmutableArray<ReadDocument> Documents, ImmutableArray<Finding> Findings)
+public sealed record FileContent(ImmutableArray<ParsedManifest> Manifests, ImmutableArray<Finding> Findings)
 {
     /// <summary>The estimated memory use of the manifests and findings.</summary>
     public long Bytes { get; init; }
@@ -11,16 +11,16 @@ public sealed record FileContent(ImmutableArray<ReadDocument> Documents, Immutab
 
 /// <param name="Key">The cluster that the manifest refers to, or null if the cluster could not be identified.</param>
 /// <param name="Manifest">The parsed manifest, or null if it has an error.</param>
-public sealed record ReadDocument(ClusterKey? Key, SourceLocation Location, ClusterDocument? Manifest)
+public sealed record ParsedManifest(ClusterKey? Key, SourceLocation Location, ClusterManifest? Manifest)
 {
     /// <summary>
-    /// True if the manifest only requests an action for a cluster that another manifest defines (see <see cref="DocumentKind.IsRequest"/>).
+    /// True if the manifest only requests an action for a cluster that another manifest defines (see <see cref="ManifestKind.IsRequest"/>).
     /// The two manifests can have the same <c>Key</c>.
     /// </summary>
     public bool IsRequest { get; init; }
 }
 
-public sealed class FileReader(ImmutableArray<DocumentKind> kinds, ReadingLimits limits)
+public sealed class FileReader(ImmutableArray<ManifestKind> kinds, ReadingLimits limits)
 {
     /// <summary>The start of a Git LFS pointer file (https://github.com/git-lfs/git-lfs/blob/main/docs/spec.md).</summary>
     private const string LargeFilePointer = "version https://git-lfs.github.com/spec/";
@@ -29,9 +29,9 @@ public sealed class FileReader(ImmutableArray<DocumentKind> kinds, ReadingLimits
     private static ReadOnlySpan<byte> GitCryptHeader => "\0GITCRYPT\0"u8;
 
     /// <summary>Violations of these rules are not reported for the documents of other tools.</summary>
-    private static readonly string[] LimitRuleIds = [DocumentRules.TooDeep.Id, DocumentRules.TooManyNodes.Id];
+    private static readonly string[] LimitRuleIds = [ManifestRules.TooDeep.Id, ManifestRules.TooManyNodes.Id];
 
-    private readonly DocumentRecognizer _recognizer = new(kinds);
+    private readonly ManifestRecognizer _recognizer = new(kinds);
     private readonly ManifestFilter _filter = new(kinds);
 
     /// <param name="trackMemory">
@@ -48,7 +48,7 @@ public sealed class FileReader(ImmutableArray<DocumentKind> kinds, ReadingLimits
             return RejectFile(
                 new(DisplayText.Shorten(file.Path), 1, 1),
                 "the file path contains invisible characters. Rename the file",
-                DocumentRules.FileName
+                ManifestRules.FileName
             );
         }
 
@@ -59,7 +59,7 @@ public sealed class FileReader(ImmutableArray<DocumentKind> kinds, ReadingLimits
                 start,
                 $"the file size is {file.Content.Length} bytes, but the limit is {limits.FileBytes}. Split the file, "
                     + "or move it out of the watched folder",
-                DocumentRules.FileSize
+                ManifestRules.FileSize
             );
         }
 
@@ -69,7 +69,7 @@ public sealed class FileReader(ImmutableArray<DocumentKind> kinds, ReadingLimits
                 start,
                 "the file is encrypted with git-crypt, and the operator cannot decrypt it. Store manifests unencrypted, "
                     + "or add the file to .gitopsignore",
-                DocumentRules.Encrypted
+                ManifestRules.Encrypted
             );
         }
 
@@ -85,7 +85,7 @@ public sealed class FileReader(ImmutableArray<DocumentKind> kinds, ReadingLimits
             return RejectFile(
                 YamlText.GetLocation(file.Path, file.Content.Span, badOffset),
                 $"invalid UTF-8 at {position}. Save the file as UTF-8",
-                DocumentRules.NotUtf8
+                ManifestRules.NotUtf8
             );
         }
 
@@ -95,7 +95,7 @@ public sealed class FileReader(ImmutableArray<DocumentKind> kinds, ReadingLimits
                 start,
                 "the file is a Git LFS pointer, and the operator does not download LFS objects. "
                     + "Store manifests directly in Git (run git lfs untrack, then commit the file again)",
-                DocumentRules.LargeFilePointer
+                ManifestRules.LargeFilePointer
             );
         }
 
@@ -109,17 +109,17 @@ public sealed class FileReader(ImmutableArray<DocumentKind> kinds, ReadingLimits
         if (count > limits.DocumentsPerFile)
         {
             var message = $"the file contains {count} manifests, but the limit is {limits.DocumentsPerFile}. Split the file";
-            return RejectFile(start, message, DocumentRules.TooManyDocuments);
+            return RejectFile(start, message, ManifestRules.TooManyDocuments);
         }
 
-        return ReadDocuments(file, text, trackMemory);
+        return ReadManifests(file, text, trackMemory);
     }
 
-    private FileContent ReadDocuments(SourceFile file, string text, Action<long>? trackMemory)
+    private FileContent ReadManifests(SourceFile file, string text, Action<long>? trackMemory)
     {
-        var documents = ImmutableArray.CreateBuilder<ReadDocument>();
+        var documents = ImmutableArray.CreateBuilder<ParsedManifest>();
         var findings = ImmutableArray.CreateBuilder<Finding>();
-        var interpreter = new DocumentInterpreter(kinds, _recognizer, limits.DocumentsPerFile, file.Rendering);
+        var interpreter = new ManifestInterpreter(kinds, _recognizer, limits.DocumentsPerFile, file.Rendering);
         var bytes = 0L;
         foreach (var part in DocumentSplitter.Split(text))
         {
@@ -145,15 +145,15 @@ public sealed class FileReader(ImmutableArray<DocumentKind> kinds, ReadingLimits
             }
             else if (!isEmpty || yaml.Findings.HasErrors)
             {
-                foreach (var (document, documentFindings) in interpreter.Read(yaml, new(file.Path, part.FirstLine, 1), file.BlobId))
+                foreach (var (manifest, documentFindings) in interpreter.Read(yaml, new(file.Path, part.FirstLine, 1), file.BlobId))
                 {
-                    documents.Add(document);
-                    findings.AddRange(documentFindings.ListFindings(document.Key, limits.FindingsPerDocument));
+                    documents.Add(manifest);
+                    findings.AddRange(documentFindings.ListFindings(manifest.Key, limits.FindingsPerDocument));
                 }
             }
 
             // An invalid manifest is discarded, so only its findings use memory.
-            var hasValidManifest = documents.Skip(firstDocument).Any(document => document.Manifest is not null);
+            var hasValidManifest = documents.Skip(firstDocument).Any(manifest => manifest.Manifest is not null);
             var retainedBytes = (hasValidManifest ? size : 0) + findings.Skip(firstFinding).Sum(MemoryEstimate.MeasureFinding);
             trackMemory?.Invoke(retainedBytes);
             bytes += retainedBytes;
@@ -169,7 +169,7 @@ public sealed class FileReader(ImmutableArray<DocumentKind> kinds, ReadingLimits
             "",
             $"the manifest needs {size >> 20} MiB after its YAML aliases are expanded, "
                 + $"but the limit is {limits.MemoryPerDocument >> 20} MiB. Split the manifest",
-            DocumentRules.TooManyNodes.Id
+            ManifestRules.TooManyNodes.Id
         );
 
     private IEnumerable<Finding> ListWarnings(YamlDocument document) =>

@@ -11,13 +11,13 @@ public sealed partial class ManifestFilter
 {
     private static readonly ReadingLimits Limits = new();
 
-    private readonly DocumentRecognizer _recognizer;
+    private readonly ManifestRecognizer _recognizer;
     private readonly ImmutableArray<string> _groups;
     private readonly ImmutableHashSet<string> _kinds;
     private readonly ImmutableHashSet<string> _clusterKinds;
     private readonly ImmutableArray<string> _markers;
 
-    public ManifestFilter(ImmutableArray<DocumentKind> kinds)
+    public ManifestFilter(ImmutableArray<ManifestKind> kinds)
     {
         _recognizer = new(kinds);
         MigratableCharts = [.. kinds.SelectMany(kind => kind.HelmCharts).Distinct()];
@@ -27,7 +27,7 @@ public sealed partial class ManifestFilter
         ];
         _kinds = [.. kinds.Select(kind => kind.Name)];
         _clusterKinds = [.. kinds.Where(kind => kind.DefinesCluster).Select(kind => kind.Name)];
-        _markers = [.. _groups, .. kinds.Where(kind => kind.ApiGroup == DocumentKind.Group).Select(kind => kind.Name)];
+        _markers = [.. _groups, .. kinds.Where(kind => kind.ApiGroup == ManifestKind.Group).Select(kind => kind.Name)];
     }
 
     public ImmutableArray<string> MigratableCharts { get; }
@@ -80,7 +80,7 @@ public sealed partial class ManifestFilter
         && DeclarationRegex()
             .Matches(text)
             .Select(match => match.Groups["value"].Value)
-            .Any(value => _kinds.Contains(value) || _groups.Contains(value) || DocumentRecognizer.IsMisspelledGroup(value));
+            .Any(value => _kinds.Contains(value) || _groups.Contains(value) || ManifestRecognizer.IsMisspelledGroup(value));
 
     [GeneratedRegex("""\b(?:apiVersion|kind)["']?[ \t]*:[ \t]*["']?(?<value>[A-Za-z0-9.-]+)""", RegexOptions.CultureInvariant)]
     private static partial Regex DeclarationRegex();

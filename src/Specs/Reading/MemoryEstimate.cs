@@ -11,7 +11,7 @@ public static class MemoryEstimate
     private const int PerDocument = 1500;
 
     /// <summary>
-    /// The memory overhead of one value in bytes. It covers both the typed spec and the entry in <see cref="ClusterDocument.Fields"/>.
+    /// The memory overhead of one value in bytes. It covers both the typed spec and the entry in <see cref="ClusterManifest.Fields"/>.
     /// </summary>
     private const int PerValue = 220;
 

@@ -18,7 +18,7 @@ public static partial class MetadataReader
     /// Returns the cluster that the manifest refers to, or null if the cluster cannot be identified with certainty. An unidentified
     /// manifest might define any cluster, so callers must not treat missing clusters as removed from Git.
     /// </summary>
-    public static ClusterKey? IdentifyCluster(YamlMapping root, DocumentKind kind)
+    public static ClusterKey? IdentifyCluster(YamlMapping root, ManifestKind kind)
     {
         if (
             root["metadata"] is not YamlMapping metadata
@@ -44,14 +44,14 @@ public static partial class MetadataReader
         return IsUnambiguousText(name) && kind.MetadataStyle.IsValidName(name.Text) ? new(kind.Domain, namespaceName, name.Text) : null;
     }
 
-    public static Metadata? Read(Fields document, DocumentKind kind, string blobId)
+    public static Metadata? Read(Fields manifest, ManifestKind kind, string blobId)
     {
         var style = kind.MetadataStyle;
-        if (document.ReadMapping("metadata", "specify a mapping with a name field") is not { } metadata)
+        if (manifest.ReadMapping("metadata", "specify a mapping with a name field") is not { } metadata)
         {
-            if (!document.Has("metadata"))
+            if (!manifest.Has("metadata"))
             {
-                document.ReportMissing("metadata", $"set metadata.name to the name of the {style.Noun}");
+                manifest.ReportMissing("metadata", $"set metadata.name to the name of the {style.Noun}");
             }
 
             return null;
@@ -65,7 +65,7 @@ public static partial class MetadataReader
         metadata.ReportUnknownFields();
         return name is null || !style.IsValidName(name)
             ? null
-            : new(new(kind.Domain, namespaceName, name), document.Location, blobId, labels, annotations);
+            : new(new(kind.Domain, namespaceName, name), manifest.Location, blobId, labels, annotations);
     }
 
     private static string? ReadName(Fields metadata, MetadataStyle style)
@@ -76,7 +76,7 @@ public static partial class MetadataReader
             metadata.AddError(
                 "name",
                 $"invalid {style.Noun} name {DisplayText.Quote(name)}. {DisplayText.AsSentence(style.NameAdvice)}",
-                DocumentRules.Name
+                ManifestRules.Name
             );
         }
         else if (metadata.Mapping["name"] is null)
@@ -95,7 +95,7 @@ public static partial class MetadataReader
             metadata.AddError(
                 "namespace",
                 $"invalid namespace {DisplayText.Quote(namespaceName)}. {NamespaceAdvice}",
-                DocumentRules.Namespace
+                ManifestRules.Namespace
             );
         }
 
@@ -115,7 +115,7 @@ public static partial class MetadataReader
             metadata.AddError(
                 "annotations",
                 $"the annotations add up to {size} bytes, but the limit is {MaxAnnotationBytes}",
-                DocumentRules.Annotation
+                ManifestRules.Annotation
             );
         }
 
@@ -152,20 +152,20 @@ public static partial class MetadataReader
         }
         else
         {
-            CheckKey(pairs, key, DocumentRules.Annotation);
+            CheckKey(pairs, key, ManifestRules.Annotation);
         }
     }
 
     private static void CheckLabel(Fields labels, YamlScalar key, string value)
     {
-        CheckKey(labels, key, DocumentRules.Label);
+        CheckKey(labels, key, ManifestRules.Label);
         if (!LabelValuePattern().IsMatch(value))
         {
             labels.AddError(
                 key.Text,
                 $"invalid label value {DisplayText.Quote(value)}. Use at most 63 letters, digits, '-', '_' and '.', "
                     + "starting and ending with a letter or digit",
-                DocumentRules.Label
+                ManifestRules.Label
             );
         }
     }
@@ -179,26 +179,26 @@ public static partial class MetadataReader
     {
         switch (key.Text)
         {
-            case ClusterDocument.ApprovalAnnotation or ClusterDocument.TombstoneAnnotation:
+            case ClusterManifest.ApprovalAnnotation or ClusterManifest.TombstoneAnnotation:
                 break;
-            case ClusterDocument.RestartAnnotation:
+            case ClusterManifest.RestartAnnotation:
                 if (RestartTime.Parse(value) is null)
                 {
                     annotations.AddError(
                         key.Text,
                         $"invalid restart time {DisplayText.Quote(value)}. {DisplayText.AsSentence(RestartTime.Advice)}",
-                        DocumentRules.Annotation
+                        ManifestRules.Annotation
                     );
                 }
 
                 break;
-            case ClusterDocument.RolloutPolicyAnnotation:
+            case ClusterManifest.RolloutPolicyAnnotation:
                 if (value is not (nameof(RolloutPolicy.OnChange) or nameof(RolloutPolicy.Always)))
                 {
                     annotations.AddError(
                         key.Text,
                         $"invalid rollout policy {DisplayText.Quote(value)}. Use OnChange or Always",
-                        DocumentRules.Annotation
+                        ManifestRules.Annotation
                     );
                 }
 
@@ -209,13 +209,13 @@ public static partial class MetadataReader
                     annotations.AddError(
                         key.Text,
                         $"invalid value {DisplayText.Quote(value)}. Use {string.Join(" or ", allowed)}",
-                        DocumentRules.Annotation
+                        ManifestRules.Annotation
                     );
                 }
 
                 break;
             default:
-                CheckKey(annotations, key, DocumentRules.Annotation);
+                CheckKey(annotations, key, ManifestRules.Annotation);
                 break;
         }
     }
@@ -228,10 +228,10 @@ public static partial class MetadataReader
                 key.Location,
                 pairs.GetPath(key.Text),
                 $"the prefix {ReservedPrefix} is reserved for the operator. Use a different prefix",
-                DocumentRules.ReservedKey
+                ManifestRules.ReservedKey
             );
         }
-        else if (!QualifiedNamePattern().IsMatch(rule == DocumentRules.Annotation ? ToLowerCase(key.Text) : key.Text))
+        else if (!QualifiedNamePattern().IsMatch(rule == ManifestRules.Annotation ? ToLowerCase(key.Text) : key.Text))
         {
             pairs.Findings.AddError(
                 key.Location,

@@ -17,31 +17,31 @@ internal static class QuantityValidator
     {
         if (!Quantity.TryParse(text, out quantity))
         {
-            return ($"invalid quantity {DisplayText.Quote(text)}. {DisplayText.AsSentence(Advice)}", DocumentRules.QuantityFormat);
+            return ($"invalid quantity {DisplayText.Quote(text)}. {DisplayText.AsSentence(Advice)}", ManifestRules.QuantityFormat);
         }
 
         var isForbiddenZero = !zeroAllowed && !quantity.IsPositive;
         if (quantity < default(Quantity) || isForbiddenZero)
         {
             var range = zeroAllowed ? "zero or greater" : "greater than zero";
-            return ($"{text} is too small. The value must be {range}", DocumentRules.QuantityRange);
+            return ($"{text} is too small. The value must be {range}", ManifestRules.QuantityRange);
         }
 
         if (quantity.Units > long.MaxValue)
         {
-            return ($"{text} is too large for Kubernetes. {DisplayText.AsSentence(Advice)}", DocumentRules.QuantityRange);
+            return ($"{text} is too large for Kubernetes. {DisplayText.AsSentence(Advice)}", ManifestRules.QuantityRange);
         }
 
         if (isBytes && text[^1] is 'm' or 'u' or 'n')
         {
             var intended = text[..^1] + (text[^1] == 'm' ? "Mi" : "Ki");
-            return ($"{text} uses a suffix that means fractions of a byte. Did you mean {intended}?", DocumentRules.QuantityUnit);
+            return ($"{text} uses a suffix that means fractions of a byte. Did you mean {intended}?", ManifestRules.QuantityUnit);
         }
 
         if (isBytes && quantity.IsPositive && quantity < Kibibyte)
         {
             var suggestion = char.IsAsciiDigit(text[^1]) ? $". Did you mean {text}Gi?" : $". {DisplayText.AsSentence(Advice)}";
-            return ($"{text} is probably a typo, because it is less than 1024 bytes{suggestion}", DocumentRules.QuantityUnit);
+            return ($"{text} is probably a typo, because it is less than 1024 bytes{suggestion}", ManifestRules.QuantityUnit);
         }
 
         return null;
@@ -52,7 +52,7 @@ internal static class QuantityValidator
         request > limit
             ? (
                 $"the {resource} request of {request} exceeds the limit of {limit}, " + "so Kubernetes would reject the pod",
-                DocumentRules.RequestAboveLimit
+                ManifestRules.RequestAboveLimit
             )
             : null;
 }

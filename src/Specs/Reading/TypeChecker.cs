@@ -53,7 +53,7 @@ internal static class TypeChecker
         if (node is not YamlRefused)
         {
             var message = $"wrong type: found {node.Description}. {DisplayText.AsSentence(advice)}";
-            findings.AddValueError(node, node.Location, field, message, DocumentRules.WrongType);
+            findings.AddValueError(node, node.Location, field, message, ManifestRules.WrongType);
         }
     }
 
@@ -65,7 +65,7 @@ internal static class TypeChecker
         }
 
         var message = $"the unquoted value {DisplayText.Shorten(scalar.Text)} has different meanings in YAML 1.1 and 1.2";
-        findings.AddError(scalar.Location, field, $"{message}. {DisplayText.AsSentence(advice)}", DocumentRules.AmbiguousValue);
+        findings.AddError(scalar.Location, field, $"{message}. {DisplayText.AsSentence(advice)}", ManifestRules.AmbiguousValue);
         return true;
     }
 
@@ -74,7 +74,7 @@ internal static class TypeChecker
     {
         if (entry.Value is not YamlRefused)
         {
-            findings.Add(severity, entry.Key.Location, field, $"unknown field. {DisplayText.AsSentence(hint)}", DocumentRules.UnknownField);
+            findings.Add(severity, entry.Key.Location, field, $"unknown field. {DisplayText.AsSentence(hint)}", ManifestRules.UnknownField);
         }
     }
 }

@@ -35,7 +35,7 @@ internal static partial class UnresolvedVariables
                     $"unresolved variable {DisplayText.Shorten(variable.Value)} is treated as literal text, because no Flux Kustomization "
                         + "defines it. Replace the variable with its value, "
                         + "or point the operator to the folder that contains the Flux Kustomization",
-                    DocumentRules.UnresolvedVariable
+                    ManifestRules.UnresolvedVariable
                 );
             }
         }

@@ -15,7 +15,7 @@ public sealed class FindingList
     public bool HasErrors => _findings.Exists(finding => finding.Severity == FindingSeverity.Error);
 
     public IEnumerable<string> UnknownFields =>
-        _findings.Where(finding => finding.Rule == DocumentRules.UnknownField.Id).Select(finding => finding.Field);
+        _findings.Where(finding => finding.Rule == ManifestRules.UnknownField.Id).Select(finding => finding.Field);
 
     public void AddError(SourceLocation location, string field, string message, Rule rule) =>
         Add(FindingSeverity.Error, location, field, message, rule);
@@ -33,16 +33,16 @@ public sealed class FindingList
                 location,
                 field,
                 "the value is encrypted with SOPS, and the operator cannot decrypt it. Store the manifest unencrypted",
-                DocumentRules.Encrypted
+                ManifestRules.Encrypted
             );
         }
         else if (Template.Explain(text) is { } template)
         {
             // Skip the template error if the value was already reported as an unresolved Flux variable, because that message has a more
             // specific fix.
-            if (!_findings.Exists(finding => finding.Rule == DocumentRules.UnresolvedVariable.Id && finding.Location == value!.Location))
+            if (!_findings.Exists(finding => finding.Rule == ManifestRules.UnresolvedVariable.Id && finding.Location == value!.Location))
             {
-                AddError(location, field, template, DocumentRules.Template);
+                AddError(location, field, template, ManifestRules.Template);
             }
         }
         else
@@ -115,7 +115,7 @@ public sealed class FindingList
                 _findings[0].Location,
                 "",
                 $"too many findings in this manifest ({_findings.Count - limit} not shown). Fix the reported findings first",
-                DocumentRules.MoreFindings.Id,
+                ManifestRules.MoreFindings.Id,
                 subject
             );
         }

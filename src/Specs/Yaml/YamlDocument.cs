@@ -87,7 +87,7 @@ public sealed class YamlDocument
         var position = tab ?? exception.Start;
         if (MergeConflict.FindMarker(_text) is var (markerLine, conflict))
         {
-            ReportError(ToLocation(markerLine, 1), conflict, DocumentRules.MergeConflict);
+            ReportError(ToLocation(markerLine, 1), conflict, ManifestRules.MergeConflict);
             return;
         }
 
@@ -102,7 +102,7 @@ public sealed class YamlDocument
             ReportError(
                 ToLocation(noBreakSpace.Line, noBreakSpace.Column),
                 $"invalid YAML: {NoBreakSpace.Explanation}",
-                DocumentRules.BrokenYaml
+                ManifestRules.BrokenYaml
             );
             return;
         }
@@ -110,7 +110,7 @@ public sealed class YamlDocument
         ReportError(
             ToLocation(position),
             $"invalid YAML: {DisplayText.Shorten(exception.Message.TrimEnd('.'), maxLength: 200)}. The rest of this {Noun} was not read",
-            DocumentRules.BrokenYaml
+            ManifestRules.BrokenYaml
         );
     }
 
@@ -128,7 +128,7 @@ public sealed class YamlDocument
             ToLocation(before.Count('\n') + 1, hiddenIndex - before.LastIndexOf('\n')),
             "",
             $"the invisible character U+{code} affects parsing. Remove the character, or escape it as \"\\u{code}\"",
-            DocumentRules.ControlCharacter
+            ManifestRules.ControlCharacter
         );
     }
 
@@ -138,7 +138,7 @@ public sealed class YamlDocument
         if (_isManifest && !_hasNoBreakSpace && scalar.Style == ScalarStyle.Plain && NoBreakSpace.IsMisread(scalar.Value))
         {
             _hasNoBreakSpace = true;
-            Findings.Warn(location, "", NoBreakSpace.Explanation, DocumentRules.ControlCharacter);
+            Findings.Warn(location, "", NoBreakSpace.Explanation, ManifestRules.ControlCharacter);
         }
     }
 
@@ -243,7 +243,7 @@ public sealed class YamlDocument
                 location,
                 $"the alias *{DisplayText.Shorten(name)} has no matching anchor &{DisplayText.Shorten(name)} earlier in this {Noun}. "
                     + "Replace the alias with its value",
-                DocumentRules.YamlAlias
+                ManifestRules.YamlAlias
             );
             return new YamlRefused(location);
         }
@@ -260,12 +260,12 @@ public sealed class YamlDocument
             StopWithError(
                 location,
                 $"the {Noun} has more than {_limits.NodesPerDocument} keys and values. Split the {Noun}",
-                DocumentRules.TooManyNodes
+                ManifestRules.TooManyNodes
             );
         }
         else if (depth > _limits.Depth)
         {
-            StopWithError(location, $"the {Noun} exceeds the nesting limit of {_limits.Depth} levels", DocumentRules.TooDeep);
+            StopWithError(location, $"the {Noun} exceeds the nesting limit of {_limits.Depth} levels", ManifestRules.TooDeep);
         }
 
         return !_stopped;
@@ -280,7 +280,7 @@ public sealed class YamlDocument
         var tag = node.Tag.IsNonSpecific ? "!" : node.Tag.Value.Replace(StandardTags, "!!", StringComparison.Ordinal);
         if (_isManifest || tag is not ("!" or "!!str" or "!!int" or "!!float" or "!!bool" or "!!map" or "!!seq"))
         {
-            Reject(location, $"unsupported YAML tag {DisplayText.Shorten(tag)}. Remove the tag", DocumentRules.YamlTag);
+            Reject(location, $"unsupported YAML tag {DisplayText.Shorten(tag)}. Remove the tag", ManifestRules.YamlTag);
         }
     }
 
@@ -368,7 +368,7 @@ public sealed class YamlDocument
                 Reject(
                     source.Location,
                     $"invalid value for the merge key <<: expected a mapping, but found {source.Description}",
-                    DocumentRules.YamlAlias
+                    ManifestRules.YamlAlias
                 );
             }
         }
@@ -378,7 +378,7 @@ public sealed class YamlDocument
     {
         if (key is not YamlRefused && AsKey(key) is null)
         {
-            ReportError(key.Location, $"invalid key: expected a non-empty string, but found {key.Description}", DocumentRules.YamlKey);
+            ReportError(key.Location, $"invalid key: expected a non-empty string, but found {key.Description}", ManifestRules.YamlKey);
         }
 
         var attached = false;
@@ -405,7 +405,7 @@ public sealed class YamlDocument
                 ReportError(
                     key.Location,
                     $"duplicate key {DisplayText.Quote(name.Text)}, first defined on line {first.Line}. Remove one of the two entries",
-                    DocumentRules.DuplicateKey
+                    ManifestRules.DuplicateKey
                 );
             }
             else
@@ -447,7 +447,7 @@ public sealed class YamlDocument
         if (_templateLine != location.Line)
         {
             _templateLine = location.Line;
-            ReportError(location, explanation, DocumentRules.Template);
+            ReportError(location, explanation, ManifestRules.Template);
         }
     }
 

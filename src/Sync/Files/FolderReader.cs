@@ -32,7 +32,7 @@ internal sealed class FolderReader(Repository repository, RepositoryLimits limit
     /// </summary>
     public ManifestFilter? Filter { get; init; }
 
-    public Func<string, bool> ReadsFile { get; init; } = DocumentReader.IsDocumentFile;
+    public Func<string, bool> ReadsFile { get; init; } = ManifestReader.IsDocumentFile;
 
     public Func<string, bool> ReadsFolder { get; init; } = _ => true;
 
@@ -220,7 +220,7 @@ internal sealed class FolderReader(Repository repository, RepositoryLimits limit
         }
 
         var sizeError = limits.ExplainTooLarge(size);
-        if (DocumentReader.IsJsonFile(path) && !CheckJsonRelevance(entry, path, size))
+        if (ManifestReader.IsJsonFile(path) && !CheckJsonRelevance(entry, path, size))
         {
             return;
         }
@@ -292,7 +292,7 @@ internal sealed class FolderReader(Repository repository, RepositoryLimits limit
 
     private void ReportUnfollowedLink(string path, string rule, string message)
     {
-        if (DocumentReader.IsDocumentFile(path))
+        if (ManifestReader.IsDocumentFile(path))
         {
             RefuseEntry(path, rule, message);
         }

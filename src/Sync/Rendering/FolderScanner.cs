@@ -29,7 +29,7 @@ internal sealed class FolderScanner(SourceTree tree, Repository repository, stri
 
     public RevisionFiles ScanFiles(string path, Func<string, bool> readsFile) => Read(path, readsFile, _ => true);
 
-    public RevisionFiles ScanPlain(string path) => Read(path, DocumentReader.IsDocumentFile, _ => true);
+    public RevisionFiles ScanPlain(string path) => Read(path, ManifestReader.IsDocumentFile, _ => true);
 
     public FolderScan ScanConfigured(string path) => ScanWithBuilds(path, IsYamlOrJson, _ => true);
 
@@ -37,7 +37,7 @@ internal sealed class FolderScanner(SourceTree tree, Repository repository, stri
     public FolderScan ScanForFlux(string folder) =>
         ScanWithBuilds(
             folder,
-            file => DocumentReader.IsDocumentFile(file) && !_ignoredByFlux.IsIgnored(file, isFolder: false),
+            file => ManifestReader.IsDocumentFile(file) && !_ignoredByFlux.IsIgnored(file, isFolder: false),
             subfolder => !_ignoredByFlux.IsIgnored(subfolder, isFolder: true)
         );
 
@@ -67,7 +67,7 @@ internal sealed class FolderScanner(SourceTree tree, Repository repository, stri
         _ignoredByFlux.Dispose();
     }
 
-    private static bool IsYamlOrJson(string file) => DocumentReader.IsDocumentFile(file) || DocumentReader.IsJsonFile(file);
+    private static bool IsYamlOrJson(string file) => ManifestReader.IsDocumentFile(file) || ManifestReader.IsJsonFile(file);
 
     private FolderScan ScanWithBuilds(string path, Func<string, bool> readsFile, Func<string, bool> readsFolder)
     {

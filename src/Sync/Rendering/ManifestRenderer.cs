@@ -15,7 +15,7 @@ namespace GitOpsOperator.Sync.Rendering;
 /// <param name="kinds">
 /// Every manifest kind that the operator supports. This includes the kinds for disabled workload types (etcd, Prometheus or Alertmanager).
 /// </param>
-public sealed class ManifestRenderer(ImmutableArray<DocumentKind> kinds, TimeProvider time)
+public sealed class ManifestRenderer(ImmutableArray<ManifestKind> kinds, TimeProvider time)
 {
     private readonly BuildCache _cache = new(time);
 

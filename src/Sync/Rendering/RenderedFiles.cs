@@ -5,7 +5,7 @@ using GitOpsOperator.Sync.Rendering.Kustomize;
 
 namespace GitOpsOperator.Sync.Rendering;
 
-/// <summary>Combines the results of all rendered folders into the list of files that <see cref="DocumentReader"/> reads.</summary>
+/// <summary>Combines the results of all rendered folders into the list of files that <see cref="ManifestReader"/> reads.</summary>
 internal sealed class RenderedFiles(SourceTree tree)
 {
     private readonly Dictionary<(ReachedSource Source, IReadOnlyList<string> Inputs), (ManifestOrigin Origin, string Digest)> _origins = [];

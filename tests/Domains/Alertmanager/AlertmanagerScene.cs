@@ -8,6 +8,7 @@ using GitOpsOperator.Domains.Alertmanager.Rendering;
 using GitOpsOperator.Domains.Alertmanager.Spec;
 using GitOpsOperator.Domains.Alertmanager.Steps;
 using GitOpsOperator.Drift.Owners;
+using GitOpsOperator.Monitoring.References;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.References;
 using GitOpsOperator.Specs;
@@ -33,7 +34,7 @@ internal static class AlertmanagerScene
         """;
 
     public static DesiredState Read(string text) =>
-        new DocumentReader([AlertmanagerKind.Instance, .. AlertmanagerConfigKind.All]).Read([
+        new ManifestReader([AlertmanagerKind.Instance, .. AlertmanagerConfigKind.All]).Read([
             new("clusters/main.yaml", "blob", Encoding.UTF8.GetBytes(text)),
         ]);
 
@@ -47,7 +48,7 @@ internal static class AlertmanagerScene
                 + $"{string.Concat(lines.DefaultIfEmpty("  {}\n"))}---\n{string.Join("\n---\n", configs)}"
         );
         Assert.DoesNotContain(state.Findings, finding => finding.Severity == FindingSeverity.Error);
-        var document = Assert.IsType<AlertmanagerDocument>(Assert.Single(state.Documents));
+        var document = Assert.IsType<AlertmanagerManifest>(Assert.Single(state.Manifests));
         return new(document.Key, new OwnerId("default"), "https://git.example/clusters.git", "c0ffee05", document, DriftMode.Correct);
     }
 
@@ -72,7 +73,7 @@ internal static class AlertmanagerScene
     {
         using var check = new AmtoolCheck(amtool);
         return await new ConfigurationAssembly(check, new Entries(text), TimeProvider.System, cluster).RenderAsync(
-            desired.Document,
+            desired.Manifest,
             live,
             TestContext.Current.CancellationToken
         );
@@ -88,9 +89,9 @@ internal static class AlertmanagerScene
     public static AlertmanagerDesired Approving(AlertmanagerDesired desired, Blocker blocker) =>
         desired with
         {
-            Document = desired.Document with
+            Manifest = desired.Manifest with
             {
-                Annotations = desired.Document.Annotations.Add(ClusterDocument.ApprovalAnnotation, blocker.Approval!),
+                Annotations = desired.Manifest.Annotations.Add(ClusterManifest.ApprovalAnnotation, blocker.Approval!),
             },
         };
 

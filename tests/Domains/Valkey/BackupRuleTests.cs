@@ -43,7 +43,7 @@ public sealed class BackupRuleTests
 
     [Fact]
     public void Every_prefix_of_a_backup_can_be_restored() =>
-        Assert.Single(Scene.Read("restore: {file: _backups/.a/-b/1.rdb, s3: {bucket: backups}}").Documents);
+        Assert.Single(Scene.Read("restore: {file: _backups/.a/-b/1.rdb, s3: {bucket: backups}}").Manifests);
 
     [Fact]
     public void Backup_fails_if_no_replica_has_all_writes()

@@ -81,7 +81,7 @@ public sealed class ExternalChangeTests
     [Fact]
     public void Cluster_keeps_its_failover_while_its_deletion_is_rejected()
     {
-        var deletion = Desire() with { Document = Desire().Document with { Tombstone = Healthy.Record!.Uid } };
+        var deletion = Desire() with { Manifest = Desire().Manifest with { Tombstone = Healthy.Record!.Uid } };
         var rejected = Healthy with { FailedStep = nameof(DeleteObject) };
 
         Assert.True(deletion.Decide(rejected) is Decision<ValkeyStep>.Act(DeleteObject));

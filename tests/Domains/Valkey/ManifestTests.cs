@@ -40,7 +40,7 @@ public sealed class ManifestTests
     {
         var state = Scene.Read(line);
 
-        Assert.Empty(state.Documents);
+        Assert.Empty(state.Manifests);
         var error = Assert.Single(state.Findings, finding => finding.Severity == FindingSeverity.Error);
         Assert.Equal((field, 5), (error.Field, error.Location.Line));
     }
@@ -108,7 +108,7 @@ public sealed class ManifestTests
     public void Policy_sees_sidecars_of_a_stored_spec()
     {
         var desired = Scene.Desire("podTemplate: {spec: {containers: [{name: extra, image: other/tool}]}}");
-        var stored = desired.Document with { Spec = ValkeyRecord.Parse(desired.CreateRecord().Serialize())!.Spec };
+        var stored = desired.Manifest with { Spec = ValkeyRecord.Parse(desired.CreateRecord().Serialize())!.Spec };
 
         var violation = new PolicyViolations(new() { Images = ["docker.io/valkey/valkey"] }, "Valkey", stored).Pods;
 

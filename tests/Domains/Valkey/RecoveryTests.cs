@@ -74,7 +74,7 @@ public sealed class RecoveryTests
         var shrink = Desire("size: 1");
         var live = RunUntil<RemoveReplica>(shrink, Healthy);
 
-        Assert.Equal(ReconcileBlockers.DocumentUnread, (shrink with { IsFromRecord = true }).Decide(live).Blocker?.Kind);
+        Assert.Equal(ReconcileBlockers.ManifestUnread, (shrink with { IsFromRecord = true }).Decide(live).Blocker?.Kind);
         Assert.Empty(Simulate(shrink with { IsFromRecord = true }, Crash(live, 2)).Actions);
         Assert.Equal(1, Converge(shrink, live).Record!.Size);
     }

@@ -17,18 +17,18 @@ internal static class Scene
         var text =
             "apiVersion: gitops-operator.dev/v1alpha1\nkind: Valkey\nmetadata: {name: carts}\nspec:\n"
             + string.Concat(fields.UnionBy(defaults, line => line.Split(':')[0]).Select(line => $"  {line}\n"));
-        return new DocumentReader([new ValkeyKind()]).Read([new("carts.yaml", "blob", Encoding.UTF8.GetBytes(text))]);
+        return new ManifestReader([new ValkeyKind()]).Read([new("carts.yaml", "blob", Encoding.UTF8.GetBytes(text))]);
     }
 
     public static ValkeyDesired Desire(params string[] fields) =>
-        new((ValkeyDocument)Assert.Single(Read(fields).Documents), new("repository", "commit"), new("default"));
+        new((ValkeyManifest)Assert.Single(Read(fields).Manifests), new("repository", "commit"), new("default"));
 
     public static ValkeyDesired Approve(this ValkeyDesired desired, string digest) =>
         desired with
         {
-            Document = desired.Document with
+            Manifest = desired.Manifest with
             {
-                Annotations = desired.Document.Annotations.SetItem(ClusterDocument.ApprovalAnnotation, digest),
+                Annotations = desired.Manifest.Annotations.SetItem(ClusterManifest.ApprovalAnnotation, digest),
             },
         };
 

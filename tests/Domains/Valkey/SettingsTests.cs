@@ -23,7 +23,7 @@ public sealed class SettingsTests
     {
         var state = Read($"config: {{{config}}}", "storage: {size: 9Gi}");
 
-        Assert.Empty(state.Documents);
+        Assert.Empty(state.Manifests);
         Assert.Contains(reason, Assert.Single(state.Findings).Message);
         Assert.DoesNotContain("s3cret", state.Findings[0].Message);
     }
@@ -62,7 +62,7 @@ public sealed class SettingsTests
     {
         var state = Read(field, "storage: {size: 9Gi}");
 
-        Assert.Single(state.Documents);
+        Assert.Single(state.Manifests);
         Assert.Contains(advice, Assert.Single(state.Findings).Message);
     }
 }

@@ -20,7 +20,7 @@ public sealed class UserTests
     {
         var state = Read(WriteUser(name, rules));
 
-        Assert.Empty(state.Documents);
+        Assert.Empty(state.Manifests);
         Assert.Contains(reason, Assert.Single(state.Findings).Message);
         Assert.DoesNotContain("s3cret", state.Findings[0].Message);
     }

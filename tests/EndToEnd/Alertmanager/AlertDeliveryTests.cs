@@ -22,8 +22,8 @@ public sealed class AlertDeliveryTests
     {
         await using var run = await PrometheusRun.StartAsync(Token);
         await run.ApplyAsync(AlertDeliveryCheck.Receiver, Token);
-        await run.CommitAsync("orders.yaml", PrometheusDocuments.Etcd, Token);
-        await run.CommitAsync("monitor.yaml", PrometheusDocuments.EtcdMonitor, Token);
+        await run.CommitAsync("orders.yaml", PrometheusManifests.Etcd, Token);
+        await run.CommitAsync("monitor.yaml", PrometheusManifests.EtcdMonitor, Token);
         await run.CommitAsync("main.yaml", Prometheus, Token);
         await run.CommitAsync("alertmanager.yaml", Alertmanager(), Token);
         await run.CommitAsync("route.yaml", AlertDeliveryCheck.Route, Token);
@@ -52,7 +52,7 @@ public sealed class AlertDeliveryTests
     }
 
     private static string Prometheus =>
-        PrometheusDocuments.Prometheus(
+        PrometheusManifests.Prometheus(
             Binaries.Prometheus(Binaries.Newest),
             more: """
               rules: {alert: {resendDelay: 10s}}

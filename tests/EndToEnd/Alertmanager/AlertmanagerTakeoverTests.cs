@@ -56,7 +56,7 @@ public sealed class AlertmanagerTakeoverTests
 
         // Roll back as described in docs/monitoring/migration.md, which requires another manifest to remain in the folder. The last step
         // simulates the response of prometheus-operator.
-        await run.CommitAsync("other.yaml", PrometheusDocuments.Rule("other", "vector(1)"), Token);
+        await run.CommitAsync("other.yaml", PrometheusManifests.Rule("other", "vector(1)"), Token);
         await run.CommitAsync("main.yaml", null, Token);
         await run.UntilFileAsync(StatusPath, "no document", status => status.Contains("phase: Orphaned", StringComparison.Ordinal), Token);
         await run.KubectlAsync(["delete", "statefulset", "alertmanager-main", "--cascade=orphan"], Token);

@@ -1,5 +1,5 @@
 using GitOpsOperator.Demo;
-using GitOpsOperator.Reconcile.Plans;
+using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.EndToEnd.Tests;
 

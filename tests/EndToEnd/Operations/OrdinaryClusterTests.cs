@@ -90,7 +90,7 @@ public sealed class OrdinaryClusterTests
         [
             WriteManifest("EtcdCluster", "orders", size: 3, Binaries.Etcd(Binaries.Newer)) + "\n  tls: {}",
             WriteManifest("Valkey", "carts", size: 3, "9.1.0"),
-            PrometheusDocuments.Prometheus(AgentScene.Newest, replicas: 1, resources),
+            PrometheusManifests.Prometheus(AgentScene.Newest, replicas: 1, resources),
             AlertmanagerScene.Alertmanager($"{resources}\n  {Volume}", replicas: 1),
             AgentScene.OnEachNode(resources),
         ];

@@ -125,7 +125,7 @@ public sealed class OutsideTests
             spec: {size: {{members}}, version: {{Binaries.Etcd(Binaries.Newest)}}, storage: {size: 1Gi}, tls: {} }
             """
         );
-        scene.Write("main.yaml", PrometheusDocuments.Prometheus(Binaries.Prometheus(Binaries.Newest), replicas));
+        scene.Write("main.yaml", PrometheusManifests.Prometheus(Binaries.Prometheus(Binaries.Newest), replicas));
     }
 
     /// <summary>Pushes the edited manifests, and waits until the operator reports that both clusters have converged.</summary>

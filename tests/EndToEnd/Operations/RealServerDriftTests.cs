@@ -58,7 +58,7 @@ public sealed class RealServerDriftTests
         var manifest = server switch
         {
             "prometheus-main" =>
-                $"{PrometheusDocuments.Rule("a", "vector(1)")}\n---\n{PrometheusDocuments.Prometheus(AgentScene.Newest, 2)}",
+                $"{PrometheusManifests.Rule("a", "vector(1)")}\n---\n{PrometheusManifests.Prometheus(AgentScene.Newest, 2)}",
             "alertmanager-main" => AlertmanagerScene.Alertmanager(replicas: 2),
             _ => AgentScene.OnEachNode(),
         };

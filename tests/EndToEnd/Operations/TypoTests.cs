@@ -60,7 +60,7 @@ public sealed class TypoTests
         await using var run = await PrometheusRun.StartOnRealServerAsync(Token);
         var server = new SingleServer(run, "prometheus-main", "prometheus-main-0");
         var version = Binaries.Prometheus(Binaries.Newest);
-        string With(string field) => PrometheusDocuments.Prometheus(version, more: $"  resources: {{limits: {{memory: 1Gi}}}}\n  {field}");
+        string With(string field) => PrometheusManifests.Prometheus(version, more: $"  resources: {{limits: {{memory: 1Gi}}}}\n  {field}");
         await server.ConvergeAsync(With(""));
 
         await server.AssertBlockedAsync(With($"image: quay.io/prometheus/prometheus:v{version}3"), $"prometheus:v{version}3");

@@ -22,7 +22,7 @@ public sealed class FollowChartTests
 
         // The last accepted spec survives a restart, so rules from Git still arrive.
         await run.KillOperatorAsync();
-        await run.CommitAsync("rule.yaml", PrometheusDocuments.Rule("added", "vector(1)"), Token);
+        await run.CommitAsync("rule.yaml", PrometheusManifests.Rule("added", "vector(1)"), Token);
         run.StartOperator();
         await run.UntilAsync(
             "the rule",
@@ -32,8 +32,8 @@ public sealed class FollowChartTests
 
         await ChangeRetentionAsync(run, "2d", "NeedsApproval");
         Assert.Contains("\"10d\"", await QueryAsync(run, "status/runtimeinfo"));
-        var blocked = await run.UntilStatusAsync("an approval request", PrometheusDocuments.ApprovalRegex().IsMatch, Token);
-        await CommitAsync(run, PrometheusDocuments.ApprovalRegex().Match(blocked).Groups[1].Value);
+        var blocked = await run.UntilStatusAsync("an approval request", PrometheusManifests.ApprovalRegex().IsMatch, Token);
+        await CommitAsync(run, PrometheusManifests.ApprovalRegex().Match(blocked).Groups[1].Value);
 
         await run.UntilConditionAsync(Target, "Converged", Token);
         Assert.Contains("\"2d\"", await QueryAsync(run, "status/runtimeinfo"));
@@ -45,7 +45,7 @@ public sealed class FollowChartTests
     private static async Task ChangeRetentionAsync(PrometheusRun run, string retention, string expectedReason)
     {
         var fields = $"  paused: true\n  retention: {retention}";
-        await run.ApplyAsync(PrometheusDocuments.Prometheus(Binaries.Prometheus(Binaries.Newest), more: fields), Token);
+        await run.ApplyAsync(PrometheusManifests.Prometheus(Binaries.Prometheus(Binaries.Newest), more: fields), Token);
         await run.UntilConditionAsync(Target, expectedReason, Token);
     }
 

@@ -1,6 +1,6 @@
 using System.Text;
 using System.Text.Json;
-using static GitOpsOperator.EndToEnd.Tests.PrometheusDocuments;
+using static GitOpsOperator.EndToEnd.Tests.PrometheusManifests;
 
 namespace GitOpsOperator.EndToEnd.Tests;
 

@@ -1,7 +1,7 @@
 using System.Globalization;
 using GitOpsOperator.TestKit.Documents;
 using static GitOpsOperator.EndToEnd.Tests.AgentScene;
-using static GitOpsOperator.EndToEnd.Tests.PrometheusDocuments;
+using static GitOpsOperator.EndToEnd.Tests.PrometheusManifests;
 
 namespace GitOpsOperator.EndToEnd.Tests;
 

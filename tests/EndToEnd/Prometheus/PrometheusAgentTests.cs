@@ -1,5 +1,5 @@
 using static GitOpsOperator.EndToEnd.Tests.AgentScene;
-using static GitOpsOperator.EndToEnd.Tests.PrometheusDocuments;
+using static GitOpsOperator.EndToEnd.Tests.PrometheusManifests;
 
 namespace GitOpsOperator.EndToEnd.Tests;
 

@@ -1,5 +1,5 @@
 using GitOpsOperator.Operator.Outputs.StatusBranch;
-using static GitOpsOperator.EndToEnd.Tests.PrometheusDocuments;
+using static GitOpsOperator.EndToEnd.Tests.PrometheusManifests;
 
 namespace GitOpsOperator.EndToEnd.Tests;
 

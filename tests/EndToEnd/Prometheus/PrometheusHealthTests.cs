@@ -13,15 +13,15 @@ public sealed class PrometheusHealthTests
     public async Task Problems_are_reported_and_only_a_new_problem_stops_a_restart()
     {
         await using var run = await PrometheusRun.StartAsync(Token);
-        var typo = PrometheusDocuments
+        var typo = PrometheusManifests
             .OwnMonitor.Replace("name: itself", "name: typo", StringComparison.Ordinal)
             .Replace("port: web", "port: metrics", StringComparison.Ordinal);
-        var working = PrometheusDocuments.Prometheus(
+        var working = PrometheusManifests.Prometheus(
             Binaries.Prometheus(Binaries.Newest),
             replicas: 2,
             more: "  alerting: {alertmanagers: [{name: missing, port: web}]}"
         );
-        await run.CommitAsync("monitors.yaml", $"{PrometheusDocuments.OwnMonitor}\n---\n{typo}", Token);
+        await run.CommitAsync("monitors.yaml", $"{PrometheusManifests.OwnMonitor}\n---\n{typo}", Token);
         await run.CommitAsync("main.yaml", working, Token);
 
         await run.UntilStatusAsync("both problems", HasBothProblems, Token);

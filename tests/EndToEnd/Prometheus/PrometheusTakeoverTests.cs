@@ -1,6 +1,6 @@
 using System.Globalization;
 using GitOpsOperator.TestKit.Documents;
-using static GitOpsOperator.EndToEnd.Tests.PrometheusDocuments;
+using static GitOpsOperator.EndToEnd.Tests.PrometheusManifests;
 
 namespace GitOpsOperator.EndToEnd.Tests;
 

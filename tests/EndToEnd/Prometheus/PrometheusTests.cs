@@ -1,5 +1,5 @@
 using System.Text;
-using static GitOpsOperator.EndToEnd.Tests.PrometheusDocuments;
+using static GitOpsOperator.EndToEnd.Tests.PrometheusManifests;
 
 namespace GitOpsOperator.EndToEnd.Tests;
 

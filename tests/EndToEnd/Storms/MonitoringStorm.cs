@@ -15,7 +15,7 @@ internal sealed class MonitoringStorm(PrometheusRun run, Random random, ITestOut
     /// </summary>
     private int _version = 100;
 
-    public IReadOnlyList<StormFile> Files { get; } = StormDocuments.Files();
+    public IReadOnlyList<StormFile> Files { get; } = StormManifests.Files();
 
     /// <summary>The hash of the latest commit.</summary>
     public string Revision { get; private set; } = "";
@@ -123,7 +123,7 @@ internal sealed class MonitoringStorm(PrometheusRun run, Random random, ITestOut
 
     private Task MistypeAsync(StormFile file)
     {
-        var typo = Pick(StormDocuments.Typos);
+        var typo = Pick(StormManifests.Typos);
         file.Flaw = StormFlaw.Typo;
         return CommitAsync("typo", file, typo.Apply(file.Text(++_version)), typo.Name);
     }
@@ -186,7 +186,7 @@ internal sealed class MonitoringStorm(PrometheusRun run, Random random, ITestOut
         }
 
         var (injectedFault, repair) = random.Next(2) == 0 ? ("stop", "continue") : ("partition", "heal");
-        var pod = $"{server}-main-{random.Next(StormDocuments.Replicas(server))}";
+        var pod = $"{server}-main-{random.Next(StormManifests.Replicas(server))}";
         var from = Now;
         var hasHappened = await TryFaultAsync(injectedFault, pod);
         _unresponsive[server] = new(pod, hasHappened ? repair : null, from);
@@ -206,7 +206,7 @@ internal sealed class MonitoringStorm(PrometheusRun run, Random random, ITestOut
 
         await TryFaultAsync(repair, silence.Pod);
         Log($"{repair}: {silence.Pod}");
-        if (server == StormDocuments.Alertmanager)
+        if (server == StormManifests.Alertmanager)
         {
             AlertmanagerSilences.Add((silence.From, Now));
         }

@@ -135,7 +135,7 @@ public sealed class MonitoringStormTests(ITestOutputHelper output)
         {
             apiVersion = "v1",
             kind = "Secret",
-            metadata = new { name = StormDocuments.MismatchedPair },
+            metadata = new { name = StormManifests.MismatchedPair },
             stringData = new Dictionary<string, string> { ["tls.crt"] = authority.Issue().Certificate, ["tls.key"] = authority.Key },
         };
     }

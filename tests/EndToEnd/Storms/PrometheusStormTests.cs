@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text.Json;
 using GitOpsOperator.Demo;
-using static GitOpsOperator.EndToEnd.Tests.PrometheusDocuments;
+using static GitOpsOperator.EndToEnd.Tests.PrometheusManifests;
 
 namespace GitOpsOperator.EndToEnd.Tests;
 

@@ -67,7 +67,7 @@ internal sealed class StormAlerts(
             {
                 var label = tick.ToString(CultureInfo.InvariantCulture);
                 var arrivals = received
-                    .Where(count => count is { Status: "firing", Receiver: StormDocuments.Pager })
+                    .Where(count => count is { Status: "firing", Receiver: StormManifests.Pager })
                     .Where(count => count.Labels.GetValueOrDefault("tick") == label)
                     .SelectMany(count => count.Arrivals);
                 yield return new(DateTimeOffset.FromUnixTimeSeconds(tick * TickSeconds), [.. arrivals.OrderBy(arrival => arrival.At)]);

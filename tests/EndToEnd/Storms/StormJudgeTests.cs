@@ -26,7 +26,7 @@ public sealed class StormJudgeTests
         params int[] sent
     )
     {
-        var received = new AlertCount(StormDocuments.Pager, "firing", "", new Dictionary<string, string> { ["tick"] = "100" }, sent.Length)
+        var received = new AlertCount(StormManifests.Pager, "firing", "", new Dictionary<string, string> { ["tick"] = "100" }, sent.Length)
         {
             Arrivals = [.. sent.Select(second => new AlertArrival(At(second), ""))],
         };
@@ -54,7 +54,7 @@ public sealed class StormJudgeTests
     [InlineData(true, StormFile.Absent, StormFile.Absent, false)]
     public void Replicas_must_run_the_last_good_version_unless_a_typo_froze_the_file(bool hasTypo, int first, int second, bool passes)
     {
-        var file = new StormFile("sums", StormDocuments.Prometheus, _ => "");
+        var file = new StormFile("sums", StormManifests.Prometheus, _ => "");
         file.AddGood(1);
         file.AddGood(2);
         file.NoteRunning(2);
@@ -66,6 +66,6 @@ public sealed class StormJudgeTests
         Assert.Equal(passes, !differences.Any());
 
         static StormReplica Running(int version) =>
-            new("pod", StormDocuments.Prometheus, version == StormFile.Absent ? "" : $"\"test:sums\",\"query\":\"vector({version})\"");
+            new("pod", StormManifests.Prometheus, version == StormFile.Absent ? "" : $"\"test:sums\",\"query\":\"vector({version})\"");
     }
 }

@@ -44,7 +44,7 @@ internal sealed record StormReplica(string Pod, string Server, string Responses)
         foreach (var server in files.GroupBy(file => file.Server))
         {
             var serving = replicas.Where(replica => replica.Server == server.Key && replica.IsServing).ToList();
-            if (serving.Count != StormDocuments.Replicas(server.Key))
+            if (serving.Count != StormManifests.Replicas(server.Key))
             {
                 yield return $"{serving.Count} replicas of {server.Key} serve";
                 continue;
@@ -81,7 +81,7 @@ internal sealed record StormReplica(string Pod, string Server, string Responses)
 
     private static string Script(string server, string address)
     {
-        var (port, paths) = server == StormDocuments.Prometheus ? (9090, PrometheusPaths) : (9093, AlertmanagerPaths);
+        var (port, paths) = server == StormManifests.Prometheus ? (9090, PrometheusPaths) : (9093, AlertmanagerPaths);
         var urls = string.Join(' ', paths.Select(path => $"'http://{address}:{port}/{path}'"));
         return $"curl -sf --fail-early --max-time 10 {urls} || echo '{NoResponse}'";
     }

@@ -55,13 +55,13 @@ internal static class ClaimTemplateCases
                 if (findings.Count == 0 && Render(testCase.Storage) is { } claim)
                 {
                     Assert.NotEmpty(claim.Spec.AccessModes);
-                    Assert.True(Reconcile.Rendering.ClaimTemplate.GetSize(claim).IsPositive);
+                    Assert.True(Monitoring.PodSpecs.ClaimTemplate.GetSize(claim).IsPositive);
                 }
             }
         );
 
     private static k8s.Models.V1PersistentVolumeClaim? Render(string storage) =>
-        Reconcile.Rendering.StorageFields.RenderClaim(
+        Monitoring.PodSpecs.StorageFields.RenderClaim(
             Specs.Kubernetes.SpecNode.Parse(ServerScenario.Parse($"{{{storage}}}").ToJsonString()),
             "data"
         );

@@ -21,12 +21,12 @@ internal sealed record ServerScenario(ServerSubject Subject, JsonObject Manifest
 
     public static ServerScenario Create(ServerSubject subject)
     {
-        var manifest = DocumentText.Parse(subject.Manifest).AsObject();
+        var manifest = ManifestText.Parse(subject.Manifest).AsObject();
         var desired = subject.Read(manifest)!;
         return new(subject, manifest, desired, new(subject.CreateEmpty(desired), ImmutableDictionary<string, ShardSetLive>.Empty));
     }
 
-    public static JsonObject Parse(string fields) => DocumentText.Parse(fields).AsObject();
+    public static JsonObject Parse(string fields) => ManifestText.Parse(fields).AsObject();
 
     /// <summary>Commits a change to <c>spec</c>. Returns null if the resulting manifest is invalid.</summary>
     public ServerScenario? Commit(JsonObject change) => With(ServerSubject.Apply(Manifest, change));
@@ -52,7 +52,7 @@ internal sealed record ServerScenario(ServerSubject Subject, JsonObject Manifest
         }
 
         var approved = Manifest.DeepClone().AsObject();
-        approved["metadata"]!["annotations"] = new JsonObject { [ClusterDocument.ApprovalAnnotation] = digest };
+        approved["metadata"]!["annotations"] = new JsonObject { [ClusterManifest.ApprovalAnnotation] = digest };
         return (await run.End.With(approved)!.RunAsync(plansEachPass, stop: null)).Contradiction;
     }
 

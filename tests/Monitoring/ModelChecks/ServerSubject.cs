@@ -41,7 +41,7 @@ internal abstract class ServerSubject
     /// </summary>
     public JsonObject? GenerateChange(string field)
     {
-        var manifest = DocumentText.Parse(Manifest).AsObject();
+        var manifest = ManifestText.Parse(Manifest).AsObject();
         var candidates =
             from withPodFields in (bool[])[false, true]
             from path in Fields
@@ -56,7 +56,7 @@ internal abstract class ServerSubject
     public static JsonObject Apply(JsonObject manifest, JsonObject change)
     {
         var changed = manifest.DeepClone().AsObject();
-        ManifestFields.Merge(changed["spec"]!.AsObject(), change);
+        ManifestPatch.Merge(changed["spec"]!.AsObject(), change);
         return changed;
     }
 

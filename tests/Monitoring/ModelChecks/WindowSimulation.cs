@@ -163,8 +163,8 @@ internal sealed class WindowSimulation(ServerScenario scenario)
             return false;
         }
 
-        var isUrgent = ServerAdmission.Classify(context.Live, step).Urgent || IsUrgent(context.Live);
-        _isChanging = (_isChanging || !isUrgent) && !ServerAdmission.EndsRollout(context.Live, step);
+        var isUrgent = ServerUrgency.Classify(context.Live, step).Urgent || IsUrgent(context.Live);
+        _isChanging = (_isChanging || !isUrgent) && !ServerUrgency.EndsRollout(context.Live, step);
         if (IsOpen)
         {
             _started.UnionWith(context.Pods.ActiveShards.Select(context.Pods.GetTemplateHash));
@@ -176,7 +176,7 @@ internal sealed class WindowSimulation(ServerScenario scenario)
 
     private bool MayRun(ServersLive live, ServerStep step)
     {
-        var (isUrgent, hasStarted) = ServerAdmission.Classify(live, step);
+        var (isUrgent, hasStarted) = ServerUrgency.Classify(live, step);
         return !step.Describe(live).IsDisruptive || isUrgent || IsUrgent(live) || IsOpen || (hasStarted ?? _isChanging);
     }
 

@@ -12,7 +12,7 @@ namespace GitOpsOperator.Operator.Tests.Architecture;
 public sealed partial class EngineTests
 {
     /// <summary>The folders in <c>src</c> that contain the shared layers below the domains.</summary>
-    private static readonly string[] Generic = ["Specs", "Drift", "Sync", "Reconcile"];
+    private static readonly string[] Generic = ["Specs", "Drift", "Sync", "Preview", "Reconcile"];
 
     /// <summary>
     /// The files that may mention a domain. They contain the module list, the help text and the file names of the status branch, which are
@@ -27,6 +27,7 @@ public sealed partial class EngineTests
             { "Drift", "GitOpsOperator.Drift" },
             { "Sync", "GitOpsOperator.Sync" },
             { "Reconcile", "GitOpsOperator.Reconcile" },
+            { "Cli", "GitOpsOperator.Cli" },
             { "Monitoring", "GitOpsOperator.Monitoring" },
             { Path.Combine("Domains", "Etcd"), "GitOpsOperator.Domains.Etcd" },
             { Path.Combine("Domains", "Prometheus"), "GitOpsOperator.Domains.Prometheus" },
@@ -64,6 +65,7 @@ public sealed partial class EngineTests
         var sources = Checkout.File("src");
         var naming = Generic
             .Append("Operator")
+            .Append("Cli")
             .SelectMany(folder => Directory.EnumerateFiles(Path.Combine(sources, folder), "*.cs", SearchOption.AllDirectories))
             .Where(file => !file.Contains("/obj/", StringComparison.Ordinal) && !MayName.Contains(Path.GetFileName(file)))
             .SelectMany(file =>

@@ -1,6 +1,6 @@
 using System.Text.Json.Nodes;
+using GitOpsOperator.Cli.Checking;
 using GitOpsOperator.Drift.Owners;
-using GitOpsOperator.Operator.Commands.Checking;
 using GitOpsOperator.Operator.Tests.Deploy;
 using GitOpsOperator.Operator.Tests.Running;
 using GitOpsOperator.TestKit;

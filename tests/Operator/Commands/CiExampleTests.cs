@@ -1,6 +1,6 @@
+using GitOpsOperator.Cli.Running;
 using GitOpsOperator.Domains.Alertmanager;
 using GitOpsOperator.Domains.Prometheus;
-using GitOpsOperator.Operator.Commands.Running;
 using GitOpsOperator.Operator.Tests.Running;
 using GitOpsOperator.TestKit.Git;
 using k8s;

@@ -2,8 +2,8 @@ using System.CommandLine;
 using System.Text;
 using System.Text.RegularExpressions;
 using System.Xml.Linq;
-using GitOpsOperator.Operator.Commands;
-using GitOpsOperator.Operator.Commands.Help;
+using GitOpsOperator.Cli;
+using GitOpsOperator.Cli.Help;
 using GitOpsOperator.Reconcile.Commands;
 
 namespace GitOpsOperator.Operator.Tests.Commands;

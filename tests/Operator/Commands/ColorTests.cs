@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
-using GitOpsOperator.Operator.Commands;
-using GitOpsOperator.Operator.Commands.Running;
+using GitOpsOperator.Cli;
+using GitOpsOperator.Cli.Running;
 using GitOpsOperator.Reconcile.Commands;
 
 namespace GitOpsOperator.Operator.Tests.Commands;

@@ -1,6 +1,6 @@
 using System.Text.Json.Nodes;
-using GitOpsOperator.Operator.Commands;
-using GitOpsOperator.Operator.Commands.Running;
+using GitOpsOperator.Cli;
+using GitOpsOperator.Cli.Running;
 using Microsoft.Extensions.Time.Testing;
 
 namespace GitOpsOperator.Operator.Tests.Commands;

@@ -1,5 +1,5 @@
 using System.Text.Json.Nodes;
-using GitOpsOperator.Operator.Commands;
+using GitOpsOperator.Cli;
 using GitOpsOperator.Operator.Outputs.Answers;
 using GitOpsOperator.Reconcile.Commands;
 using GitOpsOperator.Reconcile.Deciding;
@@ -41,7 +41,7 @@ public sealed class CommandResultTests
             CommandResult[] results = [new(), new(), new()];
             results[0].Add(Orders, CommandResponse.FromPlan(plan));
             results[1].Add(plan);
-            results[2].Add(CreateReview(new ClusterReview(Orders, DocumentChange.Changed, [], plan.Forecast)));
+            results[2].Add(CreateReview(new ClusterReview(Orders, ManifestChangeKind.Changed, [], plan.Forecast)));
 
             var code = Assert.Single(results.Select(result => ExitCodes.From(result.Verdict)).Distinct());
             Assert.Equal(stop is null || verdict == PlanVerdict.Unknown ? Codes[verdict] : ExitCode.Blocked, code);
@@ -52,11 +52,11 @@ public sealed class CommandResultTests
     [MemberData(nameof(PlanVerdicts))]
     public void Clusters_with_different_verdicts_have_the_same_exit_code_from_a_folder_and_a_revision(PlanVerdict verdict)
     {
-        var removed = new ClusterReview(Orders with { Name = "stock" }, DocumentChange.Removed, []);
+        var removed = new ClusterReview(Orders with { Name = "stock" }, ManifestChangeKind.Removed, []);
         foreach (var other in Enum.GetValues<PlanVerdict>())
         {
             List<PlanView> plans = [CreatePlan(verdict, null), CreatePlan(other, null)];
-            var changed = plans.ConvertAll(plan => new ClusterReview(Orders, DocumentChange.Changed, [], plan.Forecast));
+            var changed = plans.ConvertAll(plan => new ClusterReview(Orders, ManifestChangeKind.Changed, [], plan.Forecast));
             var folder = new CommandResult();
             plans.ForEach(plan => folder.Add(plan));
             Assert.Equal(folder.Verdict, Evaluate(CreateReview([.. changed])));
@@ -105,8 +105,8 @@ public sealed class CommandResultTests
         var revision = new CommandResult();
         revision.Add(
             CreateReview(
-                new(Orders, DocumentChange.Changed, [new(Hostile, null, Hostile)]) { Skipped = [new(Hostile)] },
-                new(Orders with { Name = "stock" }, DocumentChange.Changed, [], Error: Hostile)
+                new(Orders, ManifestChangeKind.Changed, [new(Hostile, null, Hostile)]) { Skipped = [new(Hostile)] },
+                new(Orders with { Name = "stock" }, ManifestChangeKind.Changed, [], Error: Hostile)
             ) with
             {
                 Blocker = new(ProposalBlockers.MergeConflict, Hostile, Hostile, [Hostile]),

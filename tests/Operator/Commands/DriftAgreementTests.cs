@@ -1,6 +1,6 @@
+using GitOpsOperator.Cli.Running;
 using GitOpsOperator.Drift.Comparison;
 using GitOpsOperator.Drift.Ledger;
-using GitOpsOperator.Operator.Commands.Running;
 using GitOpsOperator.Operator.Outputs.Answers;
 using GitOpsOperator.Operator.Outputs.Reports;
 using GitOpsOperator.Operator.Outputs.StatusBranch;

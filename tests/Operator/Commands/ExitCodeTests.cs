@@ -1,6 +1,6 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
-using GitOpsOperator.Operator.Commands;
+using GitOpsOperator.Cli;
 using GitOpsOperator.Reconcile.Commands;
 using GitOpsOperator.TestKit;
 

@@ -1,5 +1,5 @@
+using GitOpsOperator.Cli;
 using GitOpsOperator.Operator.Clusters;
-using GitOpsOperator.Operator.Commands;
 using GitOpsOperator.Operator.Configuration;
 using GitOpsOperator.Operator.Outputs.Reports;
 using GitOpsOperator.Reconcile.Modules;
@@ -77,10 +77,10 @@ public sealed class FolderAdmissionTests : IDisposable
             $"repositories:\n- {{name: a, url: {urlOfA}, path: a}}\n- {{name: b, url: {urlOfB}, path: b, writeBack: false}}\n"
         );
         var configuration = ConfigurationReader.Read(config, _ => null, _ => { });
-        var folder = FolderDocuments.Interpret(new(Clone, configuration.Modules), configuration, known);
-        var admission = new FolderAdmission(
+        var folder = FolderManifests.Interpret(new(Clone, configuration.Modules), configuration, known);
+        var admission = new FolderSyncCheck(
             new RepositoryScopes(configuration.Repositories.Select(repository => repository.Scope)),
-            new Dictionary<ClusterKey, ClusterOrigin> { [Assert.Single(folder.Documents).Cluster] = new(origin ?? urlOfA, "a/orders.yaml") }
+            new Dictionary<ClusterKey, ClusterOrigin> { [Assert.Single(folder.Manifests).Cluster] = new(origin ?? urlOfA, "a/orders.yaml") }
         );
         return admission.Evaluate(folder, known, []).ConflictErrors is [var error]
             ? error.Message

@@ -1,6 +1,6 @@
 using System.CommandLine;
-using GitOpsOperator.Operator.Commands;
-using GitOpsOperator.Operator.Commands.Help;
+using GitOpsOperator.Cli;
+using GitOpsOperator.Cli.Help;
 
 namespace GitOpsOperator.Operator.Tests.Commands;
 

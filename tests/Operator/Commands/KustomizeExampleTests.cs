@@ -1,5 +1,5 @@
+using GitOpsOperator.Cli;
 using GitOpsOperator.Domains.Etcd.Spec;
-using GitOpsOperator.Operator.Commands;
 using GitOpsOperator.Specs;
 using GitOpsOperator.TestKit;
 using GitOpsOperator.TestKit.Git;
@@ -32,13 +32,13 @@ public sealed class KustomizeExampleTests : IDisposable
 
         var code = await CommandLine.RunAsync(["validate", path], Modules.Create, new() { Output = output, Error = output });
         var files = new LocalFolder(path, Modules.Create()).Read().Files;
-        var clusters = new DocumentReader(Modules.AllKinds).Read(files).Documents;
+        var clusters = new ManifestReader(Modules.AllKinds).Read(files).Manifests;
 
         Assert.True(code == 0, output.ToString());
         Assert.Matches($"3 clusters, 1 monitor and 1 rule in .*: 0 errors, {warnings} warning", output.ToString());
         Assert.Equal(warnings > 0, output.ToString().Contains("unresolved variable ${REGION}", StringComparison.Ordinal));
         Assert.All(clusters, cluster => Assert.Equal(@namespace, cluster.Key.Namespace));
-        var etcd = Assert.Single(clusters.OfType<EtcdClusterDocument>());
+        var etcd = Assert.Single(clusters.OfType<EtcdClusterManifest>());
         Assert.Equal((size, EtcdReleases.Recommended), (etcd.Spec.Size, etcd.Spec.Version));
     }
 }

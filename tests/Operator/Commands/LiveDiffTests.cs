@@ -1,6 +1,6 @@
+using GitOpsOperator.Cli;
 using GitOpsOperator.Drift.Comparison;
 using GitOpsOperator.Drift.Ledger;
-using GitOpsOperator.Operator.Commands;
 using GitOpsOperator.Reconcile.Commands;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Plans;
@@ -43,7 +43,7 @@ public sealed class LiveDiffTests
     public void Optional_approval_is_shown_as_a_remediation_but_is_not_required()
     {
         var rule = new BlockerRule("member-without-node");
-        var offering = new Blocker(rule, "reason", $"Bring the node back, or add {ClusterDocument.ApprovalAnnotation}");
+        var offering = new Blocker(rule, "reason", $"Bring the node back, or add {ClusterManifest.ApprovalAnnotation}");
 
         var problem = Problem.DescribeUnapplied(new("etcd", "default", "orders"), offering, isRefused: false, activity: "");
 

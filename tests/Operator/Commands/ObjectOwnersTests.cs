@@ -1,6 +1,6 @@
 using System.Net;
+using GitOpsOperator.Cli.Running;
 using GitOpsOperator.Drift.Owners;
-using GitOpsOperator.Operator.Commands.Running;
 using GitOpsOperator.Sandbox.Api;
 using GitOpsOperator.Specs;
 using k8s;

@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
-using GitOpsOperator.Operator.Admission;
-using GitOpsOperator.Operator.Commands;
-using GitOpsOperator.Operator.Commands.Running;
+using GitOpsOperator.Cli;
+using GitOpsOperator.Cli.Running;
+using GitOpsOperator.Operator.ChangeControl;
 using GitOpsOperator.Operator.Outputs.StatusBranch;
 using GitOpsOperator.Operator.State;
 using GitOpsOperator.Operator.Tests.Outputs.Page;
@@ -132,7 +132,7 @@ public sealed class OperatorAnswersTests
     [Fact]
     public async Task Missing_approval_blocks_plan_but_not_diff()
     {
-        _stop = new(AdmissionBlockers.TooManyChanged, "data would be lost", "Approve it") { Approval = "0123456789ab" };
+        _stop = new(ChangeControlBlockers.TooManyChanged, "data would be lost", "Approve it") { Approval = "0123456789ab" };
 
         await ExpectAsync(ExitCode.Blocked, ExitCode.Success);
     }

@@ -1,5 +1,5 @@
 using System.Text.RegularExpressions;
-using GitOpsOperator.Operator.Commands.Running;
+using GitOpsOperator.Cli.Running;
 using GitOpsOperator.Operator.Configuration;
 using GitOpsOperator.Operator.Election;
 using GitOpsOperator.Operator.Outputs.Http;

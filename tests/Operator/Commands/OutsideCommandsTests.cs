@@ -1,5 +1,5 @@
-using GitOpsOperator.Operator.Commands;
-using GitOpsOperator.Operator.Commands.Running;
+using GitOpsOperator.Cli;
+using GitOpsOperator.Cli.Running;
 using GitOpsOperator.Operator.Configuration;
 using GitOpsOperator.Operator.Tests.Running;
 using GitOpsOperator.Reconcile.Modules;
@@ -231,9 +231,9 @@ public sealed class OutsideCommandsTests(ITestOutputHelper output)
             ],
         };
 
-        var folder = FolderDocuments.Interpret(new(world.Repository, configuration.Modules), configuration, []);
+        var folder = FolderManifests.Interpret(new(world.Repository, configuration.Modules), configuration, []);
 
-        Assert.Equal(DriftMode.Report, Assert.Single(folder.Documents).Source.Mode);
+        Assert.Equal(DriftMode.Report, Assert.Single(folder.Manifests).Source.Mode);
     }
 
     private static bool HasLooked(IHost host) =>

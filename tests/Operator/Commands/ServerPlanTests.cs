@@ -1,5 +1,5 @@
+using GitOpsOperator.Cli;
 using GitOpsOperator.Domains.Prometheus;
-using GitOpsOperator.Operator.Commands;
 using GitOpsOperator.Operator.Configuration;
 using GitOpsOperator.Operator.Tests.Deploy;
 using GitOpsOperator.Operator.Tests.Running;

@@ -1,5 +1,5 @@
 using System.Net;
-using GitOpsOperator.Operator.Admission;
+using GitOpsOperator.Operator.ChangeControl;
 using GitOpsOperator.Operator.Election;
 using GitOpsOperator.Operator.Outputs.Http;
 using GitOpsOperator.Operator.Outputs.Reports;

@@ -1,5 +1,5 @@
-using GitOpsOperator.Operator.Commands;
-using GitOpsOperator.Operator.Commands.Running;
+using GitOpsOperator.Cli;
+using GitOpsOperator.Cli.Running;
 using GitOpsOperator.Operator.Outputs.Reports;
 using GitOpsOperator.Reconcile.Commands;
 

@@ -1,7 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
-using GitOpsOperator.Operator.Admission;
-using GitOpsOperator.Operator.Commands.Running;
+using GitOpsOperator.Cli.Running;
+using GitOpsOperator.Operator.ChangeControl;
 using GitOpsOperator.Operator.Election;
 using GitOpsOperator.Operator.Tests.Running;
 using GitOpsOperator.Reconcile.Commands;

@@ -1,4 +1,4 @@
-using GitOpsOperator.Operator.Commands;
+using GitOpsOperator.Cli;
 using GitOpsOperator.Operator.Tests.Running;
 using GitOpsOperator.Reconcile.Commands;
 

@@ -1,5 +1,5 @@
 using System.Collections.Immutable;
-using GitOpsOperator.Operator.Commands;
+using GitOpsOperator.Cli;
 using GitOpsOperator.Operator.Tests.Running;
 using GitOpsOperator.Operator.Tests.Toy;
 using GitOpsOperator.Reconcile.Commands;

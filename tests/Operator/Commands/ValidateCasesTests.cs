@@ -1,5 +1,5 @@
 using System.Text.RegularExpressions;
-using GitOpsOperator.Operator.Commands;
+using GitOpsOperator.Cli;
 using GitOpsOperator.TestKit;
 
 namespace GitOpsOperator.Operator.Tests.Commands;

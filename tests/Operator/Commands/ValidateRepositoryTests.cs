@@ -1,5 +1,5 @@
 using System.Text.Json.Nodes;
-using GitOpsOperator.Operator.Commands;
+using GitOpsOperator.Cli;
 
 namespace GitOpsOperator.Operator.Tests.Commands;
 

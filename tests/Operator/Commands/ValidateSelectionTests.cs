@@ -1,4 +1,4 @@
-using GitOpsOperator.Operator.Commands;
+using GitOpsOperator.Cli;
 using GitOpsOperator.TestKit;
 
 namespace GitOpsOperator.Operator.Tests.Commands;

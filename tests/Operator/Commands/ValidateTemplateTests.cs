@@ -1,4 +1,4 @@
-using GitOpsOperator.Operator.Commands;
+using GitOpsOperator.Cli;
 
 namespace GitOpsOperator.Operator.Tests.Commands;
 

@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
 using System.Xml.Linq;
-using GitOpsOperator.Operator.Commands;
+using GitOpsOperator.Cli;
 using GitOpsOperator.TestKit;
 
 namespace GitOpsOperator.Operator.Tests.Commands;

@@ -1,5 +1,5 @@
 using System.Text.Json;
-using GitOpsOperator.Operator.Commands.Running;
+using GitOpsOperator.Cli.Running;
 using GitOpsOperator.Operator.Outputs.Reports;
 using GitOpsOperator.Reconcile.Commands;
 using GitOpsOperator.Specs;
@@ -77,7 +77,7 @@ public sealed class WaitProgressTests
     [InlineData(null, false)]
     public void Missing_approval_is_final_for_any_blocker_rule(string? digest, bool isFinal)
     {
-        var remediation = $"Wait, or put the annotation {ClusterDocument.ApprovalAnnotation} on the document";
+        var remediation = $"Wait, or put the annotation {ClusterManifest.ApprovalAnnotation} on the document";
         var report = new ClusterReportDto { Cluster = $"{Orders}", Phase = "Blocked" }.ToReport()! with
         {
             Blocker = new(new("silences-in-pod"), "reason", remediation) { Approval = digest },

@@ -210,9 +210,9 @@ public sealed class WebIdentityTests : IDisposable
                 file: {{Snapshot}}
                 s3: {bucket: backups, endpoint: "{{endpoint}}"}
             """;
-        var state = new DocumentReader(Modules.AllKinds).Read([new SourceFile("orders.yaml", "blob", Encoding.UTF8.GetBytes(manifest))]);
+        var state = new ManifestReader(Modules.AllKinds).Read([new SourceFile("orders.yaml", "blob", Encoding.UTF8.GetBytes(manifest))]);
         Assert.DoesNotContain(state.Findings, finding => finding.Severity == FindingSeverity.Error);
-        var document = Assert.IsType<EtcdClusterDocument>(Assert.Single(state.Documents));
+        var document = Assert.IsType<EtcdClusterManifest>(Assert.Single(state.Manifests));
         return new(document.Key, new("default"), "url", new("commit", "orders.yaml", 1, "blob", document.Spec));
     }
 }

@@ -321,10 +321,10 @@ public sealed partial class DeployTests : IDisposable
     [Fact]
     public async Task PodMonitor_scrapes_etcd_on_the_metrics_port_that_needs_no_certificate()
     {
-        var state = new DocumentReader(Modules.AllKinds).Read([
-            new("orders.yaml", "blob", Encoding.UTF8.GetBytes(EtcdDocumentWithEverything.Text)),
+        var state = new ManifestReader(Modules.AllKinds).Read([
+            new("orders.yaml", "blob", Encoding.UTF8.GetBytes(EtcdManifestWithEverything.Text)),
         ]);
-        var member = EtcdWrites.Of((EtcdClusterDocument)state.Documents.Single()).OfType<V1StatefulSet>().First();
+        var member = EtcdWrites.Of((EtcdClusterManifest)state.Manifests.Single()).OfType<V1StatefulSet>().First();
         var port = Assert.Single(
             member.Spec.Template.Spec.Containers.SelectMany(container => container.Ports ?? []),
             port => port.ContainerPort == EtcdNames.MetricsPort

@@ -39,17 +39,17 @@ public sealed partial class PodSecurityTests
     {
         var text = File.ReadAllText(Checkout.File("examples", example));
         var manifest = Encoding.UTF8.GetBytes(hasIds ? text : IdLine().Replace(text, ""));
-        var document = Assert.Single(new DocumentReader(Modules.AllKinds).Read([new SourceFile("a.yaml", "blob", manifest)]).Documents);
+        var document = Assert.Single(new ManifestReader(Modules.AllKinds).Read([new SourceFile("a.yaml", "blob", manifest)]).Manifests);
 
         var set = document switch
         {
-            PrometheusDocument prometheus => PrometheusRendering.RenderStatefulSet(
+            PrometheusManifest prometheus => PrometheusRendering.RenderStatefulSet(
                 new PrometheusDesired(document.Key, new("default"), "url", "commit", prometheus, DriftMode.Correct),
                 shard: 0,
                 replicas: 1
             ),
             _ => AlertmanagerRendering.RenderStatefulSet(
-                new AlertmanagerDesired(document.Key, new("default"), "url", "commit", (AlertmanagerDocument)document, DriftMode.Correct),
+                new AlertmanagerDesired(document.Key, new("default"), "url", "commit", (AlertmanagerManifest)document, DriftMode.Correct),
                 replicas: 1
             ),
         };
@@ -63,7 +63,7 @@ public sealed partial class PodSecurityTests
     public void Valkey_member_meets_the_restricted_standard(bool hasIds)
     {
         var file = new SourceFile("a.yaml", "blob", File.ReadAllBytes(Checkout.File("examples", "valkey", "carts.yaml")));
-        var document = (ValkeyDocument)Assert.Single(new DocumentReader(Modules.AllKinds).Read([file]).Documents);
+        var document = (ValkeyManifest)Assert.Single(new ManifestReader(Modules.AllKinds).Read([file]).Manifests);
         var desired = new ValkeyDesired(document, new("url", "commit"), new("default")) { AssignsUserIds = hasIds };
 
         AssertRestricted(ValkeyPod.Render(desired, desired.CreateRecord(), index: 0, selector: []), hasIds);

@@ -14,6 +14,7 @@ public sealed class BlockerReferenceTests
     [
         typeof(BlockerRule).Assembly,
         typeof(OperatorConfiguration).Assembly,
+        typeof(Cli.CommandLine).Assembly,
         typeof(Monitoring.Steps.ServerBlockers).Assembly,
         .. new OperatorConfiguration().Modules.Select(module => module.GetType().Assembly),
     ];

@@ -7,10 +7,10 @@ using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Domains.Etcd.Spec;
 using GitOpsOperator.Domains.Prometheus.Live;
 using GitOpsOperator.Monitoring.Live;
+using GitOpsOperator.Monitoring.References;
 using GitOpsOperator.Operator.Rollouts;
 using GitOpsOperator.Reconcile.Backups;
 using GitOpsOperator.Reconcile.Members;
-using GitOpsOperator.Reconcile.References;
 using GitOpsOperator.TestKit;
 
 namespace GitOpsOperator.Operator.Tests.Formats;
@@ -25,7 +25,7 @@ public sealed class StoredFormatTests
         ["etcd-intent"] = (typeof(EtcdIntent), EtcdJsonOptions.Record),
         ["etcd-record"] = (typeof(EtcdRecordJson.Envelope), EtcdJsonOptions.Record),
         ["etcd-storage"] = (typeof(MemberStorage), EtcdJsonOptions.Record),
-        ["followed-manifest"] = (typeof(FollowedDocument), null),
+        ["followed-manifest"] = (typeof(StoredManifest), null),
         ["held-change"] = (typeof(Monitoring.Live.HeldChange), null),
         ["object-store"] = (typeof(ObjectStore), EtcdJsonOptions.Compact),
         ["prometheus-files"] = (typeof(ConfirmedFiles.Stored), null),

@@ -31,12 +31,12 @@ public sealed class AlertDestinationTests
             spec: { {{alertmanager}} }
             """;
 
-        var state = new DocumentReader([.. MonitoringKind.All, AlertmanagerKind.Instance]).Read([
+        var state = new ManifestReader([.. MonitoringKind.All, AlertmanagerKind.Instance]).Read([
             new("main.yaml", "blob", Encoding.UTF8.GetBytes(text)),
         ]);
 
         var conflicts = state.Findings.Where(finding => finding.Rule == ServerValidationRules.ConflictingSettings.Id).ToList();
-        Assert.Equal(2, state.Documents.Length);
+        Assert.Equal(2, state.Manifests.Length);
         Assert.Equal(setting is null ? [] : ["prometheus", "alertmanager"], conflicts.Select(finding => finding.Subject!.Value.Domain));
         Assert.All(conflicts, finding => Assert.Contains($"[0].{setting} ", finding.Message, StringComparison.Ordinal));
     }

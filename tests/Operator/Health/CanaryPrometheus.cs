@@ -31,8 +31,8 @@ internal sealed class CanaryPrometheus : IAsyncDisposable
     public CanaryPrometheus(string version, string files)
     {
         Write(files);
-        var document = new DocumentReader(MonitoringKind.All).Read([new("a.yaml", "", Encoding.UTF8.GetBytes(Manifest))]).Documents[0];
-        _desired = new(document.Key, new("default"), "", "", (PrometheusDocument)document, DriftMode.Correct);
+        var document = new ManifestReader(MonitoringKind.All).Read([new("a.yaml", "", Encoding.UTF8.GetBytes(Manifest))]).Manifests[0];
+        _desired = new(document.Key, new("default"), "", "", (PrometheusManifest)document, DriftMode.Correct);
         _health = new(_endpoints, isAgent: false, _time);
         string[] arguments =
         [

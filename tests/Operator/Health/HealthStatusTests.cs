@@ -1,4 +1,4 @@
-using GitOpsOperator.Operator.Commands.Running;
+using GitOpsOperator.Cli.Running;
 using GitOpsOperator.Operator.Outputs.Reports;
 using GitOpsOperator.Operator.Outputs.StatusBranch;
 using GitOpsOperator.Reconcile.Commands;

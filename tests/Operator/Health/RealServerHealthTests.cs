@@ -64,10 +64,10 @@ public sealed class RealServerHealthTests : IAsyncDisposable
 
         using var endpoints = new PrometheusEndpoints(TimeProvider.System);
         var health = new PrometheusHealth(endpoints, isAgent: false, _time);
-        var document = new DocumentReader(MonitoringKind.All).Read([new("main.yaml", "blob", Encoding.UTF8.GetBytes(Manifest))]).Documents[
+        var document = new ManifestReader(MonitoringKind.All).Read([new("main.yaml", "blob", Encoding.UTF8.GetBytes(Manifest))]).Manifests[
             0
         ];
-        var desired = new PrometheusDesired(document.Key, new("default"), "", "", (PrometheusDocument)document, DriftMode.Correct);
+        var desired = new PrometheusDesired(document.Key, new("default"), "", "", (PrometheusManifest)document, DriftMode.Correct);
         var files = new PrometheusFiles([new("digest", configuration)], []) { Sources = document.Labels.Add("PrometheusRule a/shop", "") };
 
         await ExpectAsync(

@@ -1,5 +1,6 @@
 using GitOpsOperator.Operator.Hosting;
 using GitOpsOperator.Reconcile.Plans;
+using GitOpsOperator.Specs;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 

@@ -74,7 +74,7 @@ public sealed class HostileRepositoryTests : IDisposable
         ["a branch rewritten to another history"] = new(Rewrite, "does not descend"),
     };
 
-    private static readonly DocumentPolicy Policy = new() { Namespaces = ["default"], Images = [EtcdSpec.DefaultImageRepository] };
+    private static readonly ManifestPolicy Policy = new() { Namespaces = ["default"], Images = [EtcdSpec.DefaultImageRepository] };
 
     private static string Evil => Document("evil", 3);
 

@@ -1,5 +1,5 @@
 using System.CommandLine;
-using GitOpsOperator.Operator.Commands;
+using GitOpsOperator.Cli;
 using GitOpsOperator.Operator.Tests.Running;
 using GitOpsOperator.Reconcile.Loop;
 using GitOpsOperator.TestKit;

@@ -14,7 +14,7 @@ namespace GitOpsOperator.Operator.Tests.KubernetesValidation;
 internal sealed class AcceptanceCheck(RealKubernetes kubernetes)
 {
     /// <summary>Includes the kinds of other operators, which a repository can enable with <c>alsoRead</c>.</summary>
-    private static readonly DocumentKind[] Kinds = [.. Modules.AllKinds, .. Modules.Create().SelectMany(module => module.ForeignKinds)];
+    private static readonly ManifestKind[] Kinds = [.. Modules.AllKinds, .. Modules.Create().SelectMany(module => module.ForeignKinds)];
 
     /// <summary>Fragments of the errors that the API server may return for a valid manifest.</summary>
     private static readonly string[] Expected =
@@ -40,11 +40,11 @@ internal sealed class AcceptanceCheck(RealKubernetes kubernetes)
     public async Task<IReadOnlyList<string>> RefusalsAsync(string text, CancellationToken cancellationToken)
     {
         // This policy grants pods no host privileges.
-        var state = new DocumentReader(Kinds, policy: new() { Privileges = [] }).Read([
+        var state = new ManifestReader(Kinds, policy: new() { Privileges = [] }).Read([
             new("clusters/shown.yaml", "blob", Encoding.UTF8.GetBytes(text)),
         ]);
         var refusals = new List<string>();
-        foreach (var document in state.Documents)
+        foreach (var document in state.Manifests)
         {
             var written = await WritesAsync(document, text, cancellationToken);
             refusals.AddRange((await RefusalsAsync(written, text, cancellationToken)).Select(refusal => $"{document.Key}: {refusal}"));
@@ -54,17 +54,17 @@ internal sealed class AcceptanceCheck(RealKubernetes kubernetes)
     }
 
     private static async Task<IReadOnlyList<IKubernetesObject<V1ObjectMeta>>> WritesAsync(
-        ClusterDocument document,
+        ClusterManifest manifest,
         string text,
         CancellationToken cancellationToken
     ) =>
-        document switch
+        manifest switch
         {
-            EtcdClusterDocument etcd => [.. EtcdWrites.Of(etcd)],
-            PrometheusDocument prometheus => await PrometheusWrites.OfAsync(prometheus, cancellationToken),
-            AlertmanagerDocument alertmanager => await AlertmanagerWrites.OfAsync(alertmanager, text, cancellationToken),
-            ValkeyDocument valkey => [.. ValkeyWrites.Of(valkey)],
-            _ => throw new InvalidOperationException($"Add the objects of {document.GetType().Name} to this check"),
+            EtcdClusterManifest etcd => [.. EtcdWrites.Of(etcd)],
+            PrometheusManifest prometheus => await PrometheusWrites.OfAsync(prometheus, cancellationToken),
+            AlertmanagerManifest alertmanager => await AlertmanagerWrites.OfAsync(alertmanager, text, cancellationToken),
+            ValkeyManifest valkey => [.. ValkeyWrites.Of(valkey)],
+            _ => throw new InvalidOperationException($"Add the objects of {manifest.GetType().Name} to this check"),
         };
 
     private async Task<IReadOnlyList<string>> RefusalsAsync(

@@ -27,12 +27,12 @@ public sealed class AcceptedTests(RealKubernetes kubernetes) : IClassFixture<Rea
     ];
 
     /// <summary>The generator and the number of manifests to generate for each kind.</summary>
-    private static readonly Dictionary<string, (Func<DocumentGenerator> Generator, int Count)> Generated = new()
+    private static readonly Dictionary<string, (Func<ManifestGenerator> Generator, int Count)> Generated = new()
     {
-        ["EtcdCluster"] = (EtcdDocuments.Generator, 30),
-        ["Prometheus"] = (MonitoringDocuments.OfPrometheus, 40),
-        ["PrometheusAgent"] = (MonitoringDocuments.OfAgents, 15),
-        ["Alertmanager"] = (MonitoringDocuments.OfAlertmanager, 40),
+        ["EtcdCluster"] = (EtcdManifests.Generator, 30),
+        ["Prometheus"] = (MonitoringManifests.OfPrometheus, 40),
+        ["PrometheusAgent"] = (MonitoringManifests.OfAgents, 15),
+        ["Alertmanager"] = (MonitoringManifests.OfAlertmanager, 40),
     };
 
     private readonly AcceptanceCheck _check = new(kubernetes);
@@ -49,7 +49,7 @@ public sealed class AcceptedTests(RealKubernetes kubernetes) : IClassFixture<Rea
         var files = Folders
             .SelectMany(folder => Directory.EnumerateFiles(Checkout.File(folder), "*.yaml", SearchOption.AllDirectories))
             .Select(file => (Name: Path.GetRelativePath(Checkout.Root, file), Text: File.ReadAllText(file)))
-            .Append((Name: nameof(EtcdDocumentWithEverything), EtcdDocumentWithEverything.Text));
+            .Append((Name: nameof(EtcdManifestWithEverything), EtcdManifestWithEverything.Text));
 
         var refused = new ConcurrentBag<string>();
         await Parallel.ForEachAsync(
@@ -117,7 +117,7 @@ public sealed class AcceptedTests(RealKubernetes kubernetes) : IClassFixture<Rea
                       containers: [{name: a, image: a}]
                       {{setting}}
                 """;
-            var set = KubernetesJson.Deserialize<V1StatefulSet>(DocumentText.Parse(manifest).ToJsonString());
+            var set = KubernetesJson.Deserialize<V1StatefulSet>(ManifestText.Parse(manifest).ToJsonString());
             var refusal = await kubernetes.ApplyAsync(set, @namespace, Token);
 
             // Admission policies run after validation, so a policy's denial means that the setting is valid.

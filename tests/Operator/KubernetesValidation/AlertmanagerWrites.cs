@@ -6,6 +6,7 @@ using GitOpsOperator.Domains.Alertmanager.Live;
 using GitOpsOperator.Domains.Alertmanager.Rendering;
 using GitOpsOperator.Domains.Alertmanager.Spec;
 using GitOpsOperator.Drift.Owners;
+using GitOpsOperator.Monitoring.References;
 using GitOpsOperator.Reconcile.References;
 using GitOpsOperator.Specs;
 using k8s;
@@ -19,7 +20,7 @@ internal static partial class AlertmanagerWrites
     /// <param name="text">The manifest as it is stored in Git.</param>
     /// <returns>The rendered objects. See <see cref="PrometheusWrites.OfAsync"/>.</returns>
     public static async Task<IReadOnlyList<IKubernetesObject<V1ObjectMeta>>> OfAsync(
-        AlertmanagerDocument document,
+        AlertmanagerManifest document,
         string text,
         CancellationToken cancellationToken
     )

@@ -21,9 +21,9 @@ internal static class EtcdWrites
     private static readonly DateTimeOffset Now = TimeProvider.System.GetUtcNow();
     private static readonly KeyPair Authority = CertificateAuthority.Create("etcd", "shown", Now);
 
-    public static IEnumerable<IKubernetesObject<V1ObjectMeta>> Of(EtcdClusterDocument document)
+    public static IEnumerable<IKubernetesObject<V1ObjectMeta>> Of(EtcdClusterManifest manifest)
     {
-        var desired = Desired(document);
+        var desired = Desired(manifest);
         var names = new EtcdNames(desired.Cluster);
         yield return Record(desired);
         yield return EtcdRendering.RenderPeerService(desired);
@@ -50,11 +50,11 @@ internal static class EtcdWrites
     }
 
     /// <summary>Returns the desired state of the cluster after its members have adopted the manifest's TLS settings.</summary>
-    private static EtcdTarget Desired(EtcdClusterDocument document)
+    private static EtcdTarget Desired(EtcdClusterManifest manifest)
     {
-        var source = new AcceptedSpec("0123abc", document.Location.Path, document.Location.Line, "blob", document.Spec);
-        var tls = document.Spec.Tls;
-        return new(document.Key, new OwnerId("default"), "https://git.example/platform.git", source)
+        var source = new AcceptedSpec("0123abc", manifest.Location.Path, manifest.Location.Line, "blob", manifest.Spec);
+        var tls = manifest.Spec.Tls;
+        return new(manifest.Key, new OwnerId("default"), "https://git.example/platform.git", source)
         {
             Transport = tls is null
                 ? EtcdTransport.Plain

@@ -106,7 +106,7 @@ public sealed class PodValidationTests
 
     private static string[] FindInvalidFields(string manifest, string setting) =>
         [
-            .. new DocumentReader(Modules.AllKinds)
+            .. new ManifestReader(Modules.AllKinds)
                 .Read([new("clusters/pod.yaml", "blob", Encoding.UTF8.GetBytes($"{manifest}\n  {setting}\n"))])
                 .Findings.Where(finding => finding.Severity == FindingSeverity.Error)
                 .Select(finding => finding.Field),

@@ -18,7 +18,7 @@ internal static class PrometheusWrites
 {
     /// <returns>The rendered objects, or an empty list if the configuration cannot be assembled.</returns>
     public static async Task<IReadOnlyList<IKubernetesObject<V1ObjectMeta>>> OfAsync(
-        PrometheusDocument document,
+        PrometheusManifest document,
         CancellationToken cancellationToken
     )
     {

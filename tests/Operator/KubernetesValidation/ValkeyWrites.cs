@@ -10,7 +10,7 @@ namespace GitOpsOperator.Operator.Tests.KubernetesValidation;
 internal static class ValkeyWrites
 {
     /// <summary>Returns every object that the operator writes for a new cluster.</summary>
-    public static IEnumerable<IKubernetesObject<V1ObjectMeta>> Of(ValkeyDocument document)
+    public static IEnumerable<IKubernetesObject<V1ObjectMeta>> Of(ValkeyManifest document)
     {
         var desired = new ValkeyDesired(document, new("repository", "commit"), new("default"));
         var record = desired.CreateRecord() with { Size = document.Spec.Size };

@@ -1,7 +1,7 @@
 using System.Text.Json.Nodes;
 using GitOpsOperator.Demo;
 using GitOpsOperator.Domains.Prometheus.Preview;
-using GitOpsOperator.Reconcile.Preview;
+using GitOpsOperator.Preview;
 using GitOpsOperator.Specs.Configuration;
 using GitOpsOperator.TestKit;
 

@@ -1,5 +1,5 @@
 using System.Text.Json.Nodes;
-using GitOpsOperator.Operator.Commands;
+using GitOpsOperator.Cli;
 using GitOpsOperator.Operator.Tests.Tenants;
 using GitOpsOperator.TestKit;
 using GitOpsOperator.TestKit.Git;

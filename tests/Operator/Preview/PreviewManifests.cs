@@ -64,13 +64,13 @@ internal static class PreviewManifests
 
     public static T Read<T>(string manifests)
     {
-        var state = new DocumentReader(Modules.AllKinds).Read([new("monitoring.yaml", "blob", Encoding.UTF8.GetBytes(manifests))]);
+        var state = new ManifestReader(Modules.AllKinds).Read([new("monitoring.yaml", "blob", Encoding.UTF8.GetBytes(manifests))]);
         Assert.DoesNotContain(state.Findings, finding => finding.Severity == FindingSeverity.Error);
-        return state.Documents.OfType<T>().Single();
+        return state.Manifests.OfType<T>().Single();
     }
 
     /// <summary>Renders the files of a Prometheus without validating them.</summary>
-    public static async Task<PrometheusFiles> RenderAsync(PrometheusDocument document)
+    public static async Task<PrometheusFiles> RenderAsync(PrometheusManifest document)
     {
         using var promtool = new PromtoolCheck(folder: "");
         return (await new PrometheusAssembly(promtool, null).RenderAsync(document, 1, TestContext.Current.CancellationToken)).Files!;

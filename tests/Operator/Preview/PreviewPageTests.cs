@@ -6,8 +6,8 @@ using GitOpsOperator.Domains.Prometheus.Rendering;
 using GitOpsOperator.Domains.Prometheus.Spec;
 using GitOpsOperator.Domains.Prometheus.Steps;
 using GitOpsOperator.Monitoring.Steps;
+using GitOpsOperator.Preview;
 using GitOpsOperator.Reconcile.Plans;
-using GitOpsOperator.Reconcile.Preview;
 using GitOpsOperator.Reconcile.Reviews;
 using GitOpsOperator.Specs;
 using GitOpsOperator.Specs.Configuration;
@@ -43,8 +43,8 @@ public sealed class PreviewPageTests
         mock.Metrics.Add("checkout_latency_seconds");
         (mock.Counts["checkout_latency_seconds > 2"], mock.Counts["checkout_latency_seconds > 1"]) = (2, 14);
         using var server = new PreviewedPrometheus(running, [mock.Address]);
-        var (before, after) = (Read<PrometheusDocument>(running), Read<PrometheusDocument>(proposed));
-        var alertmanager = Read<AlertmanagerDocument>(Alertmanager);
+        var (before, after) = (Read<PrometheusManifest>(running), Read<PrometheusManifest>(proposed));
+        var alertmanager = Read<AlertmanagerManifest>(Alertmanager);
         var builder = new AlertPreviewBuilder(
             [(new(after, before), server)],
             [(new(alertmanager, alertmanager), new Router())],
@@ -61,7 +61,12 @@ public sealed class PreviewPageTests
             TotalClusters = 2,
             Clusters =
             [
-                new(after.Key, DocumentChange.Changed, FieldChange.Compare(before.Fields, after.Fields), await PlanAsync(before, after)),
+                new(
+                    after.Key,
+                    ManifestChangeKind.Changed,
+                    FieldChange.Compare(before.Fields, after.Fields),
+                    await PlanAsync(before, after)
+                ),
             ],
             Alerts = await builder.BuildAsync(TestContext.Current.CancellationToken),
         };
@@ -70,7 +75,7 @@ public sealed class PreviewPageTests
         GeneratedPage.PartMatches($"\n{string.Concat(quoted)}\n", "docs", "monitoring", "alert-preview.md");
     }
 
-    private static async Task<PlanForecast> PlanAsync(PrometheusDocument before, PrometheusDocument after)
+    private static async Task<PlanForecast> PlanAsync(PrometheusManifest before, PrometheusManifest after)
     {
         var desired = new PrometheusDesired(before.Key, new("default"), "platform", Commit, before, DriftMode.Correct);
         var model = new PrometheusModel(desired, PrometheusHashes.Rendered);
@@ -83,10 +88,10 @@ public sealed class PreviewPageTests
             (_, _) => []
         );
         var live = await WithFilesAsync(running.End, after);
-        return PrometheusForecast.AddDiffs(PrometheusForecast.ComputeForecast(desired with { Document = after }, live), live);
+        return PrometheusForecast.AddDiffs(PrometheusForecast.ComputeForecast(desired with { Manifest = after }, live), live);
     }
 
-    private static async Task<PrometheusLive> WithFilesAsync(PrometheusLive live, PrometheusDocument document) =>
+    private static async Task<PrometheusLive> WithFilesAsync(PrometheusLive live, PrometheusManifest document) =>
         live with
         {
             Rendered = new(await RenderAsync(document), null, [], []),
@@ -94,7 +99,7 @@ public sealed class PreviewPageTests
 
     private sealed class Router : IAlertRouter
     {
-        public Task<AlertRouterState> ReadRoutesAsync(ClusterDocument document, CancellationToken cancellationToken)
+        public Task<AlertRouterState> ReadRoutesAsync(ClusterManifest manifest, CancellationToken cancellationToken)
         {
             Assert.True(AlertmanagerVersion.TryParse(Binaries.Alertmanager(Binaries.Newest), out var version));
             var amtool = new AmtoolRouting(Path.Combine(Binaries.Folder, "alertmanager"), "--amtool");
@@ -102,7 +107,7 @@ public sealed class PreviewPageTests
             return Task.FromResult(new AlertRouterState(routes, routes));
         }
 
-        public Task<bool> ReceivesAsync(ClusterDocument document, AlertDestination destination, CancellationToken cancellationToken) =>
+        public Task<bool> ReceivesAsync(ClusterManifest manifest, AlertDestination destination, CancellationToken cancellationToken) =>
             Task.FromResult(true);
     }
 }

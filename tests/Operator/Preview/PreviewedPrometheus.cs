@@ -3,7 +3,7 @@ using GitOpsOperator.Domains.Prometheus.Preview;
 using GitOpsOperator.Domains.Prometheus.Spec;
 using GitOpsOperator.Monitoring.Access;
 using GitOpsOperator.Monitoring.Live;
-using GitOpsOperator.Reconcile.Preview;
+using GitOpsOperator.Preview;
 using GitOpsOperator.Specs;
 using GitOpsOperator.TestKit;
 
@@ -21,20 +21,20 @@ internal sealed class PreviewedPrometheus(string running, params ServerAddress[]
     public TimeProvider Time { get; init; } = TimeProvider.System;
 
     public Task<AlertPreview> PreviewAsync(string proposed) =>
-        new AlertPreviewBuilder([(new(PreviewManifests.Read<PrometheusDocument>(proposed), null), this)], [], Limits, Time).BuildAsync(
+        new AlertPreviewBuilder([(new(PreviewManifests.Read<PrometheusManifest>(proposed), null), this)], [], Limits, Time).BuildAsync(
             TestContext.Current.CancellationToken
         );
 
-    public async Task<AlertSourceState> ReadRulesAsync(ClusterDocument document, CancellationToken cancellationToken)
+    public async Task<AlertSourceState> ReadRulesAsync(ClusterManifest manifest, CancellationToken cancellationToken)
     {
         var live = new PrometheusLive
         {
-            Cluster = document.Key,
-            Rendered = RenderedFiles.None with { Files = await PreviewManifests.RenderAsync((PrometheusDocument)document) },
-            Confirmed = await PreviewManifests.RenderAsync(PreviewManifests.Read<PrometheusDocument>(running)),
+            Cluster = manifest.Key,
+            Rendered = RenderedFiles.None with { Files = await PreviewManifests.RenderAsync((PrometheusManifest)manifest) },
+            Confirmed = await PreviewManifests.RenderAsync(PreviewManifests.Read<PrometheusManifest>(running)),
             Shards = [.. shards.Select((replicas, index) => new ShardLive(index) { Replicas = [.. replicas.Select(CreateReplica)] })],
         };
-        return _rules.Read((PrometheusDocument)document, live);
+        return _rules.Read((PrometheusManifest)manifest, live);
     }
 
     public void Dispose() => _rules.Dispose();

@@ -1,4 +1,4 @@
-using GitOpsOperator.Reconcile.Preview;
+using GitOpsOperator.Preview;
 using Microsoft.AspNetCore.Http;
 
 namespace GitOpsOperator.Operator.Tests.Preview;

@@ -1,6 +1,6 @@
 using GitOpsOperator.Domains.Prometheus.Preview;
 using GitOpsOperator.Monitoring.Access;
-using GitOpsOperator.Reconcile.Preview;
+using GitOpsOperator.Preview;
 using GitOpsOperator.TestKit;
 
 namespace GitOpsOperator.Operator.Tests.Preview;

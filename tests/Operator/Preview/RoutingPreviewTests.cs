@@ -1,9 +1,9 @@
+using GitOpsOperator.Cli;
 using GitOpsOperator.Domains.Alertmanager.Preview;
 using GitOpsOperator.Domains.Alertmanager.Spec;
 using GitOpsOperator.Domains.Prometheus.Preview;
 using GitOpsOperator.Domains.Prometheus.Spec;
-using GitOpsOperator.Operator.Commands;
-using GitOpsOperator.Reconcile.Preview;
+using GitOpsOperator.Preview;
 using GitOpsOperator.Specs;
 using GitOpsOperator.Specs.Configuration;
 using GitOpsOperator.TestKit;
@@ -155,8 +155,8 @@ public sealed class RoutingPreviewTests : IDisposable
     )
     {
         Assert.True(AlertmanagerVersion.TryParse(Binaries.Alertmanager(role), out var version));
-        var document = Read<PrometheusDocument>(Prometheus(spec, "externalLabels: {env: prod}") + rules);
-        var former = Read<PrometheusDocument>(Prometheus(spec, "externalLabels: {env: prod}") + (formerRules ?? rules));
+        var document = Read<PrometheusManifest>(Prometheus(spec, "externalLabels: {env: prod}") + rules);
+        var former = Read<PrometheusManifest>(Prometheus(spec, "externalLabels: {env: prod}") + (formerRules ?? rules));
         var servers = new Servers(new(CreateRoutes(after), CreateRoutes(before)));
         return new AlertPreviewBuilder(
             [
@@ -170,7 +170,7 @@ public sealed class RoutingPreviewTests : IDisposable
                     servers
                 ),
             ],
-            [(new(Read<AlertmanagerDocument>(Alertmanager), null), servers)],
+            [(new(Read<AlertmanagerManifest>(Alertmanager), null), servers)],
             new(0, Patience.Left, Patience.Left),
             TimeProvider.System
         ).BuildAsync(TestContext.Current.CancellationToken);
@@ -202,19 +202,19 @@ public sealed class RoutingPreviewTests : IDisposable
     /// <summary>A Prometheus without rules and an Alertmanager with the given routes.</summary>
     private sealed class Servers(AlertRouterState routes) : IAlertSource, IAlertRouter
     {
-        public Task<AlertSourceState> ReadRulesAsync(ClusterDocument document, CancellationToken cancellationToken) =>
+        public Task<AlertSourceState> ReadRulesAsync(ClusterManifest manifest, CancellationToken cancellationToken) =>
             Task.FromResult(
                 new AlertSourceState(
-                    RuleSetReader.ReadOffline((PrometheusDocument)document),
+                    RuleSetReader.ReadOffline((PrometheusManifest)manifest),
                     AlertRuleSet.Empty,
                     new UnavailableReplayer("none runs")
                 )
             );
 
-        public Task<AlertRouterState> ReadRoutesAsync(ClusterDocument document, CancellationToken cancellationToken) =>
+        public Task<AlertRouterState> ReadRoutesAsync(ClusterManifest manifest, CancellationToken cancellationToken) =>
             Task.FromResult(routes);
 
-        public Task<bool> ReceivesAsync(ClusterDocument document, AlertDestination destination, CancellationToken cancellationToken) =>
-            Task.FromResult(destination.Namespace == document.Key.Namespace);
+        public Task<bool> ReceivesAsync(ClusterManifest manifest, AlertDestination destination, CancellationToken cancellationToken) =>
+            Task.FromResult(destination.Namespace == manifest.Key.Namespace);
     }
 }

@@ -1,4 +1,4 @@
-using GitOpsOperator.Reconcile.Preview;
+using GitOpsOperator.Preview;
 
 namespace GitOpsOperator.Operator.Tests.Preview;
 

@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using GitOpsOperator.Monitoring.Access;
 using GitOpsOperator.Operator.PullRequests;
-using GitOpsOperator.Reconcile.Preview;
+using GitOpsOperator.Preview;
 using GitOpsOperator.Reconcile.Reviews;
 using GitOpsOperator.TestKit;
 using Microsoft.Extensions.Time.Testing;

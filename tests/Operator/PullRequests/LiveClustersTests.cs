@@ -43,7 +43,7 @@ public sealed class LiveClustersTests
             new([new("platform", "https://git.example/a.git")])
         );
         var document = Assert.Single(
-            new DocumentReader([new EtcdClusterKind()]).Read([new("orders.yaml", "blob", Encoding.UTF8.GetBytes(Orders))]).Documents
+            new ManifestReader([new EtcdClusterKind()]).Read([new("orders.yaml", "blob", Encoding.UTF8.GetBytes(Orders))]).Manifests
         );
 
         await new LiveClusters([domain], supervisor, state, "platform", Account).PlanAsync(
@@ -87,14 +87,14 @@ public sealed class LiveClustersTests
         var state = new OperatorState(LeadershipState.CreateAlwaysActive(TimeProvider.System), new([new("platform", Url)]));
         await using var supervisor = new ClusterSupervisor([], new(), state.Clusters, shard, _ => { });
         var document = Assert.Single(
-            new DocumentReader([new EtcdClusterKind()]).Read([new("orders.yaml", "blob", Encoding.UTF8.GetBytes(Orders))]).Documents
+            new ManifestReader([new EtcdClusterKind()]).Read([new("orders.yaml", "blob", Encoding.UTF8.GetBytes(Orders))]).Manifests
         );
         var reviewer = new Reviewer(
             Url,
             DriftMode.Correct,
             new([], TimeProvider.System),
             new(0),
-            new(new([], 0), _ => new Dictionary<ClusterKey, ClusterDocument>(), null),
+            new(new([], 0), _ => new Dictionary<ClusterKey, ClusterManifest>(), null),
             new LiveClusters([new RecordingDomain()], supervisor, state, "platform"),
             NullLogger<Reviewer>.Instance
         );
@@ -102,7 +102,7 @@ public sealed class LiveClustersTests
             "c0ffee04",
             "c0ffee05",
             1,
-            [new(document.Key, "orders.yaml", DocumentChange.Added, [], document)],
+            [new(document.Key, "orders.yaml", ManifestChangeKind.Added, [], document)],
             [],
             0,
             null

@@ -92,7 +92,7 @@ public sealed class ProposalTests : IDisposable
         Assert.Equal(name, Assert.Single(edited.Fields).Resource);
         var deleted = Assert.Single((await CompareAsync(("part.yaml", null))).Changes);
         Assert.All(deleted.Fields, field => Assert.Equal((name, null), (field.Resource, field.NewValue)));
-        Assert.Equal(DocumentChange.Changed, deleted.Change);
+        Assert.Equal(ManifestChangeKind.Changed, deleted.Change);
     }
 
     [Theory]
@@ -151,7 +151,7 @@ public sealed class ProposalTests : IDisposable
         Assert.Equal("nothing-defined-any-more", Assert.Single(emptied.Findings).Rule);
 
         var deleted = await CompareAsync(("a.yaml", null));
-        Assert.Equal(DocumentChange.Removed, Assert.Single(deleted.Changes).Change);
+        Assert.Equal(ManifestChangeKind.Removed, Assert.Single(deleted.Changes).Change);
     }
 
     [Theory]
@@ -178,8 +178,8 @@ public sealed class ProposalTests : IDisposable
         var restored = Assert.Single((await CompareAsync(("fleet.yaml", fleet))).Changes);
         var unrelated = await CompareAsync(("other.yaml", Etcd("other")));
 
-        Assert.Equal(("b", DocumentChange.Removed), (released.Cluster.Name, released.Change));
-        Assert.Equal(("b", DocumentChange.Changed), (restored.Cluster.Name, restored.Change));
+        Assert.Equal(("b", ManifestChangeKind.Removed), (released.Cluster.Name, released.Change));
+        Assert.Equal(("b", ManifestChangeKind.Changed), (restored.Cluster.Name, restored.Change));
         Assert.DoesNotContain(unrelated.Findings, finding => finding.Severity == FindingSeverity.Error);
     }
 
@@ -192,7 +192,7 @@ public sealed class ProposalTests : IDisposable
         var proposal = await CompareAsync(("a.yaml", null));
 
         var change = Assert.Single(proposal.Changes);
-        Assert.Equal(("etcd/a", DocumentChange.Removed, 2), ($"{change.Cluster}", change.Change, proposal.TotalClusters));
+        Assert.Equal(("etcd/a", ManifestChangeKind.Removed, 2), ($"{change.Cluster}", change.Change, proposal.TotalClusters));
     }
 
     /// <summary>
@@ -211,7 +211,7 @@ public sealed class ProposalTests : IDisposable
         var proposal = await CompareAsync(("a.yaml", null));
 
         Assert.NotEqual(0, proposal.ErrorsBefore);
-        Assert.Equal(DocumentChange.Removed, Assert.Single(proposal.Changes).Change);
+        Assert.Equal(ManifestChangeKind.Removed, Assert.Single(proposal.Changes).Change);
     }
 
     [Fact]
@@ -219,7 +219,7 @@ public sealed class ProposalTests : IDisposable
     {
         _git.Commit("A slip", ("a.yaml", Etcd("a").Replace("size: 3", "sizee: 3", StringComparison.Ordinal)), ("b.yaml", Etcd("b")));
 
-        Assert.Equal(DocumentChange.Changed, Assert.Single((await CompareAsync(("a.yaml", Etcd("a")))).Changes).Change);
+        Assert.Equal(ManifestChangeKind.Changed, Assert.Single((await CompareAsync(("a.yaml", Etcd("a")))).Changes).Change);
     }
 
     [Fact]
@@ -251,10 +251,10 @@ public sealed class ProposalTests : IDisposable
 
         Assert.InRange(proposal.Bytes, 1, 32 << 10);
         var change = Assert.Single(proposal.Changes);
-        var fields = change.Document!.Fields;
+        var fields = change.Manifest!.Fields;
         Assert.Equal(3, change.Fields.Length);
-        Assert.Equal(change.Fields.AsEnumerable(), FieldChange.Compare(change.PreviousDocument!.Fields, fields));
-        var paths = change.PreviousDocument.Fields.Keys.ToHashSet<object>(ReferenceEqualityComparer.Instance);
+        Assert.Equal(change.Fields.AsEnumerable(), FieldChange.Compare(change.PreviousManifest!.Fields, fields));
+        var paths = change.PreviousManifest.Fields.Keys.ToHashSet<object>(ReferenceEqualityComparer.Instance);
         Assert.InRange(fields.Keys.Count(path => !paths.Contains(path)), 1, 2);
 
         static string Monitor(int number, string endpoint) =>
@@ -287,7 +287,7 @@ public sealed class ProposalTests : IDisposable
         var withConfigs = memory.CheckBudget(await CompareAsync(changed), isTrusted: true);
 
         Assert.Equal(100 * IntPtr.Size, withConfigs.Bytes - alone.Bytes);
-        var document = Assert.Single(withConfigs.Changes).Document!;
+        var document = Assert.Single(withConfigs.Changes).Manifest!;
         Assert.NotSame(document.Fields, document.Fields);
 
         static string Config(int number) =>
@@ -322,6 +322,6 @@ public sealed class ProposalTests : IDisposable
         using var mirror = GitMirror.Open(_git.Folder(branch), new() { Url = _git.FileUrl }, new GitNetwork(TimeProvider.System));
         Assert.IsNotType<PollResult.Failed>(await mirror.PollAsync(token));
         Assert.Equal(head, (await mirror.FetchProposalAsync($"refs/heads/{branch}", "1", token)).Commit);
-        return new Proposals(mirror, Modules.AllKinds, DocumentPolicy.Everything).Compare(mirror.Revision!, head);
+        return new Proposals(mirror, Modules.AllKinds, ManifestPolicy.Everything).Compare(mirror.Revision!, head);
     }
 }

@@ -60,7 +60,7 @@ public sealed class AccountingPropertyTests
             {
                 var read = reading
                     .Manifests.Where(document => document.Location.Path == manifest.Path)
-                    .Select(document => document.Key.Namespace);
+                    .Select(manifest => manifest.Key.Namespace);
                 var reported = reading.Findings.Where(finding => finding.Location.Path == manifest.Path).Select(finding => finding.Rule);
                 Assert.Contains(Assert.Single(read.Concat(reported)), manifest.Outcomes);
             }

@@ -92,7 +92,7 @@ public sealed class BuildFindingTests : IDisposable
     {
         _folder.Write(("live/kustomization.yaml", "resources: [../base]\nnamespace: kube-system"));
 
-        var reading = _folder.Read("live", new DocumentPolicy { Namespaces = ["default"] });
+        var reading = _folder.Read("live", new ManifestPolicy { Namespaces = ["default"] });
 
         Assert.Empty(reading.Names);
         Assert.Equal(["base/etcd.yaml:1", "base/monitor.yaml:1"], reading.Locate("namespace-not-allowed"));

@@ -122,7 +122,7 @@ public sealed class FollowedOverlayTests : IDisposable
         var newest = _git.Commit("Unrelated", ("README.md", "text"));
         using var mirror = await OpenMirrorAsync("live");
 
-        var manifests = new DocumentReader(Modules.AllKinds).Read(((RevisionFiles.Read)mirror.ReadFiles(newest)).Files).Documents;
+        var manifests = new ManifestReader(Modules.AllKinds).Read(((RevisionFiles.Read)mirror.ReadFiles(newest)).Files).Manifests;
         var commits = mirror.FindLastChanges(newest, manifests.Select(manifest => manifest.Files));
 
         Assert.Equal([patched, edited], manifests.Select(manifest => commits[manifest.Files]));
@@ -219,7 +219,7 @@ public sealed class FollowedOverlayTests : IDisposable
     {
         await using var kept = await KeptRecords.StartAsync();
         var applied = _git.Commit("Unbuildable", ("base/a.yaml", null));
-        await kept.Open().WriteAsync(AdmittedDocuments.GetRecordKey("platform"), applied, Token);
+        await kept.Open().WriteAsync(BulkChangeBaseline.GetRecordKey("platform"), applied, Token);
         CommitApplications(Application("base", "targetRevision: v1", url: _git.FileUrl));
         await using var repository = Follow(new(), records: kept.Open());
 
@@ -291,6 +291,6 @@ public sealed class FollowedOverlayTests : IDisposable
         _git.Git(_git.Work, "checkout", "--quiet", "-b", $"pull-{number}", "main");
         var head = _git.Commit("Proposal", file);
         await mirror.FetchProposalAsync($"refs/heads/pull-{number}", number, Token);
-        return new Proposals(mirror, Modules.AllKinds, DocumentPolicy.Everything).Compare(mirror.Revision!, head);
+        return new Proposals(mirror, Modules.AllKinds, ManifestPolicy.Everything).Compare(mirror.Revision!, head);
     }
 }

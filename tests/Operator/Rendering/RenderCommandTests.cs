@@ -1,5 +1,5 @@
 using System.Text.Json.Nodes;
-using GitOpsOperator.Operator.Commands;
+using GitOpsOperator.Cli;
 using static GitOpsOperator.Operator.Tests.Rendering.Manifests;
 
 namespace GitOpsOperator.Operator.Tests.Rendering;

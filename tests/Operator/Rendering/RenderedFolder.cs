@@ -31,7 +31,7 @@ internal sealed class RenderedFolder : IDisposable
         return this;
     }
 
-    public Reading Read(string path, DocumentPolicy? policy = null)
+    public Reading Read(string path, ManifestPolicy? policy = null)
     {
         var scratch = _parent.CreateSubdirectory($"scratch-{Guid.NewGuid()}").FullName;
         var files = new WorkingFolder(Root, Root, Renderer).Read(
@@ -46,14 +46,14 @@ internal sealed class RenderedFolder : IDisposable
         }
 
         var read = Assert.IsType<RevisionFiles.Read>(files);
-        var state = new DocumentReader(Modules.AllKinds, policy: policy).Read(read.Files, read.Refused, read.Skipped);
-        return new([.. state.Documents, .. state.Resources], [.. WarningGroups.Split([.. read.Findings, .. state.Findings])]);
+        var state = new ManifestReader(Modules.AllKinds, policy: policy).Read(read.Files, read.Refused, read.Skipped);
+        return new([.. state.Manifests, .. state.Resources], [.. WarningGroups.Split([.. read.Findings, .. state.Findings])]);
     }
 
     public void Dispose() => _parent.Delete(recursive: true);
 }
 
-internal sealed record Reading(ImmutableArray<ClusterDocument> Manifests, ImmutableArray<Finding> Findings)
+internal sealed record Reading(ImmutableArray<ClusterManifest> Manifests, ImmutableArray<Finding> Findings)
 {
     /// <summary>The valid manifests as <c>NAMESPACE/NAME</c>, in alphabetical order.</summary>
     public string[] Names => [.. Manifests.Select(GetName).Order(StringComparer.Ordinal)];
@@ -71,7 +71,7 @@ internal sealed record Reading(ImmutableArray<ClusterDocument> Manifests, Immuta
         return Assert.Single(Manifests, manifest => GetName(manifest) == name).Fields.GetValueOrDefault(path);
     }
 
-    private static string GetName(ClusterDocument manifest) => $"{manifest.Key.Namespace}/{manifest.Key.Name}";
+    private static string GetName(ClusterManifest manifest) => $"{manifest.Key.Namespace}/{manifest.Key.Name}";
 
     private static string Describe(Finding finding) => $"{finding.Location.Path}:{finding.Location.Line} {finding.Rule}";
 }

@@ -79,7 +79,7 @@ public sealed partial class BulkChangeLimitTests : IDisposable
     public async Task Limit_applies_after_a_restart_to_clusters_with_a_stored_spec()
     {
         Commit(("a", 5, ""), ("b", 5, ""), ("c", 5, ""), ("d", 5, ""));
-        await using var world = Open(new() { Remembers = document => document.Key.Name != "d" });
+        await using var world = Open(new() { Remembers = manifest => manifest.Key.Name != "d" });
         Assert.Equal(["etcd/a kept", "etcd/b kept", "etcd/c kept", "etcd/d with size 5"], await world.PassAsync());
     }
 

@@ -1,5 +1,5 @@
 using System.Collections.Immutable;
-using GitOpsOperator.Operator.Admission;
+using GitOpsOperator.Operator.ChangeControl;
 using GitOpsOperator.Operator.Clusters;
 using GitOpsOperator.Operator.Records;
 using GitOpsOperator.Operator.Repositories;
@@ -97,7 +97,7 @@ internal sealed class FollowedRepository : IAsyncDisposable
         GitMirror mirror,
         ClusterSupervisor clusters,
         RepositorySnapshots known,
-        DocumentReader? reader = null,
+        ManifestReader? reader = null,
         int limit = 0,
         ILogger<RepositoryFollower>? log = null,
         RecordedClusterStatuses? statuses = null,

@@ -18,8 +18,8 @@ public sealed class KeptClustersTests
         """u8.ToArray()
     );
 
-    private static readonly DocumentPolicy OtherImages = new() { Images = ["registry.example.com"] };
-    private static readonly DocumentPolicy OtherNamespaces = new() { Namespaces = ["team-a-*"] };
+    private static readonly ManifestPolicy OtherImages = new() { Images = ["registry.example.com"] };
+    private static readonly ManifestPolicy OtherNamespaces = new() { Namespaces = ["team-a-*"] };
 
     [Fact]
     public void Remediation_for_a_running_cluster_is_to_allow_its_namespace_again()
@@ -37,20 +37,20 @@ public sealed class KeptClustersTests
     [Fact]
     public void Remediation_warns_about_repairs_that_the_allow_policy_forbids()
     {
-        var stored = Assert.Single(new DocumentReader(Modules.AllKinds).Read([Orders]).Documents);
+        var stored = Assert.Single(new ManifestReader(Modules.AllKinds).Read([Orders]).Manifests);
         var held = Refuse(OtherImages, wasAccepted: true);
 
-        Assert.Equal(held.Remediation, Advise(DocumentPolicy.Everything));
+        Assert.Equal(held.Remediation, Advise(ManifestPolicy.Everything));
         Assert.Matches("spec.image.* violates.+ cannot replace lost members.+StatefulSets.+other pods", Advise(OtherImages));
         Assert.Matches("metadata.namespace violates.+ cannot repair", Advise(OtherNamespaces));
 
-        string Advise(DocumentPolicy policy) =>
+        string Advise(ManifestPolicy policy) =>
             ReconcileBlockers.WithForbiddenRepairs(held, new(policy, "EtcdCluster", stored)).Remediation;
     }
 
-    private static Blocker Refuse(DocumentPolicy policy, bool wasAccepted)
+    private static Blocker Refuse(ManifestPolicy policy, bool wasAccepted)
     {
-        var findings = new DocumentReader(Modules.AllKinds, policy: policy).Read([Orders]).Findings;
+        var findings = new ManifestReader(Modules.AllKinds, policy: policy).Read([Orders]).Findings;
         return Assert.Single(KeptClusters.FromFindings(findings, _ => wasAccepted)).Value;
     }
 }

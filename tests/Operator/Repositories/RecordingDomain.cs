@@ -34,21 +34,21 @@ internal sealed class RecordingDomain : IClusterDomain
     public ClusterReport? Report { get; init; }
 
     /// <summary>Returns whether a manifest differs from the spec that the domain stored before the operator started.</summary>
-    public Func<ClusterDocument, bool> Remembers { get; set; } = _ => false;
+    public Func<ClusterManifest, bool> Remembers { get; set; } = _ => false;
 
-    public bool IsChange(ClusterDocument document) => Remembers(document);
+    public bool IsChange(ClusterManifest manifest) => Remembers(manifest);
 
     /// <summary>The current manifest of each cluster.</summary>
-    public ConcurrentDictionary<ClusterKey, ClusterDocument> Followed { get; } = [];
+    public ConcurrentDictionary<ClusterKey, ClusterManifest> Followed { get; } = [];
 
     /// <summary>The source information that was passed with the current manifest of each cluster.</summary>
-    public ConcurrentDictionary<ClusterKey, DocumentSource> Sources { get; } = [];
+    public ConcurrentDictionary<ClusterKey, ManifestRevision> Sources { get; } = [];
 
     /// <summary>The reason why a newer manifest is held back, for each cluster.</summary>
     public ConcurrentDictionary<ClusterKey, Blocker> Held { get; } = [];
 
     /// <summary>The source information that was passed for each kept cluster.</summary>
-    public ConcurrentDictionary<ClusterKey, DocumentSource> Kept { get; } = [];
+    public ConcurrentDictionary<ClusterKey, ManifestRevision> Kept { get; } = [];
 
     /// <summary>The clusters that existed before the operator started.</summary>
     public Dictionary<ClusterKey, ClusterOrigin> LiveOrigins { get; } = [];
@@ -84,13 +84,13 @@ internal sealed class RecordingDomain : IClusterDomain
     public Task WaitSyncedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
     public Task<ImmutableArray<DriftEntry>> FindDriftsAsync(
-        ClusterDocument document,
-        DocumentSource source,
+        ClusterManifest manifest,
+        ManifestRevision source,
         CancellationToken cancellationToken
     ) => throw new NotSupportedException("These tests only hand documents over");
 
-    public Task<PlanView> PlanAsync(ClusterDocument document, DocumentSource source, CancellationToken cancellationToken) =>
-        Task.FromResult(Plans(document.Key) ?? throw new NotSupportedException("These tests only hand documents over"));
+    public Task<PlanView> PlanAsync(ClusterManifest manifest, ManifestRevision source, CancellationToken cancellationToken) =>
+        Task.FromResult(Plans(manifest.Key) ?? throw new NotSupportedException("These tests only hand documents over"));
 
     private void Note(string description)
     {
@@ -108,20 +108,20 @@ internal sealed class RecordingDomain : IClusterDomain
 
         public Task ReconcileNowAsync() => Task.CompletedTask;
 
-        public bool SetDesired(ClusterDocument document, DocumentSource source)
+        public bool SetDesired(ClusterManifest manifest, ManifestRevision source)
         {
-            domain.Followed[cluster] = document;
+            domain.Followed[cluster] = manifest;
             domain.Sources[cluster] = source;
             if (source.HoldReason is { } reason)
             {
                 domain.Held[cluster] = reason;
             }
 
-            domain.Note($"{cluster} with size {document.Fields.GetValueOrDefault("spec.size")}");
+            domain.Note($"{cluster} with size {manifest.Fields.GetValueOrDefault("spec.size")}");
             return true;
         }
 
-        public bool KeepAccepted(DocumentSource source)
+        public bool KeepAccepted(ManifestRevision source)
         {
             domain.Kept[cluster] = source;
             domain.Note($"{cluster} kept");

@@ -28,7 +28,7 @@ public sealed class RepositoryBudgetTests : IAsyncDisposable
     {
         var memory = Open(mebibytes, repositories, TimeSpan.FromHours(1));
 
-        Assert.Equal(clusters, Read(memory, Clusters(clusters)).Documents.Length);
+        Assert.Equal(clusters, Read(memory, Clusters(clusters)).Manifests.Length);
     }
 
     [Fact]
@@ -68,7 +68,7 @@ public sealed class RepositoryBudgetTests : IAsyncDisposable
         budgets.Memory["b"].CreateClaim().GrowUpTo(long.MaxValue);
 
         Assert.Throws<OverBudgetException>(() => Read(memory, Clusters(101)));
-        Assert.Equal(99, Read(memory, Clusters(99)).Documents.Length);
+        Assert.Equal(99, Read(memory, Clusters(99)).Manifests.Length);
     }
 
     [Fact]
@@ -135,7 +135,7 @@ public sealed class RepositoryBudgetTests : IAsyncDisposable
     private static DesiredState Read(RepositoryMemory memory, SourceFile[] files)
     {
         using var meter = memory.CreateMeter(Revision);
-        return new DocumentReader(Modules.AllKinds).Read(files, meter: meter);
+        return new ManifestReader(Modules.AllKinds).Read(files, meter: meter);
     }
 
     private RepositoryMemory Open(int mebibytes, int repositories, TimeSpan maxReadTime)

@@ -6,8 +6,8 @@ namespace GitOpsOperator.Operator.Tests.Repositories;
 
 public sealed class RevisionEvaluationTests
 {
-    private readonly ClusterDocument _orders = TenantWorld.Read(TenantWorld.Cluster("orders", "shop"));
-    private readonly ClusterDocument _stock = TenantWorld.Read(TenantWorld.Cluster("stock", "shop"));
+    private readonly ClusterManifest _orders = TenantWorld.Read(TenantWorld.Cluster("orders", "shop"));
+    private readonly ClusterManifest _stock = TenantWorld.Read(TenantWorld.Cluster("stock", "shop"));
 
     [Fact]
     public void Cluster_of_another_repository_does_not_count_toward_the_limit()

@@ -19,7 +19,7 @@ public sealed class SharedNameTests
     {
         var state = Read(etcd, spec, kind, name, other);
 
-        Assert.Empty(state.Documents);
+        Assert.Empty(state.Manifests);
         var errors = state.Findings.Where(finding => finding.Severity == FindingSeverity.Error).ToArray();
         Assert.Equal(["metadata.name", "metadata.name"], errors.Select(finding => finding.Field));
         Assert.All(errors, finding => Assert.Contains("Rename one of the two", finding.Message, StringComparison.Ordinal));
@@ -37,10 +37,10 @@ public sealed class SharedNameTests
         string kind,
         string name,
         string other
-    ) => Assert.Equal(2, Read(etcd, spec, kind, name, other).Documents.Length);
+    ) => Assert.Equal(2, Read(etcd, spec, kind, name, other).Manifests.Length);
 
     private static DesiredState Read(string etcd, string spec, string kind, string name, string other) =>
-        new DocumentReader(Modules.AllKinds).Read([
+        new ManifestReader(Modules.AllKinds).Read([
             new(
                 "clusters.yaml",
                 "0",

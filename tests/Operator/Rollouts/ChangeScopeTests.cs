@@ -77,8 +77,8 @@ public sealed class ChangeScopeTests
 
     private static HealthProblem Create(string key) => new(key, "Failing", "it fails") { State = ProblemState.Confirmed };
 
-    private static ClusterDocument Read(string text) =>
-        new DocumentReader(MonitoringKind.All).Read([new("a.yaml", "", Encoding.UTF8.GetBytes(text))]).Documents[0];
+    private static ClusterManifest Read(string text) =>
+        new ManifestReader(MonitoringKind.All).Read([new("a.yaml", "", Encoding.UTF8.GetBytes(text))]).Manifests[0];
 
     private static List<KeyValuePair<string, string>> ReadFields(string text) => [.. Read(text).DesiredFields];
 

@@ -1,4 +1,4 @@
-using GitOpsOperator.Operator.Admission;
+using GitOpsOperator.Operator.ChangeControl;
 using GitOpsOperator.Operator.Rollouts;
 using GitOpsOperator.Reconcile.Approvals;
 using GitOpsOperator.Reconcile.Health;
@@ -27,7 +27,7 @@ public sealed class HealthRegressionsTests
     public void New_problem_stops_the_rollout_until_the_canary_has_soaked_again()
     {
         var stopped = Change(Passing, Failing("alerts")).Holds[Key(1)].Blocker;
-        Assert.Equal(AdmissionBlockers.RolloutStopped, stopped.Kind);
+        Assert.Equal(ChangeControlBlockers.RolloutStopped, stopped.Kind);
         Assert.EndsWith(": alerts fails", stopped.Reason, StringComparison.Ordinal);
 
         // The check recovers without a change of the phase.
@@ -60,7 +60,7 @@ public sealed class HealthRegressionsTests
         _fleet.AddCondition(0, new(HealthCheck.Alerts.Type, null, HealthCheck.AwaitingSuccess, "no success"));
         _fleet.Pass();
 
-        Assert.Equal(AdmissionBlockers.RolloutStopped, _fleet.CompleteWave().Holds[Key(1)].Blocker.Kind);
+        Assert.Equal(ChangeControlBlockers.RolloutStopped, _fleet.CompleteWave().Holds[Key(1)].Blocker.Kind);
     }
 
     [Fact]
@@ -121,10 +121,10 @@ public sealed class HealthRegressionsTests
     [Fact]
     public void Wave_waits_for_pending_results_without_failing()
     {
-        Assert.Equal(AdmissionBlockers.WaveNotStarted, Change(Passing, Passing with { IsSettling = true }).Holds[Key(1)].Blocker.Kind);
+        Assert.Equal(ChangeControlBlockers.WaveNotStarted, Change(Passing, Passing with { IsSettling = true }).Holds[Key(1)].Blocker.Kind);
 
         _fleet.SetHealth(0, Failing("alerts", ProblemState.Suspected));
-        Assert.Equal(AdmissionBlockers.WaveNotStarted, _fleet.Pass().Holds[Key(1)].Blocker.Kind);
+        Assert.Equal(ChangeControlBlockers.WaveNotStarted, _fleet.Pass().Holds[Key(1)].Blocker.Kind);
 
         _fleet.SetHealth(0, Passing);
         Assert.Equal(Keys(1), _fleet.Pass().StartingClusters);
@@ -205,7 +205,7 @@ public sealed class HealthRegressionsTests
 
     [Fact]
     public void Check_that_can_no_longer_be_observed_stops_the_rollout() =>
-        Assert.Equal(AdmissionBlockers.RolloutStopped, Change(Passing, Passing with { IsObserved = false }).Holds[Key(1)].Blocker.Kind);
+        Assert.Equal(ChangeControlBlockers.RolloutStopped, Change(Passing, Passing with { IsObserved = false }).Holds[Key(1)].Blocker.Kind);
 
     [Fact]
     public void Check_that_the_manifest_no_longer_needs_holds_no_wave() =>

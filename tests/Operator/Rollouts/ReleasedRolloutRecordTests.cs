@@ -1,4 +1,4 @@
-using GitOpsOperator.Operator.Admission;
+using GitOpsOperator.Operator.ChangeControl;
 using static GitOpsOperator.Operator.Tests.Rollouts.TestFleet;
 
 namespace GitOpsOperator.Operator.Tests.Rollouts;
@@ -45,7 +45,7 @@ public sealed class ReleasedRolloutRecordTests
 
         var stopped = _fleet.Commit().Pass();
 
-        Assert.Equal(AdmissionBlockers.RolloutStopped, stopped.Holds[Key(2)].Blocker.Kind);
+        Assert.Equal(ChangeControlBlockers.RolloutStopped, stopped.Holds[Key(2)].Blocker.Kind);
         Assert.Contains("etcd/c01 failed after being updated. Revert r1 ", stopped.Report!.Stopped, StringComparison.Ordinal);
         Assert.Equal(Keys(0, 1), _fleet.Push("old").StartingClusters);
     }
@@ -62,7 +62,7 @@ public sealed class ReleasedRolloutRecordTests
 
         var held = _fleet.CompleteWave().Holds;
         Assert.Equal(Keys(1, 2), held.Keys.Order());
-        Assert.All(held.Values, hold => Assert.Equal(AdmissionBlockers.RolloutStopped, hold.Blocker.Kind));
+        Assert.All(held.Values, hold => Assert.Equal(ChangeControlBlockers.RolloutStopped, hold.Blocker.Kind));
     }
 
     [Fact]

@@ -40,7 +40,7 @@ public sealed class RepositoryRolloutTests : IAsyncLifetime
             ("production-rules.yaml", Rule("production")),
             ("rules.yaml", Rule("common"))
         );
-        _domain.Remembers = document => _domain.Followed.TryGetValue(document.Key, out var last) && document.DiffersFrom(last);
+        _domain.Remembers = manifest => _domain.Followed.TryGetValue(manifest.Key, out var last) && manifest.DiffersFrom(last);
         StartOperator();
         await FollowAsync();
         Assert.Null(_repository.Follower.Report.Rollout);
@@ -355,10 +355,10 @@ public sealed class RepositoryRolloutTests : IAsyncLifetime
             ("production.yaml", Prometheus("production", "v3.5.0")),
             ("rules.yaml", Rule("common")),
         ];
-        var read = new DocumentReader(Modules.AllKinds).Read([
+        var read = new ManifestReader(Modules.AllKinds).Read([
             .. files.Select(file => new SourceFile(file.Path, file.Path, Encoding.UTF8.GetBytes(file.Text))),
         ]);
-        _repository.Reviewed.Set(7, [(Assert.Single(read.Documents), plan)]);
+        _repository.Reviewed.Set(7, [(Assert.Single(read.Manifests), plan)]);
         await UpgradeAsync();
         var whileWaiting = _domain.Sources[Production].Reviewed;
 

@@ -1,4 +1,4 @@
-using GitOpsOperator.Operator.Admission;
+using GitOpsOperator.Operator.ChangeControl;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Reporting;
 using static GitOpsOperator.Operator.Tests.Rollouts.TestFleet;
@@ -67,7 +67,7 @@ public sealed class RolloutPlannerTests
 
         Assert.Empty(stopped.StartingClusters);
         Assert.Equal(36, stopped.Holds.Count);
-        Assert.All(stopped.Holds.Values, held => Assert.Equal(AdmissionBlockers.RolloutStopped, held.Blocker.Kind));
+        Assert.All(stopped.Holds.Values, held => Assert.Equal(ChangeControlBlockers.RolloutStopped, held.Blocker.Kind));
         Assert.Contains($"because {string.Join(", ", broken.Select(Key))} failed", stopped.Report!.Stopped, StringComparison.Ordinal);
 
         // The rollout continues if the number of failures is below the threshold.
@@ -197,7 +197,7 @@ public sealed class RolloutPlannerTests
         var stopped = _fleet.Push("newer");
 
         Assert.Empty(stopped.StartingClusters);
-        Assert.All(stopped.Holds.Values, held => Assert.Equal(AdmissionBlockers.RolloutStopped, held.Blocker.Kind));
+        Assert.All(stopped.Holds.Values, held => Assert.Equal(ChangeControlBlockers.RolloutStopped, held.Blocker.Kind));
     }
 
     /// <summary>Otherwise, the cluster would roll back to its previous spec and later roll forward again.</summary>
@@ -337,7 +337,7 @@ public sealed class RolloutPlannerTests
     public void Healthy_cluster_that_reports_its_hold_or_drift_is_not_urgent()
     {
         _fleet.Push("new", 0);
-        _fleet.Report(58, ClusterPhase.Blocked, new(AdmissionBlockers.RolloutStopped, "untested", "Approve") { Approval = "d1" });
+        _fleet.Report(58, ClusterPhase.Blocked, new(ChangeControlBlockers.RolloutStopped, "untested", "Approve") { Approval = "d1" });
         _fleet.Report(59, ClusterPhase.Blocked, new(ReconcileBlockers.ReportOnly, "the cluster has drift", "Correct the drift"));
 
         Assert.Empty(_fleet.Push("newer", 58, 59).StartingClusters);

@@ -32,6 +32,6 @@ public sealed class SuspendedManifestTests
     public void Switch_of_another_kind_does_not_suspend_a_cluster(string start) =>
         Assert.False(Read($"{start}false, suspend: true}}\n").IsSuspended);
 
-    private static ClusterDocument Read(string text) =>
-        Assert.Single(new DocumentReader(Modules.AllKinds).Read([new("a.yaml", "blob", Encoding.UTF8.GetBytes(text))]).Documents);
+    private static ClusterManifest Read(string text) =>
+        Assert.Single(new ManifestReader(Modules.AllKinds).Read([new("a.yaml", "blob", Encoding.UTF8.GetBytes(text))]).Manifests);
 }

@@ -26,9 +26,9 @@ internal sealed class TestFleet
     private readonly int _second;
     private readonly int? _prometheus;
     private readonly Dictionary<string, ImmutableSortedDictionary<string, string>[]> _history = [];
-    private readonly Dictionary<string, Dictionary<ClusterKey, SourcedDocument>> _revisions = [];
-    private readonly List<(string Revision, SourcedDocument Document)> _rejected = [];
-    private readonly Dictionary<ClusterKey, ClusterDocument> _received;
+    private readonly Dictionary<string, Dictionary<ClusterKey, SourcedManifest>> _revisions = [];
+    private readonly List<(string Revision, SourcedManifest Document)> _rejected = [];
+    private readonly Dictionary<ClusterKey, ClusterManifest> _received;
     private readonly Dictionary<ClusterKey, ClusterReport?> _reports = [];
     private readonly ImmutableSortedDictionary<string, string>[] _files;
     private string _head = "";
@@ -39,7 +39,7 @@ internal sealed class TestFleet
         (_canaries, _second, _prometheus) = (canaries, second, prometheus);
         _files = [.. Enumerable.Repeat(Empty.Add("spec.version", "old"), canaries + second + rest)];
         Commit();
-        _received = _revisions[_head].ToDictionary(entry => entry.Key, entry => entry.Value.Document);
+        _received = _revisions[_head].ToDictionary(entry => entry.Key, entry => entry.Value.Manifest);
     }
 
     public string Record { get; set; } = "base r0";
@@ -90,15 +90,15 @@ internal sealed class TestFleet
         _history[_head] = [.. _files];
         foreach (var (number, fields) in _files.Index())
         {
-            var annotations = Empty.Add(ClusterDocument.ApprovalAnnotation, Approvals);
-            annotations = Tombstones.Contains(number) ? annotations.Add(ClusterDocument.TombstoneAnnotation, "uid") : annotations;
-            ClusterDocument document = new ToyDocument(GetKey(number), new($"{number}.yaml", 1, 1), "", Empty, annotations, 1)
+            var annotations = Empty.Add(ClusterManifest.ApprovalAnnotation, Approvals);
+            annotations = Tombstones.Contains(number) ? annotations.Add(ClusterManifest.TombstoneAnnotation, "uid") : annotations;
+            ClusterManifest document = new ToyManifest(GetKey(number), new($"{number}.yaml", 1, 1), "", Empty, annotations, 1)
             {
                 Fields = fields,
             };
-            document = IsWording is null ? document : new WordedDocument(document, IsWording) { Fields = fields };
+            document = IsWording is null ? document : new WordedManifest(document, IsWording) { Fields = fields };
             var before = previous?.GetValueOrDefault(document.Key);
-            var sourced = new SourcedDocument(document, before?.Document.Fields == fields ? before.Source : new("test", _head));
+            var sourced = new SourcedManifest(document, before?.Manifest.Fields == fields ? before.Source : new("test", _head));
             if (Invalid.Contains(number))
             {
                 _rejected.Add((_head, sourced));
@@ -135,7 +135,7 @@ internal sealed class TestFleet
             unusable,
             unusable.Count == 0,
             revision => _revisions.GetValueOrDefault(revision, []),
-            document => document.DiffersFrom(_received[document.Key]),
+            manifest => manifest.DiffersFrom(_received[manifest.Key]),
             (key, _, since) => _history[since][keys.IndexOf(key)] != _history[_head][keys.IndexOf(key)]
         );
         var plan = RolloutPlanner.Decide(CreateInput(target));
@@ -147,7 +147,7 @@ internal sealed class TestFleet
 
         foreach (var (cluster, sourced) in documents.ExceptBy(plan.Holds.Keys, entry => entry.Key))
         {
-            _received[cluster] = sourced.Document;
+            _received[cluster] = sourced.Manifest;
         }
 
         return plan;
@@ -158,16 +158,16 @@ internal sealed class TestFleet
     {
         var changes =
             from file in _files.Index()
-            let document = _revisions[_head][GetKey(file.Index)].Document
+            let document = _revisions[_head][GetKey(file.Index)].Manifest
             where document.Fields != file.Item
-            select new ProposedChange(document.Key, "", DocumentChange.Changed, [], document with { Fields = file.Item });
+            select new ProposedChange(document.Key, "", ManifestChangeKind.Changed, [], document with { Fields = file.Item });
         var proposal = new Proposal(_head, "head", _files.Length, [.. changes], [], 0, null)
         {
             InvalidClusters = [.. Invalid.Select(GetKey)],
         };
         var reviewer = new WaveReviewer(
             Waves,
-            revision => _revisions[revision].ToDictionary(entry => entry.Key, entry => entry.Value.Document),
+            revision => _revisions[revision].ToDictionary(entry => entry.Key, entry => entry.Value.Manifest),
             new((target, _) => Task.FromResult(CreateInput(target)), _ => false)
         );
         return reviewer.ForecastRolloutAsync(proposal, usesLiveState: true, TestContext.Current.CancellationToken);
@@ -202,7 +202,7 @@ internal sealed class TestFleet
     public void AddCondition(int cluster, Condition condition) =>
         _reports[Key(cluster)] = _reports[Key(cluster)]! with { Conditions = _reports[Key(cluster)]!.Conditions.Add(condition) };
 
-    public ClusterDocument GetManifest(int cluster) => _revisions[_head][Key(cluster)].Document;
+    public ClusterManifest GetManifest(int cluster) => _revisions[_head][Key(cluster)].Manifest;
 
     public void ForgetReport(int cluster) => _reports[Key(cluster)] = null;
 
@@ -222,8 +222,8 @@ internal sealed class TestFleet
     private Wave CreateWave(string name, int first, int count, int atOnce) =>
         new(name, null, [.. Enumerable.Range(first, count).Select(number => $"{GetKey(number)}")], Soak, atOnce);
 
-    private sealed record WordedDocument(ClusterDocument Plain, Predicate<string> Matches)
-        : ClusterDocument(Plain.Key, Plain.Location, Plain.BlobId, Plain.Labels, Plain.Annotations)
+    private sealed record WordedManifest(ClusterManifest Plain, Predicate<string> Matches)
+        : ClusterManifest(Plain.Key, Plain.Location, Plain.BlobId, Plain.Labels, Plain.Annotations)
     {
         public override bool IsWording(string path) => Matches(path);
     }

@@ -1,4 +1,4 @@
-using GitOpsOperator.Operator.Admission;
+using GitOpsOperator.Operator.ChangeControl;
 using GitOpsOperator.Operator.Rollouts;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Reporting;
@@ -301,7 +301,7 @@ public sealed class WaveEvidenceTests
     {
         Assert.Empty(plan.StartingClusters);
         Assert.Equal(2, plan.Holds.Count);
-        Assert.All(plan.Holds.Values, held => Assert.Equal(AdmissionBlockers.RolloutStopped, held.Blocker.Kind));
+        Assert.All(plan.Holds.Values, held => Assert.Equal(ChangeControlBlockers.RolloutStopped, held.Blocker.Kind));
         Assert.Contains($"wave 'canary', because {cause}", plan.Report!.Stopped, StringComparison.Ordinal);
     }
 }

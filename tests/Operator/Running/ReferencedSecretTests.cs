@@ -1,4 +1,5 @@
 using System.Net;
+using GitOpsOperator.Monitoring.References;
 using GitOpsOperator.Reconcile.References;
 using GitOpsOperator.Reconcile.Writing;
 using GitOpsOperator.Sandbox.Api;

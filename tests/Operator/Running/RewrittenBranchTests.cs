@@ -1,4 +1,4 @@
-using GitOpsOperator.Operator.Commands;
+using GitOpsOperator.Cli;
 using GitOpsOperator.Operator.Configuration;
 using GitOpsOperator.Reconcile.Commands;
 using GitOpsOperator.TestKit.Git;

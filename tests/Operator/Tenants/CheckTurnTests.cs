@@ -1,4 +1,4 @@
-using GitOpsOperator.Reconcile.Checking;
+using GitOpsOperator.Monitoring.Checking;
 using GitOpsOperator.Reconcile.Writing;
 
 namespace GitOpsOperator.Operator.Tests.Tenants;

@@ -11,9 +11,9 @@ namespace GitOpsOperator.Operator.Tests.Tenants;
 /// </summary>
 internal sealed class ForwardedModule(IDomainModule module, PodConnections connections) : IDomainModule
 {
-    public ImmutableArray<DocumentKind> Kinds => module.Kinds;
+    public ImmutableArray<ManifestKind> Kinds => module.Kinds;
 
-    public ImmutableArray<DocumentKind> ForeignKinds => module.ForeignKinds;
+    public ImmutableArray<ManifestKind> ForeignKinds => module.ForeignKinds;
 
     public DomainOptions? Options => module.Options;
 
@@ -23,8 +23,8 @@ internal sealed class ForwardedModule(IDomainModule module, PodConnections conne
 
     public ImmutableArray<DomainTool> Tools => module.Tools;
 
-    public IDocumentCheck? Check => module.Check;
+    public IManifestCheck? Check => module.Check;
 
-    public IClusterDomain CreateDomain(DocumentKind clusterKind, DomainServices services) =>
+    public IClusterDomain CreateDomain(ManifestKind clusterKind, DomainServices services) =>
         module.CreateDomain(clusterKind, services with { Connections = connections });
 }

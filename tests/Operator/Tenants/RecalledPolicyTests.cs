@@ -1,9 +1,9 @@
 using GitOpsOperator.Domains.Alertmanager.Spec;
 using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Domains.Prometheus;
+using GitOpsOperator.Monitoring.References;
 using GitOpsOperator.Operator.Configuration;
 using GitOpsOperator.Operator.Tests.Running;
-using GitOpsOperator.Reconcile.References;
 using GitOpsOperator.Specs;
 using k8s;
 using k8s.Models;
@@ -130,8 +130,8 @@ public sealed class RecalledPolicyTests
         };
         await world.RestartAsync(async () =>
         {
-            var read = Assert.IsType<AlertmanagerDocument>(Read(document));
-            var followed = FollowedDocument.Create("Alertmanager", read, read.Spec, new string('c', 40));
+            var read = Assert.IsType<AlertmanagerManifest>(Read(document));
+            var followed = StoredManifest.Create("Alertmanager", read, read.Spec, new string('c', 40));
             await world.ConfirmAsync("alertmanager-main-generated", "alertmanager-main-confirmed", followed);
             await world.Client.AppsV1.DeleteNamespacedStatefulSetAsync("alertmanager-main", TeamA, cancellationToken: Token);
             await world.Client.CoreV1.DeleteNamespacedServiceAsync("alertmanager-operated", TeamA, cancellationToken: Token);
@@ -148,7 +148,7 @@ public sealed class RecalledPolicyTests
     [Fact]
     public void Image_policy_applies_to_a_stored_Prometheus_regardless_of_its_stored_kind()
     {
-        var edited = new FollowedDocument("Edited", "main.yaml", 1, "b10b", [], [], """{"image":"other.example.com/p:v3.0.0"}""", "c0ffee");
+        var edited = new StoredManifest("Edited", "main.yaml", 1, "b10b", [], [], """{"image":"other.example.com/p:v3.0.0"}""", "c0ffee");
 
         var stored = PrometheusDomain.RestoreDocument(new("prometheus", TeamA, "main"), edited).Prometheus;
 

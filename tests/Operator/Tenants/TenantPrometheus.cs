@@ -1,6 +1,6 @@
 using GitOpsOperator.Domains.Prometheus.Spec;
+using GitOpsOperator.Monitoring.References;
 using GitOpsOperator.Operator.Tests.Running;
-using GitOpsOperator.Reconcile.References;
 using GitOpsOperator.TestKit;
 using static GitOpsOperator.Operator.Tests.Tenants.TenantWorld;
 
@@ -12,8 +12,8 @@ internal static class TenantPrometheus
     /// <inheritdoc cref="TenantWorld.ConfirmAsync"/>
     public static Task ConfirmAsync(TenantWorld world)
     {
-        var read = Assert.IsType<PrometheusDocument>(Read(Prometheus("37s")));
-        var document = FollowedDocument.Create("Prometheus", read, read.Prometheus.Spec, new string('c', 40));
+        var read = Assert.IsType<PrometheusManifest>(Read(Prometheus("37s")));
+        var document = StoredManifest.Create("Prometheus", read, read.Prometheus.Spec, new string('c', 40));
         return world.ConfirmAsync("prometheus-main", "prometheus-main-confirmed", document);
     }
 

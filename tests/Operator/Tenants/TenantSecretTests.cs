@@ -1,5 +1,5 @@
+using GitOpsOperator.Monitoring.References;
 using GitOpsOperator.Operator.Tests.Running;
-using GitOpsOperator.Reconcile.References;
 using k8s;
 using k8s.Models;
 using static GitOpsOperator.Operator.Tests.Tenants.TenantPrometheus;

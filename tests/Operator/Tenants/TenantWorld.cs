@@ -2,6 +2,7 @@ using System.Text;
 using GitOpsOperator.Domains.Alertmanager;
 using GitOpsOperator.Domains.Etcd;
 using GitOpsOperator.Domains.Prometheus;
+using GitOpsOperator.Monitoring.References;
 using GitOpsOperator.Operator.Configuration;
 using GitOpsOperator.Operator.Tests.Deploy;
 using GitOpsOperator.Operator.Tests.Running;
@@ -9,7 +10,6 @@ using GitOpsOperator.Operator.Tests.Toy;
 using GitOpsOperator.Reconcile.Connecting;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Modules;
-using GitOpsOperator.Reconcile.References;
 using GitOpsOperator.Reconcile.Reporting;
 using GitOpsOperator.Specs;
 using GitOpsOperator.TestKit;
@@ -201,15 +201,15 @@ internal sealed partial class TenantWorld : IAsyncDisposable
         return blocker!;
     }
 
-    public static ClusterDocument Read(string document) =>
-        Assert.Single(new DocumentReader(Modules.AllKinds).Read([new("main.yaml", "blob", Encoding.UTF8.GetBytes(document))]).Documents);
+    public static ClusterManifest Read(string document) =>
+        Assert.Single(new ManifestReader(Modules.AllKinds).Read([new("main.yaml", "blob", Encoding.UTF8.GetBytes(document))]).Manifests);
 
     /// <summary>
     /// Stores the manifest of team A's server as last known good, as the operator does after the pods have loaded its configuration.
     /// </summary>
     /// <param name="published">The Secret that contains the server's configuration.</param>
     /// <param name="confirmed">The Secret to write.</param>
-    public async Task ConfirmAsync(string published, string confirmed, FollowedDocument document)
+    public async Task ConfirmAsync(string published, string confirmed, StoredManifest document)
     {
         var labels = (await Client.CoreV1.ReadNamespacedSecretAsync(published, TeamA, cancellationToken: Token)).Metadata.Labels;
         var secret = new V1Secret
@@ -220,7 +220,7 @@ internal sealed partial class TenantWorld : IAsyncDisposable
                 NamespaceProperty = TeamA,
                 Labels = labels,
             },
-            Data = new Dictionary<string, byte[]> { [FollowedDocument.Entry] = document.Write() },
+            Data = new Dictionary<string, byte[]> { [StoredManifest.Entry] = document.Write() },
         };
         await ApplyAsync(KubernetesJson.Serialize(secret.Initialize()));
     }

@@ -22,7 +22,7 @@ public sealed class ToySystem : ConcurrentDictionary<ClusterKey, int>
 }
 
 /// <summary>Defines <c>kind: ToyCluster</c>, whose spec contains a node count.</summary>
-public sealed class ToyKind : DocumentKind
+public sealed class ToyKind : ManifestKind
 {
     public override string Domain => "toy";
 
@@ -30,29 +30,29 @@ public sealed class ToyKind : DocumentKind
 
     public override ImmutableArray<Specs.Rule> Rules => [];
 
-    public override ClusterDocument? Read(Metadata? metadata, Fields spec)
+    public override ClusterManifest? Read(Metadata? metadata, Fields spec)
     {
         var nodes = spec.ReadInteger("nodes", "give the number of nodes");
         spec.ReportUnknownFields();
         return metadata is null || nodes is null
             ? null
-            : new ToyDocument(metadata.Key, metadata.Location, metadata.BlobId, metadata.Labels, metadata.Annotations, (int)nodes);
+            : new ToyManifest(metadata.Key, metadata.Location, metadata.BlobId, metadata.Labels, metadata.Annotations, (int)nodes);
     }
 }
 
-public sealed record ToyDocument(
+public sealed record ToyManifest(
     ClusterKey Key,
     SourceLocation Location,
     string BlobId,
     ImmutableSortedDictionary<string, string> Labels,
     ImmutableSortedDictionary<string, string> Annotations,
     int Nodes
-) : ClusterDocument(Key, Location, BlobId, Labels, Annotations)
+) : ClusterManifest(Key, Location, BlobId, Labels, Annotations)
 {
     public override bool IsSuspended => Fields.GetValueOrDefault("spec.suspend") == "true";
 }
 
-public sealed record ToyDesired(ToyDocument Document, string Commit) : IDesired
+public sealed record ToyDesired(ToyManifest Document, string Commit) : IDesired
 {
     public ClusterKey Cluster => Document.Key;
 }
@@ -89,11 +89,11 @@ public sealed class ToyDomain(DomainServices services, ToySystem system)
 {
     public override string Domain => "toy";
 
-    public override bool IsChange(ClusterDocument document) =>
-        system.TryGetValue(document.Key, out var nodes) && nodes != ((ToyDocument)document).Nodes;
+    public override bool IsChange(ClusterManifest manifest) =>
+        system.TryGetValue(manifest.Key, out var nodes) && nodes != ((ToyManifest)manifest).Nodes;
 
-    protected override ToyDesired BuildDesired(ClusterDocument document, DocumentSource source, ToyDesired? before) =>
-        new((ToyDocument)document, source.Commit);
+    protected override ToyDesired BuildDesired(ClusterManifest manifest, ManifestRevision source, ToyDesired? before) =>
+        new((ToyManifest)manifest, source.Commit);
 
     protected override Task<ToyLive> ObserveAsync(ToyDesired desired, CancellationToken cancellationToken)
     {
@@ -182,7 +182,7 @@ public sealed class ToyDomain(DomainServices services, ToySystem system)
 /// <summary>Registers the toy domain with the operator, as a separate domain project would.</summary>
 public sealed class ToyModule(ToySystem system) : IDomainModule
 {
-    public ImmutableArray<DocumentKind> Kinds { get; } = [new ToyKind()];
+    public ImmutableArray<ManifestKind> Kinds { get; } = [new ToyKind()];
 
-    public IClusterDomain CreateDomain(DocumentKind clusterKind, DomainServices services) => new ToyDomain(services, system);
+    public IClusterDomain CreateDomain(ManifestKind clusterKind, DomainServices services) => new ToyDomain(services, system);
 }

@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
+using GitOpsOperator.Cli;
 using GitOpsOperator.Domains.Prometheus;
-using GitOpsOperator.Operator.Commands;
 using GitOpsOperator.Operator.Tests.Running;
 using GitOpsOperator.Reconcile.Commands;
 using GitOpsOperator.Reconcile.Modules;
@@ -71,7 +71,7 @@ public sealed partial class ToyDomainTests
         {
             Head = "c0ffee05",
             TotalClusters = 1,
-            Clusters = [new(Box, DocumentChange.Changed, [], plan.Forecast)],
+            Clusters = [new(Box, ManifestChangeKind.Changed, [], plan.Forecast)],
         };
         Assert.StartsWith("**Safe: 2 steps for 1 of 1 cluster**", ReviewMarkdown.Write(review, 10_000), StringComparison.Ordinal);
 
@@ -151,8 +151,8 @@ public sealed partial class ToyDomainTests
                 url: {world.RepositoryUrl}
             """;
 
-    private static ClusterDocument Read(string text) =>
-        Assert.Single(new DocumentReader([new ToyKind()]).Read([new("box.yaml", "0", System.Text.Encoding.UTF8.GetBytes(text))]).Documents);
+    private static ClusterManifest Read(string text) =>
+        Assert.Single(new ManifestReader([new ToyKind()]).Read([new("box.yaml", "0", System.Text.Encoding.UTF8.GetBytes(text))]).Manifests);
 
     private static ClusterReport? Report(IHost host) => OperatorWorld.State(host).Clusters.Find("platform", Box);
 

@@ -23,9 +23,9 @@ public static class Property
     /// Returns a description of the violation, or null if the property holds. An exception counts as a violation.
     /// </param>
     public static void Holds(
-        DocumentGenerator generator,
+        ManifestGenerator generator,
         int count,
-        Func<AcceptedDocument, string?> broken,
+        Func<AcceptedManifest, string?> broken,
         [CallerMemberName] string name = ""
     )
     {
@@ -57,7 +57,7 @@ public static class Property
     }
 
     /// <summary>Returns the stored manifests that are valid and have the generator's kind.</summary>
-    public static IEnumerable<(string Path, AcceptedDocument Document)> Found(DocumentGenerator generator)
+    public static IEnumerable<(string Path, AcceptedManifest Document)> Found(ManifestGenerator generator)
     {
         foreach (var path in Directory.EnumerateFiles(Checkout.File("tests", "TestKit", "Documents", "Found"), "*.yaml").Order())
         {
@@ -69,7 +69,7 @@ public static class Property
         }
     }
 
-    private static string? FindError(AcceptedDocument document, Func<AcceptedDocument, string?> broken)
+    private static string? FindError(AcceptedManifest document, Func<AcceptedManifest, string?> broken)
     {
         try
         {
@@ -83,21 +83,21 @@ public static class Property
     }
 
     /// <summary>Shrinks a manifest by removing content that is not needed to violate the property.</summary>
-    private static (AcceptedDocument Document, string Error) Smallest(
-        DocumentGenerator generator,
-        AcceptedDocument document,
+    private static (AcceptedManifest Document, string Error) Smallest(
+        ManifestGenerator generator,
+        AcceptedManifest document,
         string error,
-        Func<AcceptedDocument, string?> broken
+        Func<AcceptedManifest, string?> broken
     )
     {
         var attempts = 0;
         while (true)
         {
-            var smaller = SmallerDocuments
+            var smaller = SmallerManifests
                 .Of(document.Root!)
                 .TakeWhile(_ => attempts++ < MaxAttempts)
                 .Select(generator.Accept)
-                .OfType<AcceptedDocument>()
+                .OfType<AcceptedManifest>()
                 .Select(candidate => (Document: candidate, Error: FindError(candidate, broken)))
                 .FirstOrDefault(candidate => candidate.Error is not null);
             if (smaller.Error is null)
@@ -110,7 +110,7 @@ public static class Property
         }
     }
 
-    private static string Keep(string name, AcceptedDocument document)
+    private static string Keep(string name, AcceptedManifest document)
     {
         var path = Checkout.File("out", "found", $"{name}.yaml");
         Directory.CreateDirectory(Path.GetDirectoryName(path)!);

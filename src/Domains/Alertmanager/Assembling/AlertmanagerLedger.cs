@@ -1,16 +1,16 @@
 using GitOpsOperator.Domains.Alertmanager.Configuration;
 using GitOpsOperator.Domains.Alertmanager.Spec;
+using GitOpsOperator.Monitoring.References;
 using GitOpsOperator.Monitoring.Selection;
-using GitOpsOperator.Reconcile.References;
 
 namespace GitOpsOperator.Domains.Alertmanager.Assembling;
 
 /// <param name="confirmed">The last known good configuration, or null if no configuration has been loaded yet.</param>
-internal sealed class AlertmanagerLedger(AlertmanagerDocument document, ConfigurationFiles? confirmed, IncompleteResources incomplete)
-    : ResourceLedger(document.Key, incomplete)
+internal sealed class AlertmanagerLedger(AlertmanagerManifest manifest, ConfigurationFiles? confirmed, IncompleteResources incomplete)
+    : ResourceLedger(manifest.Key, incomplete)
 {
     private readonly Dictionary<string, ConfigRendering> _current = [];
-    private readonly RecoveredConfigs _recovered = new(document, confirmed);
+    private readonly RecoveredConfigs _recovered = new(manifest, confirmed);
 
     /// <summary>The AlertmanagerConfig that <c>spec.alertmanagerConfiguration</c> references, or null if there is none.</summary>
     public Candidate? Base => ListResources(Enum.GetValues<ResourceForm>()).FirstOrDefault(IsBase);
@@ -20,17 +20,17 @@ internal sealed class AlertmanagerLedger(AlertmanagerDocument document, Configur
     /// <summary>Adds every AlertmanagerConfig that the Alertmanager can select, and renders the selected ones.</summary>
     public async Task SelectAsync(
         ISelectableObjects? cluster,
-        DocumentRendering rendering,
+        AlertmanagerConfigRendering rendering,
         ReferencedContents contents,
         CancellationToken cancellationToken
     )
     {
-        var selector = ConfigSelection.CreateSelector(document);
-        var sources = new CandidateSources(document, cluster)
+        var selector = ConfigSelection.CreateSelector(manifest);
+        var sources = new CandidateSources(manifest, cluster)
         {
-            GitManifests = document.Configs,
-            InvalidKeys = document.BrokenConfigs,
-            Unread = document.Unread,
+            GitManifests = manifest.Configs,
+            InvalidKeys = manifest.BrokenConfigs,
+            Unread = manifest.Unread,
             ListLoaded = () => _recovered.Paths,
             FindKind = key => key.Domain == AlertmanagerConfigKind.DomainName ? AlertmanagerConfigKind.KindName : null,
         };
@@ -47,7 +47,7 @@ internal sealed class AlertmanagerLedger(AlertmanagerDocument document, Configur
         );
         foreach (var resource in ListConfigs(ResourceForm.Current))
         {
-            var config = await rendering.RenderAsync((AlertmanagerConfigDocument)resource.Document!, cancellationToken);
+            var config = await rendering.RenderAsync((AlertmanagerConfigManifest)resource.Manifest!, cancellationToken);
             _current[resource.Name] = config;
             RecordReferences(resource.Name, FindMissingReference(config, contents));
             if (config is { Route: null, Error: { } error } && GetForm(resource.Name) == ResourceForm.Current)
@@ -91,5 +91,5 @@ internal sealed class AlertmanagerLedger(AlertmanagerDocument document, Configur
 
     private IEnumerable<Candidate> ListConfigs(params ResourceForm[] forms) => ListResources(forms).Where(resource => !IsBase(resource));
 
-    private bool IsBase(Candidate resource) => $"{resource.Key.Namespace}/{resource.Key.Name}" == document.BaseConfig;
+    private bool IsBase(Candidate resource) => $"{resource.Key.Namespace}/{resource.Key.Name}" == manifest.BaseConfig;
 }

@@ -5,13 +5,13 @@ namespace GitOpsOperator.Domains.Alertmanager.Assembling;
 
 internal static class ConfigSelection
 {
-    public static ResourceSelector CreateSelector(AlertmanagerDocument alertmanager) =>
+    public static ResourceSelector CreateSelector(AlertmanagerManifest alertmanager) =>
         new(alertmanager.Spec, alertmanager.Key.Namespace, "alertmanagerConfig");
 
     /// <param name="namespaceLabels">The labels of the resource's namespace, or null if only the built-in labels are known.</param>
     public static (bool IsSelected, string Reason) Evaluate(
-        AlertmanagerDocument alertmanager,
-        AlertmanagerConfigDocument config,
+        AlertmanagerManifest alertmanager,
+        AlertmanagerConfigManifest config,
         IReadOnlyDictionary<string, string>? namespaceLabels
     )
     {

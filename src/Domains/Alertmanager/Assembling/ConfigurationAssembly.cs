@@ -2,9 +2,9 @@ using GitOpsOperator.Domains.Alertmanager.Checking;
 using GitOpsOperator.Domains.Alertmanager.Configuration;
 using GitOpsOperator.Domains.Alertmanager.Live;
 using GitOpsOperator.Domains.Alertmanager.Spec;
+using GitOpsOperator.Monitoring.Checking;
+using GitOpsOperator.Monitoring.References;
 using GitOpsOperator.Monitoring.Spec;
-using GitOpsOperator.Reconcile.Checking;
-using GitOpsOperator.Reconcile.References;
 
 namespace GitOpsOperator.Domains.Alertmanager.Assembling;
 
@@ -26,35 +26,35 @@ internal sealed class ConfigurationAssembly(
 
     /// <param name="live">The observed state, or null if the cluster was not observed.</param>
     public async Task<RenderedConfiguration> RenderAsync(
-        AlertmanagerDocument document,
+        AlertmanagerManifest manifest,
         AlertmanagerLive? live,
         CancellationToken cancellationToken
     )
     {
-        var rendered = await RenderVariantsAsync(document, live, cancellationToken);
+        var rendered = await RenderVariantsAsync(manifest, live, cancellationToken);
         return MountedTemplates.FindError(rendered, live) is { } error ? new(null, error, rendered.Selection, rendered.Notes) : rendered;
     }
 
     private async Task<RenderedConfiguration> RenderVariantsAsync(
-        AlertmanagerDocument document,
+        AlertmanagerManifest manifest,
         AlertmanagerLive? live,
         CancellationToken cancellationToken
     )
     {
-        var rendered = await RenderAsync(document, document.Version, live, formerBase: null, cancellationToken);
+        var rendered = await RenderAsync(manifest, manifest.Version, live, formerBase: null, cancellationToken);
         if (live is null)
         {
             return rendered;
         }
 
-        var oldestVersion = FindOldestVersion(document, live);
-        if (rendered.Files is not null && oldestVersion != document.Version)
+        var oldestVersion = FindOldestVersion(manifest, live);
+        if (rendered.Files is not null && oldestVersion != manifest.Version)
         {
-            var olderFiles = (await RenderAsync(document, oldestVersion, live, formerBase: null, cancellationToken)).Files;
+            var olderFiles = (await RenderAsync(manifest, oldestVersion, live, formerBase: null, cancellationToken)).Files;
             rendered = rendered with { ForRunningPods = rendered.Files.Equals(olderFiles) ? null : olderFiles };
         }
 
-        var fallback = IsBaseSuspect(rendered, live) ? await RenderFallbackAsync(document, live, cancellationToken) : null;
+        var fallback = IsBaseSuspect(rendered, live) ? await RenderFallbackAsync(manifest, live, cancellationToken) : null;
         if (fallback is not { Files: { } files })
         {
             return rendered;
@@ -71,10 +71,10 @@ internal sealed class ConfigurationAssembly(
         };
     }
 
-    private static AlertmanagerVersion FindOldestVersion(AlertmanagerDocument document, AlertmanagerLive live) =>
+    private static AlertmanagerVersion FindOldestVersion(AlertmanagerManifest manifest, AlertmanagerLive live) =>
         live
-            .Replicas.Select(replica => AlertmanagerVersion.TryParse(replica.Server?.Version, out var version) ? version : document.Version)
-            .Append(document.Version)
+            .Replicas.Select(replica => AlertmanagerVersion.TryParse(replica.Server?.Version, out var version) ? version : manifest.Version)
+            .Append(manifest.Version)
             .Min();
 
     private static bool IsBaseSuspect(RenderedConfiguration rendered, AlertmanagerLive live)
@@ -94,7 +94,7 @@ internal sealed class ConfigurationAssembly(
     /// unavailable.
     /// </summary>
     private async Task<RenderedConfiguration?> RenderFallbackAsync(
-        AlertmanagerDocument document,
+        AlertmanagerManifest manifest,
         AlertmanagerLive live,
         CancellationToken cancellationToken
     )
@@ -104,9 +104,9 @@ internal sealed class ConfigurationAssembly(
             return null;
         }
 
-        var fallbackSpec = Selectors.CopyFromGit(spec, document.Spec, ["alertmanagerConfig"], ["alertmanagerConfigMatcherStrategy"]);
-        var fallbackDocument = document with { Spec = fallbackSpec };
-        return await RenderAsync(fallbackDocument, FindOldestVersion(fallbackDocument, live), live, @base, cancellationToken);
+        var fallbackSpec = Selectors.CopyFromGit(spec, manifest.Spec, ["alertmanagerConfig"], ["alertmanagerConfigMatcherStrategy"]);
+        var fallbackManifest = manifest with { Spec = fallbackSpec };
+        return await RenderAsync(fallbackManifest, FindOldestVersion(fallbackManifest, live), live, @base, cancellationToken);
     }
 
     /// <param name="version">The Alertmanager version that will load the configuration.</param>
@@ -114,7 +114,7 @@ internal sealed class ConfigurationAssembly(
     /// The base configuration to merge into, or null to use the base configuration that the manifest specifies.
     /// </param>
     private async Task<RenderedConfiguration> RenderAsync(
-        AlertmanagerDocument document,
+        AlertmanagerManifest manifest,
         AlertmanagerVersion version,
         AlertmanagerLive? live,
         BaseConfiguration? formerBase,
@@ -122,15 +122,15 @@ internal sealed class ConfigurationAssembly(
     )
     {
         var contents = new ReferencedContents(referencedObjects);
-        var rendering = new DocumentRendering(document, version, contents);
-        var ledger = new AlertmanagerLedger(document, live?.Confirmed, _incomplete);
+        var rendering = new AlertmanagerConfigRendering(manifest, version, contents);
+        var ledger = new AlertmanagerLedger(manifest, live?.Confirmed, _incomplete);
         await ledger.SelectAsync(cluster, rendering, contents, cancellationToken);
         ToolResult? validation = null;
         try
         {
             var baseWithoutTemplates = formerBase ?? await RenderBaseAsync();
-            var @base = await MountedTemplates.AddToAsync(baseWithoutTemplates, document, contents, cancellationToken);
-            var files = await new ValidatedMerge(document, ledger, @base, live, ValidateAsync).MergeOrRejectConfigsAsync();
+            var @base = await MountedTemplates.AddToAsync(baseWithoutTemplates, manifest, contents, cancellationToken);
+            var files = await new ValidatedMerge(manifest, ledger, @base, live, ValidateAsync).MergeOrRejectConfigsAsync();
             ledger.AddWarnings(ListWarnings(@base, ledger.ListMerged(@base)));
             return new(files, null, ledger.Selection, ledger.Notes) { MissingBase = @base.Missing, Validation = validation };
         }
@@ -141,7 +141,7 @@ internal sealed class ConfigurationAssembly(
 
         async Task<BaseConfiguration> RenderBaseAsync()
         {
-            var error = await ServingFileValidator.FindErrorAsync(document, objects => contents.RequireAsync(objects, cancellationToken));
+            var error = await ServingFileValidator.FindErrorAsync(manifest, objects => contents.RequireAsync(objects, cancellationToken));
             return error is null ? await rendering.RenderBaseAsync(ledger.Base, cancellationToken) : throw new InvalidDataException(error);
         }
 

@@ -7,9 +7,9 @@ using GitOpsOperator.Specs.Configuration;
 namespace GitOpsOperator.Domains.Alertmanager.Assembling;
 
 /// <summary>Expands the <c>$(NAME)</c> variables of the <c>config-reloader</c> container in an Alertmanager configuration.</summary>
-internal sealed class ConfigurationVariables(AlertmanagerDocument document, ReferencedContents contents)
+internal sealed class ConfigurationVariables(AlertmanagerManifest manifest, ReferencedContents contents)
 {
-    private readonly ReloaderVariables _variables = document.ReadVariables();
+    private readonly ReloaderVariables _variables = manifest.ReadVariables();
 
     /// <exception cref="InvalidDataException">The configuration uses a variable whose value cannot be read.</exception>
     public async Task<BaseConfiguration> ExpandAsync(BaseConfiguration @base, CancellationToken cancellationToken)
@@ -73,5 +73,5 @@ internal sealed class ConfigurationVariables(AlertmanagerDocument document, Refe
         string? ReadValue(VariableSource source) => objects[ToReference(source)]?.GetValueOrDefault(source.Key);
     }
 
-    private ReferencedObject ToReference(VariableSource source) => new(source.IsSecret, document.Key.Namespace, source.Name);
+    private ReferencedObject ToReference(VariableSource source) => new(source.IsSecret, manifest.Key.Namespace, source.Name);
 }

@@ -16,7 +16,7 @@ internal static class MountedTemplates
 {
     public static async Task<BaseConfiguration> AddToAsync(
         BaseConfiguration @base,
-        AlertmanagerDocument document,
+        AlertmanagerManifest manifest,
         ReferencedContents contents,
         CancellationToken cancellationToken
     )
@@ -27,7 +27,7 @@ internal static class MountedTemplates
             .ToList();
         var templates = new List<MountedTemplate>();
         var notes = new List<string>();
-        var mounts = ListMounts(document).Where(mount => patterns.Exists(pattern => pattern.CanMatchBelow(mount.Folder)));
+        var mounts = ListMounts(manifest).Where(mount => patterns.Exists(pattern => pattern.CanMatchBelow(mount.Folder)));
         foreach (var (source, folder, items) in mounts)
         {
             var entries = (await contents.ReadAsync([source], cancellationToken))[source];
@@ -92,10 +92,10 @@ internal static class MountedTemplates
     }
 
     /// <summary>Lists the mounted ConfigMaps and Secrets. The kubelet never updates a <c>subPath</c> mount, so those are omitted.</summary>
-    private static IEnumerable<(ReferencedObject Source, string Folder, SpecNode Items)> ListMounts(AlertmanagerDocument document)
+    private static IEnumerable<(ReferencedObject Source, string Folder, SpecNode Items)> ListMounts(AlertmanagerManifest manifest)
     {
-        var spec = document.Spec;
-        var namespaceName = document.Key.Namespace;
+        var spec = manifest.Spec;
+        var namespaceName = manifest.Key.Namespace;
         var secrets = spec["secrets"]
             .Texts.Select(name => (new ReferencedObject(true, namespaceName, name), $"/etc/alertmanager/secrets/{name}"));
         var configMaps = spec["configMaps"]

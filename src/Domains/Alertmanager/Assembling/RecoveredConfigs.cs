@@ -6,14 +6,14 @@ using GitOpsOperator.Specs.Configuration;
 namespace GitOpsOperator.Domains.Alertmanager.Assembling;
 
 /// <summary>Recovers AlertmanagerConfigs from the last known good configuration, which is parsed only if a resource is needed.</summary>
-internal sealed class RecoveredConfigs(AlertmanagerDocument document, ConfigurationFiles? confirmed)
+internal sealed class RecoveredConfigs(AlertmanagerManifest manifest, ConfigurationFiles? confirmed)
 {
     /// <summary>The merged AlertmanagerConfigs with their files in Git. A file is null if an older release did not record it.</summary>
     public IReadOnlyDictionary<ClusterKey, string?> Paths =>
         field ??= Receivers
             .Select(receivers => receivers.Key)
             .Union(confirmed?.Sources?.Keys ?? [])
-            .Where(name => name != SuspectResources.ManifestKey && name != document.BaseConfig)
+            .Where(name => name != SuspectResources.ManifestKey && name != manifest.BaseConfig)
             .ToDictionary(ParseName, name => confirmed!.Sources?.GetValueOrDefault(name)?.Path);
 
     private ConfigMapping Root => field ??= (confirmed is null ? null : ConfigParser.Parse(confirmed.Text) as ConfigMapping) ?? [];
@@ -30,12 +30,12 @@ internal sealed class RecoveredConfigs(AlertmanagerDocument document, Configurat
     /// <param name="keys">The AlertmanagerConfigs to recover, which must be in <see cref="Paths"/>.</param>
     public ImmutableArray<ConfigRendering> Read(IEnumerable<ClusterKey> keys, BaseConfiguration @base, IEnumerable<ConfigRendering> current)
     {
-        var merger = MergedConfiguration.Create(document);
+        var merger = MergedConfiguration.Create(manifest);
         HashSet<ConfigMapping>? unclaimed = null;
         return [.. keys.Select(CreateManifest).Select(config => Read(config, FindInhibitions(config.Name) ?? ClaimInhibitions(config)))];
 
         // Older releases did not record the owners of inhibition rules. Assign the rules that no other resource accounts for.
-        ImmutableArray<ConfigMapping> ClaimInhibitions(AlertmanagerConfigDocument config)
+        ImmutableArray<ConfigMapping> ClaimInhibitions(AlertmanagerConfigManifest config)
         {
             unclaimed ??= [.. GetItems(Root, "inhibit_rules").ExceptBy(ListOtherInhibitions(), ConfigWriter.Write)];
             ImmutableArray<ConfigMapping> claimed = [.. unclaimed.Where(rule => merger.MayOwnInhibition(config, rule))];
@@ -47,7 +47,7 @@ internal sealed class RecoveredConfigs(AlertmanagerDocument document, Configurat
             GetItems(merger.Merge(@base.Root, current), "inhibit_rules").Select(ConfigWriter.Write);
     }
 
-    private ConfigRendering Read(AlertmanagerConfigDocument config, ImmutableArray<ConfigMapping> inhibitions)
+    private ConfigRendering Read(AlertmanagerConfigManifest config, ImmutableArray<ConfigMapping> inhibitions)
     {
         var text = string.Concat(Receivers[config.Name].Select(ConfigWriter.Write));
         return new(
@@ -86,7 +86,7 @@ internal sealed class RecoveredConfigs(AlertmanagerDocument document, Configurat
     private static ClusterKey ParseName(string name) => new(AlertmanagerConfigKind.DomainName, name.Split('/')[0], name.Split('/')[1]);
 
     /// <summary>Creates a manifest that has only a key, which is all that merging needs.</summary>
-    private static AlertmanagerConfigDocument CreateManifest(ClusterKey key) =>
+    private static AlertmanagerConfigManifest CreateManifest(ClusterKey key) =>
         new(
             key,
             new("", 1, 1),

@@ -1,5 +1,6 @@
 using System.Net;
 using GitOpsOperator.Domains.Alertmanager.Configuration;
+using GitOpsOperator.Monitoring.References;
 using GitOpsOperator.Reconcile.References;
 using GitOpsOperator.Reconcile.Writing;
 

@@ -15,17 +15,17 @@ internal static class ServingFileValidator
 {
     /// <param name="readObjects">Returns the data of each object, or null for an object that is missing or unreadable.</param>
     public static async Task<string?> FindErrorAsync(
-        AlertmanagerDocument document,
+        AlertmanagerManifest manifest,
         Func<IEnumerable<ReferencedObject>, Task<Dictionary<ReferencedObject, IReadOnlyDictionary<string, string>?>>> readObjects
     )
     {
-        var namespaceName = document.Key.Namespace;
+        var namespaceName = manifest.Key.Namespace;
         List<PodFile> files =
         [
             .. new[]
             {
-                AlertmanagerServer.RenderWebConfig(document.Spec),
-                ClusterTls.Render(document.Spec, document.Version),
+                AlertmanagerServer.RenderWebConfig(manifest.Spec),
+                ClusterTls.Render(manifest.Spec, manifest.Version),
             }.OfType<PodFile>(),
         ];
         var references = files.SelectMany(file => file.Entries);

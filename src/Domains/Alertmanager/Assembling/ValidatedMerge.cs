@@ -11,7 +11,7 @@ namespace GitOpsOperator.Domains.Alertmanager.Assembling;
 /// </summary>
 /// <param name="validate">Returns amtool's error for a configuration, or null.</param>
 internal sealed class ValidatedMerge(
-    AlertmanagerDocument document,
+    AlertmanagerManifest manifest,
     AlertmanagerLedger ledger,
     BaseConfiguration @base,
     AlertmanagerLive? live,
@@ -21,9 +21,9 @@ internal sealed class ValidatedMerge(
     private static readonly string SizeLimit = $"the Secret size limit of {ConfigurationSize.MaxBytes >> 10} KiB";
 
     private string BaseSource =>
-        document.Spec["alertmanagerConfiguration"]["name"].NonEmptyText is { } name
-            ? $"AlertmanagerConfig {document.Key.Namespace}/{name} with spec.alertmanagerConfiguration"
-            : $"Secret {document.Key.Namespace}/{document.BaseSecret}, key {ConfigurationFiles.ConfigurationKey}";
+        manifest.Spec["alertmanagerConfiguration"]["name"].NonEmptyText is { } name
+            ? $"AlertmanagerConfig {manifest.Key.Namespace}/{name} with spec.alertmanagerConfiguration"
+            : $"Secret {manifest.Key.Namespace}/{manifest.BaseSecret}, key {ConfigurationFiles.ConfigurationKey}";
 
     /// <exception cref="InvalidDataException">The base configuration cannot be used.</exception>
     public async Task<ConfigurationFiles> MergeOrRejectConfigsAsync()
@@ -99,7 +99,7 @@ internal sealed class ValidatedMerge(
     /// <summary>Rejects the resources that have grown the most. If none has grown, the base configuration is too large.</summary>
     private void RejectMostGrown(IReadOnlyList<ConfigRendering> merged, long excessBytes)
     {
-        var size = new ConfigurationSize(MergedConfiguration.Create(document), @base.Files, merged);
+        var size = new ConfigurationSize(MergedConfiguration.Create(manifest), @base.Files, merged);
         var heldBackConfigs = size.ChooseToHoldBack(config => ledger.FindLastKnownGood(config, @base), excessBytes);
         if (heldBackConfigs.Count == 0)
         {
@@ -144,23 +144,23 @@ internal sealed class ValidatedMerge(
 
     private InvalidDataException CreateBaseError(ConfigRendering config, string error)
     {
-        var source = document.BaseConfig is null
-            ? $"Secret {document.Key.Namespace}/{document.BaseSecret}"
+        var source = manifest.BaseConfig is null
+            ? $"Secret {manifest.Key.Namespace}/{manifest.BaseSecret}"
             : "spec.alertmanagerConfiguration";
         var cause = @base.Missing ?? $"the base configuration in {source} has changed";
         return new($"{cause}, which would remove {AlertmanagerLedger.GetName(config)} from the configuration: {error}");
     }
 
-    private Task<string?> ValidateAsync(IReadOnlyCollection<ConfigRendering> merged) => validate(@base.RenderMergedText(document, merged));
+    private Task<string?> ValidateAsync(IReadOnlyCollection<ConfigRendering> merged) => validate(@base.RenderMergedText(manifest, merged));
 
     private ConfigurationFiles CreateFiles(IReadOnlyList<ConfigRendering> merged) =>
         ConfigurationFiles.Create(
-            @base.RenderMergedText(document, merged),
+            @base.RenderMergedText(manifest, merged),
             @base.Files.Concat(merged.SelectMany(config => config.Files)).DistinctBy(file => file.Key),
             @base.Templates
         ) with
         {
-            Spec = document.Spec,
+            Spec = manifest.Spec,
             Sources = ledger.ListSources(merged),
         };
 }

@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using GitOpsOperator.Domains.Alertmanager.Configuration;
 using GitOpsOperator.Domains.Alertmanager.Spec;
-using GitOpsOperator.Reconcile.Checking;
+using GitOpsOperator.Monitoring.Checking;
 
 namespace GitOpsOperator.Domains.Alertmanager.Checking;
 

@@ -11,21 +11,21 @@ internal static class BaseSecretValidator
     private static readonly ReadingLimits Limits = new();
 
     /// <summary>Returns the server's base configuration, or null if the Secrets do not determine it.</summary>
-    public static string? FindConfiguration(AlertmanagerDocument server, IEnumerable<SecretManifest> secrets) =>
+    public static string? FindConfiguration(AlertmanagerManifest server, IEnumerable<SecretManifest> secrets) =>
         UsesBaseSecret(server)
             ? SecretManifest.FindValue(secrets, server.Key.Namespace, server.BaseSecret, ConfigurationFiles.ConfigurationKey)
             : null;
 
-    public static IEnumerable<Finding> Check(IReadOnlyCollection<AlertmanagerDocument> servers, IEnumerable<SourceFile> files) =>
+    public static IEnumerable<Finding> Check(IReadOnlyCollection<AlertmanagerManifest> servers, IEnumerable<SourceFile> files) =>
         from secret in servers.Count == 0 ? [] : SecretManifest.ReadAll(files)
         from server in servers
         where UsesBaseSecret(server) && secret.MayBe(server.Key.Namespace, server.BaseSecret)
         from finding in Check(secret, server)
         select finding;
 
-    private static bool UsesBaseSecret(AlertmanagerDocument server) => server is { BaseConfig: null, AwaitsSpec: false };
+    private static bool UsesBaseSecret(AlertmanagerManifest server) => server is { BaseConfig: null, AwaitsSpec: false };
 
-    private static IEnumerable<Finding> Check(SecretManifest secret, AlertmanagerDocument server)
+    private static IEnumerable<Finding> Check(SecretManifest secret, AlertmanagerManifest server)
     {
         var entries = secret.ReadEntries().DistinctBy(entry => entry.Key).ToList();
         var (_, field, text) = entries.Find(entry => entry.Key == ConfigurationFiles.ConfigurationKey);
@@ -52,7 +52,7 @@ internal static class BaseSecretValidator
             .Concat(templates.ListFindings(server.Key, Limits.FindingsPerDocument));
     }
 
-    private static IEnumerable<Finding> CheckConfiguration(YamlMapping root, AlertmanagerDocument server)
+    private static IEnumerable<Finding> CheckConfiguration(YamlMapping root, AlertmanagerManifest server)
     {
         var findings = new FindingList();
         TemplateValidator.CheckReceivers(findings, root["receivers"], "receivers");

@@ -1,5 +1,6 @@
 using GitOpsOperator.Domains.Alertmanager.Configuration;
 using GitOpsOperator.Domains.Alertmanager.Spec;
+using GitOpsOperator.Monitoring.References;
 using GitOpsOperator.Reconcile.References;
 using GitOpsOperator.Specs.Kubernetes;
 
@@ -7,7 +8,7 @@ namespace GitOpsOperator.Domains.Alertmanager.Cli;
 
 /// <summary>Provides a valid value for each referenced Secret and ConfigMap key, so that only errors in the manifests remain.</summary>
 /// <param name="baseText">The base configuration, or null if Git does not have it.</param>
-internal sealed class AssumedObjects(AlertmanagerDocument server, string? baseText) : IReferencedObjects
+internal sealed class AssumedObjects(AlertmanagerManifest server, string? baseText) : IReferencedObjects
 {
     /// <summary>A value that is valid as a URL and as a password.</summary>
     private const string Placeholder = "https://placeholder.invalid/";

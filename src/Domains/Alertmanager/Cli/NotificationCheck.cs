@@ -2,9 +2,9 @@ using System.CommandLine;
 using GitOpsOperator.Domains.Alertmanager.Assembling;
 using GitOpsOperator.Domains.Alertmanager.Checking;
 using GitOpsOperator.Domains.Alertmanager.Spec;
+using GitOpsOperator.Monitoring.Checking;
 using GitOpsOperator.Monitoring.Reporting;
 using GitOpsOperator.Monitoring.Spec;
-using GitOpsOperator.Reconcile.Checking;
 using GitOpsOperator.Reconcile.Modules;
 
 namespace GitOpsOperator.Domains.Alertmanager.Cli;
@@ -13,7 +13,7 @@ namespace GitOpsOperator.Domains.Alertmanager.Cli;
 /// The Alertmanager checks of <c>validate</c>. Each server's configuration is built as in the operator. The command also checks base
 /// configurations in Git, and reports invalid templates as errors (see <see cref="TemplateValidator"/>).
 /// </summary>
-internal sealed class NotificationCheck(string defaultAmtool) : IDocumentCheck
+internal sealed class NotificationCheck(string defaultAmtool) : IManifestCheck
 {
     private readonly Option<string?> _amtool = new("--amtool")
     {
@@ -23,14 +23,14 @@ internal sealed class NotificationCheck(string defaultAmtool) : IDocumentCheck
 
     public ImmutableArray<Option> Options => [_amtool];
 
-    public async Task<DocumentCheckResult> CheckAsync(
+    public async Task<ManifestCheckResult> CheckAsync(
         DesiredState state,
         IReadOnlyCollection<SourceFile> files,
         ParseResult parsed,
         CancellationToken cancellationToken
     )
     {
-        var servers = state.Documents.OfType<AlertmanagerDocument>().ToList();
+        var servers = state.Manifests.OfType<AlertmanagerManifest>().ToList();
         var findings = state
             .Findings.Where(IsInvalidTemplate)
             .Concat(BaseSecretValidator.Check(servers, files))
@@ -56,8 +56,8 @@ internal sealed class NotificationCheck(string defaultAmtool) : IDocumentCheck
         return new([.. findings], [.. skippedChecks]);
     }
 
-    private async Task<DocumentCheckResult> CheckServerAsync(
-        AlertmanagerDocument server,
+    private async Task<ManifestCheckResult> CheckServerAsync(
+        AlertmanagerManifest server,
         List<SecretManifest> secrets,
         AmtoolCheck amtool,
         CancellationToken cancellationToken
@@ -79,7 +79,7 @@ internal sealed class NotificationCheck(string defaultAmtool) : IDocumentCheck
         var assembly = new ConfigurationAssembly(amtool, objects, TimeProvider.System);
         var resources = server
             .Configs.Where(config => config.Name != server.BaseConfig && server.MaySelect(config))
-            .ToDictionary(config => $"{AlertmanagerConfigKind.KindName} {config.Name}", ClusterDocument (config) => config);
+            .ToDictionary(config => $"{AlertmanagerConfigKind.KindName} {config.Name}", ClusterManifest (config) => config);
         var rendering = new RenderingFindings(
             server,
             await assembly.RenderAsync(withoutCertificates, live: null, cancellationToken),
@@ -95,7 +95,7 @@ internal sealed class NotificationCheck(string defaultAmtool) : IDocumentCheck
         );
     }
 
-    private static string? FindMissingInput(AlertmanagerDocument server)
+    private static string? FindMissingInput(AlertmanagerManifest server)
     {
         if (server.BaseConfig is { } baseName && !server.Configs.Any(config => config.Name == baseName))
         {

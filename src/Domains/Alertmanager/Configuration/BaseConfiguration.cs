@@ -54,8 +54,8 @@ internal sealed record BaseConfiguration(ConfigMapping Root, string Text, IReadO
         && ListNames(route["routes"], "receiver").All(IsMerged)
         && ListNames(root["receivers"], "name").Where(name => name != NullReceiverName).All(IsMerged);
 
-    public string RenderMergedText(AlertmanagerDocument document, IReadOnlyCollection<ConfigRendering> merged) =>
-        merged.Count == 0 ? Text : ConfigWriter.Write(MergedConfiguration.Create(document).Merge(Root, merged));
+    public string RenderMergedText(AlertmanagerManifest manifest, IReadOnlyCollection<ConfigRendering> merged) =>
+        merged.Count == 0 ? Text : ConfigWriter.Write(MergedConfiguration.Create(manifest).Merge(Root, merged));
 
     private static IEnumerable<string> ListNames(ConfigNode? list, string key) =>
         (list as ConfigSequence ?? []).OfType<ConfigMapping>().Select(item => (item[key] as ConfigScalar)?.Text ?? "");

@@ -14,7 +14,7 @@ namespace GitOpsOperator.Domains.Alertmanager.Configuration;
 /// The top-level route, or null if there is no route. Without a route, the receivers are unused and are omitted, as in prometheus-operator.
 /// </param>
 internal sealed partial record ConfigRendering(
-    AlertmanagerConfigDocument Config,
+    AlertmanagerConfigManifest Config,
     ConfigMapping? Route,
     ImmutableArray<ConfigMapping> Receivers,
     ImmutableArray<ConfigMapping> Intervals,
@@ -32,7 +32,7 @@ internal sealed partial record ConfigRendering(
     public string? Error { get; private init; }
 
     public static ConfigRendering Render(
-        AlertmanagerConfigDocument config,
+        AlertmanagerConfigManifest config,
         AlertmanagerVersion version,
         IReadOnlyDictionary<ReferencedObject, IReadOnlyDictionary<string, string>?> contents,
         SharedFiles files
@@ -87,7 +87,7 @@ internal sealed partial record ConfigRendering(
     public static string FormatMatcher(string name, string operation, string value) =>
         $"{(LabelRegex().IsMatch(name) ? name : Quote(name))}{operation}{Quote(value)}";
 
-    private static ConfigMapping RenderReceiver(AlertmanagerConfigDocument config, ReceiverRendering renderer, SpecNode receiver)
+    private static ConfigMapping RenderReceiver(AlertmanagerConfigManifest config, ReceiverRendering renderer, SpecNode receiver)
     {
         var rendered = new ConfigMapping { { "name", QualifyName(config, receiver["name"].Text) } };
         foreach (var (key, value) in renderer.Render(receiver, "Receiver").Without("name"))
@@ -103,7 +103,7 @@ internal sealed partial record ConfigRendering(
     /// </param>
     /// <returns>The rendered route. Null if neither this route nor any child route has a usable receiver.</returns>
     private static ConfigMapping? RenderRoute(
-        AlertmanagerConfigDocument config,
+        AlertmanagerConfigManifest config,
         ReceiverRendering renderer,
         SpecNode route,
         HashSet<string> unsupported
@@ -169,7 +169,7 @@ internal sealed partial record ConfigRendering(
         return rendered;
     }
 
-    private static ConfigMapping RenderInterval(AlertmanagerConfigDocument config, SpecNode interval) =>
+    private static ConfigMapping RenderInterval(AlertmanagerConfigManifest config, SpecNode interval) =>
         new()
         {
             { "name", QualifyName(config, interval["name"].Text) },
@@ -221,7 +221,7 @@ internal sealed partial record ConfigRendering(
             matcher["value"].Text ?? ""
         );
 
-    private static string QualifyName(AlertmanagerConfigDocument config, string? name) => $"{config.Name}/{name}";
+    private static string QualifyName(AlertmanagerConfigManifest config, string? name) => $"{config.Name}/{name}";
 
     private static string Quote(string text)
     {

@@ -9,11 +9,11 @@ namespace GitOpsOperator.Domains.Alertmanager.Configuration;
 /// reach the base routes. Each merged route matches only alerts from its resource's namespace, unless the matcher strategy disables this
 /// restriction.
 /// </summary>
-internal sealed class MergedConfiguration(AlertmanagerDocument server)
+internal sealed class MergedConfiguration(AlertmanagerManifest server)
 {
     private const string NamespaceLabel = "namespace";
 
-    public static MergedConfiguration Create(AlertmanagerDocument document) => new(document);
+    public static MergedConfiguration Create(AlertmanagerManifest manifest) => new(manifest);
 
     /// <param name="base">The base configuration. Sections that the merge does not affect are preserved as written.</param>
     public ConfigMapping Merge(ConfigMapping @base, IEnumerable<ConfigRendering> configs)
@@ -37,13 +37,13 @@ internal sealed class MergedConfiguration(AlertmanagerDocument server)
     /// Returns true if an inhibition rule could come from the given AlertmanagerConfig. The rule must be restricted to that resource's
     /// namespace, unless the matcher strategy disables this restriction.
     /// </summary>
-    public bool MayOwnInhibition(AlertmanagerConfigDocument config, ConfigMapping inhibition) =>
+    public bool MayOwnInhibition(AlertmanagerConfigManifest config, ConfigMapping inhibition) =>
         ScopeInhibition(config, inhibition) == inhibition;
 
-    private ConfigMapping ScopeRoute(AlertmanagerConfigDocument config, ConfigMapping route) =>
+    private ConfigMapping ScopeRoute(AlertmanagerConfigManifest config, ConfigMapping route) =>
         (server.RestrictsToNamespace(config) ? WithNamespace(route, "matchers", config.Key.Namespace) : route).With("continue", true);
 
-    private ConfigMapping ScopeInhibition(AlertmanagerConfigDocument config, ConfigMapping rule) =>
+    private ConfigMapping ScopeInhibition(AlertmanagerConfigManifest config, ConfigMapping rule) =>
         server.RestrictsToNamespace(config)
             ? WithNamespace(WithNamespace(rule, "source_matchers", config.Key.Namespace), "target_matchers", config.Key.Namespace)
             : rule;

@@ -10,7 +10,7 @@ public sealed record AlertmanagerDesired(
     OwnerId Owner,
     string Repository,
     string Commit,
-    AlertmanagerDocument Document,
+    AlertmanagerManifest Manifest,
     DriftMode RepositoryMode
 ) : ServersDesired(Cluster, Owner, Repository, Commit, RepositoryMode)
 {
@@ -27,18 +27,18 @@ public sealed record AlertmanagerDesired(
         this with
         {
             Layout = Layout with { UsesSeparateFileNames = live.UsesSeparateFileNames },
-            Document = Document with { Running = live.KeptVersion ?? live.Version },
+            Manifest = Manifest with { Running = live.KeptVersion ?? live.Version },
         };
 
-    public override ClusterDocument Source => Document;
+    public override ClusterManifest Source => Manifest;
 
-    public override ServersDesired WithManifest(ClusterDocument manifest) => this with { Document = (AlertmanagerDocument)manifest };
+    public override ServersDesired WithManifest(ClusterManifest manifest) => this with { Manifest = (AlertmanagerManifest)manifest };
 
     public override string Kind => AlertmanagerKind.Instance.Name;
 
-    public override SpecNode Spec => Document.Spec;
+    public override SpecNode Spec => Manifest.Spec;
 
     public override int Replicas => (int)Math.Clamp(Spec["replicas"].WholeNumber ?? 1, 0, 100);
 
-    public AlertmanagerVersion Version => Document.Version;
+    public AlertmanagerVersion Version => Manifest.Version;
 }

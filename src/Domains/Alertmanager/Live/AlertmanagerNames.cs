@@ -30,7 +30,7 @@ public sealed record AlertmanagerNames(ClusterKey Cluster) : ServerNames(Cluster
 
     public override string GoverningService => SharedService;
 
-    public string Set => AlertmanagerDocument.GetStatefulSetName(Cluster);
+    public string Set => AlertmanagerManifest.GetStatefulSetName(Cluster);
 
     public override string GetShardName(int index) => Set;
 

@@ -3,7 +3,7 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using GitOpsOperator.Domains.Alertmanager.Configuration;
 using GitOpsOperator.Domains.Alertmanager.Spec;
-using GitOpsOperator.Reconcile.References;
+using GitOpsOperator.Monitoring.References;
 using GitOpsOperator.Specs.Kubernetes;
 using k8s.Models;
 
@@ -28,7 +28,7 @@ public static class ConfirmedConfiguration
     /// <summary>The size limit for all values in the Secret, which leaves some space for the keys.</summary>
     private const int MaxBytes = (1 << 20) - (4 << 10);
 
-    /// <param name="document">The Alertmanager manifest as serialized by <see cref="FollowedDocument"/>, or null to omit it.</param>
+    /// <param name="document">The Alertmanager manifest as serialized by <see cref="StoredManifest"/>, or null to omit it.</param>
     public static Dictionary<string, byte[]> CreateSecretData(
         ConfigurationFiles? confirmed,
         RejectedFiles? rejected,
@@ -42,7 +42,7 @@ public static class ConfirmedConfiguration
             data[RejectedKey] = JsonSerializer.SerializeToUtf8Bytes(rejected);
         }
 
-        AddIfFits(FollowedDocument.Entry, document);
+        AddIfFits(StoredManifest.Entry, document);
         AddIfFits(SourcesKey, confirmed?.Sources is { } sources ? JsonSerializer.SerializeToUtf8Bytes(sources) : null);
         AddIfFits(SuspectResources.SecretKey, suspects?.Serialize());
         AddIfFits(SpecKey, confirmed?.Spec is { Exists: true } spec ? Encoding.UTF8.GetBytes(spec.ToString()) : null);

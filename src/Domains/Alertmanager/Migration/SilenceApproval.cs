@@ -20,23 +20,23 @@ namespace GitOpsOperator.Domains.Alertmanager.Migration;
 /// </summary>
 public sealed class SilenceApproval : ISilenceApproval
 {
-    public bool LosesSilences(ClusterDocument document) =>
-        document is AlertmanagerDocument { Spec: var spec }
+    public bool LosesSilences(ClusterManifest manifest) =>
+        manifest is AlertmanagerManifest { Spec: var spec }
         && (spec["replicas"].WholeNumber ?? 1) == 1
         && spec["forceEnableClusterMode"].Boolean != true
         && spec["storage"]["volumeClaimTemplate"]["spec"].IsBlank;
 
-    public async Task<string?> ComputeDigestAsync(ClusterDocument document, IKubernetes client, CancellationToken cancellationToken)
+    public async Task<string?> ComputeDigestAsync(ClusterManifest manifest, IKubernetes client, CancellationToken cancellationToken)
     {
-        var name = AlertmanagerDocument.GetStatefulSetName(document.Key);
+        var name = AlertmanagerManifest.GetStatefulSetName(manifest.Key);
         try
         {
             var set = await client.AppsV1.ReadNamespacedStatefulSetAsync(
                 name,
-                document.Key.Namespace,
+                manifest.Key.Namespace,
                 cancellationToken: cancellationToken
             );
-            return ComputeDigest((AlertmanagerDocument)document, set);
+            return ComputeDigest((AlertmanagerManifest)manifest, set);
         }
         catch (HttpOperationException exception) when (exception.Response.StatusCode == HttpStatusCode.NotFound)
         {
@@ -44,11 +44,11 @@ public sealed class SilenceApproval : ISilenceApproval
         }
         catch (HttpOperationException exception)
         {
-            throw new CommandException(new KubernetesCallException($"read StatefulSet {document.Key.Namespace}/{name}", exception).Message);
+            throw new CommandException(new KubernetesCallException($"read StatefulSet {manifest.Key.Namespace}/{name}", exception).Message);
         }
     }
 
-    internal static string? ComputeDigest(AlertmanagerDocument document, V1StatefulSet set)
+    internal static string? ComputeDigest(AlertmanagerManifest manifest, V1StatefulSet set)
     {
         var liveGossip = GossipGroup.FromArguments(set.Spec.Template.Spec.Containers.SelectMany(container => container.Args ?? []));
         if (!liveGossip.IsAlone || set.Spec.VolumeClaimTemplates is { Count: > 0 })
@@ -57,10 +57,10 @@ public sealed class SilenceApproval : ISilenceApproval
         }
 
         // The command line does not depend on the operator's ID, the repository or the commit.
-        var desired = new AlertmanagerDesired(document.Key, new("default"), "", "", document, DriftMode.Correct);
+        var desired = new AlertmanagerDesired(manifest.Key, new("default"), "", "", manifest, DriftMode.Correct);
         var desiredGossip = GossipGroup.FromArguments(AlertmanagerArguments.Render(desired));
         return ApprovalDigest.Compute(
-            document.Key,
+            manifest.Key,
             [set.Metadata.Uid],
             [AlertmanagerLosses.CreateGossipLoss(desiredGossip, reason: "")],
             usedApprovals: 0

@@ -1,8 +1,8 @@
 using System.Collections.Concurrent;
 using GitOpsOperator.Domains.Alertmanager.Spec;
+using GitOpsOperator.Monitoring.Checking;
+using GitOpsOperator.Preview;
 using GitOpsOperator.Reconcile.Approvals;
-using GitOpsOperator.Reconcile.Checking;
-using GitOpsOperator.Reconcile.Preview;
 
 namespace GitOpsOperator.Domains.Alertmanager.Preview;
 

@@ -2,9 +2,9 @@ using System.CommandLine;
 using System.Text.Json;
 using GitOpsOperator.Domains.Alertmanager.Spec;
 using GitOpsOperator.Monitoring.Access;
+using GitOpsOperator.Monitoring.Checking;
 using GitOpsOperator.Monitoring.Preview;
-using GitOpsOperator.Reconcile.Checking;
-using GitOpsOperator.Reconcile.Preview;
+using GitOpsOperator.Preview;
 using GitOpsOperator.Specs.Configuration;
 
 namespace GitOpsOperator.Domains.Alertmanager.Preview;

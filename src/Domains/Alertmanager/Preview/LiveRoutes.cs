@@ -4,7 +4,7 @@ using GitOpsOperator.Domains.Alertmanager.Live;
 using GitOpsOperator.Domains.Alertmanager.Spec;
 using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Drift.Owners;
-using GitOpsOperator.Reconcile.Preview;
+using GitOpsOperator.Preview;
 using GitOpsOperator.Reconcile.Writing;
 using GitOpsOperator.Specs.Configuration;
 using GitOpsOperator.Specs.Reading;
@@ -35,10 +35,10 @@ internal sealed class LiveRoutes(AmtoolRouting amtool, IKubernetes client, Kuber
 
     /// <summary>Returns true if a Service selects the Alertmanager's pods. Helm charts create their own Services.</summary>
     /// <exception cref="KubernetesCallException">The API server refused to return the Service.</exception>
-    public async Task<bool> ReceivesAsync(AlertmanagerDocument document, AlertDestination destination, CancellationToken cancellationToken)
+    public async Task<bool> ReceivesAsync(AlertmanagerManifest manifest, AlertDestination destination, CancellationToken cancellationToken)
     {
         // The client library does not escape names in URLs, so an invalid name could address another object.
-        if (destination.Namespace != document.Key.Namespace || !MetadataStyle.Object.IsValidName(destination.Service))
+        if (destination.Namespace != manifest.Key.Namespace || !MetadataStyle.Object.IsValidName(destination.Service))
         {
             return false;
         }
@@ -55,7 +55,7 @@ internal sealed class LiveRoutes(AmtoolRouting amtool, IKubernetes client, Kuber
                 destination.Namespace,
                 cancellationToken: cancellationToken
             );
-            return service.Spec?.Selector is { Count: > 0 } selector && !selector.Except(ListPodLabels(document)).Any();
+            return service.Spec?.Selector is { Count: > 0 } selector && !selector.Except(ListPodLabels(manifest)).Any();
         }
         catch (HttpOperationException exception) when (exception.Response.StatusCode == HttpStatusCode.NotFound)
         {
@@ -68,14 +68,14 @@ internal sealed class LiveRoutes(AmtoolRouting amtool, IKubernetes client, Kuber
     }
 
     /// <summary>Lists the labels of the pod template. For a new Alertmanager, lists the labels that Services usually select.</summary>
-    private IEnumerable<KeyValuePair<string, string>> ListPodLabels(AlertmanagerDocument document)
+    private IEnumerable<KeyValuePair<string, string>> ListPodLabels(AlertmanagerManifest manifest)
     {
-        var statefulSet = view.StatefulSets.Find(document.Key.Namespace, AlertmanagerDocument.GetStatefulSetName(document.Key));
+        var statefulSet = view.StatefulSets.Find(manifest.Key.Namespace, AlertmanagerManifest.GetStatefulSetName(manifest.Key));
         return statefulSet?.Spec?.Template?.Metadata?.Labels
-            ?? document
+            ?? manifest
                 .Spec["podMetadata"]["labels"]
                 .Fields.Select(label => KeyValuePair.Create(label.Key, label.Value.Text ?? ""))
-                .Concat([new(ObjectLabels.Application, "alertmanager"), new("alertmanager", document.Key.Name)]);
+                .Concat([new(ObjectLabels.Application, "alertmanager"), new("alertmanager", manifest.Key.Name)]);
     }
 
     private static RouteNode? ReadRoot(ConfigurationFiles? files)

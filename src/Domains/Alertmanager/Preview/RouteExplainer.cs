@@ -3,9 +3,9 @@ using GitOpsOperator.Domains.Alertmanager.Assembling;
 using GitOpsOperator.Domains.Alertmanager.Checking;
 using GitOpsOperator.Domains.Alertmanager.Configuration;
 using GitOpsOperator.Domains.Alertmanager.Spec;
+using GitOpsOperator.Preview;
 using GitOpsOperator.Reconcile.Commands;
 using GitOpsOperator.Reconcile.Modules;
-using GitOpsOperator.Reconcile.Preview;
 using GitOpsOperator.Reconcile.References;
 using GitOpsOperator.Specs.Configuration;
 
@@ -15,7 +15,7 @@ namespace GitOpsOperator.Domains.Alertmanager.Preview;
 /// Implements <c>explain alertmanager/NAME PATH</c>, which shows the selected AlertmanagerConfigs and the merged routes. The command needs
 /// no cluster, because routes do not depend on the Secrets that receivers reference.
 /// </summary>
-internal sealed class RouteExplainer(string defaultAmtool) : IDocumentExplainer, IOfflineAlertRouter
+internal sealed class RouteExplainer(string defaultAmtool) : IManifestExplainer, IOfflineAlertRouter
 {
     /// <summary>Replaces an unknown base configuration. It has an integration, because the real one may deliver alerts.</summary>
     internal const string UnknownBase = """
@@ -39,9 +39,9 @@ internal sealed class RouteExplainer(string defaultAmtool) : IDocumentExplainer,
 
     public ImmutableArray<Option> Options => [_amtool, _baseFile];
 
-    public Task<DocumentExplanation> ExplainAsync(ClusterDocument document, ParseResult parsed, CancellationToken cancellationToken)
+    public Task<ManifestExplanation> ExplainAsync(ClusterManifest manifest, ParseResult parsed, CancellationToken cancellationToken)
     {
-        var alertmanager = (AlertmanagerDocument)document;
+        var alertmanager = (AlertmanagerManifest)manifest;
         var root = MergeRoutes(alertmanager, parsed);
         List<string> lines = [.. alertmanager.Configs.Select(config => DescribeSelection(alertmanager, config))];
         if (root is null)
@@ -58,12 +58,12 @@ internal sealed class RouteExplainer(string defaultAmtool) : IDocumentExplainer,
         }
 
         lines.AddRange(RouteText.Write(root, alertmanager));
-        return Task.FromResult(new DocumentExplanation(string.Join('\n', lines).TrimStart('\n'), IsUsable: root is not null));
+        return Task.FromResult(new ManifestExplanation(string.Join('\n', lines).TrimStart('\n'), IsUsable: root is not null));
     }
 
-    public IAlertRoutes? ReadRoutes(ClusterDocument document, ParseResult parsed)
+    public IAlertRoutes? ReadRoutes(ClusterManifest manifest, ParseResult parsed)
     {
-        var alertmanager = (AlertmanagerDocument)document;
+        var alertmanager = (AlertmanagerManifest)manifest;
         var folder = parsed.GetRequiredValue(_amtool);
         using var amtool = new AmtoolCheck(folder);
         return MergeRoutes(alertmanager, parsed) is { } root
@@ -71,18 +71,18 @@ internal sealed class RouteExplainer(string defaultAmtool) : IDocumentExplainer,
             : null;
     }
 
-    private RouteNode? MergeRoutes(AlertmanagerDocument document, ParseResult parsed)
+    private RouteNode? MergeRoutes(AlertmanagerManifest manifest, ParseResult parsed)
     {
-        var @base = document.BaseConfig is null ? ReadBaseFile(parsed.GetValue(_baseFile)) : RenderBaseConfig(document);
+        var @base = manifest.BaseConfig is null ? ReadBaseFile(parsed.GetValue(_baseFile)) : RenderBaseConfig(manifest);
         if (RouteNode.ReadRoot(@base) is null)
         {
             return null;
         }
 
-        var selected = document
-            .Configs.Where(config => EvaluateSelection(document, config).IsSelected)
-            .Select(config => Render(document, config));
-        return RouteNode.ReadRoot(MergedConfiguration.Create(document).Merge(@base!, selected));
+        var selected = manifest
+            .Configs.Where(config => EvaluateSelection(manifest, config).IsSelected)
+            .Select(config => Render(manifest, config));
+        return RouteNode.ReadRoot(MergedConfiguration.Create(manifest).Merge(@base!, selected));
     }
 
     private ConfigMapping? ReadBaseFile(string? path)
@@ -103,31 +103,31 @@ internal sealed class RouteExplainer(string defaultAmtool) : IDocumentExplainer,
 
     private string ReadBaseTextOnce(string path) => _baseText ??= File.ReadAllText(path);
 
-    private static ConfigMapping? RenderBaseConfig(AlertmanagerDocument document)
+    private static ConfigMapping? RenderBaseConfig(AlertmanagerManifest manifest)
     {
-        var baseConfig = document.Configs.FirstOrDefault(config => config.Name == document.BaseConfig);
-        var rendering = baseConfig is null ? null : Render(document, baseConfig);
+        var baseConfig = manifest.Configs.FirstOrDefault(config => config.Name == manifest.BaseConfig);
+        var rendering = baseConfig is null ? null : Render(manifest, baseConfig);
         return rendering?.Route is null
             ? null
             : new() { { "route", rendering.Route }, { "receivers", new ConfigSequence(rendering.Receivers) } };
     }
 
-    private static ConfigRendering Render(AlertmanagerDocument document, AlertmanagerConfigDocument config) =>
+    private static ConfigRendering Render(AlertmanagerManifest manifest, AlertmanagerConfigManifest config) =>
         ConfigRendering.Render(
             config,
-            document.Version,
+            manifest.Version,
             ImmutableDictionary<ReferencedObject, IReadOnlyDictionary<string, string>?>.Empty,
             new()
         );
 
-    private static (bool IsSelected, string Reason) EvaluateSelection(AlertmanagerDocument document, AlertmanagerConfigDocument config) =>
-        config.Name == document.BaseConfig
+    private static (bool IsSelected, string Reason) EvaluateSelection(AlertmanagerManifest manifest, AlertmanagerConfigManifest config) =>
+        config.Name == manifest.BaseConfig
             ? (false, "this resource is the base configuration (spec.alertmanagerConfiguration)")
-            : ConfigSelection.Evaluate(document, config, namespaceLabels: null);
+            : ConfigSelection.Evaluate(manifest, config, namespaceLabels: null);
 
-    private static string DescribeSelection(AlertmanagerDocument document, AlertmanagerConfigDocument config)
+    private static string DescribeSelection(AlertmanagerManifest manifest, AlertmanagerConfigManifest config)
     {
-        var (isSelected, reason) = EvaluateSelection(document, config);
+        var (isSelected, reason) = EvaluateSelection(manifest, config);
         var resource = $"AlertmanagerConfig {config.Name} ({config.Location.Path}:{config.Location.Line})";
         return isSelected ? $"+ {resource}: selected: {reason}" : $"- {resource}: not selected: {reason}";
     }

@@ -1,6 +1,6 @@
 using GitOpsOperator.Domains.Alertmanager.Configuration;
 using GitOpsOperator.Domains.Alertmanager.Spec;
-using GitOpsOperator.Reconcile.Preview;
+using GitOpsOperator.Preview;
 using GitOpsOperator.Specs.Configuration;
 
 namespace GitOpsOperator.Domains.Alertmanager.Preview;
@@ -76,12 +76,12 @@ internal sealed class RouteMerger(CheckoutComparison checkout, RouteNode? live)
     private static string? FindResource(RouteNode route) =>
         route.Receiver.Name.Split('/') is [var namespaceName, var name, _, ..] ? $"{namespaceName}/{name}" : null;
 
-    private static List<AlertmanagerDocument> ListServers(CheckoutVersion version) =>
-        [.. version.Manifests.Documents.OfType<AlertmanagerDocument>()];
+    private static List<AlertmanagerManifest> ListServers(CheckoutVersion version) =>
+        [.. version.Manifests.Manifests.OfType<AlertmanagerManifest>()];
 
     private static Dictionary<string, string> RenderAll(CheckoutVersion version) =>
         version
-            .Manifests.Resources.OfType<AlertmanagerConfigDocument>()
+            .Manifests.Resources.OfType<AlertmanagerConfigManifest>()
             .Select(RoutingFiles.Render)
             .Where(rendering => rendering.Route is not null)
             .ToDictionary(

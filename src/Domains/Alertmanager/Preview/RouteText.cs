@@ -1,6 +1,5 @@
 using GitOpsOperator.Domains.Alertmanager.Configuration;
 using GitOpsOperator.Domains.Alertmanager.Spec;
-using GitOpsOperator.Reconcile.Plans;
 
 namespace GitOpsOperator.Domains.Alertmanager.Preview;
 
@@ -9,14 +8,14 @@ internal static class RouteText
 {
     private const string AddedMark = " [added]";
 
-    public static IEnumerable<string> Write(RouteNode? root, AlertmanagerDocument document)
+    public static IEnumerable<string> Write(RouteNode? root, AlertmanagerManifest manifest)
     {
         if (root is null)
         {
             return [];
         }
 
-        var addedMatchers = root.Routes.Select(route => FindAddedMatcher(route, document)).ToList();
+        var addedMatchers = root.Routes.Select(route => FindAddedMatcher(route, manifest)).ToList();
         List<string> lines = ["", "Routes:", $"  all alerts -> {Describe(root)}"];
         lines.AddRange(root.Routes.Zip(addedMatchers).SelectMany(entry => Write(entry.First, entry.Second, "    ")));
         if (addedMatchers.Exists(matcher => matcher is not null))
@@ -41,14 +40,14 @@ internal static class RouteText
         $"{route.Receiver.Name}{(route.Receiver.HasIntegrations ? "" : " (no integrations)")}{(route.Continues ? ", continue" : "")}";
 
     /// <summary>Finds the namespace matcher of a merged route, whose receivers are named <c>NAMESPACE/NAME/RECEIVER</c>.</summary>
-    private static RouteMatcher? FindAddedMatcher(RouteNode route, AlertmanagerDocument document)
+    private static RouteMatcher? FindAddedMatcher(RouteNode route, AlertmanagerManifest manifest)
     {
-        if (route.Receiver.Name.Split('/') is not [var namespaceName, var name, _, ..] || $"{namespaceName}/{name}" == document.BaseConfig)
+        if (route.Receiver.Name.Split('/') is not [var namespaceName, var name, _, ..] || $"{namespaceName}/{name}" == manifest.BaseConfig)
         {
             return null;
         }
 
         var text = ConfigRendering.FormatMatcher("namespace", "=", namespaceName);
-        return document.RestrictsToNamespace(namespaceName) ? route.Matchers.FirstOrDefault(matcher => matcher.Text == text) : null;
+        return manifest.RestrictsToNamespace(namespaceName) ? route.Matchers.FirstOrDefault(matcher => matcher.Text == text) : null;
     }
 }

@@ -1,5 +1,5 @@
+using GitOpsOperator.Preview;
 using GitOpsOperator.Reconcile.Approvals;
-using GitOpsOperator.Reconcile.Preview;
 
 namespace GitOpsOperator.Domains.Alertmanager.Preview;
 

@@ -2,7 +2,7 @@ using System.Text.RegularExpressions;
 using GitOpsOperator.Domains.Alertmanager.Configuration;
 using GitOpsOperator.Domains.Alertmanager.Spec;
 using GitOpsOperator.Monitoring.Preview;
-using GitOpsOperator.Reconcile.Preview;
+using GitOpsOperator.Preview;
 using GitOpsOperator.Reconcile.References;
 using GitOpsOperator.Specs.Configuration;
 using GitOpsOperator.Specs.Yaml;
@@ -37,11 +37,11 @@ internal static partial class RoutingFiles
             {
                 Id = $"{file.Path} {entry.Index}",
             };
-        var manifests = version.Manifests.Resources.OfType<AlertmanagerConfigDocument>().Select(ReadManifest);
+        var manifests = version.Manifests.Resources.OfType<AlertmanagerConfigManifest>().Select(ReadManifest);
         return inFiles.Concat(manifests).ToDictionary(source => source.Id);
     }
 
-    public static ConfigRendering Render(AlertmanagerConfigDocument config) =>
+    public static ConfigRendering Render(AlertmanagerConfigManifest config) =>
         ConfigRendering.Render(
             config,
             AlertmanagerVersion.Default,
@@ -107,7 +107,7 @@ internal static partial class RoutingFiles
     }
 
     /// <summary>The integrations need Secrets, so amtool gets only the receivers' names, and the comparison uses their specs.</summary>
-    private static RoutingSource ReadManifest(AlertmanagerConfigDocument config)
+    private static RoutingSource ReadManifest(AlertmanagerConfigManifest config)
     {
         const string Parent = "parent";
         var rendering = Render(config);

@@ -2,9 +2,9 @@ using System.Text.RegularExpressions;
 using GitOpsOperator.Domains.Alertmanager.Checking;
 using GitOpsOperator.Domains.Alertmanager.Configuration;
 using GitOpsOperator.Domains.Alertmanager.Spec;
+using GitOpsOperator.Monitoring.Checking;
 using GitOpsOperator.Monitoring.Preview;
-using GitOpsOperator.Reconcile.Checking;
-using GitOpsOperator.Reconcile.Preview;
+using GitOpsOperator.Preview;
 
 namespace GitOpsOperator.Domains.Alertmanager.Preview;
 

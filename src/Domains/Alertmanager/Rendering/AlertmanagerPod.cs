@@ -3,7 +3,7 @@ using GitOpsOperator.Domains.Alertmanager.Live;
 using GitOpsOperator.Domains.Alertmanager.Live.Access;
 using GitOpsOperator.Domains.Alertmanager.Spec;
 using GitOpsOperator.Monitoring.Pods;
-using GitOpsOperator.Reconcile.Rendering;
+using GitOpsOperator.Monitoring.PodSpecs;
 using k8s.Models;
 
 namespace GitOpsOperator.Domains.Alertmanager.Rendering;
@@ -54,7 +54,7 @@ internal sealed class AlertmanagerPod(AlertmanagerDesired desired)
 
     private V1Container RenderContainer(IEnumerable<V1VolumeMount> startupFiles)
     {
-        var container = _server.Create($"{AlertmanagerDocument.DefaultImageRepository}:v{desired.Version}");
+        var container = _server.Create($"{AlertmanagerManifest.DefaultImageRepository}:v{desired.Version}");
 
         container.Args = [.. AlertmanagerArguments.Render(desired)];
         container.Env = [ServerContainer.RenderPodVariable("POD_IP", "status.podIP")];

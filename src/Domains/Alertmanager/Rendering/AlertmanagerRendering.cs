@@ -3,8 +3,8 @@ using GitOpsOperator.Domains.Alertmanager.Configuration;
 using GitOpsOperator.Domains.Alertmanager.Live;
 using GitOpsOperator.Domains.Alertmanager.Spec;
 using GitOpsOperator.Drift.Owners;
-using GitOpsOperator.Reconcile.References;
-using GitOpsOperator.Reconcile.Rendering;
+using GitOpsOperator.Monitoring.PodSpecs;
+using GitOpsOperator.Monitoring.References;
 using k8s.Models;
 
 namespace GitOpsOperator.Domains.Alertmanager.Rendering;
@@ -58,11 +58,11 @@ public static class AlertmanagerRendering
 
     public static V1Secret RenderConfirmedSecret(AlertmanagerDesired desired, AlertmanagerLive live)
     {
-        var document = FollowedDocument.Create(AlertmanagerKind.Instance.Name, desired.Document, desired.Spec, desired.Commit);
+        var manifest = StoredManifest.Create(AlertmanagerKind.Instance.Name, desired.Manifest, desired.Spec, desired.Commit);
         return ServerObjects.RenderStateSecret(
             desired,
             live,
-            ConfirmedConfiguration.CreateSecretData(live.Confirmed, live.Rejected, document.Write(), live.Suspects),
+            ConfirmedConfiguration.CreateSecretData(live.Confirmed, live.Rejected, manifest.Write(), live.Suspects),
             (ApprovalLive.Annotation, live.Approval == ApprovalLive.None ? null : live.Approval.Serialize()),
             (AlertmanagerNames.KeptVersionAnnotation, live.KeptVersion?.ToString())
         );

@@ -8,7 +8,7 @@ namespace GitOpsOperator.Domains.Alertmanager.Spec;
 /// The <c>AlertmanagerConfig</c> kind of prometheus-operator. Its two API versions differ in only a few fields. The v1alpha1 field
 /// <c>muteTimeIntervals</c> is named <c>timeIntervals</c> in v1beta1, and only v1alpha1 supports <c>regex</c> in matchers.
 /// </summary>
-public sealed class AlertmanagerConfigKind : DocumentKind
+public sealed class AlertmanagerConfigKind : ManifestKind
 {
     public const string DomainName = "alertmanagerconfig";
 
@@ -17,7 +17,7 @@ public sealed class AlertmanagerConfigKind : DocumentKind
     /// <summary>The resource name in Kubernetes API URLs.</summary>
     public const string Plural = "alertmanagerconfigs";
 
-    public static readonly ImmutableArray<DocumentKind> All =
+    public static readonly ImmutableArray<ManifestKind> All =
     [
         new AlertmanagerConfigKind("v1alpha1", FindingSeverity.Error),
         new AlertmanagerConfigKind("v1beta1", FindingSeverity.Error),
@@ -28,7 +28,7 @@ public sealed class AlertmanagerConfigKind : DocumentKind
     /// version in which a resource was created. The installed CRD may be newer than the operator's built-in schema, so unknown fields cause
     /// a warning and are ignored.
     /// </summary>
-    public static readonly DocumentKind InCluster = new AlertmanagerConfigKind("v1alpha1", FindingSeverity.Warning);
+    public static readonly ManifestKind InCluster = new AlertmanagerConfigKind("v1alpha1", FindingSeverity.Warning);
 
     private readonly FindingSeverity _unknownFields;
 
@@ -54,7 +54,7 @@ public sealed class AlertmanagerConfigKind : DocumentKind
     /// </summary>
     public override ImmutableArray<Rule> Rules => [];
 
-    public override ClusterDocument? Read(Metadata? metadata, Fields spec)
+    public override ClusterManifest? Read(Metadata? metadata, Fields spec)
     {
         var type = Version == "v1beta1" ? "AlertmanagerConfigSpecV1beta1" : "AlertmanagerConfigSpec";
         var parsedSpec = new SpecReader(spec.Findings, AlertmanagerFieldTable.Table, unknownSeverity: _unknownFields).Read(
@@ -71,7 +71,7 @@ public sealed class AlertmanagerConfigKind : DocumentKind
         TemplateValidator.CheckReceivers(spec.Findings, spec.Mapping["receivers"], spec.GetPath("receivers"));
         return metadata is null
             ? null
-            : new AlertmanagerConfigDocument(
+            : new AlertmanagerConfigManifest(
                 metadata.Key,
                 metadata.Location,
                 metadata.BlobId,
@@ -87,9 +87,9 @@ public sealed class AlertmanagerConfigKind : DocumentKind
     }
 
     public override IEnumerable<Finding> ValidateAcrossManifests(
-        ClusterDocument document,
-        IReadOnlyCollection<ClusterDocument> manifests
-    ) => SelectedConfigValidator.Check((AlertmanagerConfigDocument)document, manifests);
+        ClusterManifest manifest,
+        IReadOnlyCollection<ClusterManifest> manifests
+    ) => SelectedConfigValidator.Check((AlertmanagerConfigManifest)manifest, manifests);
 
     /// <summary>The CRD has no schema for child routes, so the API server stores misspelled keys in them.</summary>
     private static void RejectUnknownRouteFields(Fields spec)
@@ -99,7 +99,7 @@ public sealed class AlertmanagerConfigKind : DocumentKind
         )
         {
             const string Message = "unknown field in a child route. Correct or remove the key";
-            spec.Findings.AddError(spec.GetLocation("route"), path, Message, DocumentRules.UnknownField);
+            spec.Findings.AddError(spec.GetLocation("route"), path, Message, ManifestRules.UnknownField);
         }
     }
 }

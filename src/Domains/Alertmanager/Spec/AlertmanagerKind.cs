@@ -1,5 +1,5 @@
+using GitOpsOperator.Monitoring.PodSpecs;
 using GitOpsOperator.Monitoring.Spec;
-using GitOpsOperator.Reconcile.Rendering;
 using GitOpsOperator.Specs.Kubernetes;
 using GitOpsOperator.Specs.Reading;
 using GitOpsOperator.Specs.Yaml;
@@ -7,14 +7,14 @@ using GitOpsOperator.Specs.Yaml;
 namespace GitOpsOperator.Domains.Alertmanager.Spec;
 
 /// <summary>The <c>Alertmanager</c> kind of prometheus-operator. Existing manifests work without changes.</summary>
-public sealed class AlertmanagerKind : DocumentKind
+public sealed class AlertmanagerKind : ManifestKind
 {
     public static readonly AlertmanagerKind Instance = new();
 
     private static readonly MetadataStyle Style = MetadataStyle.Cluster with
     {
         Noun = "Alertmanager",
-        OwnAnnotations = MetadataStyle.Cluster.OwnAnnotations.Add(ClusterDocument.SpecFromAnnotation, ["Git", "Cluster"]),
+        OwnAnnotations = MetadataStyle.Cluster.OwnAnnotations.Add(ClusterManifest.SpecFromAnnotation, ["Git", "Cluster"]),
     };
 
     private AlertmanagerKind() { }
@@ -33,7 +33,7 @@ public sealed class AlertmanagerKind : DocumentKind
 
     public override ImmutableArray<Rule> Rules => AlertmanagerValidationRules.All;
 
-    public override ClusterDocument? Read(Metadata? metadata, Fields spec)
+    public override ClusterManifest? Read(Metadata? metadata, Fields spec)
     {
         var parsedSpec = new SpecReader(
             spec.Findings,
@@ -63,12 +63,12 @@ public sealed class AlertmanagerKind : DocumentKind
             return null;
         }
 
-        if (StatefulSetName.FindError(AlertmanagerDocument.GetStatefulSetName(metadata.Key), metadata.Key.Name) is { } error)
+        if (StatefulSetName.FindError(AlertmanagerManifest.GetStatefulSetName(metadata.Key), metadata.Key.Name) is { } error)
         {
-            spec.Findings.Warn(metadata.Location, "metadata.name", error, DocumentRules.Name);
+            spec.Findings.Warn(metadata.Location, "metadata.name", error, ManifestRules.Name);
         }
 
-        return new AlertmanagerDocument(
+        return new AlertmanagerManifest(
             metadata.Key,
             metadata.Location,
             metadata.BlobId,
@@ -79,23 +79,23 @@ public sealed class AlertmanagerKind : DocumentKind
         );
     }
 
-    public override ClusterDocument Assemble(
-        ClusterDocument document,
-        IReadOnlyCollection<ClusterDocument> manifests,
+    public override ClusterManifest Assemble(
+        ClusterManifest manifest,
+        IReadOnlyCollection<ClusterManifest> manifests,
         IReadOnlySet<ClusterKey> invalidKeys,
         UnreadFiles unread
     ) =>
-        (AlertmanagerDocument)document with
+        (AlertmanagerManifest)manifest with
         {
-            Configs = [.. manifests.OfType<AlertmanagerConfigDocument>().OrderBy(config => config.Key)],
+            Configs = [.. manifests.OfType<AlertmanagerConfigManifest>().OrderBy(config => config.Key)],
             BrokenConfigs = [.. invalidKeys.Where(key => key.Domain == AlertmanagerConfigKind.DomainName).Order()],
             Unread = unread,
         };
 
     public override IEnumerable<Finding> ValidateAcrossManifests(
-        ClusterDocument document,
-        IReadOnlyCollection<ClusterDocument> manifests
-    ) => AlertDestinationValidator.Check(document, manifests);
+        ClusterManifest manifest,
+        IReadOnlyCollection<ClusterManifest> manifests
+    ) => AlertDestinationValidator.Check(manifest, manifests);
 
     private static bool IsOwnVolume(string name, string? alertmanager) =>
         name is "config-volume" or "web-config" or "cluster-tls-config" || name == $"alertmanager-{alertmanager}-db";

@@ -18,20 +18,20 @@ internal static class SelectedConfigValidator
         ];
     }
 
-    public static IEnumerable<Finding> Check(AlertmanagerConfigDocument config, IReadOnlyCollection<ClusterDocument> documents)
+    public static IEnumerable<Finding> Check(AlertmanagerConfigManifest config, IReadOnlyCollection<ClusterManifest> manifests)
     {
         if (config.VariableReferences.Count + config.NamespaceMatchers.Count == 0)
         {
             return [];
         }
 
-        var servers = documents.OfType<AlertmanagerDocument>().Where(server => server.MaySelect(config)).ToList();
+        var servers = manifests.OfType<AlertmanagerManifest>().Where(server => server.MaySelect(config)).ToList();
         return servers.Count == 0
             ? CheckVariables(config, new(default, ""), "this set of manifests", allowSecrets: false)
             : servers.SelectMany(server => Check(config, server));
     }
 
-    private static IEnumerable<Finding> Check(AlertmanagerConfigDocument config, AlertmanagerDocument server)
+    private static IEnumerable<Finding> Check(AlertmanagerConfigManifest config, AlertmanagerManifest server)
     {
         var name = $"Alertmanager {server.Key.Namespace}/{server.Key.Name}";
         var isBase = config.Name == server.BaseConfig;
@@ -51,7 +51,7 @@ internal static class SelectedConfigValidator
     }
 
     private static IEnumerable<Finding> CheckVariables(
-        AlertmanagerConfigDocument config,
+        AlertmanagerConfigManifest config,
         ReloaderVariables variables,
         string server,
         bool allowSecrets

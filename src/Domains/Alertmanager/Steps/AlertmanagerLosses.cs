@@ -38,7 +38,7 @@ internal static class AlertmanagerLosses
 
     public static Blocker CreateApprovalBlocker(AlertmanagerComparison context, ImmutableArray<DataEffect> losses, string digest)
     {
-        var approval = ApprovalRules.CreateBlocker(context.Desired.Document, losses, digest);
+        var approval = ApprovalRules.CreateBlocker(context.Desired.Manifest, losses, digest);
         if (FindSilenceLosses(context).IsEmpty)
         {
             return approval;

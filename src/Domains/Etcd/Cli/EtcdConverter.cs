@@ -4,7 +4,7 @@ using GitOpsOperator.Reconcile.Commands;
 
 namespace GitOpsOperator.Domains.Etcd.Cli;
 
-public sealed class EtcdConverter(ImmutableArray<DocumentKind> foreignKinds) : IManifestConverter
+public sealed class EtcdConverter(ImmutableArray<ManifestKind> foreignKinds) : IManifestConverter
 {
     public string Help =>
         """
@@ -23,13 +23,13 @@ public sealed class EtcdConverter(ImmutableArray<DocumentKind> foreignKinds) : I
             return null;
         }
 
-        var state = new DocumentReader([new EtcdClusterKind(), .. foreignKinds]).Read([file]);
+        var state = new ManifestReader([new EtcdClusterKind(), .. foreignKinds]).Read([file]);
         request.Terminal.Warn(state.Findings.Select(finding => finding.ToString()));
-        var converted = state.Documents.OfType<EtcdClusterDocument>().Where(document => document.WrittenFor is not null).ToList();
-        foreach (var document in converted)
+        var converted = state.Manifests.OfType<EtcdClusterManifest>().Where(manifest => manifest.WrittenFor is not null).ToList();
+        foreach (var manifest in converted)
         {
             await request.Parsed.InvocationConfiguration.Output.WriteAsync(
-                NativeDocumentWriter.Write(document).AsMemory(),
+                NativeManifestWriter.Write(manifest).AsMemory(),
                 cancellationToken
             );
         }

@@ -11,7 +11,7 @@ namespace GitOpsOperator.Domains.Etcd.Migration;
 /// cluster's manifest instead, and it uses a different credential format. Each CoreOS backup or restore resource therefore produces an
 /// error or warning that describes the equivalent settings.
 /// </summary>
-internal abstract class CoreOsRequestKind : DocumentKind
+internal abstract class CoreOsRequestKind : ManifestKind
 {
     protected const string CredentialsHint = "The credentials Secret must contain AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY";
 
@@ -57,7 +57,7 @@ internal sealed class CoreOsBackupKind : CoreOsRequestKind
 
     public override string Name => "EtcdBackup";
 
-    public override ClusterDocument? Read(Metadata? metadata, Fields spec)
+    public override ClusterManifest? Read(Metadata? metadata, Fields spec)
     {
         var policy = spec.ReadMapping("backupPolicy", PolicyHint);
         if (policy?.ReadInteger("backupIntervalInSecond", PolicyHint) is not { Sign: > 0 } interval)
@@ -116,7 +116,7 @@ internal sealed class CoreOsRestoreKind : CoreOsRequestKind
 
     public override string Name => "EtcdRestore";
 
-    public override ClusterDocument? Read(Metadata? metadata, Fields spec)
+    public override ClusterManifest? Read(Metadata? metadata, Fields spec)
     {
         var (path, store) = ReadStore(spec);
         spec.Findings.AddError(

@@ -9,7 +9,7 @@ namespace GitOpsOperator.Domains.Etcd.Migration;
 /// The base class for reading <c>EtcdCluster</c> manifests that were written for another operator. Omitted fields get that operator's
 /// defaults.
 /// </summary>
-internal abstract class OtherClusterKind : DocumentKind
+internal abstract class OtherClusterKind : ManifestKind
 {
     protected static readonly string NativeApiVersion = new EtcdClusterKind().ApiVersion;
 
@@ -27,7 +27,7 @@ internal abstract class OtherClusterKind : DocumentKind
     /// <summary>The name of the <c>spec</c> type in <c>fields.txt</c>.</summary>
     protected abstract string SpecType { get; }
 
-    public override ClusterDocument? Read(Metadata? metadata, Fields spec)
+    public override ClusterManifest? Read(Metadata? metadata, Fields spec)
     {
         var translated = new TranslatedSpec(spec);
         var reader = CreateReader(spec.Findings);

@@ -5,7 +5,7 @@ using GitOpsOperator.Specs.Reading;
 
 namespace GitOpsOperator.Domains.Etcd.Spec;
 
-public sealed class EtcdClusterKind : DocumentKind
+public sealed class EtcdClusterKind : ManifestKind
 {
     public override string Domain => "etcd";
 
@@ -32,7 +32,7 @@ public sealed class EtcdClusterKind : DocumentKind
         ),
     ];
 
-    public override ClusterDocument? Read(Metadata? metadata, Fields spec)
+    public override ClusterManifest? Read(Metadata? metadata, Fields spec)
     {
         var reader = EtcdFieldTable.CreateReader(spec.Findings);
         return Read(metadata, reader, reader.OpenSection(spec, EtcdFieldTable.Spec));
@@ -42,7 +42,7 @@ public sealed class EtcdClusterKind : DocumentKind
     /// Builds the manifest from its fields and applies the validation rules that span several fields. Each individual field has already
     /// been validated against <c>EtcdFieldTable</c>.
     /// </summary>
-    private static EtcdClusterDocument? Read(Metadata? metadata, SpecReader reader, SpecSection spec)
+    private static EtcdClusterManifest? Read(Metadata? metadata, SpecReader reader, SpecSection spec)
     {
         var size = ReadSize(spec);
         var version = EtcdImageReader.ReadVersion(spec);
@@ -107,7 +107,7 @@ public sealed class EtcdClusterKind : DocumentKind
             EtcdAdvice.AddWarnings(spec, metadata.Key, etcdSpec);
         }
 
-        return new EtcdClusterDocument(metadata.Key, metadata.Location, metadata.BlobId, metadata.Labels, metadata.Annotations, etcdSpec);
+        return new EtcdClusterManifest(metadata.Key, metadata.Location, metadata.BlobId, metadata.Labels, metadata.Annotations, etcdSpec);
     }
 
     private static MemberStorage? ReadStorage(SpecSection spec)

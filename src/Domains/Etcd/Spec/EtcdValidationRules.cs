@@ -2,7 +2,7 @@ using GitOpsOperator.Reconcile.Members;
 
 namespace GitOpsOperator.Domains.Etcd.Spec;
 
-/// <summary>The validation rules that apply to an EtcdCluster in addition to <see cref="DocumentRules"/>.</summary>
+/// <summary>The validation rules that apply to an EtcdCluster in addition to <see cref="ManifestRules"/>.</summary>
 public static class EtcdValidationRules
 {
     public static readonly Rule SizeRange = new("size-range", "An etcd cluster must have 1 to 7 voting members.");

@@ -2,7 +2,7 @@ namespace GitOpsOperator.Domains.Etcd.Steps;
 
 /// <summary>
 /// The effect of a write to the cluster record. A change counts as started once it is recorded, so the purpose decides whether the write
-/// waits for a maintenance window. See <see cref="EtcdAdmission"/>.
+/// waits for a maintenance window. See <see cref="EtcdUrgency"/>.
 /// </summary>
 public enum RecordPurpose
 {

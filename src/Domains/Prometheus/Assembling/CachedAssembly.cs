@@ -2,8 +2,9 @@ using GitOpsOperator.Domains.Prometheus.Checking;
 using GitOpsOperator.Domains.Prometheus.Configuration;
 using GitOpsOperator.Domains.Prometheus.Live;
 using GitOpsOperator.Domains.Prometheus.Spec;
+using GitOpsOperator.Monitoring.Checking;
+using GitOpsOperator.Monitoring.References;
 using GitOpsOperator.Reconcile.Caching;
-using GitOpsOperator.Reconcile.Checking;
 
 namespace GitOpsOperator.Domains.Prometheus.Assembling;
 
@@ -19,7 +20,7 @@ internal sealed class CachedAssembly(PromtoolCheck promtool, IReferencedObjects?
     /// settings. If null, the current values are read from Kubernetes.
     /// </param>
     public async Task<RenderedFiles> RenderAsync(
-        PrometheusDocument document,
+        PrometheusManifest manifest,
         int shards,
         PrometheusLive? live,
         OwnSettings? fallback,
@@ -29,7 +30,7 @@ internal sealed class CachedAssembly(PromtoolCheck promtool, IReferencedObjects?
         var objects = cluster is null ? null : new ObjectSnapshot(cluster.WatchesObjects, cluster.KnowsNamespaces, cluster.Current);
 
         // Whether a suspected resource is held back also depends on the state of the pods.
-        if (live is not { Suspects.ByName.IsEmpty: true } || _incomplete.HasAny(document.Key))
+        if (live is not { Suspects.ByName.IsEmpty: true } || _incomplete.HasAny(manifest.Key))
         {
             return (await AssembleAsync()).Rendered;
         }
@@ -43,15 +44,15 @@ internal sealed class CachedAssembly(PromtoolCheck promtool, IReferencedObjects?
             live.EffectiveVersion,
             PrometheusLayout.GetMounted(live)
         );
-        return (await ResultCache.For(document).GetOrComputeAsync(this, inputs, AssembleAsync, IsCurrentAsync)).Rendered;
+        return (await ResultCache.For(manifest).GetOrComputeAsync(this, inputs, AssembleAsync, IsCurrentAsync)).Rendered;
 
         async Task<Result> AssembleAsync()
         {
             var references = referenced is null ? null : new RecordedReferences(referenced);
-            var ledger = new PrometheusLedger(document.Key, live?.Confirmed, _incomplete);
-            ledger.SelectResources(document, objects);
+            var ledger = new PrometheusLedger(manifest.Key, live?.Confirmed, _incomplete);
+            ledger.SelectResources(manifest, objects);
             var rendered = await new FileAssembly(promtool, references).RenderAsync(
-                document,
+                manifest,
                 ledger,
                 shards,
                 live,

@@ -1,8 +1,8 @@
 using GitOpsOperator.Domains.Prometheus.Checking;
 using GitOpsOperator.Domains.Prometheus.Configuration;
+using GitOpsOperator.Monitoring.Checking;
 using GitOpsOperator.Monitoring.Health;
 using GitOpsOperator.Monitoring.Selection;
-using GitOpsOperator.Reconcile.Checking;
 
 namespace GitOpsOperator.Domains.Prometheus.Assembling;
 

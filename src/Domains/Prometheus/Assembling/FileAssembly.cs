@@ -3,8 +3,9 @@ using GitOpsOperator.Domains.Prometheus.Checking;
 using GitOpsOperator.Domains.Prometheus.Configuration;
 using GitOpsOperator.Domains.Prometheus.Live;
 using GitOpsOperator.Domains.Prometheus.Spec;
+using GitOpsOperator.Monitoring.Checking;
+using GitOpsOperator.Monitoring.References;
 using GitOpsOperator.Monitoring.Selection;
-using GitOpsOperator.Reconcile.Checking;
 using GitOpsOperator.Specs.Kubernetes;
 
 namespace GitOpsOperator.Domains.Prometheus.Assembling;
@@ -18,7 +19,7 @@ internal sealed class FileAssembly(PromtoolCheck promtool, IReferencedObjects? r
 {
     /// <inheritdoc cref="CachedAssembly.RenderAsync"/>
     public async Task<RenderedFiles> RenderAsync(
-        PrometheusDocument document,
+        PrometheusManifest manifest,
         PrometheusLedger ledger,
         int shards,
         PrometheusLive? live,
@@ -26,18 +27,18 @@ internal sealed class FileAssembly(PromtoolCheck promtool, IReferencedObjects? r
         CancellationToken cancellationToken
     )
     {
-        var resources = ledger.ListResources(ResourceForm.Current).Select(resource => (MonitoringDocument)resource.Document!);
-        var input = SelectedObjects.CreateInput(document.Prometheus, [.. resources], live?.EffectiveVersion) with
+        var resources = ledger.ListResources(ResourceForm.Current).Select(resource => (MonitoringManifest)resource.Manifest!);
+        var input = SelectedObjects.CreateInput(manifest.Prometheus, [.. resources], live?.EffectiveVersion) with
         {
             OwnValues = fallback?.Values,
         };
-        input = input.WithFragments(field => document.FragmentsInGit?.GetValueOrDefault(field));
+        input = input.WithFragments(field => manifest.FragmentsInGit?.GetValueOrDefault(field));
         var ruleFiles = await ValidatedRuleFiles.RenderAsync(input, ledger, live, promtool, cancellationToken);
         var hasRules = input.Spec["ruleSelector"].Exists;
         var rules = hasRules
             ? RuleFile.Distribute(ruleFiles, live?.Confirmed?.Rules ?? [], PrometheusLayout.GetMounted(live).RuleMaps)
             : [];
-        var names = new PrometheusNames(document.Key);
+        var names = new PrometheusNames(manifest.Key);
         input = input with { RuleFolders = [.. rules.Select((_, index) => names.GetRuleFolder(index))] };
         return await RenderConfigurationAsync(input, ledger, rules, shards, live, cancellationToken);
     }

@@ -1,6 +1,7 @@
 using GitOpsOperator.Domains.Prometheus.Checking;
 using GitOpsOperator.Domains.Prometheus.Live;
 using GitOpsOperator.Domains.Prometheus.Spec;
+using GitOpsOperator.Monitoring.References;
 using GitOpsOperator.Monitoring.Spec;
 using GitOpsOperator.Specs.Kubernetes;
 
@@ -25,19 +26,19 @@ public sealed class PrometheusAssembly(
 {
     private readonly CachedAssembly _files = new(promtool, referenced, cluster, time ?? TimeProvider.System);
 
-    public Task<RenderedFiles> RenderAsync(PrometheusDocument document, int shards, CancellationToken cancellationToken) =>
-        RenderAsync(document, shards, live: null, cancellationToken);
+    public Task<RenderedFiles> RenderAsync(PrometheusManifest manifest, int shards, CancellationToken cancellationToken) =>
+        RenderAsync(manifest, shards, live: null, cancellationToken);
 
     /// <param name="shards">The number of shards that need a configuration, including retained shards that no longer scrape.</param>
     /// <param name="live">The observed state, or null if the cluster was not observed.</param>
     public async Task<RenderedFiles> RenderAsync(
-        PrometheusDocument document,
+        PrometheusManifest manifest,
         int shards,
         PrometheusLive? live,
         CancellationToken cancellationToken
     )
     {
-        var rendered = await _files.RenderAsync(document, shards, live, fallback: null, cancellationToken);
+        var rendered = await _files.RenderAsync(manifest, shards, live, fallback: null, cancellationToken);
         if (live is null)
         {
             return rendered;
@@ -45,7 +46,7 @@ public sealed class PrometheusAssembly(
 
         if (rendered.Files is not { } desired)
         {
-            return await RenderFallbackAsync(document, live, cancellationToken) is { } fallback
+            return await RenderFallbackAsync(manifest, live, cancellationToken) is { } fallback
                 ? fallback with
                 {
                     Files = null,
@@ -56,12 +57,12 @@ public sealed class PrometheusAssembly(
                 : rendered;
         }
 
-        var compatibleFiles = await RenderForRunningPodsAsync(desired, document, shards, live, cancellationToken);
+        var compatibleFiles = await RenderForRunningPodsAsync(desired, manifest, shards, live, cancellationToken);
         var areSettingsSuspect = live.HasRefusal && live.Confirmed?.Settings != desired.Settings;
         return rendered with
         {
             ForRunningPods = compatibleFiles?.Digest == desired.Digest ? null : compatibleFiles,
-            Fallback = areSettingsSuspect ? (await RenderFallbackAsync(document, live, cancellationToken))?.Files : null,
+            Fallback = areSettingsSuspect ? (await RenderFallbackAsync(manifest, live, cancellationToken))?.Files : null,
         };
     }
 
@@ -69,14 +70,14 @@ public sealed class PrometheusAssembly(
     /// <param name="desired">The files that were rendered from the unmodified manifest in Git.</param>
     private async Task<PrometheusFiles?> RenderForRunningPodsAsync(
         PrometheusFiles desired,
-        PrometheusDocument document,
+        PrometheusManifest manifest,
         int shards,
         PrometheusLive live,
         CancellationToken cancellationToken
     )
     {
-        var files = RunningSpec.Find(document.Prometheus.Spec, live) is { } spec
-            ? (await _files.RenderAsync(WithSpec(document, spec), shards, live, fallback: null, cancellationToken)).Files
+        var files = RunningSpec.Find(manifest.Prometheus.Spec, live) is { } spec
+            ? (await _files.RenderAsync(WithSpec(manifest, spec), shards, live, fallback: null, cancellationToken)).Files
             : desired;
         if (files is null)
         {
@@ -103,7 +104,7 @@ public sealed class PrometheusAssembly(
     /// if rendering fails. Also returns null if the scrape jobs need more Secrets than the pods mount.
     /// </summary>
     private async Task<RenderedFiles?> RenderFallbackAsync(
-        PrometheusDocument document,
+        PrometheusManifest manifest,
         PrometheusLive live,
         CancellationToken cancellationToken
     )
@@ -115,12 +116,12 @@ public sealed class PrometheusAssembly(
 
         var fallbackSpec = Selectors.CopyFromGit(
             settings.Spec,
-            document.Prometheus.Spec,
+            manifest.Prometheus.Spec,
             MonitorSelection.Prefixes,
             MonitorSelection.Restrictions
         );
         var spec = RunningSpec.Find(fallbackSpec, live) ?? fallbackSpec;
-        var rendered = await _files.RenderAsync(WithSpec(document, spec), confirmed.Shards.Length, live, settings, cancellationToken);
+        var rendered = await _files.RenderAsync(WithSpec(manifest, spec), confirmed.Shards.Length, live, settings, cancellationToken);
         var layout = PrometheusLayout.GetMounted(live);
         if (rendered.Files is not { } files || files.Jobs.Length > layout.JobSecrets)
         {
@@ -137,9 +138,9 @@ public sealed class PrometheusAssembly(
     private static PrometheusFiles WithMountedRules(PrometheusFiles files, FileLayout layout) =>
         files.Rules.Length > layout.RuleMaps ? files with { Rules = files.Rules[..layout.RuleMaps] } : files;
 
-    private static PrometheusDocument WithSpec(PrometheusDocument document, SpecNode spec) =>
-        document with
+    private static PrometheusManifest WithSpec(PrometheusManifest manifest, SpecNode spec) =>
+        manifest with
         {
-            Prometheus = document.Prometheus with { Spec = spec },
+            Prometheus = manifest.Prometheus with { Spec = spec },
         };
 }

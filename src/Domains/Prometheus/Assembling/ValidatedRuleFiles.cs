@@ -3,8 +3,8 @@ using GitOpsOperator.Domains.Prometheus.Checking;
 using GitOpsOperator.Domains.Prometheus.Configuration;
 using GitOpsOperator.Domains.Prometheus.Live;
 using GitOpsOperator.Domains.Prometheus.Spec;
+using GitOpsOperator.Monitoring.Checking;
 using GitOpsOperator.Monitoring.Selection;
-using GitOpsOperator.Reconcile.Checking;
 
 namespace GitOpsOperator.Domains.Prometheus.Assembling;
 
@@ -34,11 +34,11 @@ internal static class ValidatedRuleFiles
         var files = ImmutableSortedDictionary.CreateBuilder<string, string>(StringComparer.Ordinal);
         ledger.AddWarnings(
             from rule in ListRules(ResourceForm.Current)
-            from gate in RuleFile.FindUnsupportedFields(input.Version, (MonitoringDocument)rule.Document!)
+            from gate in RuleFile.FindUnsupportedFields(input.Version, (MonitoringManifest)rule.Manifest!)
             select $"{rule.Name}: the group field {gate.Name} is ignored, because it requires Prometheus {gate.Range} "
                 + $"(current version: {input.Version})"
         );
-        await AddValidFilesAsync(ResourceForm.Current, rule => RuleFile.Render((MonitoringDocument)rule.Document!, input));
+        await AddValidFilesAsync(ResourceForm.Current, rule => RuleFile.Render((MonitoringManifest)rule.Manifest!, input));
 
         // Validate the last known good files too, because the Prometheus version may have changed since those files were loaded.
         await AddValidFilesAsync(

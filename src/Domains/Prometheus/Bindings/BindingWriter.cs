@@ -5,6 +5,7 @@ using System.Text.Json.Serialization;
 using GitOpsOperator.Domains.Prometheus.Spec;
 using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Drift.Owners;
+using GitOpsOperator.Monitoring.References;
 using GitOpsOperator.Reconcile.Writing;
 using k8s;
 using k8s.Autorest;

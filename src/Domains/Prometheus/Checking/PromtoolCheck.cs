@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using GitOpsOperator.Domains.Prometheus.Live;
 using GitOpsOperator.Domains.Prometheus.Spec;
-using GitOpsOperator.Reconcile.Checking;
+using GitOpsOperator.Monitoring.Checking;
 
 namespace GitOpsOperator.Domains.Prometheus.Checking;
 

@@ -4,10 +4,10 @@ using GitOpsOperator.Domains.Prometheus.Configuration;
 using GitOpsOperator.Domains.Prometheus.Preview;
 using GitOpsOperator.Domains.Prometheus.Spec;
 using GitOpsOperator.Monitoring.Access;
+using GitOpsOperator.Monitoring.Checking;
 using GitOpsOperator.Monitoring.Preview;
-using GitOpsOperator.Reconcile.Checking;
+using GitOpsOperator.Preview;
 using GitOpsOperator.Reconcile.Commands;
-using GitOpsOperator.Reconcile.Preview;
 
 namespace GitOpsOperator.Domains.Prometheus.Cli;
 
@@ -101,10 +101,10 @@ internal sealed class CheckoutRules(string imageFolder) : ICheckoutReader<RuleCh
     private static IEnumerable<RuleFileText> RenderManifests(CheckoutVersion version)
     {
         // The manifest of the only Prometheus provides enforcedNamespaceLabel.
-        var input = version.Manifests.Documents.OfType<PrometheusDocument>().ToList() is [var server]
+        var input = version.Manifests.Manifests.OfType<PrometheusManifest>().ToList() is [var server]
             ? SelectedObjects.CreateInput(server.Prometheus, [])
             : null;
-        return from rule in version.Manifests.Resources.OfType<MonitoringDocument>()
+        return from rule in version.Manifests.Resources.OfType<MonitoringManifest>()
             where rule.Kind == MonitoringKind.PrometheusRule.Name
             let text = input is null ? RuleFile.Render(rule, SelectedObjects.DefaultVersion) : RuleFile.Render(rule, input)
             select new RuleFileText(rule.Key, text, rule.ExpressionLocations);

@@ -1,7 +1,7 @@
 using GitOpsOperator.Domains.Prometheus.Checking;
 using GitOpsOperator.Domains.Prometheus.Configuration;
 using GitOpsOperator.Domains.Prometheus.Spec;
-using GitOpsOperator.Reconcile.Checking;
+using GitOpsOperator.Monitoring.Checking;
 using GitOpsOperator.Reconcile.Modules;
 using GitOpsOperator.Specs.Kubernetes;
 
@@ -13,17 +13,17 @@ namespace GitOpsOperator.Domains.Prometheus.Cli;
 /// </summary>
 internal static class ExpressionCheck
 {
-    public static async Task<DocumentCheckResult> CheckAsync(
+    public static async Task<ManifestCheckResult> CheckAsync(
         DesiredState state,
         PromtoolCheck promtool,
         CancellationToken cancellationToken
     )
     {
         var rules = state
-            .Resources.OfType<MonitoringDocument>()
+            .Resources.OfType<MonitoringManifest>()
             .Where(resource => resource.Kind == MonitoringKind.PrometheusRule.Name)
             .ToArray();
-        var servers = state.Documents.OfType<PrometheusDocument>().Select(document => document.Prometheus).ToArray();
+        var servers = state.Manifests.OfType<PrometheusManifest>().Select(manifest => manifest.Prometheus).ToArray();
         var defaultVersion = SelectedObjects.DefaultVersion;
         if (promtool.FindToolVersion(defaultVersion) is null)
         {
@@ -61,23 +61,23 @@ internal static class ExpressionCheck
         return new(findings.DrainToImmutable(), uncheckedCount == 0 ? [] : [uncheckedNote]);
     }
 
-    internal static Finding CreateFinding(MonitoringDocument document, string error)
+    internal static Finding CreateFinding(MonitoringManifest manifest, string error)
     {
         var finding = new Finding(
             FindingSeverity.Error,
-            document.Location,
+            manifest.Location,
             "spec.groups",
             $"promtool validation failed: {error}",
             PrometheusValidationRules.RefusedByPrometheus.Id,
-            document.Key
+            manifest.Key
         );
         if (PromtoolError.FindRule(error) is not { } rule)
         {
             return finding;
         }
 
-        var group = document.Spec["groups"].Items.Select(item => item["name"].Text).ToList().IndexOf(rule.Group);
-        return document.ExpressionLocations.Find(group, rule.Index) is { } location
+        var group = manifest.Spec["groups"].Items.Select(item => item["name"].Text).ToList().IndexOf(rule.Group);
+        return manifest.ExpressionLocations.Find(group, rule.Index) is { } location
             ? finding with
             {
                 Location = location,
@@ -87,8 +87,8 @@ internal static class ExpressionCheck
     }
 
     private static IEnumerable<(PrometheusVersion Version, IEnumerable<string> Features)> ListTargetVersions(
-        MonitoringDocument rule,
-        MonitoringDocument[] servers,
+        MonitoringManifest rule,
+        MonitoringManifest[] servers,
         PrometheusVersion defaultVersion
     ) =>
         servers
@@ -96,6 +96,6 @@ internal static class ExpressionCheck
             .Select(server => (GetVersion(server), server.Spec["enableFeatures"].Texts))
             .DefaultIfEmpty((defaultVersion, []));
 
-    private static PrometheusVersion GetVersion(MonitoringDocument server) =>
+    private static PrometheusVersion GetVersion(MonitoringManifest server) =>
         PrometheusVersion.TryParse(server.Spec["version"].Text, out var version) ? version : SelectedObjects.DefaultVersion;
 }

@@ -1,6 +1,6 @@
 using System.IO.Enumeration;
 using GitOpsOperator.Monitoring.Preview;
-using GitOpsOperator.Reconcile.Preview;
+using GitOpsOperator.Preview;
 using GitOpsOperator.Specs.Yaml;
 
 namespace GitOpsOperator.Domains.Prometheus.Cli;
@@ -39,7 +39,7 @@ internal sealed class MovedRules(CheckoutComparison checkout)
     private static bool Matches(string pattern, AlertRule rule) =>
         FileSystemName.MatchesSimpleExpression(pattern, Path.GetFileName(GetPath(rule)));
 
-    private static ClusterDocument? FindManifest(CheckoutVersion version, AlertRule rule) =>
+    private static ClusterManifest? FindManifest(CheckoutVersion version, AlertRule rule) =>
         version.Manifests.Resources.FirstOrDefault(manifest => manifest.Key == rule.Resource);
 
     private static IEnumerable<AlertRule> ListOnlyIn(AlertRuleSet rules, AlertRuleSet other) =>

@@ -3,15 +3,15 @@ using GitOpsOperator.Domains.Prometheus.Assembling;
 using GitOpsOperator.Domains.Prometheus.Checking;
 using GitOpsOperator.Domains.Prometheus.Configuration;
 using GitOpsOperator.Domains.Prometheus.Spec;
+using GitOpsOperator.Monitoring.Checking;
 using GitOpsOperator.Monitoring.Reporting;
 using GitOpsOperator.Monitoring.Spec;
-using GitOpsOperator.Reconcile.Checking;
 using GitOpsOperator.Reconcile.Modules;
 
 namespace GitOpsOperator.Domains.Prometheus.Cli;
 
 /// <summary>The Prometheus checks of <c>validate</c>. Each server's files are built as in the operator, but only from Git.</summary>
-internal sealed class PrometheusCheck : IDocumentCheck
+internal sealed class PrometheusCheck : IManifestCheck
 {
     private readonly Option<string?> _promtool = new("--promtool")
     {
@@ -21,7 +21,7 @@ internal sealed class PrometheusCheck : IDocumentCheck
 
     public ImmutableArray<Option> Options => [_promtool];
 
-    public async Task<DocumentCheckResult> CheckAsync(
+    public async Task<ManifestCheckResult> CheckAsync(
         DesiredState state,
         IReadOnlyCollection<SourceFile> files,
         ParseResult parsed,
@@ -38,7 +38,7 @@ internal sealed class PrometheusCheck : IDocumentCheck
         var invalidRules = findings.Select(finding => finding.Subject).ToHashSet();
         var assembly = new PrometheusAssembly(promtool, referenced: null);
         var secrets = new Lazy<List<SecretManifest>>(() => SecretManifest.ReadAll(files));
-        foreach (var server in state.Documents.OfType<PrometheusDocument>().Where(server => !server.AwaitsSpec))
+        foreach (var server in state.Manifests.OfType<PrometheusManifest>().Where(server => !server.AwaitsSpec))
         {
             var fragments = ReadFragments(server, secrets);
             skippedChecks = skippedChecks.AddRange(
@@ -54,7 +54,7 @@ internal sealed class PrometheusCheck : IDocumentCheck
         return new(findings, skippedChecks);
     }
 
-    private static Dictionary<string, string?> ReadFragments(PrometheusDocument server, Lazy<List<SecretManifest>> secrets)
+    private static Dictionary<string, string?> ReadFragments(PrometheusManifest server, Lazy<List<SecretManifest>> secrets)
     {
         var spec = server.Prometheus.Spec;
         var fields = RenderingInput.FragmentFields.RemoveAll(field => !spec[field].Exists);
@@ -64,15 +64,15 @@ internal sealed class PrometheusCheck : IDocumentCheck
         );
     }
 
-    private async Task<DocumentCheckResult> CheckServerAsync(
-        PrometheusDocument server,
+    private async Task<ManifestCheckResult> CheckServerAsync(
+        PrometheusManifest server,
         PrometheusAssembly assembly,
         CancellationToken cancellationToken
     )
     {
         var rule = PrometheusValidationRules.RefusedByPrometheus;
         var warnings = new List<Finding>();
-        var resources = new Dictionary<string, ClusterDocument>();
+        var resources = new Dictionary<string, ClusterManifest>();
         foreach (var resource in server.Objects.Where(resource => MonitorSelection.MaySelect(server.Prometheus, resource)))
         {
             var name = $"{resource.Kind} {resource.Key.Namespace}/{resource.Key.Name}";

@@ -4,8 +4,8 @@ using System.Text.Json;
 using GitOpsOperator.Domains.Prometheus.Preview;
 using GitOpsOperator.Domains.Prometheus.Spec;
 using GitOpsOperator.Monitoring.Access;
+using GitOpsOperator.Preview;
 using GitOpsOperator.Reconcile.Commands;
-using GitOpsOperator.Reconcile.Preview;
 using static GitOpsOperator.Domains.Prometheus.Spec.ConfigReader;
 
 namespace GitOpsOperator.Domains.Prometheus.Cli;

@@ -1,7 +1,7 @@
 using System.Text.RegularExpressions;
 using GitOpsOperator.Domains.Prometheus.Preview;
 using GitOpsOperator.Monitoring.Preview;
-using GitOpsOperator.Reconcile.Preview;
+using GitOpsOperator.Preview;
 using GitOpsOperator.Specs.Yaml;
 
 namespace GitOpsOperator.Domains.Prometheus.Cli;
@@ -54,7 +54,7 @@ internal sealed partial class RuleFileFinder(CheckoutFile outerFile, CheckoutFil
     {
         var root = new YamlMapping(groups.Location) { Entries = { new(new(groups.Location, "groups", plain: true), groups) } };
         var errors = new List<Finding>();
-        var files = ReadDocument(root, errors);
+        var files = ReadManifest(root, errors);
         if (errors.Find(error => error.Severity == FindingSeverity.Error) is { } first)
         {
             findings.AddRange(former is { SkipReason: null, ComparedNodes.Count: > 0 } ? errors : []);
@@ -79,10 +79,10 @@ internal sealed partial class RuleFileFinder(CheckoutFile outerFile, CheckoutFil
         }
 
         findings.AddRange(file.Roots.Skip(1).Take(1).Select(PlainRuleFile.WarnAboutLaterDocument));
-        return [.. file.Roots.SelectMany(root => ReadDocument(root, findings))];
+        return [.. file.Roots.SelectMany(root => ReadManifest(root, findings))];
     }
 
-    private List<RuleFileText> ReadDocument(YamlNode root, List<Finding> documentFindings)
+    private List<RuleFileText> ReadManifest(YamlNode root, List<Finding> documentFindings)
     {
         if (FindSkipReason(root) is { } reason)
         {

@@ -4,8 +4,8 @@ using GitOpsOperator.Domains.Prometheus.Checking;
 using GitOpsOperator.Domains.Prometheus.Preview;
 using GitOpsOperator.Domains.Prometheus.Spec;
 using GitOpsOperator.Monitoring.Reporting;
+using GitOpsOperator.Preview;
 using GitOpsOperator.Reconcile.Modules;
-using GitOpsOperator.Reconcile.Preview;
 
 namespace GitOpsOperator.Domains.Prometheus.Cli;
 
@@ -13,7 +13,7 @@ namespace GitOpsOperator.Domains.Prometheus.Cli;
 /// Implements <c>explain prometheus/NAME PATH</c>, which lists the monitors and rules that a Prometheus selects and explains why the others
 /// are not selected. The command does not need a cluster.
 /// </summary>
-internal sealed class SelectionExplainer : IDocumentExplainer, IOfflineAlertSource
+internal sealed class SelectionExplainer : IManifestExplainer, IOfflineAlertSource
 {
     private readonly Option<string> _promtool = new("--promtool")
     {
@@ -23,13 +23,13 @@ internal sealed class SelectionExplainer : IDocumentExplainer, IOfflineAlertSour
 
     public ImmutableArray<Option> Options => [_promtool];
 
-    public AlertRuleSet ReadRules(ClusterDocument document) => RuleSetReader.ReadOffline((PrometheusDocument)document);
+    public AlertRuleSet ReadRules(ClusterManifest manifest) => RuleSetReader.ReadOffline((PrometheusManifest)manifest);
 
-    public async Task<DocumentExplanation> ExplainAsync(ClusterDocument document, ParseResult parsed, CancellationToken cancellationToken)
+    public async Task<ManifestExplanation> ExplainAsync(ClusterManifest manifest, ParseResult parsed, CancellationToken cancellationToken)
     {
         using var check = new PromtoolCheck(parsed.GetRequiredValue(_promtool));
         var assembly = new PrometheusAssembly(check, referenced: null);
-        var rendered = await assembly.RenderAsync((PrometheusDocument)document, shards: 1, live: null, cancellationToken);
+        var rendered = await assembly.RenderAsync((PrometheusManifest)manifest, shards: 1, live: null, cancellationToken);
         return new(string.Join('\n', SelectionExplanation.FormatLines(rendered)), rendered.Files is not null);
     }
 }

@@ -4,6 +4,7 @@ using GitOpsOperator.Domains.Prometheus.Live.Access;
 using GitOpsOperator.Domains.Prometheus.Spec;
 using GitOpsOperator.Monitoring.Access;
 using GitOpsOperator.Monitoring.Pods;
+using GitOpsOperator.Monitoring.References;
 using GitOpsOperator.Monitoring.Selection;
 using GitOpsOperator.Reconcile.Writing;
 

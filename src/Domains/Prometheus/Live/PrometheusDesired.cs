@@ -10,7 +10,7 @@ public sealed record PrometheusDesired(
     OwnerId Owner,
     string Repository,
     string Commit,
-    PrometheusDocument Document,
+    PrometheusManifest Manifest,
     DriftMode RepositoryMode
 ) : ServersDesired(Cluster, Owner, Repository, Commit, RepositoryMode)
 {
@@ -35,13 +35,13 @@ public sealed record PrometheusDesired(
 
     public override PrometheusNames Names => new(Cluster) { UsesSeparateFileNames = Layout.UsesSeparateFileNames };
 
-    public override ClusterDocument Source => Document;
+    public override ClusterManifest Source => Manifest;
 
-    public override ServersDesired WithManifest(ClusterDocument manifest) => this with { Document = (PrometheusDocument)manifest };
+    public override ServersDesired WithManifest(ClusterManifest manifest) => this with { Manifest = (PrometheusManifest)manifest };
 
-    public override SpecNode Spec => Document.Prometheus.Spec;
+    public override SpecNode Spec => Manifest.Prometheus.Spec;
 
-    public override string Kind => Document.Prometheus.Kind;
+    public override string Kind => Manifest.Prometheus.Kind;
 
     /// <summary>True for an agent, which stores no queryable data and evaluates no rules.</summary>
     public bool IsAgent => PrometheusMode.FromKey(Cluster).IsAgent;

@@ -21,7 +21,7 @@ internal static class ModeRules
         return new(
             PrometheusBlockers.OtherMode,
             $"cannot take over {workload.Kind} {workload.Name} from prometheus-operator, because spec.mode in "
-                + $"{context.Desired.Document.Location.Path} requires a {desiredKind}",
+                + $"{context.Desired.Manifest.Location.Path} requires a {desiredKind}",
             $"Set spec.mode to {workload.Kind} until the takeover is complete. If you no longer need the existing pods, "
                 + $"delete {workload.Kind} {workload.Name} instead"
         );

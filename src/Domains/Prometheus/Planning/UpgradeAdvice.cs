@@ -48,7 +48,7 @@ internal static partial class UpgradeAdvice
 
         ImmutableArray<string> histogramWarnings =
         [
-            .. ListNativeHistogramWarnings(desired.Document.Prometheus, runningVersions.Min(), targetVersion),
+            .. ListNativeHistogramWarnings(desired.Manifest.Prometheus, runningVersions.Min(), targetVersion),
         ];
         if (runningVersions.Min().Major != 2 || targetVersion.Major != 3)
         {
@@ -59,13 +59,13 @@ internal static partial class UpgradeAdvice
             .Rendered.Selection.Where(item => item.IsIncluded)
             .Select(item => item.Name)
             .ToHashSet(StringComparer.Ordinal);
-        var rules = desired.Document.Objects.Where(item =>
+        var rules = desired.Manifest.Objects.Where(item =>
             item.Kind == MonitoringKind.PrometheusRule.Name && selectedNames.Contains($"{item.Kind} {item.Key.Namespace}/{item.Key.Name}")
         );
         return
         [
             .. desired.IsAgent ? [] : ListReleaseWarnings(runningVersions.Min()),
-            .. ListSpecWarnings(desired.Document.Prometheus),
+            .. ListSpecWarnings(desired.Manifest.Prometheus),
             .. rules.SelectMany(ListRuleWarnings),
             .. ListTargetWarnings(desired),
             .. histogramWarnings,
@@ -73,7 +73,7 @@ internal static partial class UpgradeAdvice
     }
 
     private static IEnumerable<string> ListNativeHistogramWarnings(
-        MonitoringDocument prometheus,
+        MonitoringManifest prometheus,
         PrometheusVersion running,
         PrometheusVersion targetVersion
     )
@@ -103,7 +103,7 @@ internal static partial class UpgradeAdvice
         }
     }
 
-    private static IEnumerable<string> ListSpecWarnings(MonitoringDocument prometheus)
+    private static IEnumerable<string> ListSpecWarnings(MonitoringManifest prometheus)
     {
         var spec = prometheus.Spec;
         foreach (var feature in spec["enableFeatures"].Texts.Where(RemovedFeatures.Contains))
@@ -130,7 +130,7 @@ internal static partial class UpgradeAdvice
         }
     }
 
-    private static IEnumerable<string> ListRuleWarnings(MonitoringDocument rule)
+    private static IEnumerable<string> ListRuleWarnings(MonitoringManifest rule)
     {
         foreach (var (groupIndex, group) in rule.Spec["groups"].Items.Index())
         {
@@ -203,8 +203,8 @@ internal static partial class UpgradeAdvice
         }
     }
 
-    private static string FormatWarning(MonitoringDocument document, string field, string message) =>
-        $"{document.Location.Path}:{document.Location.Line}: {document.Kind} {document.Key.Name} {field}: {message}";
+    private static string FormatWarning(MonitoringManifest manifest, string field, string message) =>
+        $"{manifest.Location.Path}:{manifest.Location.Line}: {manifest.Kind} {manifest.Key.Name} {field}: {message}";
 
     private static List<Phrase> ListPhrases(string expression)
     {

@@ -3,7 +3,7 @@ using System.Security.Cryptography;
 using System.Text;
 using System.Text.RegularExpressions;
 using GitOpsOperator.Domains.Prometheus.Spec;
-using GitOpsOperator.Reconcile.Preview;
+using GitOpsOperator.Preview;
 
 namespace GitOpsOperator.Domains.Prometheus.Preview;
 

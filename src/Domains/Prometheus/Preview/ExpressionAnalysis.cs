@@ -1,5 +1,5 @@
 using GitOpsOperator.Domains.Prometheus.Spec;
-using GitOpsOperator.Reconcile.Preview;
+using GitOpsOperator.Preview;
 using static GitOpsOperator.Domains.Prometheus.Preview.ExpressionTokens;
 
 namespace GitOpsOperator.Domains.Prometheus.Preview;

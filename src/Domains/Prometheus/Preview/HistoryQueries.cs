@@ -1,6 +1,6 @@
 using System.Text.Json;
 using GitOpsOperator.Monitoring.Access;
-using GitOpsOperator.Reconcile.Preview;
+using GitOpsOperator.Preview;
 
 namespace GitOpsOperator.Domains.Prometheus.Preview;
 

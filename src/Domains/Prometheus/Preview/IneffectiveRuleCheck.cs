@@ -1,5 +1,5 @@
 using GitOpsOperator.Monitoring.Access;
-using GitOpsOperator.Reconcile.Preview;
+using GitOpsOperator.Preview;
 
 namespace GitOpsOperator.Domains.Prometheus.Preview;
 

@@ -1,8 +1,8 @@
 using GitOpsOperator.Domains.Prometheus.Live;
 using GitOpsOperator.Domains.Prometheus.Spec;
 using GitOpsOperator.Monitoring.Access;
+using GitOpsOperator.Preview;
 using GitOpsOperator.Reconcile.Connecting;
-using GitOpsOperator.Reconcile.Preview;
 
 namespace GitOpsOperator.Domains.Prometheus.Preview;
 
@@ -16,29 +16,29 @@ internal sealed class LiveRules(TimeProvider time, PodConnections? connections) 
     public static AlertSourceState AgentState { get; } =
         new(AlertRuleSet.Empty, AlertRuleSet.Empty, new UnavailableReplayer("an agent cannot be queried"));
 
-    public AlertSourceState Read(PrometheusDocument document, PrometheusLive live)
+    public AlertSourceState Read(PrometheusManifest manifest, PrometheusLive live)
     {
-        var spec = document.Prometheus.Spec;
-        var proposedRules = live.Rendered.Files is { } files ? new RuleSetReader(document, spec).Read(files) : null;
+        var spec = manifest.Prometheus.Spec;
+        var proposedRules = live.Rendered.Files is { } files ? new RuleSetReader(manifest, spec).Read(files) : null;
         var activeSpec = live.Confirmed?.Settings?.Spec ?? spec;
-        var activeRules = live.Confirmed is { } confirmed ? new RuleSetReader(document, activeSpec).Read(confirmed) : AlertRuleSet.Empty;
-        return new(proposedRules, activeRules, CreateReplayer(document, live));
+        var activeRules = live.Confirmed is { } confirmed ? new RuleSetReader(manifest, activeSpec).Read(confirmed) : AlertRuleSet.Empty;
+        return new(proposedRules, activeRules, CreateReplayer(manifest, live));
     }
 
     public void Dispose() => _client.Dispose();
 
-    private IRuleReplayer CreateReplayer(PrometheusDocument document, PrometheusLive live)
+    private IRuleReplayer CreateReplayer(PrometheusManifest manifest, PrometheusLive live)
     {
         // The manifest of a pull request can name any Prometheus. Only a stored spec proves that this operator runs the Prometheus, and
         // shows which restrictions apply to its rules.
         if (live.Confirmed?.Settings?.Spec is not { } activeSpec)
         {
-            return new UnavailableReplayer($"the operator has not applied a configuration to {document.Key} yet");
+            return new UnavailableReplayer($"the operator has not applied a configuration to {manifest.Key} yet");
         }
 
         if (activeSpec["listenLocal"].Boolean == true)
         {
-            return new UnavailableReplayer($"{document.Key} listens only on localhost (spec.listenLocal)");
+            return new UnavailableReplayer($"{manifest.Key} listens only on localhost (spec.listenLocal)");
         }
 
         // A shard that is retained after a scale-down has a higher index and scrapes nothing.
@@ -51,8 +51,8 @@ internal sealed class LiveRules(TimeProvider time, PodConnections? connections) 
                     .OfType<ServerAddress>()
             );
         return new RuleReplayer(
-            new ShardQueries(document.Key, [.. shardAddresses], _client, time),
-            new TenantRestriction(document.Key, activeSpec, document.Prometheus.Spec).Apply
+            new ShardQueries(manifest.Key, [.. shardAddresses], _client, time),
+            new TenantRestriction(manifest.Key, activeSpec, manifest.Prometheus.Spec).Apply
         );
     }
 }

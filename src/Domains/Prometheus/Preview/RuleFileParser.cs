@@ -1,6 +1,6 @@
 using System.Text.Json;
 using GitOpsOperator.Domains.Prometheus.Spec;
-using GitOpsOperator.Reconcile.Preview;
+using GitOpsOperator.Preview;
 using static GitOpsOperator.Domains.Prometheus.Spec.ConfigReader;
 
 namespace GitOpsOperator.Domains.Prometheus.Preview;

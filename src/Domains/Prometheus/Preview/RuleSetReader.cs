@@ -1,7 +1,7 @@
 using GitOpsOperator.Domains.Prometheus.Configuration;
 using GitOpsOperator.Domains.Prometheus.Live;
 using GitOpsOperator.Domains.Prometheus.Spec;
-using GitOpsOperator.Reconcile.Preview;
+using GitOpsOperator.Preview;
 using GitOpsOperator.Specs.Kubernetes;
 
 namespace GitOpsOperator.Domains.Prometheus.Preview;
@@ -11,18 +11,18 @@ namespace GitOpsOperator.Domains.Prometheus.Preview;
 /// known good versions of invalid PrometheusRules.
 /// </summary>
 /// <param name="spec">The spec of the Prometheus that loads the files.</param>
-internal sealed class RuleSetReader(PrometheusDocument document, SpecNode spec)
+internal sealed class RuleSetReader(PrometheusManifest document, SpecNode spec)
 {
-    private readonly Dictionary<ClusterKey, MonitoringDocument> _manifests = document.Objects.ToDictionary(manifest => manifest.Key);
+    private readonly Dictionary<ClusterKey, MonitoringManifest> _manifests = document.Objects.ToDictionary(manifest => manifest.Key);
 
     /// <summary>Reads the rules that the Prometheus selects from its own repository, without access to Kubernetes.</summary>
-    public static AlertRuleSet ReadOffline(PrometheusDocument document)
+    public static AlertRuleSet ReadOffline(PrometheusManifest manifest)
     {
-        var input = SelectedObjects.CreateInput(document.Prometheus, []);
-        return new RuleSetReader(document, document.Prometheus.Spec).Read(
-            from rule in document.Objects
+        var input = SelectedObjects.CreateInput(manifest.Prometheus, []);
+        return new RuleSetReader(manifest, manifest.Prometheus.Spec).Read(
+            from rule in manifest.Objects
             where rule.Kind == MonitoringKind.PrometheusRule.Name
-            where MonitorSelection.Evaluate(document.Prometheus, rule, NamespaceLabels.GetBuiltIn(rule.Key.Namespace)).IsSelected
+            where MonitorSelection.Evaluate(manifest.Prometheus, rule, NamespaceLabels.GetBuiltIn(rule.Key.Namespace)).IsSelected
             select ((ClusterKey?)rule.Key, RuleFile.Render(rule, input)),
             alerting: null
         );
@@ -44,7 +44,7 @@ internal sealed class RuleSetReader(PrometheusDocument document, SpecNode spec)
     {
         var destinations =
             from endpoint in spec["alerting"]["alertmanagers"].Items
-            let ownRules = Relabeling.FromDocument(endpoint["alertRelabelings"]).OfType<ConfigMapping>()
+            let ownRules = Relabeling.FromManifest(endpoint["alertRelabelings"]).OfType<ConfigMapping>()
             select (ReadDestination(endpoint), ConfigReader.ListItems(alerting, "alert_relabel_configs").Concat(ownRules).ToArray());
         var settings = new ServerSettings(
             ReadDuration("evaluationInterval") ?? TimeSpan.FromSeconds(30),

@@ -1,6 +1,6 @@
 using System.Net;
 using GitOpsOperator.Monitoring.Access;
-using GitOpsOperator.Reconcile.Preview;
+using GitOpsOperator.Preview;
 
 namespace GitOpsOperator.Domains.Prometheus.Preview;
 

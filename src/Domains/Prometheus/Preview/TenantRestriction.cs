@@ -1,6 +1,6 @@
 using GitOpsOperator.Domains.Prometheus.Configuration;
 using GitOpsOperator.Monitoring.Access;
-using GitOpsOperator.Reconcile.Preview;
+using GitOpsOperator.Preview;
 using GitOpsOperator.Specs.Kubernetes;
 
 namespace GitOpsOperator.Domains.Prometheus.Preview;

@@ -3,8 +3,9 @@ using GitOpsOperator.Domains.Prometheus.Live;
 using GitOpsOperator.Domains.Prometheus.Live.Access;
 using GitOpsOperator.Domains.Prometheus.Spec;
 using GitOpsOperator.Monitoring.Pods;
+using GitOpsOperator.Monitoring.PodSpecs;
 using k8s.Models;
-using static GitOpsOperator.Reconcile.Rendering.KubernetesFields;
+using static GitOpsOperator.Monitoring.PodSpecs.KubernetesFields;
 
 namespace GitOpsOperator.Domains.Prometheus.Rendering;
 
@@ -73,7 +74,7 @@ internal sealed class PrometheusPod(PrometheusDesired desired, int shard, Dictio
     private V1Container RenderContainer()
     {
         var configuration = $"{(desired.OnEachNode ? NodeConfiguration.Folder : ConfigurationFolder)}/{PrometheusNames.ConfigurationKey}";
-        var container = _server.Create($"{PrometheusDocument.DefaultImageRepository}:v{PrometheusRendering.GetVersion(desired)}");
+        var container = _server.Create($"{PrometheusManifest.DefaultImageRepository}:v{PrometheusRendering.GetVersion(desired)}");
         container.Args = [.. PrometheusArguments.Render(desired, configuration, PrometheusNames.DataFolder)];
 
         // Prometheus expands POD_NAME in its external labels.

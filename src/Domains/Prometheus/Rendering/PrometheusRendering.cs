@@ -4,6 +4,8 @@ using GitOpsOperator.Domains.Prometheus.Live;
 using GitOpsOperator.Domains.Prometheus.Live.Access;
 using GitOpsOperator.Domains.Prometheus.Spec;
 using GitOpsOperator.Drift.Owners;
+using GitOpsOperator.Monitoring.PodSpecs;
+using GitOpsOperator.Monitoring.References;
 using k8s.Models;
 
 namespace GitOpsOperator.Domains.Prometheus.Rendering;
@@ -144,7 +146,7 @@ public static class PrometheusRendering
     public static V1Secret RenderConfirmed(PrometheusDesired desired, PrometheusLive live)
     {
         var data = ConfirmedFiles.CreateSecretData(live.Confirmed, live.Rejected, live.ReportedDigests);
-        data[FollowedDocument.Entry] = FollowedDocument.Create(desired.Kind, desired.Document, desired.Spec, desired.Commit).Write();
+        data[StoredManifest.Entry] = StoredManifest.Create(desired.Kind, desired.Manifest, desired.Spec, desired.Commit).Write();
         if (live.Suspects.Serialize() is { } suspects)
         {
             data[SuspectResources.SecretKey] = suspects;

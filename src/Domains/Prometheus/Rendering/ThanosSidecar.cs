@@ -4,7 +4,7 @@ using GitOpsOperator.Domains.Prometheus.Spec;
 using GitOpsOperator.Monitoring.Pods;
 using GitOpsOperator.Specs.Kubernetes;
 using k8s.Models;
-using static GitOpsOperator.Reconcile.Rendering.KubernetesFields;
+using static GitOpsOperator.Monitoring.PodSpecs.KubernetesFields;
 
 namespace GitOpsOperator.Domains.Prometheus.Rendering;
 
@@ -41,7 +41,7 @@ internal static class ThanosSidecar
         {
             Name = ContainerName,
             Image =
-                thanos["image"].NonEmptyText ?? $"{MonitoringDocument.DefaultThanosRepository}:v{ThanosBlocks.GetVersion(desired.Spec)}",
+                thanos["image"].NonEmptyText ?? $"{MonitoringManifest.DefaultThanosRepository}:v{ThanosBlocks.GetVersion(desired.Spec)}",
             ImagePullPolicy = desired.Spec["imagePullPolicy"].NonEmptyText,
             Args = ["sidecar", .. RenderArguments(desired, thanos)],
             Env = ToNullIfEmpty([

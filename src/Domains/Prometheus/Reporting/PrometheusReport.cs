@@ -32,7 +32,7 @@ public static class PrometheusReport
             DescribeProcess = (shard, replica) => DescribeProcess(context, shard, replica),
         };
         var resources = ResultCache
-            .For(desired.Document)
+            .For(desired.Manifest)
             .GetOrCompute(
                 nameof(SelectedResourceReports),
                 (desired.ResourceCommits, live.Confirmed?.Digest, live.Rendered),

@@ -1,3 +1,4 @@
+using GitOpsOperator.Monitoring.PodSpecs;
 using GitOpsOperator.Specs.Kubernetes;
 
 namespace GitOpsOperator.Domains.Prometheus.Spec;

@@ -22,8 +22,8 @@ public static class MonitorSelection
     /// The labels of the resource's namespace, or null if only the built-in namespace labels are known.
     /// </param>
     public static SelectionResult Evaluate(
-        MonitoringDocument prometheus,
-        MonitoringDocument candidate,
+        MonitoringManifest prometheus,
+        MonitoringManifest candidate,
         IReadOnlyDictionary<string, string>? namespaceLabels
     )
     {
@@ -31,11 +31,11 @@ public static class MonitorSelection
         return result.IsSelected && FindFileAccessError(prometheus, candidate) is { } error ? new(false, error) : result;
     }
 
-    public static ResourceSelector CreateSelector(MonitoringDocument prometheus, string kind) =>
+    public static ResourceSelector CreateSelector(MonitoringManifest prometheus, string kind) =>
         new(prometheus.Spec, prometheus.Key.Namespace, GetSelectorPrefix(kind));
 
     /// <summary>Returns true if the resource might be selected, based only on the information in Git.</summary>
-    public static bool MaySelect(MonitoringDocument prometheus, MonitoringDocument candidate)
+    public static bool MaySelect(MonitoringManifest prometheus, MonitoringManifest candidate)
     {
         var field = GetSelectorPrefix(candidate.Kind);
         return PossibleSelection.Includes(
@@ -47,10 +47,10 @@ public static class MonitorSelection
     }
 
     /// <summary>Returns true if the Prometheus can select resources of this kind. For example, agents cannot select rules.</summary>
-    public static bool IsCandidate(MonitoringDocument prometheus, MonitoringDocument item) =>
+    public static bool IsCandidate(MonitoringManifest prometheus, MonitoringManifest item) =>
         !item.DefinesCluster && !(PrometheusMode.FromKey(prometheus.Key).IsAgent && item.Kind == MonitoringKind.PrometheusRule.Name);
 
-    public static IEnumerable<MonitoringKind> ListKinds(MonitoringDocument prometheus) =>
+    public static IEnumerable<MonitoringKind> ListKinds(MonitoringManifest prometheus) =>
         MonitoringKind.InCluster.Where(kind => kind != MonitoringKind.PrometheusRule || !PrometheusMode.FromKey(prometheus.Key).IsAgent);
 
     /// <summary>
@@ -58,7 +58,7 @@ public static class MonitorSelection
     /// monitor could send the service account token to any target. As in prometheus-operator, other kinds are not checked (see
     /// ArbitraryFSAccessThroughSMsConfig at https://prometheus-operator.dev/docs/api-reference/api/).
     /// </summary>
-    internal static string? FindFileAccessError(MonitoringDocument prometheus, MonitoringDocument candidate)
+    internal static string? FindFileAccessError(MonitoringManifest prometheus, MonitoringManifest candidate)
     {
         if (prometheus.Spec["arbitraryFSAccessThroughSMs"]["deny"].Boolean != true || candidate.Kind != MonitoringKind.ServiceMonitor.Name)
         {

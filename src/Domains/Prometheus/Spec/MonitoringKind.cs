@@ -6,7 +6,7 @@ using GitOpsOperator.Specs.Yaml;
 namespace GitOpsOperator.Domains.Prometheus.Spec;
 
 /// <summary>A prometheus-operator resource kind. The operator accepts its manifests without modification.</summary>
-public sealed class MonitoringKind : DocumentKind
+public sealed class MonitoringKind : ManifestKind
 {
     /// <summary>
     /// The validation rules for the metadata of a Prometheus. The name check assumes a single shard. <see cref="ShardNames"/> validates the
@@ -16,9 +16,9 @@ public sealed class MonitoringKind : DocumentKind
     {
         Noun = "Prometheus",
         OwnAnnotations = ImmutableSortedDictionary.CreateRange<string, ImmutableArray<string>>([
-            new(PrometheusDocument.ObjectsFromAnnotation, ["Git", "GitAndCluster"]),
+            new(PrometheusManifest.ObjectsFromAnnotation, ["Git", "GitAndCluster"]),
             new(TakeoverComparison.RemoveJobsAnnotation, []),
-            new(ClusterDocument.SpecFromAnnotation, ["Git", "Cluster"]),
+            new(ClusterManifest.SpecFromAnnotation, ["Git", "Cluster"]),
         ]),
     };
 
@@ -70,7 +70,7 @@ public sealed class MonitoringKind : DocumentKind
     public static readonly MonitoringKind PrometheusRule = new("PrometheusRule", "v1", "groups[].partial_response_strategy");
     public static readonly MonitoringKind ScrapeConfig = new("ScrapeConfig", "v1alpha1");
 
-    public static readonly ImmutableArray<DocumentKind> All =
+    public static readonly ImmutableArray<ManifestKind> All =
     [
         Prometheus,
         PrometheusAgent,
@@ -133,12 +133,12 @@ public sealed class MonitoringKind : DocumentKind
             _ => "monitor",
         };
 
-    public override ClusterDocument Assemble(
-        ClusterDocument document,
-        IReadOnlyCollection<ClusterDocument> manifests,
+    public override ClusterManifest Assemble(
+        ClusterManifest manifest,
+        IReadOnlyCollection<ClusterManifest> manifests,
         IReadOnlySet<ClusterKey> invalidKeys,
         UnreadFiles unread
-    ) => PrometheusDocument.Create((MonitoringDocument)document, manifests, invalidKeys) with { Unread = unread };
+    ) => PrometheusManifest.Create((MonitoringManifest)manifest, manifests, invalidKeys) with { Unread = unread };
 
     /// <summary>
     /// The validation rules for Prometheus, monitor and rule manifests. Only the Prometheus kind returns the rules, so that the generated
@@ -148,7 +148,7 @@ public sealed class MonitoringKind : DocumentKind
 
     public override MetadataStyle MetadataStyle => DefinesCluster ? PrometheusMetadataStyle : MetadataStyle.Object;
 
-    public override ClusterDocument? Read(Metadata? metadata, Fields spec)
+    public override ClusterManifest? Read(Metadata? metadata, Fields spec)
     {
         var unknownFieldSeverity = DefinesCluster ? FindingSeverity.Warning : UnknownFields;
         var parsedSpec = new SpecReader(spec.Findings, MonitoringFieldTable.Table, _unsupported.FindAdvice, unknownFieldSeverity)
@@ -185,7 +185,7 @@ public sealed class MonitoringKind : DocumentKind
 
         // Objects from the API server are read without their Prometheus, so the definitions of their variables are unknown.
         var isMonitorInGit = !DefinesCluster && Name != PrometheusRule.Name && All.Contains(this);
-        return new MonitoringDocument(
+        return new MonitoringManifest(
             metadata.Key,
             metadata.Location,
             metadata.BlobId,
@@ -202,29 +202,29 @@ public sealed class MonitoringKind : DocumentKind
     }
 
     public override IEnumerable<Finding> ValidateAcrossManifests(
-        ClusterDocument document,
-        IReadOnlyCollection<ClusterDocument> manifests
+        ClusterManifest manifest,
+        IReadOnlyCollection<ClusterManifest> manifests
     ) =>
         DefinesCluster
-            ? AlertDestinationValidator.Check(document, manifests)
-            : FindUnknownScrapeClasses(document, manifests)
-                .Concat(PrometheusVariables.CheckMonitor((MonitoringDocument)document, manifests));
+            ? AlertDestinationValidator.Check(manifest, manifests)
+            : FindUnknownScrapeClasses(manifest, manifests)
+                .Concat(PrometheusVariables.CheckMonitor((MonitoringManifest)manifest, manifests));
 
     /// <summary>
     /// Warns if a Prometheus selects a monitor but does not define the monitor's scrape class. The monitor is skipped for that Prometheus,
     /// as in prometheus-operator.
     /// </summary>
-    private static IEnumerable<Finding> FindUnknownScrapeClasses(ClusterDocument document, IReadOnlyCollection<ClusterDocument> documents)
+    private static IEnumerable<Finding> FindUnknownScrapeClasses(ClusterManifest manifest, IReadOnlyCollection<ClusterManifest> manifests)
     {
         if (
-            document is not MonitoringDocument { ScrapeClassLocation: { } location } monitor
+            manifest is not MonitoringManifest { ScrapeClassLocation: { } location } monitor
             || monitor.Spec["scrapeClass"].Text is not { } className
         )
         {
             yield break;
         }
 
-        foreach (var prometheus in documents.OfType<MonitoringDocument>().Where(other => other.DefinesCluster))
+        foreach (var prometheus in manifests.OfType<MonitoringManifest>().Where(other => other.DefinesCluster))
         {
             var lacksClass = prometheus.Spec["scrapeClasses"].Items.All(scrapeClass => scrapeClass["name"].Text != className);
             if (lacksClass && MonitorSelection.Evaluate(prometheus, monitor, NamespaceLabels.GetBuiltIn(monitor.Key.Namespace)).IsSelected)

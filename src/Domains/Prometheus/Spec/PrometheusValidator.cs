@@ -1,5 +1,6 @@
 using System.Text.RegularExpressions;
 using GitOpsOperator.Monitoring.Pods;
+using GitOpsOperator.Monitoring.PodSpecs;
 using GitOpsOperator.Specs.Kubernetes;
 using GitOpsOperator.Specs.Reading;
 using GitOpsOperator.Specs.Yaml;
@@ -26,7 +27,7 @@ internal static partial class PrometheusValidator
         ServerTlsValidator.CheckWeb(spec, CreateTlsProgram(parsedSpec["version"].Text));
         if (ZoneShards.FindError(parsedSpec) is { } error)
         {
-            spec.AddError("shardingStrategy", error, DocumentRules.FieldValue);
+            spec.AddError("shardingStrategy", error, ManifestRules.FieldValue);
         }
 
         string[] containers = [.. ListContainerNames(parsedSpec)];
@@ -62,7 +63,7 @@ internal static partial class PrometheusValidator
         var isSupported = PrometheusVersion.TryParse(parsedSpec["version"].Text, out var version) && version >= FirstWithPercentage;
         if (parsedSpec[Field] is { Exists: true, Quantity: not (>= 0 and <= 100) })
         {
-            spec.AddError(Field, "invalid percentage. Specify a number from 0 to 100, without a percent sign", DocumentRules.FieldValue);
+            spec.AddError(Field, "invalid percentage. Specify a number from 0 to 100, without a percent sign", ManifestRules.FieldValue);
         }
         else if (parsedSpec[Field].Quantity > 0 && !isSupported)
         {
@@ -81,7 +82,7 @@ internal static partial class PrometheusValidator
         {
             if (thanos[field].Exists && thanos[field]["name"].NonEmptyText is null && thanos[$"{field}File"].NonEmptyText is null)
             {
-                spec.AddError("thanos", $"missing {field}.name. Set it to the name of the Secret", DocumentRules.FieldValue);
+                spec.AddError("thanos", $"missing {field}.name. Set it to the name of the Secret", ManifestRules.FieldValue);
             }
         }
     }
@@ -213,7 +214,7 @@ internal static partial class PrometheusValidator
             spec.AddError(
                 "thanos",
                 $"invalid Thanos version {DisplayText.Quote(thanosVersion)}. Specify a version such as v0.42.4",
-                DocumentRules.FieldValue
+                ManifestRules.FieldValue
             );
         }
     }

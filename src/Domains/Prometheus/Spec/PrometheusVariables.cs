@@ -90,15 +90,15 @@ internal static class PrometheusVariables
     }
 
     /// <summary>Checks a monitor against every Prometheus that selects it.</summary>
-    public static IEnumerable<Finding> CheckMonitor(MonitoringDocument monitor, IReadOnlyCollection<ClusterDocument> documents)
+    public static IEnumerable<Finding> CheckMonitor(MonitoringManifest monitor, IReadOnlyCollection<ClusterManifest> manifests)
     {
         if (monitor.VariableReferences.Count == 0)
         {
             return [];
         }
 
-        var servers = documents
-            .OfType<MonitoringDocument>()
+        var servers = manifests
+            .OfType<MonitoringManifest>()
             .Where(server => server.DefinesCluster && MonitorSelection.MaySelect(server, monitor))
             .Select(server => (server.Spec, server.Key.Namespace, Name: $"{server.Kind} {server.Key.Namespace}/{server.Key.Name}"))
             .DefaultIfEmpty((Spec: default, Namespace: "", Name: "this set of manifests"));

@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using GitOpsOperator.Monitoring.PodSpecs;
 using GitOpsOperator.Specs.Kubernetes;
 using GitOpsOperator.Specs.Reading;
 
@@ -22,7 +23,7 @@ internal static partial class ShardNames
         var lastShard = (int)Math.Clamp(parsedSpec["shards"].WholeNumber ?? 1, 1, 1000) - 1;
         if (StatefulSetName.FindError(GetStatefulSetName(cluster, lastShard), cluster.Name) is { } error)
         {
-            spec.Warn("shards", $"{error}, or use fewer shards", DocumentRules.Name);
+            spec.Warn("shards", $"{error}, or use fewer shards", ManifestRules.Name);
         }
     }
 

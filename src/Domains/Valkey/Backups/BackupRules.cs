@@ -18,7 +18,7 @@ internal static class BackupRules
     {
         // A step that keeps failing, for example because of a quota, must not stop the backups.
         var hasNextStep = planned is Decision<ValkeyStep>.Act && live.FailedStep is null;
-        if (hasNextStep || desired.Document.IsSuspended || live.Obstacle is not null)
+        if (hasNextStep || desired.Manifest.IsSuspended || live.Obstacle is not null)
         {
             return null;
         }
@@ -59,7 +59,7 @@ internal static class BackupRules
 
     private static BackupStep Start(ValkeyDesired desired, ValkeyLive live, ScheduledBackups backups, BackupAction.Start attempt)
     {
-        var violations = new PolicyViolations(desired.Document.Policy, "Valkey", desired.Document with { Spec = live.Record!.Spec });
+        var violations = new PolicyViolations(desired.Manifest.Policy, "Valkey", desired.Manifest with { Spec = live.Record!.Spec });
         if ((violations.Cluster ?? violations.Pods) is { } violation)
         {
             return new RecordBackup(backups.RecordFailure($"the repository's policy forbids the pod: {violation.Message}").History);

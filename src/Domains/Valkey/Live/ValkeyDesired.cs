@@ -5,13 +5,13 @@ using GitOpsOperator.Reconcile.Modules;
 
 namespace GitOpsOperator.Domains.Valkey.Live;
 
-internal sealed record ValkeyDesired(ValkeyDocument Document, DocumentSource Source, OwnerId Owner) : IDesired
+internal sealed record ValkeyDesired(ValkeyManifest Manifest, ManifestRevision Source, OwnerId Owner) : IDesired
 {
-    public ClusterKey Cluster => Document.Key;
+    public ClusterKey Cluster => Manifest.Key;
 
     public string Commit => Source.Commit;
 
-    public ValkeySpec Spec => Document.Spec;
+    public ValkeySpec Spec => Manifest.Spec;
 
     public DriftMode Mode => Spec.Mode ?? Source.Mode;
 
@@ -26,10 +26,10 @@ internal sealed record ValkeyDesired(ValkeyDocument Document, DocumentSource Sou
 
     public bool AssignsUserIds { get; init; } = true;
 
-    /// <summary>True if the operator has no manifest from Git, so <see cref="Document"/> was rebuilt from the record.</summary>
+    /// <summary>True if the operator has no manifest from Git, so <see cref="Manifest"/> was rebuilt from the record.</summary>
     public bool IsFromRecord { get; init; }
 
-    public bool Deletes(ValkeyRecord? record) => Document.Tombstone is { } uid && (record is null || record.Uid == uid);
+    public bool Deletes(ValkeyRecord? record) => Manifest.Tombstone is { } uid && (record is null || record.Uid == uid);
 
     public ValkeyRecord CreateRecord() =>
         new()
@@ -37,7 +37,7 @@ internal sealed record ValkeyDesired(ValkeyDocument Document, DocumentSource Sou
             Uid = NewUid,
             Spec = Spec,
             Commit = Commit,
-            Path = Document.Entry.Path,
+            Path = Manifest.Entry.Path,
             Size = 1,
             Primary = 0,
             Operation = new Operation.Bootstrap(Spec.Import),

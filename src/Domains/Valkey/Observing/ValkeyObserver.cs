@@ -36,7 +36,7 @@ internal sealed class ValkeyObserver(DomainServices services, KubernetesView vie
         var (source, sourceError) = import switch
         {
             null => default,
-            _ when !desired.Document.Policy.AllowsImport($"redis://{import}", isMerged: true) => (
+            _ when !desired.Manifest.Policy.AllowsImport($"redis://{import}", isMerged: true) => (
                 null,
                 new IOException("allow.importFrom does not list it")
             ),
@@ -161,7 +161,7 @@ internal sealed class ValkeyObserver(DomainServices services, KubernetesView vie
                     ? null
                     : pod.Status?.Conditions?.FirstOrDefault(condition => condition.Type == "Ready")?.LastTransitionTime
                         ?? pod.CreationTimestamp(),
-                IsRestartDue = services.Restarts.IsDue(desired.Cluster, desired.Document.RestartBefore, pod.CreationTimestamp()),
+                IsRestartDue = services.Restarts.IsDue(desired.Cluster, desired.Manifest.RestartBefore, pod.CreationTimestamp()),
             },
         };
     }

@@ -19,7 +19,7 @@ internal static class AcceptanceRules
         }
 
         var (desired, record) = (context.Desired, context.Record);
-        var path = desired.Source.IsDraft ? record.Path : desired.Document.Entry.Path;
+        var path = desired.Source.IsDraft ? record.Path : desired.Manifest.Entry.Path;
         if (record.Spec == desired.Spec && record.Path != path)
         {
             return new Act(new WriteRecord(record with { Path = path }, "the manifest has moved"));

@@ -23,7 +23,7 @@ internal static class LifecycleRules
         var needsPod = !context.Live.Members.Any(member => member.Pod is { IsTerminating: false });
         if (
             needsPod
-            && context is { Live.Record.IsDeleted: true, Desired.Document.Tombstone: null }
+            && context is { Live.Record.IsDeleted: true, Desired.Manifest.Tombstone: null }
             && CheckFirstPod(context) is { } problem
         )
         {
@@ -31,14 +31,14 @@ internal static class LifecycleRules
         }
 
         var isEmpty = context.Live.Slots.All(member => member is { Pod: null, Claim: null });
-        if (isEmpty && context is { Live.Record.IsDeleted: true, Desired.Document: { Tombstone: null, IsSuspended: false } })
+        if (isEmpty && context is { Live.Record.IsDeleted: true, Desired.Manifest: { Tombstone: null, IsSuspended: false } })
         {
             return new Act(
                 new WriteRecord(context.Desired.CreateRecord(), "the deleted cluster has no volumes, so a new one is being created")
             );
         }
 
-        if (context is { Live.Record.IsDeleted: true, Desired.Document.Tombstone: null } && WaitForClaims(context) is { } wait)
+        if (context is { Live.Record.IsDeleted: true, Desired.Manifest.Tombstone: null } && WaitForClaims(context) is { } wait)
         {
             return wait;
         }
@@ -52,9 +52,9 @@ internal static class LifecycleRules
         // A deletion may wait for a window. It counts from the moment when it stops the primary.
         var updated = record with
         {
-            IsSuspended = context.Desired.Document.IsSuspended,
+            IsSuspended = context.Desired.Manifest.IsSuspended,
             IsDeleted =
-                (HasStopped(context.Live) && context.Desired.Deletes(record)) || (record.IsDeleted && context.Desired.Document.IsSuspended),
+                (HasStopped(context.Live) && context.Desired.Deletes(record)) || (record.IsDeleted && context.Desired.Manifest.IsSuspended),
         };
         return updated == record ? null : new Act(new WriteRecord(updated, "spec.suspend or the tombstone has changed"));
     }
@@ -62,7 +62,7 @@ internal static class LifecycleRules
     public static Decision<ValkeyStep>? StopIfUnsafe(PlanningContext context)
     {
         var live = context.Live;
-        if (context.Desired.Document.IsSuspended)
+        if (context.Desired.Manifest.IsSuspended)
         {
             return new Blocked(
                 ValkeyBlockers.Suspended,
@@ -125,7 +125,7 @@ internal static class LifecycleRules
         }
 
         return
-            context.Desired.Document.DeleteVolumes
+            context.Desired.Manifest.DeleteVolumes
             && live.Slots.FirstOrDefault(member => member.Claim is { IsTerminating: false }) is { } member
             ? (
                 member.Claim!.IsForeign
@@ -197,7 +197,7 @@ internal static class LifecycleRules
             return new Blocked(certificateError);
         }
 
-        if (context.Desired.Document.Tombstone is not null)
+        if (context.Desired.Manifest.Tombstone is not null)
         {
             return new Refused(
                 ValkeyBlockers.Tombstone,

@@ -50,9 +50,9 @@ internal sealed record PlanningContext(ValkeyDesired Desired, ValkeyLive Live, F
         }
 
         var digest = ApprovalDigest.Compute(Desired.Cluster, [Live.Record?.Uid ?? ""], [effect], usedApprovals: 0);
-        return Desired.Document.Approvals.Contains(digest) || Desired.Source.Approvals.Contains(digest)
+        return Desired.Manifest.Approvals.Contains(digest) || Desired.Source.Approvals.Contains(digest)
             ? null
-            : new Blocked(ApprovalRules.CreateBlocker(Desired.Document, [effect], digest));
+            : new Blocked(ApprovalRules.CreateBlocker(Desired.Manifest, [effect], digest));
     }
 
     /// <summary>Returns null if all the members are healthy. The primary comes last, because it may only wait for a replica.</summary>

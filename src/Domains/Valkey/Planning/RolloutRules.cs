@@ -21,7 +21,7 @@ internal static class RolloutRules
 
     public static Decision<ValkeyStep> WaitForManifest() =>
         new Blocked(
-            ReconcileBlockers.DocumentUnread,
+            ReconcileBlockers.ManifestUnread,
             "the change in progress is paused, because a manifest that the operator cannot use may have withdrawn it",
             "The change continues when the operator can use the manifest in Git"
         );

@@ -40,7 +40,7 @@ internal static class ValkeyForecast
             assumptions = assumptions.Add("the change makes room for new data");
         }
 
-        var location = desired.Document.Entry;
+        var location = desired.Manifest.Entry;
         return new(
             start.Cluster,
             $"{location.Path}:{location.Line}",
@@ -70,7 +70,7 @@ internal static class ValkeyForecast
             (live, step) => step.ListWrites(live).Aggregate(live, ValkeyModel.Apply),
             ValkeyModel.Advance,
             ListFigures,
-            isSuspended: desired.Document.IsSuspended
+            isSuspended: desired.Manifest.IsSuspended
         );
 
     /// <summary>A replica that follows the wrong process recovers with the failover.</summary>

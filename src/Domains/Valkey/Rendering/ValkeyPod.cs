@@ -243,7 +243,7 @@ internal static class ValkeyPod
             Protocol = "TCP",
         };
 
-    private static List<string> RenderCommand(string script) => ["/bin/sh", "-c", DocumentTemplate.ReadResource(typeof(ValkeyPod), script)];
+    private static List<string> RenderCommand(string script) => ["/bin/sh", "-c", ManifestTemplate.ReadResource(typeof(ValkeyPod), script)];
 
     public static V1EnvVar RenderSecretVariable(string name, string secret, string key) =>
         new()

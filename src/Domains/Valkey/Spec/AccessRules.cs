@@ -26,7 +26,7 @@ internal static partial class AccessRules
     ];
 
     private static readonly string[] Paragraphs = CommentRegex()
-        .Replace(DocumentTemplate.ReadResource(typeof(AccessRules), "valkey-commands.txt"), "")
+        .Replace(ManifestTemplate.ReadResource(typeof(AccessRules), "valkey-commands.txt"), "")
         .Split("\n\n");
 
     public static string[] OrdinaryNames { get; } = SplitWords(Paragraphs[0]);

@@ -19,7 +19,7 @@ internal sealed record SettingDefinition(string[] Names, SettingKind Kind, Setti
 {
     public static ImmutableArray<SettingDefinition> All { get; } =
     [
-        .. from line in DocumentTemplate.ReadResource(typeof(SettingDefinition), "valkey-settings.txt").Split('\n')
+        .. from line in ManifestTemplate.ReadResource(typeof(SettingDefinition), "valkey-settings.txt").Split('\n')
         where line.Length > 1 && line[0] != '#'
         let cells = line.Split('|', StringSplitOptions.TrimEntries)
         select new SettingDefinition(cells[0].Split(' '), Enum.Parse<SettingKind>(cells[1], ignoreCase: true), new(cells[2]), cells[3]),

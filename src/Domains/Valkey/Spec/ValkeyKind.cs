@@ -5,7 +5,7 @@ using GitOpsOperator.Specs.Reading;
 
 namespace GitOpsOperator.Domains.Valkey.Spec;
 
-internal sealed class ValkeyKind : DocumentKind
+internal sealed class ValkeyKind : ManifestKind
 {
     public override string Domain => ValkeyNames.Application;
 
@@ -25,7 +25,7 @@ internal sealed class ValkeyKind : DocumentKind
             .. MemberRules.All,
         ];
 
-    public override ClusterDocument? Read(Metadata? metadata, Fields spec)
+    public override ClusterManifest? Read(Metadata? metadata, Fields spec)
     {
         var reader = new SpecReader(spec.Findings, ValkeyFields.Table) { Rules = Rules };
         var section = reader.OpenSection(spec, ValkeyFields.Spec);
@@ -39,12 +39,12 @@ internal sealed class ValkeyKind : DocumentKind
         }
 
         Validate(section, parsed);
-        return new ValkeyDocument(metadata.Key, metadata.Location, metadata.BlobId, metadata.Labels, metadata.Annotations, parsed)
+        return new ValkeyManifest(metadata.Key, metadata.Location, metadata.BlobId, metadata.Labels, metadata.Annotations, parsed)
         {
             WrittenSpec = UntypedValue.ToJson(spec.Mapping),
             Suspend = section["suspend"].Boolean ?? false,
             DeleteVolumes = deleteVolumes,
-            Tombstone = mayBeDeleted ? metadata.Annotations.GetValueOrDefault(ClusterDocument.TombstoneAnnotation) : null,
+            Tombstone = mayBeDeleted ? metadata.Annotations.GetValueOrDefault(ClusterManifest.TombstoneAnnotation) : null,
         };
     }
 

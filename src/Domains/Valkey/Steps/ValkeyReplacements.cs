@@ -44,13 +44,13 @@ internal static class ValkeyReplacements
     private static PodReplacement Describe(ValkeyDesired desired, ValkeyLive live, ValkeyRecord record, MemberLive member)
     {
         var template = record.ComputeTemplateHash();
-        ImmutableArray<string> approvals = [.. desired.Document.Approvals, .. desired.Source.Approvals];
+        ImmutableArray<string> approvals = [.. desired.Manifest.Approvals, .. desired.Source.Approvals];
         var replacement = new PodReplacement(
             live.Cluster,
             live.Names.GetPod(member.Index),
             DescribePod(desired, record, member.Index),
             template,
-            desired.Document.Approvals
+            desired.Manifest.Approvals
         )
         {
             IsLastServing = member.Index == record.Primary || live.IsLastLink(member),

@@ -1,6 +1,6 @@
 using GitOpsOperator.Monitoring.Live;
+using GitOpsOperator.Monitoring.PodSpecs;
 using GitOpsOperator.Monitoring.Rendering;
-using GitOpsOperator.Reconcile.Rendering;
 
 namespace GitOpsOperator.Monitoring.Steps;
 

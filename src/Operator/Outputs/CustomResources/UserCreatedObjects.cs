@@ -6,7 +6,7 @@ using k8s.Models;
 namespace GitOpsOperator.Operator.Outputs.CustomResources;
 
 /// <summary>Detects custom resources that a user created, and builds a message that explains why the operator ignores them.</summary>
-internal sealed class UserCreatedObjects(DocumentKind kind, ImmutableArray<(string Location, DocumentPolicy Policy)> repositories)
+internal sealed class UserCreatedObjects(ManifestKind kind, ImmutableArray<(string Location, ManifestPolicy Policy)> repositories)
 {
     private static readonly FieldPath Spec = FieldPath.Root.WithField("spec");
 

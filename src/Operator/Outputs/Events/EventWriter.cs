@@ -17,7 +17,7 @@ namespace GitOpsOperator.Operator.Outputs.Events;
 /// <param name="findReference">Finds a cluster's custom resource. Returns null if the resource does not exist.</param>
 internal sealed partial class EventWriter(
     IKubernetes client,
-    ImmutableArray<DocumentKind> kinds,
+    ImmutableArray<ManifestKind> kinds,
     Func<ClusterKey, CancellationToken, Task<V1ObjectReference?>> findReference,
     ILeadership leadership,
     TimeProvider time,

@@ -2,7 +2,6 @@ using System.Text;
 using System.Text.Json;
 using GitOpsOperator.Drift.Comparison;
 using GitOpsOperator.Drift.Ledger;
-using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Reconcile.Reporting;
 
 namespace GitOpsOperator.Operator.Outputs.StatusBranch;

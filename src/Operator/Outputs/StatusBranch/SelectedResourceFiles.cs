@@ -1,6 +1,6 @@
 using System.Text;
 using GitOpsOperator.Reconcile.Reporting;
-using static GitOpsOperator.Reconcile.Plans.MarkdownText;
+using static GitOpsOperator.Specs.MarkdownText;
 
 namespace GitOpsOperator.Operator.Outputs.StatusBranch;
 

@@ -7,7 +7,7 @@ using GitOpsOperator.Reconcile.Reporting;
 using YamlDotNet.Core;
 using YamlDotNet.Serialization;
 using YamlDotNet.Serialization.NamingConventions;
-using static GitOpsOperator.Reconcile.Plans.MarkdownText;
+using static GitOpsOperator.Specs.MarkdownText;
 
 namespace GitOpsOperator.Operator.Outputs.StatusBranch;
 

@@ -1,4 +1,4 @@
-using GitOpsOperator.Operator.Admission;
+using GitOpsOperator.Operator.ChangeControl;
 
 namespace GitOpsOperator.Operator.Repositories;
 
@@ -51,7 +51,7 @@ internal static class RevisionEvaluation
             .ToDictionary();
     }
 
-    private static bool CountsTowardLimit(ClusterDocument manifest, RevisionInput revision)
+    private static bool CountsTowardLimit(ClusterManifest manifest, RevisionInput revision)
     {
         // Waves already prevent a mistake from reaching all clusters. In an emergency, a user may need to suspend all clusters.
         if (revision.UsesWaves || manifest.IsSuspended)
@@ -65,7 +65,7 @@ internal static class RevisionEvaluation
     }
 
     private static IEnumerable<AttemptedRename> FindRenames(
-        ImmutableArray<ClusterDocument> manifests,
+        ImmutableArray<ClusterManifest> manifests,
         IReadOnlyDictionary<ClusterKey, string> entryPaths,
         HashSet<ClusterKey> definedKeys
     )
@@ -90,7 +90,7 @@ internal static class RevisionEvaluation
 
     private static ImmutableArray<Finding> CreateBulkErrors(
         BulkRefusal refusal,
-        ImmutableArray<ClusterDocument> changedManifests,
+        ImmutableArray<ClusterManifest> changedManifests,
         Dictionary<ClusterKey, string?> removedPaths
     )
     {

@@ -1,4 +1,4 @@
-using GitOpsOperator.Operator.Admission;
+using GitOpsOperator.Operator.ChangeControl;
 using GitOpsOperator.Operator.Clusters;
 
 namespace GitOpsOperator.Operator.Repositories;
@@ -17,22 +17,22 @@ internal sealed record RevisionOutcome(
 {
     public IEnumerable<Finding> RenameWarnings => Renames.Select(rename => rename.Warning);
 
-    public ImmutableArray<SourcedDocument> SelectAccepted(ImmutableArray<SourcedDocument> manifests) =>
+    public ImmutableArray<SourcedManifest> SelectAccepted(ImmutableArray<SourcedManifest> manifests) =>
         manifests.RemoveAll(manifest => !AcceptedKeys.Contains(manifest.Cluster));
 
     /// <summary>Returns the accepted manifests, with the notes that their plans show.</summary>
-    public ImmutableArray<SourcedDocument> SelectForPlans(ImmutableArray<SourcedDocument> manifests) =>
+    public ImmutableArray<SourcedManifest> SelectForPlans(ImmutableArray<SourcedManifest> manifests) =>
         [.. SelectAccepted(manifests).Select(AddRenameNote)];
 
-    private SourcedDocument AddRenameNote(SourcedDocument manifest)
+    private SourcedManifest AddRenameNote(SourcedManifest manifest)
     {
         var rename = Renames.FirstOrDefault(candidate => candidate.Added.Key == manifest.Cluster);
-        return rename is null ? manifest : new(manifest.Document, manifest.Source with { Note = rename.Warning.Message });
+        return rename is null ? manifest : new(manifest.Manifest, manifest.Source with { Note = rename.Warning.Message });
     }
 }
 
 /// <summary>A new cluster whose manifest replaces the manifest of an existing cluster in the same file.</summary>
-internal sealed record AttemptedRename(ClusterDocument Added, ClusterKey Former)
+internal sealed record AttemptedRename(ClusterManifest Added, ClusterKey Former)
 {
     public Finding Warning =>
         new(

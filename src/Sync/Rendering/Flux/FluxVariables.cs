@@ -70,7 +70,7 @@ internal static class FluxVariables
                 var displayed = problem.Kind == VariableProblemKind.DefaultUsed ? "its default" : "the expression";
                 var warning = $"cannot read the value of {DisplayText.Shorten(problem.Expression)}, so alert annotations show {displayed}";
                 findings.Add(
-                    new(FindingSeverity.Warning, fields[0].Location, fields[0].Field, warning, DocumentRules.UnresolvedVariable.Id)
+                    new(FindingSeverity.Warning, fields[0].Location, fields[0].Field, warning, ManifestRules.UnresolvedVariable.Id)
                     {
                         Cause = problem.Name,
                     }
@@ -80,7 +80,7 @@ internal static class FluxVariables
 
             foreach (var (field, location) in fields.DefaultIfEmpty(("", manifest.Location)))
             {
-                findings.Add(explanation.Severity, location, field, explanation.Message, DocumentRules.UnresolvedVariable);
+                findings.Add(explanation.Severity, location, field, explanation.Message, ManifestRules.UnresolvedVariable);
             }
         }
     }

@@ -33,13 +33,13 @@ internal static partial class DeliveryManifests
     {
         var document = YamlTrees.Parse(path, part);
         var error = document.Findings.ListFindings(null, 1).FirstOrDefault(finding => finding.Severity == FindingSeverity.Error);
-        var mayBeTemplateError = error?.Rule == DocumentRules.Template.Id || path.Contains("templates/", StringComparison.Ordinal);
+        var mayBeTemplateError = error?.Rule == ManifestRules.Template.Id || path.Contains("templates/", StringComparison.Ordinal);
         if (isTemplate && error is not null && mayBeTemplateError)
         {
             return TemplatedSources.FromHelm(path, part);
         }
 
-        var losesContent = !document.IsComplete || error?.Rule == DocumentRules.DuplicateKey.Id;
+        var losesContent = !document.IsComplete || error?.Rule == ManifestRules.DuplicateKey.Id;
         if (error is not null && losesContent && HasStrictKind())
         {
             throw new BuildException(error.Location, $"cannot parse the manifest: {error.Message}", error.Field);

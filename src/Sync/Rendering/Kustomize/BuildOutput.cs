@@ -34,7 +34,7 @@ internal static partial class BuildOutput
     {
         var manifests = new List<BuiltManifest>();
         var secretValues = new HashSet<string>(StringComparer.Ordinal);
-        foreach (var text in ReadDocuments(file))
+        foreach (var text in ReadManifests(file))
         {
             checkBudget();
             var isOwn = filter.ContainsOwnManifest(text);
@@ -134,7 +134,7 @@ internal static partial class BuildOutput
     /// <summary>
     /// Reads Kustomize's output one manifest at a time. The output can be large, and most of its manifests are not for this operator.
     /// </summary>
-    private static IEnumerable<string> ReadDocuments(string file)
+    private static IEnumerable<string> ReadManifests(string file)
     {
         var text = new StringBuilder();
         foreach (var line in File.ReadLines(file))

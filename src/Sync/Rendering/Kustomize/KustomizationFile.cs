@@ -160,7 +160,7 @@ internal static class KustomizationFile
     }
 
     private static bool IsSyntaxError(Finding finding) =>
-        finding.Severity == FindingSeverity.Error && finding.Rule != DocumentRules.ControlCharacter.Id;
+        finding.Severity == FindingSeverity.Error && finding.Rule != ManifestRules.ControlCharacter.Id;
 
     private static bool IsHeaderOrNull(YamlEntry entry) => entry.Key.Text is "apiVersion" or "kind" || entry.Value.Find() is null;
 }

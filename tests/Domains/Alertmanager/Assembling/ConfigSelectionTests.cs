@@ -1,5 +1,5 @@
 using System.Collections.Immutable;
-using GitOpsOperator.Reconcile.References;
+using GitOpsOperator.Monitoring.References;
 using GitOpsOperator.Specs;
 using static GitOpsOperator.Domains.Alertmanager.Tests.AlertmanagerScene;
 
@@ -36,16 +36,16 @@ public sealed class ConfigSelectionTests
     [InlineData("monitoring", false)]
     public async Task Cluster_config_is_selected_only_from_namespaces_that_the_repository_may_use(string allowed, bool isIn)
     {
-        var inCluster = Desired("", Config("pay", "team", "route: {receiver: web}\nreceivers: [{name: web}]")).Document.Configs;
+        var inCluster = Desired("", Config("pay", "team", "route: {receiver: web}\nreceivers: [{name: web}]")).Manifest.Configs;
         var desired = Desired("alertmanagerConfigSelector: {}\nalertmanagerConfigNamespaceSelector: {}");
-        desired = desired with { Document = desired.Document with { Policy = new() { Namespaces = [allowed] } } };
+        desired = desired with { Manifest = desired.Manifest with { Policy = new() { Namespaces = [allowed] } } };
 
         var rendered = await RenderAsync(desired, cluster: new InCluster([.. inCluster]));
 
         Assert.Equal(isIn, rendered.Files!.Text.Contains("pay/team/web", StringComparison.Ordinal));
     }
 
-    private sealed class InCluster(ImmutableArray<ClusterDocument> objects) : ISelectableObjects
+    private sealed class InCluster(ImmutableArray<ClusterManifest> objects) : ISelectableObjects
     {
         public bool WatchesObjects => true;
 

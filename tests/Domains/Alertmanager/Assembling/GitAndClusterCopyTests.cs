@@ -2,7 +2,7 @@ using System.Text;
 using GitOpsOperator.Domains.Alertmanager.Configuration;
 using GitOpsOperator.Domains.Alertmanager.Live;
 using GitOpsOperator.Domains.Alertmanager.Spec;
-using GitOpsOperator.Reconcile.References;
+using GitOpsOperator.Monitoring.References;
 using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Domains.Alertmanager.Tests.Assembling;
@@ -44,7 +44,7 @@ public sealed class GitAndClusterCopyTests
         var active = (await RenderAsync(before)).Files;
         var broken = Read(Broken[error]);
 
-        foreach (var document in (AlertmanagerDocument[])[(AlertmanagerDocument)broken.WithLastKnownGood(before), broken])
+        foreach (var document in (AlertmanagerManifest[])[(AlertmanagerManifest)broken.WithLastKnownGood(before), broken])
         {
             var rendered = await RenderAsync(document, active);
             AssertLoadedOnce("git", rendered);
@@ -73,22 +73,22 @@ public sealed class GitAndClusterCopyTests
 
     private static SourceFile File(string path, string text) => new(path, "", Encoding.UTF8.GetBytes(text));
 
-    private static AlertmanagerDocument Read(string inGit) =>
-        Assert.IsType<AlertmanagerDocument>(
+    private static AlertmanagerManifest Read(string inGit) =>
+        Assert.IsType<AlertmanagerManifest>(
             Assert.Single(
-                new DocumentReader([AlertmanagerKind.Instance, .. AlertmanagerConfigKind.All])
+                new ManifestReader([AlertmanagerKind.Instance, .. AlertmanagerConfigKind.All])
                     .Read([File("main.yaml", Main), File("shop.yaml", inGit)])
-                    .Documents
+                    .Manifests
             )
         );
 
-    private static Task<RenderedConfiguration> RenderAsync(AlertmanagerDocument document, ConfigurationFiles? active = null)
+    private static Task<RenderedConfiguration> RenderAsync(AlertmanagerManifest document, ConfigurationFiles? active = null)
     {
-        var objects = new DocumentReader([AlertmanagerConfigKind.InCluster]).Read([File("object.yaml", Manifest("cluster"))]).Resources;
+        var objects = new ManifestReader([AlertmanagerConfigKind.InCluster]).Read([File("object.yaml", Manifest("cluster"))]).Resources;
         return AlertmanagerScene.RenderAsync(
             AlertmanagerScene.Desired("") with
             {
-                Document = document,
+                Manifest = document,
             },
             live: new AlertmanagerLive { Cluster = document.Key, Confirmed = active },
             cluster: new Cluster(WatchesObjects: true, SelectableObjects.None with { Objects = objects })

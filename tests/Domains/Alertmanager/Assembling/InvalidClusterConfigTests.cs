@@ -4,8 +4,8 @@ using GitOpsOperator.Domains.Alertmanager.Live;
 using GitOpsOperator.Domains.Alertmanager.Rendering;
 using GitOpsOperator.Domains.Alertmanager.Spec;
 using GitOpsOperator.Domains.Alertmanager.Steps;
+using GitOpsOperator.Monitoring.References;
 using GitOpsOperator.Monitoring.Reporting;
-using GitOpsOperator.Reconcile.References;
 using GitOpsOperator.Specs;
 using static GitOpsOperator.Domains.Alertmanager.Tests.AlertmanagerScene;
 
@@ -76,7 +76,7 @@ public sealed class InvalidClusterConfigTests
     private static Task<RenderedConfiguration> RenderInClusterAsync(AlertmanagerDesired desired, string spec, ConfigurationFiles? confirmed)
     {
         var text = Encoding.UTF8.GetBytes(Config("monitoring", "team", spec));
-        var read = new DocumentReader([AlertmanagerConfigKind.InCluster]).Read([new("object.yaml", "", text)]);
+        var read = new ManifestReader([AlertmanagerConfigKind.InCluster]).Read([new("object.yaml", "", text)]);
         var stored = ConfirmedConfiguration.Read(new() { Data = ConfirmedConfiguration.CreateSecretData(confirmed, null) });
         return RenderAsync(
             desired,

@@ -5,6 +5,7 @@ using GitOpsOperator.Domains.Alertmanager.Live;
 using GitOpsOperator.Domains.Alertmanager.Planning;
 using GitOpsOperator.Domains.Alertmanager.Rendering;
 using GitOpsOperator.Domains.Alertmanager.Steps;
+using GitOpsOperator.Monitoring.References;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.References;
 using static GitOpsOperator.Domains.Alertmanager.Tests.AlertmanagerScene;
@@ -105,7 +106,7 @@ public sealed class MountedTemplateTests
         _steps.Clear();
         for (var turn = 0; turn < 100; turn++)
         {
-            live = live with { Rendered = await assembly.RenderAsync(desired.Document, live, TestContext.Current.CancellationToken) };
+            live = live with { Rendered = await assembly.RenderAsync(desired.Manifest, live, TestContext.Current.CancellationToken) };
             switch (AlertmanagerPlanner.Decide(desired, live).Decision)
             {
                 case Decision<ServerStep>.Act { Step: ServerStep.Reload reload } when _template is SyntaxError or UnknownFunction:

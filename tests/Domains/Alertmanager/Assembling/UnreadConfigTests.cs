@@ -62,8 +62,8 @@ public sealed class UnreadConfigTests
         var expected = await RenderAsync(Read(main, files), active);
         var damaged = Read(main, files, ("a.yaml", Damages[damage](files["a.yaml"])));
 
-        Assert.Equal(expected.Text, (await RenderAsync((AlertmanagerDocument)damaged.WithLastKnownGood(before), active)).Text);
-        foreach (var life in (AlertmanagerDocument[])[(AlertmanagerDocument)damaged.WithLastKnownGood(before), damaged])
+        Assert.Equal(expected.Text, (await RenderAsync((AlertmanagerManifest)damaged.WithLastKnownGood(before), active)).Text);
+        foreach (var life in (AlertmanagerManifest[])[(AlertmanagerManifest)damaged.WithLastKnownGood(before), damaged])
         {
             // The resource must be reported as outdated, so that users do not assume that the commit was fully applied.
             var errors = (await RenderConfigurationAsync(life, active)).Selection.Select(item => item.Skipped);
@@ -96,7 +96,7 @@ public sealed class UnreadConfigTests
 
         var truncated = Read(Main, new() { ["all.yaml"] = text[..text.IndexOf("spec:", StringComparison.Ordinal)] });
 
-        Assert.Equal(active.Text, (await RenderAsync((AlertmanagerDocument)truncated.WithLastKnownGood(before), active)).Text);
+        Assert.Equal(active.Text, (await RenderAsync((AlertmanagerManifest)truncated.WithLastKnownGood(before), active)).Text);
         Assert.Equal(active.Text, (await RenderAsync(truncated, active)).Text);
     }
 
@@ -105,14 +105,14 @@ public sealed class UnreadConfigTests
     /// </summary>
     private static IEnumerable<string> Lines(ConfigurationFiles files) => files.Text.Split('\n').Order(StringComparer.Ordinal);
 
-    private static AlertmanagerDocument Read(
+    private static AlertmanagerManifest Read(
         string main,
         Dictionary<string, string> files,
         params (string Path, byte[] Content)[] damaged
     ) =>
-        Assert.IsType<AlertmanagerDocument>(
+        Assert.IsType<AlertmanagerManifest>(
             Assert.Single(
-                new DocumentReader([AlertmanagerKind.Instance, .. AlertmanagerConfigKind.All])
+                new ManifestReader([AlertmanagerKind.Instance, .. AlertmanagerConfigKind.All])
                     .Read([
                         new("main.yaml", "blob", Encoding.UTF8.GetBytes(main)),
                         .. files
@@ -120,18 +120,18 @@ public sealed class UnreadConfigTests
                             .Select(file => new SourceFile(file.Key, "blob", Encoding.UTF8.GetBytes(file.Value))),
                         .. damaged.Select(file => new SourceFile(file.Path, "blob", file.Content)),
                     ])
-                    .Documents
+                    .Manifests
             )
         );
 
-    private static async Task<ConfigurationFiles> RenderAsync(AlertmanagerDocument document, ConfigurationFiles? active) =>
+    private static async Task<ConfigurationFiles> RenderAsync(AlertmanagerManifest document, ConfigurationFiles? active) =>
         Assert.IsType<ConfigurationFiles>((await RenderConfigurationAsync(document, active)).Files);
 
-    private static Task<RenderedConfiguration> RenderConfigurationAsync(AlertmanagerDocument document, ConfigurationFiles? active) =>
+    private static Task<RenderedConfiguration> RenderConfigurationAsync(AlertmanagerManifest document, ConfigurationFiles? active) =>
         AlertmanagerScene.RenderAsync(
             Desired("") with
             {
-                Document = document,
+                Manifest = document,
             },
             live: new AlertmanagerLive { Cluster = document.Key, Confirmed = active }
         );

@@ -1,7 +1,7 @@
 using GitOpsOperator.Domains.Alertmanager.Live;
 using GitOpsOperator.Domains.Alertmanager.Planning;
 using GitOpsOperator.Domains.Alertmanager.Spec;
-using GitOpsOperator.Reconcile.Checking;
+using GitOpsOperator.Monitoring.Checking;
 using GitOpsOperator.Specs;
 using GitOpsOperator.TestKit;
 using static GitOpsOperator.Domains.Alertmanager.Tests.AlertmanagerScene;
@@ -97,7 +97,7 @@ public sealed class AmtoolTests
         );
         var state = Read(text);
         Assert.Empty(state.Findings);
-        var document = Assert.IsType<AlertmanagerDocument>(Assert.Single(state.Documents));
+        var document = Assert.IsType<AlertmanagerManifest>(Assert.Single(state.Manifests));
         var rendered = await RenderAsync(
             new(document.Key, new("default"), "https://git.example/clusters.git", "c0ffee05", document, DriftMode.Correct),
             amtool: Folder

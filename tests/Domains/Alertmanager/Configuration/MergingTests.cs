@@ -3,6 +3,7 @@ using GitOpsOperator.Domains.Alertmanager.Assembling;
 using GitOpsOperator.Domains.Alertmanager.Checking;
 using GitOpsOperator.Domains.Alertmanager.Configuration;
 using GitOpsOperator.Domains.Alertmanager.Live;
+using GitOpsOperator.Monitoring.References;
 using GitOpsOperator.Reconcile.References;
 using GitOpsOperator.Reconcile.Writing;
 using Microsoft.Extensions.Time.Testing;
@@ -237,7 +238,7 @@ public sealed class MergingTests
         async Task<ConfigurationFiles> RenderAsync(AlertmanagerDesired target)
         {
             var live = new AlertmanagerLive { Cluster = target.Cluster, Confirmed = active };
-            var rendered = await assembly.RenderAsync(target.Document, live, TestContext.Current.CancellationToken);
+            var rendered = await assembly.RenderAsync(target.Manifest, live, TestContext.Current.CancellationToken);
             return Assert.IsType<ConfigurationFiles>(rendered.Files);
         }
     }
@@ -253,14 +254,14 @@ public sealed class MergingTests
         var assembly = new ConfigurationAssembly(amtool, objects, time);
         var desired = Desired(Everywhere, Config("pay", "a", Hook), Config("shop", "a", Spec));
         var live = new AlertmanagerLive { Cluster = desired.Cluster };
-        var before = await assembly.RenderAsync(desired.Document, live, TestContext.Current.CancellationToken);
+        var before = await assembly.RenderAsync(desired.Manifest, live, TestContext.Current.CancellationToken);
 
         objects.Response = response;
         foreach (var days in new[] { 0, 1, 1 })
         {
             time.Advance(TimeSpan.FromDays(days));
             var rendered = await assembly.RenderAsync(
-                desired.Document,
+                desired.Manifest,
                 live with
                 {
                     Confirmed = before.Files,
@@ -278,10 +279,10 @@ public sealed class MergingTests
         }
 
         // A resource that was never active is skipped. An unreadable base Secret is not treated as a missing Secret.
-        var first = await assembly.RenderAsync(desired.Document, live, TestContext.Current.CancellationToken);
+        var first = await assembly.RenderAsync(desired.Manifest, live, TestContext.Current.CancellationToken);
         Assert.Contains($"pay/a is skipped: {CannotRead("pay/hook")}", Assert.Single(first.Notes), StringComparison.Ordinal);
         objects.IsBaseRefused = true;
-        var refused = await assembly.RenderAsync(desired.Document, live, TestContext.Current.CancellationToken);
+        var refused = await assembly.RenderAsync(desired.Manifest, live, TestContext.Current.CancellationToken);
         Assert.StartsWith(CannotRead("monitoring/alertmanager-main"), refused.Refusal, StringComparison.Ordinal);
 
         string CannotRead(string secret) =>
@@ -435,7 +436,7 @@ public sealed class MergingTests
     {
         using var amtool = new AmtoolCheck("/there/is/none");
         return await new ConfigurationAssembly(amtool, new Objects { Authorities = authorities }, new FakeTimeProvider()).RenderAsync(
-            desired.Document,
+            desired.Manifest,
             new() { Cluster = desired.Cluster, Confirmed = active },
             TestContext.Current.CancellationToken
         );

@@ -31,7 +31,7 @@ internal sealed class AlertmanagerSubject : ServerSubject
     {
         var state = AlertmanagerScene.Read(manifest.ToJsonString());
         return
-            state.Documents is [AlertmanagerDocument document] && !state.Findings.Any(finding => finding.Severity == FindingSeverity.Error)
+            state.Manifests is [AlertmanagerManifest document] && !state.Findings.Any(finding => finding.Severity == FindingSeverity.Error)
             ? new AlertmanagerDesired(document.Key, new OwnerId("default"), "https://git.example", "c0ffee05", document, DriftMode.Correct)
             : null;
     }

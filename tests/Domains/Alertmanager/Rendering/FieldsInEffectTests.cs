@@ -8,6 +8,7 @@ using GitOpsOperator.Domains.Alertmanager.Live;
 using GitOpsOperator.Domains.Alertmanager.Rendering;
 using GitOpsOperator.Domains.Alertmanager.Spec;
 using GitOpsOperator.Drift.Owners;
+using GitOpsOperator.Monitoring.References;
 using GitOpsOperator.Reconcile.References;
 using GitOpsOperator.Specs;
 using GitOpsOperator.Specs.Tests;
@@ -107,7 +108,7 @@ public sealed class FieldsInEffectTests
 
         // A PVC template with only one field is incomplete. It causes a warning, but is still rendered.
         var findings = state.Findings.RemoveAll(finding =>
-            finding.Rule == DocumentRules.PrivilegeNotAllowed.Id
+            finding.Rule == ManifestRules.PrivilegeNotAllowed.Id
             || (finding.Severity == FindingSeverity.Warning && finding.Field.StartsWith("spec.storage.", StringComparison.Ordinal))
         );
         if (!findings.IsEmpty)
@@ -116,7 +117,7 @@ public sealed class FieldsInEffectTests
             return null;
         }
 
-        var document = Assert.IsType<AlertmanagerDocument>(Assert.Single(state.Documents));
+        var document = Assert.IsType<AlertmanagerManifest>(Assert.Single(state.Manifests));
         var desired = new AlertmanagerDesired(document.Key, new("default"), "https://git.example", "c0ffee05", document, DriftMode.Correct);
         using var amtool = new AmtoolCheck("/there/is/none");
         var rendered = await new ConfigurationAssembly(amtool, new Everything(), TimeProvider.System).RenderAsync(

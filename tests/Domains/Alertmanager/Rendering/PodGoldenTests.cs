@@ -62,7 +62,7 @@ public sealed class PodGoldenTests
     {
         var state = AlertmanagerScene.Read(Golden.ReadManifest(name));
         Assert.DoesNotContain(state.Findings, finding => finding.Severity == FindingSeverity.Error);
-        var document = Assert.IsType<AlertmanagerDocument>(Assert.Single(state.Documents));
+        var document = Assert.IsType<AlertmanagerManifest>(Assert.Single(state.Manifests));
         return new(document.Key, new OwnerId("default"), "https://git.example/clusters.git", "c0ffee05", document, DriftMode.Correct);
     }
 }

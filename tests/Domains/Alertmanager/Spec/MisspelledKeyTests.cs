@@ -1,8 +1,8 @@
 using System.Text;
 using System.Text.Json;
 using GitOpsOperator.Domains.Alertmanager.Spec;
+using GitOpsOperator.Monitoring.References;
 using GitOpsOperator.Monitoring.Upstream;
-using GitOpsOperator.Reconcile.References;
 using GitOpsOperator.Specs;
 using static GitOpsOperator.Domains.Alertmanager.Tests.AlertmanagerScene;
 
@@ -50,16 +50,16 @@ public sealed class MisspelledKeyTests
     {
         var text = Config("shop", "team", $"route: {{receiver: a, {fields}}}\nreceivers: [{{name: a}}]");
 
-        var state = new DocumentReader([AlertmanagerConfigKind.InCluster]).Read([new("a.yaml", "", Encoding.UTF8.GetBytes(text))]);
+        var state = new ManifestReader([AlertmanagerConfigKind.InCluster]).Read([new("a.yaml", "", Encoding.UTF8.GetBytes(text))]);
 
         Assert.Equal(validCount, state.Resources.Length);
     }
 
-    private static FollowedDocument? Store(string spec)
+    private static StoredManifest? Store(string spec)
     {
         var desired = Desired(spec);
-        return JsonSerializer.Deserialize<FollowedDocument>(
-            FollowedDocument.Create(desired.Kind, desired.Source, desired.Spec, desired.Commit).Write()
+        return JsonSerializer.Deserialize<StoredManifest>(
+            StoredManifest.Create(desired.Kind, desired.Source, desired.Spec, desired.Commit).Write()
         );
     }
 }

@@ -138,7 +138,7 @@ public sealed class PredictableFailureTests
             """;
 
         var findings = BaseSecretValidator.Check(
-            [.. Read(Server).Documents.Cast<AlertmanagerDocument>()],
+            [.. Read(Server).Manifests.Cast<AlertmanagerManifest>()],
             [new("secret.yaml", "blob", Encoding.UTF8.GetBytes(Secret))]
         );
 

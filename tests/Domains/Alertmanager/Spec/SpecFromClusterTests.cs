@@ -22,17 +22,17 @@ public sealed class SpecFromClusterTests
     [InlineData("""{"replicas": "many"}""", "spec.replicas")]
     public void Validation_and_policy_apply_to_the_spec_of_the_object(string json, string? rejectedField)
     {
-        var policy = new DocumentPolicy
+        var policy = new ManifestPolicy
         {
             Images = ["mirror.example"],
             ServiceAccounts = ["am"],
             Privileges = [],
         };
-        var state = new DocumentReader([AlertmanagerKind.Instance], policy: policy).Read([
+        var state = new ManifestReader([AlertmanagerKind.Instance], policy: policy).Read([
             new("a.yaml", "", Encoding.UTF8.GetBytes(Manifest)),
         ]);
 
-        var spec = ObjectSpec.Read(AlertmanagerKind.Instance, Assert.Single(state.Documents), json);
+        var spec = ObjectSpec.Read(AlertmanagerKind.Instance, Assert.Single(state.Manifests), json);
 
         Assert.Equal(rejectedField, spec.Findings.FirstOrDefault(finding => finding.Severity == FindingSeverity.Error)?.Field);
         Assert.Equal(rejectedField is null, spec.Manifest is { AwaitsSpec: false });
@@ -43,7 +43,7 @@ public sealed class SpecFromClusterTests
     [InlineData("spec: {paused: true}", "{}", true)]
     public void Only_Git_pauses_the_server(string spec, string json, bool isPaused)
     {
-        var manifest = Assert.Single(AlertmanagerScene.Read(Manifest + spec).Documents);
+        var manifest = Assert.Single(AlertmanagerScene.Read(Manifest + spec).Manifests);
 
         Assert.Equal(isPaused, ObjectSpec.Read(AlertmanagerKind.Instance, manifest, json).Manifest!.IsSuspended);
     }
@@ -53,7 +53,7 @@ public sealed class SpecFromClusterTests
     {
         var state = AlertmanagerScene.Read(Manifest + "spec: {replicas: 3}");
 
-        Assert.Empty(state.Documents);
+        Assert.Empty(state.Manifests);
         Assert.Equal("spec.replicas", Assert.Single(state.Findings).Field);
     }
 
@@ -62,6 +62,6 @@ public sealed class SpecFromClusterTests
     {
         var after = AlertmanagerScene.Read($"{Manifest}---\n{AlertmanagerScene.Config("shop", "team", "receivers: [{name: a}]")}");
 
-        Assert.True(after.Documents[0].DiffersFrom(AlertmanagerScene.Read(Manifest).Documents[0]));
+        Assert.True(after.Manifests[0].DiffersFrom(AlertmanagerScene.Read(Manifest).Manifests[0]));
     }
 }

@@ -38,7 +38,7 @@ public sealed class StartsForRealTests
         """;
 
     public static IEnumerable<TheoryDataRow<string, int>> Generated =>
-        RunnableDocuments.ListCases(15, Binaries.Newest, Binaries.Old).LongUnless(row => row.Data is (Binaries.Newest, 0));
+        RunnableManifests.ListCases(15, Binaries.Newest, Binaries.Old).LongUnless(row => row.Data is (Binaries.Newest, 0));
 
     [Theory]
     [MemberData(nameof(Generated))]
@@ -57,15 +57,15 @@ public sealed class StartsForRealTests
               alertmanagerConfigNamespaceSelector: {}
               alertmanagerConfiguration: null
             """;
-        var generator = new DocumentGenerator(
+        var generator = new ManifestGenerator(
             [AlertmanagerKind.Instance, .. AlertmanagerConfigKind.All],
-            DocumentFields.FromTable(AlertmanagerFieldTable.Table, "AlertmanagerSpec"),
+            ManifestFields.FromTable(AlertmanagerFieldTable.Table, "AlertmanagerSpec"),
             usual
         )
         {
             Company = Config("monitoring", "team", Team),
         };
-        var document = await RunnableDocuments.CreateAsync(
+        var document = await RunnableManifests.CreateAsync(
             generator,
             usual,
             number,
@@ -76,10 +76,10 @@ public sealed class StartsForRealTests
 
         await StartAsync(CreateDesired(document), version);
 
-        static AlertmanagerDesired CreateDesired(AcceptedDocument accepted) =>
+        static AlertmanagerDesired CreateDesired(AcceptedManifest accepted) =>
             Desired("") with
             {
-                Document = (AlertmanagerDocument)accepted.Cluster,
+                Manifest = (AlertmanagerManifest)accepted.Cluster,
             };
     }
 

@@ -127,7 +127,7 @@ public sealed class DriftWorld : IAsyncDisposable
     {
         var desired = World.Desired(1);
         _control!.SetDesired(
-            new EtcdClusterDocument(
+            new EtcdClusterManifest(
                 OneMemberWorld.Cluster,
                 new(desired.Source.Path, 1, 1),
                 $"blob-{mode}",
@@ -138,7 +138,7 @@ public sealed class DriftWorld : IAsyncDisposable
                     Mode = mode,
                 }
             ),
-            new DocumentSource(desired.Repository, $"commit-{mode}")
+            new ManifestRevision(desired.Repository, $"commit-{mode}")
         );
     }
 

@@ -87,7 +87,7 @@ public sealed class EtcdExecutorProcessTests
 
         Task LookAsync(bool suspend) =>
             domain.FindDriftsAsync(
-                new EtcdClusterDocument(
+                new EtcdClusterManifest(
                     OneMemberWorld.Cluster,
                     new("orders.yaml", 1, 1),
                     "blob",

@@ -101,7 +101,7 @@ public sealed class MainPathProcessTests
 
     private static void Desire(IClusterControl control, EtcdDesired desired) =>
         control.SetDesired(
-            new EtcdClusterDocument(
+            new EtcdClusterManifest(
                 desired.Cluster,
                 new(desired.Source.Path, desired.Source.Line, 1),
                 desired.Source.BlobId,
@@ -109,7 +109,7 @@ public sealed class MainPathProcessTests
                 ImmutableSortedDictionary<string, string>.Empty,
                 desired.Spec
             ),
-            new DocumentSource(desired.Repository, desired.Commit)
+            new ManifestRevision(desired.Repository, desired.Commit)
         );
 
     private static bool HasFailed(ClusterReport report) => report.Blocker?.Kind == ReconcileBlockers.PassFailed;

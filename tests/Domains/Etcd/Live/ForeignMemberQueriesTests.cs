@@ -16,7 +16,7 @@ public sealed class ForeignMemberQueriesTests : IDisposable
     private const string ShopMember = "http://shop-0.shop:2379";
     private const string Victim = "http://payments-0.payments.team-b.svc:2379";
 
-    private static readonly DocumentPolicy Open = DocumentPolicy.Everything;
+    private static readonly ManifestPolicy Open = ManifestPolicy.Everything;
 
     private readonly List<string> _called = [];
     private readonly Dictionary<ulong, string> _addresses = [];
@@ -103,7 +103,7 @@ public sealed class ForeignMemberQueriesTests : IDisposable
     [InlineData("shop*", true, true)]
     public async Task Unmerged_change_calls_only_explicitly_allowed_endpoints(string? allowed, bool isMerged, bool isCalled)
     {
-        var policy = new DocumentPolicy { ImportFrom = allowed is null ? null : [allowed] };
+        var policy = new ManifestPolicy { ImportFrom = allowed is null ? null : [allowed] };
 
         var import = await QueryAsync(record: null, new(new(Shop, null), url => policy.AllowsImport(url, isMerged)));
 
@@ -143,7 +143,7 @@ public sealed class ForeignMemberQueriesTests : IDisposable
 
     public void Dispose() => _endpoints.Dispose();
 
-    private static RequestedImport CreateRequest(string endpoint, DocumentPolicy policy) =>
+    private static RequestedImport CreateRequest(string endpoint, ManifestPolicy policy) =>
         new(new(endpoint, null), url => policy.AllowsImport(url, isMerged: true));
 
     private async Task<ImportLive?> QueryAsync(EtcdRecord? record, RequestedImport? request, MembershipLive? own = null)

@@ -14,7 +14,7 @@ namespace GitOpsOperator.Domains.Etcd.Tests.Planning;
 /// </summary>
 public sealed class EtcdPolicyTests
 {
-    private static readonly DocumentPolicy Narrow = new()
+    private static readonly ManifestPolicy Narrow = new()
     {
         Images = ["registry.example.com"],
         OpenServices = [],
@@ -116,7 +116,7 @@ public sealed class EtcdPolicyTests
         var restore = new EtcdStep.RestoreMember(1, VoterRole: true);
 
         Assert.Equal(rule, new EtcdPolicy(Narrow, LoadDesired(lost), lost).FindViolation(restore)?.Rule);
-        Assert.Null(new EtcdPolicy(DocumentPolicy.Everything, LoadDesired(lost), lost).FindViolation(restore));
+        Assert.Null(new EtcdPolicy(ManifestPolicy.Everything, LoadDesired(lost), lost).FindViolation(restore));
         Assert.Equal(live.Shared, Run(live with { Shared = live.Shared with { ClientServiceHash = null } }).Live.Shared);
     }
 
@@ -149,7 +149,7 @@ public sealed class EtcdPolicyTests
         var delete = new EtcdStep.DeleteClaim(0, live.Members[0].Claim!.Uid);
 
         Assert.Equal("deletion-not-allowed", new EtcdPolicy(Narrow, dead, live).FindViolation(delete)?.Rule);
-        Assert.Null(new EtcdPolicy(DocumentPolicy.Everything, dead, live).FindViolation(delete));
+        Assert.Null(new EtcdPolicy(ManifestPolicy.Everything, dead, live).FindViolation(delete));
 
         // Deleting the volume of a replaced member does not count as deleting the cluster's data.
         Assert.Null(new EtcdPolicy(Narrow, LoadDesired(live), live).FindViolation(delete));

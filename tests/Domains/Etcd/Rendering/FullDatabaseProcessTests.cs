@@ -19,7 +19,7 @@ public sealed class FullDatabaseProcessTests
     [Fact]
     public async Task Cluster_from_init_reaches_NOSPACE_within_its_volume_and_memory_limit()
     {
-        var spec = Documents.ParseSpec(await File.ReadAllTextAsync(Path.Combine(Checkout.Example, "clusters", "orders.yaml"), Token));
+        var spec = SpecManifests.ParseSpec(await File.ReadAllTextAsync(Path.Combine(Checkout.Example, "clusters", "orders.yaml"), Token));
         var quota = EtcdVolumeSizing.GetQuota(spec, isFitted: true);
         await using var etcd = new EtcdProcess(Binaries.Etcd(Binaries.Newer), "m0");
         etcd.Start("new", $"m0={etcd.PeerUrl}", $"--quota-backend-bytes={quota}", "--snapshot-count=10000");

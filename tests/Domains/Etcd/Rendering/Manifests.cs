@@ -9,9 +9,9 @@ namespace GitOpsOperator.Domains.Etcd.Tests.Rendering;
 internal static class Manifests
 {
     public static EtcdDesired Desired(string fields, string volume = "8Gi") =>
-        Scene.Desired(3).Changed(_ => Documents.ParseSpec(Text(fields, volume)));
+        Scene.Desired(3).Changed(_ => SpecManifests.ParseSpec(Text(fields, volume)));
 
-    public static IEnumerable<Finding> Findings(string fields, string volume = "8Gi") => Documents.Read(Text(fields, volume)).Findings;
+    public static IEnumerable<Finding> Findings(string fields, string volume = "8Gi") => SpecManifests.Read(Text(fields, volume)).Findings;
 
     private static string Text(string fields, string volume) =>
         "{apiVersion: gitops-operator.dev/v1alpha1, kind: EtcdCluster, metadata: {name: orders}, "

@@ -74,8 +74,8 @@ public sealed class PlacementTests
         var text =
             $"{{apiVersion: {apiVersion}, kind: EtcdCluster, metadata: {{name: orders}}, "
             + $"spec: {{size: 3, version: v3.5.33, {specified}}}}}";
-        var state = new DocumentReader(new EtcdModule().ForeignKinds).Read([Documents.File("input.yaml", text)]);
-        var desired = Scene.Desired(3).Changed(_ => Assert.IsType<EtcdClusterDocument>(Assert.Single(state.Documents)).Spec);
+        var state = new ManifestReader(new EtcdModule().ForeignKinds).Read([SpecManifests.File("input.yaml", text)]);
+        var desired = Scene.Desired(3).Changed(_ => Assert.IsType<EtcdClusterManifest>(Assert.Single(state.Manifests)).Spec);
 
         AssertSchedulable(desired, Member(desired), omitted: null);
         AssertSchedulable(desired, Member(Released(desired)), ObjectLabels.Cluster);

@@ -104,7 +104,7 @@ public sealed class PodTemplateTests
         Assert.Contains("--command-timeout=8m", pod.InitContainers.Single(container => container.Name == "save").Command);
         Assert.Equal(
             isWarnedOf,
-            Documents
+            SpecManifests
                 .Read(Document(image, version))
                 .Findings.Any(finding => finding.Message.Contains("not include etcdutl", StringComparison.Ordinal))
         );
@@ -148,7 +148,7 @@ public sealed class PodTemplateTests
     public void Overriding_a_field_that_the_operator_requires_is_rejected(string template, string field, string reason)
     {
         var finding = Assert.Single(
-            Documents.Read(Document($"podTemplate: {{spec: {{{template}}}}}")).Findings,
+            SpecManifests.Read(Document($"podTemplate: {{spec: {{{template}}}}}")).Findings,
             finding => finding.Severity == FindingSeverity.Error
         );
 
@@ -201,7 +201,7 @@ public sealed class PodTemplateTests
 
     private static EtcdDesired Desired(string field, string version = "3.5.16")
     {
-        var spec = Documents.ParseSpec(Document(field, version));
+        var spec = SpecManifests.ParseSpec(Document(field, version));
         return new(new("etcd", "default", "orders"), new OwnerId("default"), "url", new("commit", "orders.yaml", 1, "blob", spec), "new");
     }
 

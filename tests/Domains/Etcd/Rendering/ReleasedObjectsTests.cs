@@ -307,7 +307,7 @@ public sealed class ReleasedObjectsTests
     }
 
     private static PruneProtector Protector(HandEdits api) =>
-        new(api.Objects, api.View, Owner, OpenAdmission.Instance, TimeProvider.System, NullLogger.Instance);
+        new(api.Objects, api.View, Owner, UnrestrictedChangeControl.Instance, TimeProvider.System, NullLogger.Instance);
 
     private static T Unprotected<T>(T item)
         where T : IKubernetesObject<V1ObjectMeta>

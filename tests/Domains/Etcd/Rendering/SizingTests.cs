@@ -96,7 +96,7 @@ public sealed class SizingTests
 
     [Fact]
     public void Manifest_from_init_has_no_warnings() =>
-        Assert.Empty(Documents.Read(File.ReadAllText(Path.Combine(Checkout.Example, "clusters", "orders.yaml"))).Findings);
+        Assert.Empty(SpecManifests.Read(File.ReadAllText(Path.Combine(Checkout.Example, "clusters", "orders.yaml"))).Findings);
 
     /// <summary>
     /// The limits are measurements, so this test does not depend on the operator's formulas. A new ext4 volume of 1Gi has 973 MiB free, and
@@ -106,7 +106,7 @@ public sealed class SizingTests
     public void Member_from_init_reaches_its_quota_before_its_disk_or_memory_is_full()
     {
         const string Flag = "--quota-backend-bytes=";
-        var spec = Documents.ParseSpec(File.ReadAllText(Path.Combine(Checkout.Example, "clusters", "orders.yaml")));
+        var spec = SpecManifests.ParseSpec(File.ReadAllText(Path.Combine(Checkout.Example, "clusters", "orders.yaml")));
         var desired = Scene.Desired(3).Changed(_ => spec);
 
         var set = EtcdRendering.RenderStatefulSet(desired.GetEffectiveTarget(Bootstrap(desired)), 0, voter: true).Spec;

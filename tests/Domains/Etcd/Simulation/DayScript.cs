@@ -112,7 +112,7 @@ internal sealed record DayScript(IReadOnlyList<string> Lines)
                 Commit(Document(rest));
                 break;
             case "document":
-                Commit(DocumentText.Parse(rest).AsObject().ToYaml());
+                Commit(ManifestText.Parse(rest).AsObject().ToYaml());
                 break;
             case "revert":
                 texts.Pop();
@@ -126,7 +126,7 @@ internal sealed record DayScript(IReadOnlyList<string> Lines)
                 Assert.NotNull(day.ValidationError);
                 break;
             case "tombstone":
-                Commit(Annotated(texts.Peek(), ClusterDocument.TombstoneAnnotation, day.Report!.Uid!));
+                Commit(Annotated(texts.Peek(), ClusterManifest.TombstoneAnnotation, day.Report!.Uid!));
                 break;
             case "follow":
                 Follow(day.Report?.Blocker?.Fixes.FirstOrDefault());
@@ -254,10 +254,10 @@ internal sealed record DayScript(IReadOnlyList<string> Lines)
             switch (repair)
             {
                 case BlockerFix.Approve approve:
-                    Commit(Annotated(texts.Peek(), ClusterDocument.ApprovalAnnotation, approve.Digest));
+                    Commit(Annotated(texts.Peek(), ClusterManifest.ApprovalAnnotation, approve.Digest));
                     break;
                 case BlockerFix.DeleteCluster deletion:
-                    Commit(Annotated(texts.Peek(), ClusterDocument.TombstoneAnnotation, deletion.Uid));
+                    Commit(Annotated(texts.Peek(), ClusterManifest.TombstoneAnnotation, deletion.Uid));
                     break;
                 case BlockerFix.DeletePod pod:
                     day.Happen(pod.Text, () => day.Kubernetes.Delete(Kinds.Pod, pod.Name, isForced: pod.IsForced));
@@ -288,11 +288,11 @@ internal sealed record DayScript(IReadOnlyList<string> Lines)
     /// Parses fields as YAML or JSON. Generated manifests use JSON, because they can contain characters that require JSON escapes.
     /// </summary>
     public static JsonObject ParseFields(string text) =>
-        (text.StartsWith("{\"", StringComparison.Ordinal) ? JsonNode.Parse(text)! : DocumentText.Parse(text)).AsObject();
+        (text.StartsWith("{\"", StringComparison.Ordinal) ? JsonNode.Parse(text)! : ManifestText.Parse(text)).AsObject();
 
     private static string Document(string fields)
     {
-        var root = DocumentText.Parse(Usual).AsObject();
+        var root = ManifestText.Parse(Usual).AsObject();
         foreach (var (name, value) in ParseFields(fields))
         {
             root["spec"]![name] = value?.DeepClone();
@@ -303,7 +303,7 @@ internal sealed record DayScript(IReadOnlyList<string> Lines)
 
     private static string Annotated(string text, string annotation, string value)
     {
-        var root = DocumentText.Parse(text).AsObject();
+        var root = ManifestText.Parse(text).AsObject();
         var annotations = root["metadata"]!["annotations"] as JsonObject ?? [];
         annotations[annotation] = value;
         root["metadata"]!["annotations"] = annotations.DeepClone();

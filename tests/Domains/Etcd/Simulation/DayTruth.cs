@@ -31,7 +31,7 @@ internal static class DayTruth
             return $"it is to be as its document says, and is {DescribeReport(report)}";
         }
 
-        if (report.Phase == ClusterPhase.Blocked && report.Blocker?.Kind != ReconcileBlockers.DocumentUnusable)
+        if (report.Phase == ClusterPhase.Blocked && report.Blocker?.Kind != ReconcileBlockers.ManifestUnusable)
         {
             return $"only its newest document is to keep it from having converged, and it is {DescribeReport(report)}";
         }
@@ -48,9 +48,9 @@ internal static class DayTruth
     /// <summary>
     /// Returns the expected phase. A cluster is blocked while its newest manifest is invalid, even if it matches the previous manifest.
     /// </summary>
-    private static ClusterPhase GetPhase(SimulatedDay day, EtcdClusterDocument document)
+    private static ClusterPhase GetPhase(SimulatedDay day, EtcdClusterManifest manifest)
     {
-        if (document.Spec.Suspend)
+        if (manifest.Spec.Suspend)
         {
             return ClusterPhase.Suspended;
         }
@@ -62,19 +62,19 @@ internal static class DayTruth
         $"{report.Phase}: {(report.Activity.Length > 0 ? report.Activity : report.Summary)}"
         + $"{(report.Remedy is { } remedy ? $". {remedy}" : "")}";
 
-    private static string? Deleted(SimulatedDay day, EtcdClusterDocument document)
+    private static string? Deleted(SimulatedDay day, EtcdClusterManifest manifest)
     {
         if (day.Kubernetes.Pods.Any())
         {
             return "it is deleted, and pods of it are left";
         }
 
-        if (document.DeletesVolumes && day.Kubernetes.FindData(0) is not null)
+        if (manifest.DeletesVolumes && day.Kubernetes.FindData(0) is not null)
         {
             return "its volumes were to be deleted";
         }
 
-        return !document.DeletesVolumes ? Kept(day) : null;
+        return !manifest.DeletesVolumes ? Kept(day) : null;
     }
 
     private static string? Asleep(SimulatedDay day) => day.Kubernetes.Pods.Any() ? "it sleeps, and pods of it are left" : Kept(day);

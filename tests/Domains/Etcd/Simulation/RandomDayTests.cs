@@ -17,7 +17,7 @@ public sealed class RandomDayTests(ITestOutputHelper output)
     public void Random_commits_can_always_be_reverted()
     {
         var first = TestSeed.Choose();
-        var documents = EtcdDocuments.Generator();
+        var documents = EtcdManifests.Generator();
         var broken = new Dictionary<string, string>(StringComparer.Ordinal);
         for (var seed = first; seed < first + Runs && broken.Count < MaxDisplayed; seed++)
         {

@@ -49,7 +49,7 @@ internal static class RandomDays
     private static readonly string[] Kept = ["version", "storage", "restore", "importFrom", "tls", "auth"];
 
 #pragma warning disable CA5394 // The scenario must be reproducible from its seed and is not security-sensitive.
-    public static DayScript Create(int seed, DocumentGenerator documents)
+    public static DayScript Create(int seed, ManifestGenerator documents)
     {
         var random = new Random(seed);
         var first = Pick(Usual, random);
@@ -159,7 +159,7 @@ internal static class RandomDays
             _ => [],
         };
 
-    private static string Generated(AcceptedDocument document)
+    private static string Generated(AcceptedManifest document)
     {
         var spec = document.Root!["spec"]!.DeepClone().AsObject();
         foreach (var name in Kept)

@@ -101,7 +101,7 @@ internal sealed partial class SimulatedDay
     private void PlanCommit()
     {
         _plans.Clear();
-        if (ValidationError is null && _read.Documents.Length == 1)
+        if (ValidationError is null && _read.Manifests.Length == 1)
         {
             NotePlan();
         }

@@ -29,7 +29,7 @@ internal sealed partial class SimulatedDay : SimulatedWorld
     /// <summary>The maximum interval between two observations of an idle cluster.</summary>
     private static readonly TimeSpan Quiet = TimeSpan.FromSeconds(35);
 
-    private readonly DocumentReader _reader = new([new EtcdClusterKind()]);
+    private readonly ManifestReader _reader = new([new EtcdClusterKind()]);
     private readonly bool _secrets;
     private readonly string? _image;
     private readonly WindowInvariant _windowInvariant;
@@ -61,7 +61,7 @@ internal sealed partial class SimulatedDay : SimulatedWorld
     }
 
     /// <summary>The last valid manifest that was committed, or null if no valid manifest has been committed.</summary>
-    public EtcdClusterDocument? Document { get; private set; }
+    public EtcdClusterManifest? Document { get; private set; }
 
     public ClusterReport? Report => _process.Control.Report;
 
@@ -91,7 +91,7 @@ internal sealed partial class SimulatedDay : SimulatedWorld
         _text = text;
         _commit = string.Create(CultureInfo.InvariantCulture, $"commit-{++_count}");
         _read = _reader.Read([new SourceFile(Path, BlobId(text), Encoding.UTF8.GetBytes(text))]);
-        if (_read.Documents is [EtcdClusterDocument document])
+        if (_read.Manifests is [EtcdClusterManifest document])
         {
             _windowInvariant.NoteCommit();
             Document = document;
@@ -255,20 +255,20 @@ internal sealed partial class SimulatedDay : SimulatedWorld
             return;
         }
 
-        if (_read.Documents is [var document])
+        if (_read.Manifests is [var document])
         {
             _process.Control.SetDesired(document, Source());
         }
         else
         {
-            var blocker = new Blocker(ReconcileBlockers.DocumentUnusable, $"{ValidationError}", "Correct it");
+            var blocker = new Blocker(ReconcileBlockers.ManifestUnusable, $"{ValidationError}", "Correct it");
             _process.Control.KeepAccepted(Source() with { HoldReason = blocker });
         }
 
         Pump();
     }
 
-    private DocumentSource Source() => new(Repository, _commit) { RecordedStatus = _known };
+    private ManifestRevision Source() => new(Repository, _commit) { RecordedStatus = _known };
 
     private SimulatedProcess Begin() =>
         new(

@@ -36,7 +36,7 @@ internal sealed class SimulatedProcess : IDisposable
         Func<string, IReadOnlySet<ulong>?> activePeers,
         TimeProvider time,
         string name,
-        IAdmission admission,
+        IChangeControl admission,
         bool secrets,
         string? image
     )
@@ -56,7 +56,7 @@ internal sealed class SimulatedProcess : IDisposable
             NullLoggerFactory.Instance
         )
         {
-            Admission = admission,
+            ChangeControl = admission,
         };
         Domain = new(
             services,

@@ -6,7 +6,7 @@ using GitOpsOperator.Specs;
 namespace GitOpsOperator.Domains.Etcd.Tests.Simulation;
 
 /// <summary>Simulates how the operator's admission stage enforces the maintenance window for one cluster.</summary>
-internal sealed class SimulatedWindow : IAdmission
+internal sealed class SimulatedWindow : IChangeControl
 {
     private static readonly BlockerRule Closed = new("maintenance-window");
 
@@ -25,7 +25,7 @@ internal sealed class SimulatedWindow : IAdmission
     /// <summary>Clears the in-memory state about changes in progress, as an operator restart does.</summary>
     public void Forget() => _isChanging = false;
 
-    public Denied? Admit(StepRequest step)
+    public Denied? FindDenial(StepRequest step)
     {
         if (!step.Disruptive || step.Urgent)
         {

@@ -23,7 +23,7 @@ internal static partial class EtcdClusterReference
 {
     private const string Base = "{size: 3, version: 3.5.33, storage: {size: 1Gi}}";
 
-    /// <summary>Changed values for fields that <see cref="EtcdDocumentWithEverything"/> omits or leaves at the base value.</summary>
+    /// <summary>Changed values for fields that <see cref="EtcdManifestWithEverything"/> omits or leaves at the base value.</summary>
     private static readonly Dictionary<string, JsonNode> Others = new(StringComparer.Ordinal)
     {
         ["version"] = "3.5.30",
@@ -50,7 +50,7 @@ internal static partial class EtcdClusterReference
             "openAPIV3Schema"
         ]!["properties"]!["spec"]!["properties"]!;
 
-    private static readonly JsonNode Everything = Yaml(EtcdDocumentWithEverything.Text)["spec"]!;
+    private static readonly JsonNode Everything = Yaml(EtcdManifestWithEverything.Text)["spec"]!;
 
     private const string BaseWithTls = "{size: 3, version: 3.5.33, storage: {size: 1Gi}, tls: {}}";
 
@@ -135,7 +135,7 @@ internal static partial class EtcdClusterReference
 
             """
         );
-        foreach (var rule in DocumentRules.All.Concat(EtcdValidationRules.All).OrderBy(rule => rule.Id, StringComparer.Ordinal))
+        foreach (var rule in ManifestRules.All.Concat(EtcdValidationRules.All).OrderBy(rule => rule.Id, StringComparer.Ordinal))
         {
             text.Append($"| `{rule.Id}` | {rule.Meaning} |\n");
         }
@@ -291,11 +291,11 @@ internal static partial class EtcdClusterReference
         var desired = Scene.Desired(3);
         return desired with
         {
-            Source = desired.Source with { BlobId = spec.ToJsonString(), Spec = Documents.ParseSpec(document.ToJsonString()) },
+            Source = desired.Source with { BlobId = spec.ToJsonString(), Spec = SpecManifests.ParseSpec(document.ToJsonString()) },
         };
     }
 
-    private static JsonNode Yaml(string text) => DocumentText.Parse(text);
+    private static JsonNode Yaml(string text) => ManifestText.Parse(text);
 
     [GeneratedRegex(@"Default: (.+)\.$")]
     private static partial Regex Default();

@@ -10,10 +10,10 @@ public sealed class EtcdClusterTests
     [Fact]
     public void Every_field_is_parsed()
     {
-        var state = Documents.Read(Documents.File("clusters/orders.yaml", "# about orders\n" + Documents.Valid));
+        var state = SpecManifests.Read(SpecManifests.File("clusters/orders.yaml", "# about orders\n" + SpecManifests.Valid));
 
         Assert.Empty(state.Findings);
-        var document = Assert.IsType<EtcdClusterDocument>(Assert.Single(state.Documents));
+        var document = Assert.IsType<EtcdClusterManifest>(Assert.Single(state.Manifests));
         Assert.Equal(new("etcd", "shop", "orders"), document.Key);
         Assert.Equal(new("clusters/orders.yaml", 2, 1), document.Location);
         Assert.Equal(64, document.BlobId.Length);
@@ -32,11 +32,11 @@ public sealed class EtcdClusterTests
     [Fact]
     public void Omitted_fields_get_their_defaults()
     {
-        var text = Documents.Minimal("orders");
-        var document = Assert.Single(Documents.Read(text[..text.IndexOf("  resources", StringComparison.Ordinal)]).Documents);
+        var text = SpecManifests.Minimal("orders");
+        var document = Assert.Single(SpecManifests.Read(text[..text.IndexOf("  resources", StringComparison.Ordinal)]).Manifests);
 
         Assert.Equal("default", document.Key.Namespace);
-        var spec = Assert.IsType<EtcdClusterDocument>(document).Spec;
+        var spec = Assert.IsType<EtcdClusterManifest>(document).Spec;
         Assert.Equal(EtcdSpec.DefaultImageRepository, spec.ImageRepository);
         Assert.Equal(ResourceRequirements.None, spec.Resources);
         Assert.Null(Assert.IsType<MemberStorage.Persistent>(spec.Storage).StorageClassName);
@@ -55,8 +55,8 @@ public sealed class EtcdClusterTests
     {
         var certificates = $"certificates: {{memberSecret: members, clientSecret: {secret}}}\n    overlap: 7d";
 
-        var findings = Documents
-            .Read(Documents.Minimal("orders").Replace("clusterDomain: cluster.local", certificates, StringComparison.Ordinal))
+        var findings = SpecManifests
+            .Read(SpecManifests.Minimal("orders").Replace("clusterDomain: cluster.local", certificates, StringComparison.Ordinal))
             .Findings.Where(finding => finding.Severity == FindingSeverity.Error)
             .ToArray();
 
@@ -74,9 +74,9 @@ public sealed class EtcdClusterTests
     [InlineData(7, false)]
     public void Sizes_1_to_7_are_accepted_with_warnings_for_one_member_and_even_sizes(int size, bool warned)
     {
-        var state = Documents.Read(Documents.Minimal("orders").Replace("size: 3", $"size: {size}", StringComparison.Ordinal));
+        var state = SpecManifests.Read(SpecManifests.Minimal("orders").Replace("size: 3", $"size: {size}", StringComparison.Ordinal));
 
-        Assert.Equal(size, Assert.IsType<EtcdClusterDocument>(Assert.Single(state.Documents)).Spec.Size);
+        Assert.Equal(size, Assert.IsType<EtcdClusterManifest>(Assert.Single(state.Manifests)).Spec.Size);
         string[] expected =
             warned ? ["size-even"]
             : size == 1 ? ["single-member"]
@@ -87,7 +87,7 @@ public sealed class EtcdClusterTests
     [Fact]
     public void Name_is_limited_to_40_characters()
     {
-        Assert.Single(Documents.Read(Documents.Minimal(new string('a', 40))).Documents);
-        Assert.Empty(Documents.Read(Documents.Minimal(new string('a', 41))).Documents);
+        Assert.Single(SpecManifests.Read(SpecManifests.Minimal(new string('a', 40))).Manifests);
+        Assert.Empty(SpecManifests.Read(SpecManifests.Minimal(new string('a', 41))).Manifests);
     }
 }

@@ -121,7 +121,7 @@ public sealed partial class EtcdFlagTests
 
     private static string[] Errors(string release, string flags, FindingSeverity severity = FindingSeverity.Error) =>
         [
-            .. Documents
+            .. SpecManifests
                 .Read(
                     $"""
                     apiVersion: gitops-operator.dev/v1alpha1

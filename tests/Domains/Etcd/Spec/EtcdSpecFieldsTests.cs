@@ -7,8 +7,8 @@ namespace GitOpsOperator.Domains.Etcd.Tests.Spec;
 public sealed class EtcdSpecFieldsTests
 {
     [Theory]
-    [InlineData(Documents.Valid)]
-    [InlineData(EtcdDocumentWithEverything.Text)]
+    [InlineData(SpecManifests.Valid)]
+    [InlineData(EtcdManifestWithEverything.Text)]
     [InlineData(
         """
             apiVersion: gitops-operator.dev/v1alpha1
@@ -43,10 +43,10 @@ public sealed class EtcdSpecFieldsTests
     )]
     public void Spec_round_trips_through_manifest_fields(string document)
     {
-        var spec = Documents.ParseSpec(document);
+        var spec = SpecManifests.ParseSpec(document);
 
         // JSON is valid YAML, so the manifest reader can parse this text.
-        var back = Documents.ParseSpec(
+        var back = SpecManifests.ParseSpec(
             $$"""{"apiVersion": "gitops-operator.dev/v1alpha1", "kind": "EtcdCluster", "metadata": {"name": "back"}, "spec": """
                 + $$"""{{EtcdSpecFields.Write(spec)}} }"""
         );

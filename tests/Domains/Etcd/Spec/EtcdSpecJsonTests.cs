@@ -9,12 +9,12 @@ namespace GitOpsOperator.Domains.Etcd.Tests.Spec;
 public sealed class EtcdSpecJsonTests
 {
     [Theory]
-    [InlineData(Documents.Valid)]
+    [InlineData(SpecManifests.Valid)]
     [InlineData(Ephemeral)]
     [InlineData(Tuned)]
     public void Spec_round_trips_through_JSON(string document)
     {
-        var spec = Documents.ParseSpec(document);
+        var spec = SpecManifests.ParseSpec(document);
         var json = JsonSerializer.Serialize(spec, EtcdJsonOptions.Compact);
 
         var back = JsonSerializer.Deserialize<EtcdSpec>(json)!;
@@ -35,7 +35,7 @@ public sealed class EtcdSpecJsonTests
     [Fact]
     public void Serialized_spec_contains_every_field()
     {
-        var json = JsonSerializer.Serialize(Documents.ParseSpec(Documents.Valid), EtcdJsonOptions.Compact);
+        var json = JsonSerializer.Serialize(SpecManifests.ParseSpec(SpecManifests.Valid), EtcdJsonOptions.Compact);
         Assert.Equal(
             """
             {"Size":3,"Version":"3.5.33","ImageRepository":"registry.example:5000/etcd",
@@ -62,21 +62,21 @@ public sealed class EtcdSpecJsonTests
     [InlineData("suspend: false", "suspend: true")]
     public void Specs_with_a_different_field_are_not_equal(string from, string to)
     {
-        Assert.Contains(from, Documents.Valid, StringComparison.Ordinal);
+        Assert.Contains(from, SpecManifests.Valid, StringComparison.Ordinal);
         Assert.NotEqual(
-            Documents.ParseSpec(Documents.Valid),
-            Documents.ParseSpec(Documents.Valid.Replace(from, to, StringComparison.Ordinal))
+            SpecManifests.ParseSpec(SpecManifests.Valid),
+            SpecManifests.ParseSpec(SpecManifests.Valid.Replace(from, to, StringComparison.Ordinal))
         );
     }
 
     [Fact]
     public void Equivalent_notations_produce_equal_specs()
     {
-        var same = Documents
+        var same = SpecManifests
             .Valid.Replace("size: 8Gi", "size: 8192Mi", StringComparison.Ordinal)
             .Replace("cpu: 500m", "cpu: 0.5", StringComparison.Ordinal)
             .Replace("version: 3.5.33", "version: \"v3.5.33\"", StringComparison.Ordinal);
-        Assert.Equal(Documents.ParseSpec(Documents.Valid), Documents.ParseSpec(same));
+        Assert.Equal(SpecManifests.ParseSpec(SpecManifests.Valid), SpecManifests.ParseSpec(same));
     }
 
     /// <summary>The JSON comes from a release that did not support options or pod settings.</summary>
@@ -87,7 +87,7 @@ public sealed class EtcdSpecJsonTests
             {"Size":1,"Version":"3.4.23","ImageRepository":"gcr.io/etcd-development/etcd","Storage":{"$type":"ephemeral"},
             "Resources":{"Requests":{},"Limits":{}},"Suspend":true,"Mode":null}
             """;
-        Assert.Equal(Documents.ParseSpec(Ephemeral), JsonSerializer.Deserialize<EtcdSpec>(Earlier));
+        Assert.Equal(SpecManifests.ParseSpec(Ephemeral), JsonSerializer.Deserialize<EtcdSpec>(Earlier));
     }
 
     private const string Tuned = """

@@ -12,7 +12,7 @@ public sealed class EtcdSpecSizeTests
     public void Largest_allowed_spec_fits_in_every_part_of_the_record()
     {
         // Quotation marks and non-ASCII characters use the most space after JSON escaping.
-        var largestSpec = new AcceptedSpec("commit", "path", 1, "blob", Documents.ParseSpec(WithAnnotation(27_000)));
+        var largestSpec = new AcceptedSpec("commit", "path", 1, "blob", SpecManifests.ParseSpec(WithAnnotation(27_000)));
         var record = new EtcdRecord
         {
             OwnerId = "default",
@@ -29,12 +29,12 @@ public sealed class EtcdSpecSizeTests
     [Fact]
     public void Oversized_spec_is_rejected_with_the_field_to_shorten()
     {
-        var finding = Assert.Single(Documents.Read(WithAnnotation(29_000)).Findings);
+        var finding = Assert.Single(SpecManifests.Read(WithAnnotation(29_000)).Findings);
 
         Assert.Equal(("spec-size", "spec"), (finding.Rule, finding.Field));
         Assert.Matches("196608.*annotations", finding.Message);
     }
 
     private static string WithAnnotation(int quotes) =>
-        Documents.Minimal("orders") + $"  podAnnotations: {{note: '{new string('"', quotes)}'}}\n";
+        SpecManifests.Minimal("orders") + $"  podAnnotations: {{note: '{new string('"', quotes)}'}}\n";
 }

@@ -63,13 +63,13 @@ public sealed class FormerRecordTests
     {
         var isDomain = field == nameof(EtcdTls.ClusterDomain);
         var tls = isDomain ? $"clusterDomain: \"{written}\"" : $"subjectAltNames: [\"{written}\"]";
-        var text = Documents.Minimal("orders").Replace("clusterDomain: cluster.local", tls, StringComparison.Ordinal);
+        var text = SpecManifests.Minimal("orders").Replace("clusterDomain: cluster.local", tls, StringComparison.Ordinal);
 
-        var read = Documents.ParseSpec(text).Tls!;
+        var read = SpecManifests.ParseSpec(text).Tls!;
 
         Assert.Equal(means, isDomain ? read.ClusterDomain : read.SubjectAltNames);
         Assert.Equal(read, JsonSerializer.Deserialize<EtcdTls>($$"""{"{{field}}": "{{written}}"}"""));
-        var findings = Documents.Read(text).Findings;
+        var findings = SpecManifests.Read(text).Findings;
         Assert.Equal(warning is null ? 0 : 1, findings.Length);
         Assert.All(findings, finding => Assert.Contains(warning!, finding.Message, StringComparison.Ordinal));
     }
@@ -85,8 +85,8 @@ public sealed class FormerRecordTests
     public void Schedule_matches_either_the_day_of_month_or_the_day_of_week(string schedule, string next) =>
         Assert.Equal(
             DateTimeOffset.Parse(next, System.Globalization.CultureInfo.InvariantCulture),
-            Documents
-                .ParseSpec(Documents.Minimal("orders") + $"  maintenance: {{schedule: \"{schedule}\"}}\n")
+            SpecManifests
+                .ParseSpec(SpecManifests.Minimal("orders") + $"  maintenance: {{schedule: \"{schedule}\"}}\n")
                 .Maintenance!.GetNextOccurrence(new(2026, 12, 23, 12, 0, 0, TimeSpan.Zero))
         );
 }

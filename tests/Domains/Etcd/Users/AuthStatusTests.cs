@@ -122,7 +122,7 @@ public sealed class AuthStatusTests
         LoseRecord(day);
         day.Rest(100);
         var digest = day.Report!.Blocker!.Fixes.OfType<BlockerFix.Approve>().Single().Digest;
-        var approval = $"annotations: {{{ClusterDocument.ApprovalAnnotation}: '{digest}'}}";
+        var approval = $"annotations: {{{ClusterManifest.ApprovalAnnotation}: '{digest}'}}";
         Commit(day, $"version: 3.5.33, {Auth}", approval);
         for (var second = 0; second < 100 && day.Kubernetes.Record is null; second++)
         {

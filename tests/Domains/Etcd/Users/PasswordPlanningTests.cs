@@ -229,8 +229,8 @@ public sealed class PasswordPlanningTests
 
     private static Finding[] Validate(string users) =>
         [
-            .. Documents
-                .Read(Documents.Minimal("orders") + $"  auth: {{users: [{users}]}}\n")
+            .. SpecManifests
+                .Read(SpecManifests.Minimal("orders") + $"  auth: {{users: [{users}]}}\n")
                 .Findings.Where(finding => finding.Severity == FindingSeverity.Error),
         ];
 

@@ -64,7 +64,7 @@ public sealed class PasswordSimulationTests
 
         const string Restore = "version: 3.5.33, restore: {file: snapshot-1.db}";
         Commit(day, password, Restore, blocker: "needs-approval");
-        Commit(day, password, Restore, $"annotations: {{{ClusterDocument.ApprovalAnnotation}: '{day.Report!.Blocker!.Approval}'}}");
+        Commit(day, password, Restore, $"annotations: {{{ClusterManifest.ApprovalAnnotation}: '{day.Report!.Blocker!.Approval}'}}");
 
         Assert.NotEqual(original, day.Kubernetes.Record!.ClusterId);
         Assert.Equal(expected, day.Etcd.FindPassword(User));

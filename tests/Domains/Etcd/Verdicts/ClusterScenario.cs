@@ -36,7 +36,7 @@ internal sealed class ClusterScenario : IDisposable
         ["undeleted"] = cluster => cluster.Reach("{}").Begin(FieldChanges.All["deletion"], seconds: 10).RemoveTombstone(),
     };
 
-    private JsonObject _manifest = DocumentText
+    private JsonObject _manifest = ManifestText
         .Parse(
             $$"""
             apiVersion: gitops-operator.dev/v1alpha1
@@ -94,10 +94,10 @@ internal sealed class ClusterScenario : IDisposable
 
     public void Commit(FieldChange change)
     {
-        ManifestFields.Merge(_manifest["spec"]!.AsObject(), DayScript.ParseFields(change.Fields));
+        ManifestPatch.Merge(_manifest["spec"]!.AsObject(), DayScript.ParseFields(change.Fields));
         if (change.Deletes)
         {
-            Annotations[ClusterDocument.TombstoneAnnotation] = Day.Report?.Uid ?? "none";
+            Annotations[ClusterManifest.TombstoneAnnotation] = Day.Report?.Uid ?? "none";
         }
 
         Push();
@@ -110,7 +110,7 @@ internal sealed class ClusterScenario : IDisposable
             return false;
         }
 
-        Annotations[ClusterDocument.ApprovalAnnotation] = digest;
+        Annotations[ClusterManifest.ApprovalAnnotation] = digest;
         Push();
         return true;
     }
@@ -182,5 +182,5 @@ internal sealed class ClusterScenario : IDisposable
     }
 
     /// <summary>Removes the tombstone annotation as part of the next commit.</summary>
-    private void RemoveTombstone() => Annotations.Remove(ClusterDocument.TombstoneAnnotation);
+    private void RemoveTombstone() => Annotations.Remove(ClusterManifest.TombstoneAnnotation);
 }

@@ -136,5 +136,5 @@ internal static class FieldChanges
             _ => [],
         };
 
-    private static string Bucket() => DocumentText.Parse(EtcdDocumentWithEverything.Text)["spec"]!["backup"]!["s3"]!.ToJsonString();
+    private static string Bucket() => ManifestText.Parse(EtcdManifestWithEverything.Text)["spec"]!["backup"]!["s3"]!.ToJsonString();
 }

@@ -4,7 +4,8 @@ using GitOpsOperator.Domains.Prometheus.Checking;
 using GitOpsOperator.Domains.Prometheus.Live;
 using GitOpsOperator.Domains.Prometheus.Spec;
 using GitOpsOperator.Domains.Prometheus.Tests.Planning;
-using GitOpsOperator.Reconcile.Checking;
+using GitOpsOperator.Monitoring.Checking;
+using GitOpsOperator.Monitoring.References;
 using GitOpsOperator.Specs;
 using GitOpsOperator.TestKit;
 
@@ -349,7 +350,7 @@ public sealed class BadNeighbourTests
         Assert.SkipUnless(Binaries.Prometheus(Binaries.Newest) is ['3', ..], "The expected errors come from promtool 3");
         using var promtool = new PromtoolCheck(Path.Combine(Binaries.Folder, "prometheus"));
         return await new PrometheusAssembly(promtool, referenced).RenderAsync(
-            desired.Document with
+            desired.Manifest with
             {
                 BrokenObjects = broken,
             },

@@ -1,6 +1,7 @@
 using GitOpsOperator.Domains.Prometheus.Assembling;
 using GitOpsOperator.Domains.Prometheus.Checking;
 using GitOpsOperator.Domains.Prometheus.Tests.Planning;
+using GitOpsOperator.Monitoring.References;
 using GitOpsOperator.TestKit;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.Assembling;
@@ -25,7 +26,7 @@ public sealed class ErrorLocatorTests
         using var promtool = new PromtoolCheck(Path.Combine(Binaries.Folder, "prometheus"));
         var assembly = new PrometheusAssembly(promtool, new OneSecret(fragment));
 
-        var rendered = await assembly.RenderAsync(desired.Document, 1, live: null, TestContext.Current.CancellationToken);
+        var rendered = await assembly.RenderAsync(desired.Manifest, 1, live: null, TestContext.Current.CancellationToken);
 
         Assert.Contains(expected, rendered.Refusal, StringComparison.Ordinal);
     }

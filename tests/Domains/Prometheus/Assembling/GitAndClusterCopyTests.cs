@@ -3,6 +3,7 @@ using GitOpsOperator.Domains.Prometheus.Assembling;
 using GitOpsOperator.Domains.Prometheus.Checking;
 using GitOpsOperator.Domains.Prometheus.Live;
 using GitOpsOperator.Domains.Prometheus.Spec;
+using GitOpsOperator.Monitoring.References;
 using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.Assembling;
@@ -59,7 +60,7 @@ public sealed class GitAndClusterCopyTests
         var active = (await RenderAsync(before, inCluster)).Files;
         var broken = Read(Errors[error](Manifest(kind, "git")));
 
-        foreach (var document in (PrometheusDocument[])[(PrometheusDocument)broken.WithLastKnownGood(before), broken])
+        foreach (var document in (PrometheusManifest[])[(PrometheusManifest)broken.WithLastKnownGood(before), broken])
         {
             var rendered = await RenderAsync(document, inCluster, active);
             Assert.Equal(active, rendered.Files);
@@ -97,14 +98,14 @@ public sealed class GitAndClusterCopyTests
 
     private static SourceFile File(string path, string text) => new(path, "", Encoding.UTF8.GetBytes(text));
 
-    private static PrometheusDocument Read(string inGit) =>
-        Assert.IsType<PrometheusDocument>(
-            Assert.Single(new DocumentReader(MonitoringKind.All).Read([File("main.yaml", Main), File("shop.yaml", inGit)]).Documents)
+    private static PrometheusManifest Read(string inGit) =>
+        Assert.IsType<PrometheusManifest>(
+            Assert.Single(new ManifestReader(MonitoringKind.All).Read([File("main.yaml", Main), File("shop.yaml", inGit)]).Manifests)
         );
 
-    private static async Task<RenderedFiles> RenderAsync(PrometheusDocument document, string inCluster, PrometheusFiles? active = null)
+    private static async Task<RenderedFiles> RenderAsync(PrometheusManifest document, string inCluster, PrometheusFiles? active = null)
     {
-        var read = new DocumentReader(MonitoringKind.InCluster).Read([File("object.yaml", inCluster)]);
+        var read = new ManifestReader(MonitoringKind.InCluster).Read([File("object.yaml", inCluster)]);
         var cluster = new Cluster(WatchesObjects: true, SelectableObjects.None with { Objects = read.Resources, Findings = read.Findings });
         using var promtool = new PromtoolCheck("/there/is/none");
         var live = new PrometheusLive { Cluster = document.Key, Confirmed = active };

@@ -69,7 +69,7 @@ public sealed class HostileTenantTests(ITestOutputHelper output)
 
     private static async Task<(RenderedFiles Files, int Refused)> RenderAsync(PromtoolCheck promtool, string monitors)
     {
-        var read = new DocumentReader(MonitoringKind.All).Read([
+        var read = new ManifestReader(MonitoringKind.All).Read([
             File(
                 "main",
                 """
@@ -82,7 +82,7 @@ public sealed class HostileTenantTests(ITestOutputHelper output)
             ),
             File("monitors", monitors),
         ]);
-        var document = (PrometheusDocument)read.Documents.Single();
+        var document = (PrometheusManifest)read.Manifests.Single();
         var rendered = await new PrometheusAssembly(promtool, null).RenderAsync(document, 1, TestContext.Current.CancellationToken);
         Assert.Null(rendered.Refusal);
         return (rendered, document.BrokenObjects.Length);

@@ -85,8 +85,8 @@ public sealed class IncrementalValidationTests : IDisposable
             """;
         var monitors = Enumerable.Range(0, MonitorCount).Select(index => WriteMonitor(index, index == 0 ? firstInterval : "30s"));
         var text = string.Join("\n---\n", monitors.Prepend(prometheus));
-        var state = new DocumentReader(MonitoringKind.All).Read([new("main.yaml", "main", Encoding.UTF8.GetBytes(text))]);
-        var document = (PrometheusDocument)state.Documents.Single();
+        var state = new ManifestReader(MonitoringKind.All).Read([new("main.yaml", "main", Encoding.UTF8.GetBytes(text))]);
+        var document = (PrometheusManifest)state.Manifests.Single();
         return new PrometheusAssembly(_promtool, null).RenderAsync(document, 1, TestContext.Current.CancellationToken);
     }
 

@@ -7,6 +7,7 @@ using GitOpsOperator.Domains.Prometheus.Live;
 using GitOpsOperator.Domains.Prometheus.Spec;
 using GitOpsOperator.Domains.Prometheus.Steps;
 using GitOpsOperator.Domains.Prometheus.Tests.Planning;
+using GitOpsOperator.Monitoring.References;
 using GitOpsOperator.Monitoring.Reporting;
 using GitOpsOperator.Specs;
 
@@ -114,7 +115,7 @@ public sealed class InvalidClusterResourceTests
     private static async Task<RenderedFiles> RenderAsync(PrometheusFiles? confirmed, params Resource[] resources)
     {
         var text = Encoding.UTF8.GetBytes(string.Join("---\n", resources.Select(resource => resource.Text)));
-        var read = new DocumentReader(MonitoringKind.InCluster).Read([new("objects.yaml", "", text)]);
+        var read = new ManifestReader(MonitoringKind.InCluster).Read([new("objects.yaml", "", text)]);
         var objects = SelectableObjects.None with
         {
             Objects = read.Resources,
@@ -123,7 +124,7 @@ public sealed class InvalidClusterResourceTests
         };
         using var promtool = new PromtoolCheck("/there/is/none");
         return await new PrometheusAssembly(promtool, null, new Cluster(WatchesObjects: true, objects)).RenderAsync(
-            Desired.Document,
+            Desired.Manifest,
             1,
             new PrometheusLive { Cluster = Desired.Cluster, Confirmed = confirmed },
             TestContext.Current.CancellationToken

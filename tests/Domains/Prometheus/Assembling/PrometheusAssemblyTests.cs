@@ -6,6 +6,7 @@ using GitOpsOperator.Domains.Prometheus.Checking;
 using GitOpsOperator.Domains.Prometheus.Live;
 using GitOpsOperator.Domains.Prometheus.Rendering;
 using GitOpsOperator.Domains.Prometheus.Tests.Planning;
+using GitOpsOperator.Monitoring.References;
 using GitOpsOperator.Reconcile.Writing;
 using k8s.Models;
 using Microsoft.Extensions.Time.Testing;
@@ -190,7 +191,7 @@ public sealed class PrometheusAssemblyTests
 
         Task<RenderedFiles> RenderAsync(PrometheusFiles? confirmed) =>
             assembly.RenderAsync(
-                desired.Document,
+                desired.Manifest,
                 1,
                 new() { Cluster = desired.Cluster, Confirmed = confirmed },
                 TestContext.Current.CancellationToken
@@ -226,7 +227,7 @@ public sealed class PrometheusAssemblyTests
         {
             var desired = Desired(monitor);
             var live = new PrometheusLive { Cluster = desired.Cluster, Confirmed = confirmed };
-            return (await assembly.RenderAsync(desired.Document, 1, live, TestContext.Current.CancellationToken)).Files;
+            return (await assembly.RenderAsync(desired.Manifest, 1, live, TestContext.Current.CancellationToken)).Files;
         }
     }
 
@@ -239,14 +240,14 @@ public sealed class PrometheusAssemblyTests
         var assembly = new PrometheusAssembly(promtool, objects, time: time);
         var desired = Desired(Monitors);
         var live = new PrometheusLive { Cluster = desired.Cluster };
-        var before = await assembly.RenderAsync(desired.Document, 1, live, TestContext.Current.CancellationToken);
+        var before = await assembly.RenderAsync(desired.Manifest, 1, live, TestContext.Current.CancellationToken);
 
         objects.Now = new Locked(All, "client");
         foreach (var days in new[] { 0, 1, 1 })
         {
             time.Advance(TimeSpan.FromDays(days));
             var rendered = await assembly.RenderAsync(
-                desired.Document,
+                desired.Manifest,
                 1,
                 live with
                 {
@@ -320,7 +321,7 @@ public sealed class PrometheusAssemblyTests
     {
         using var promtool = new PromtoolCheck("/there/is/none");
         return await new PrometheusAssembly(promtool, objects).RenderAsync(
-            desired.Document,
+            desired.Manifest,
             shards,
             live: null,
             TestContext.Current.CancellationToken

@@ -5,6 +5,7 @@ using GitOpsOperator.Domains.Prometheus.Checking;
 using GitOpsOperator.Domains.Prometheus.Live;
 using GitOpsOperator.Domains.Prometheus.Spec;
 using GitOpsOperator.Domains.Prometheus.Tests.Planning;
+using GitOpsOperator.Monitoring.References;
 using GitOpsOperator.Monitoring.Reporting;
 using GitOpsOperator.Specs;
 
@@ -113,7 +114,7 @@ public sealed class SelectionCandidatesTests
     private static async Task<RenderedFiles> RenderAsync(
         ISelectableObjects cluster,
         string annotation = "a: b",
-        DocumentPolicy? policy = null
+        ManifestPolicy? policy = null
     )
     {
         var desired = PrometheusScene.Of(
@@ -136,9 +137,9 @@ public sealed class SelectionCandidatesTests
         );
         using var promtool = new PromtoolCheck("/there/is/none");
         return await new PrometheusAssembly(promtool, null, cluster).RenderAsync(
-            desired.Document with
+            desired.Manifest with
             {
-                Policy = policy ?? DocumentPolicy.Everything,
+                Policy = policy ?? ManifestPolicy.Everything,
             },
             1,
             live: null,
@@ -149,12 +150,12 @@ public sealed class SelectionCandidatesTests
     /// <param name="ofShop">The namespaces that have the label that the Prometheus selects.</param>
     private static Objects Cluster(bool watches, params string[] ofShop)
     {
-        var read = new DocumentReader(MonitoringKind.InCluster).Read([new("ServiceMonitors.yaml", "", Encoding.UTF8.GetBytes(InCluster))]);
+        var read = new ManifestReader(MonitoringKind.InCluster).Read([new("ServiceMonitors.yaml", "", Encoding.UTF8.GetBytes(InCluster))]);
         IReadOnlyDictionary<string, string> shop = new Dictionary<string, string> { ["team"] = "shop" };
         return new(
             watches,
             new(
-                watches ? [.. read.Resources.Cast<MonitoringDocument>()] : [],
+                watches ? [.. read.Resources.Cast<MonitoringManifest>()] : [],
                 watches ? read.Findings : [],
                 (ofShop.Length == 0 ? ["monitoring", "apps"] : ofShop).ToImmutableDictionary(name => name, _ => shop)
             )

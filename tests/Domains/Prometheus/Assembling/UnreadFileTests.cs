@@ -68,10 +68,10 @@ public sealed class UnreadFileTests
         files[$"{kind}.yaml"] = Damages[damage](Part(kind, "shop"));
         var damaged = Read(files);
 
-        Assert.Equal(expected, await RenderAsync((PrometheusDocument)damaged.WithLastKnownGood(before), active));
+        Assert.Equal(expected, await RenderAsync((PrometheusManifest)damaged.WithLastKnownGood(before), active));
         Assert.Equal(expected, await RenderAsync(damaged, active));
 
-        foreach (var life in (PrometheusDocument[])[(PrometheusDocument)damaged.WithLastKnownGood(before), damaged])
+        foreach (var life in (PrometheusManifest[])[(PrometheusManifest)damaged.WithLastKnownGood(before), damaged])
         {
             // The resource must be reported as outdated, so that users do not assume that the commit was fully applied.
             var reported = (await RenderResultAsync(life, active)).Selection.Select(item => item.Skipped);
@@ -106,7 +106,7 @@ public sealed class UnreadFileTests
         ];
         var truncated = Read(files);
 
-        Assert.Equal(expected, await RenderAsync((PrometheusDocument)truncated.WithLastKnownGood(before), active));
+        Assert.Equal(expected, await RenderAsync((PrometheusManifest)truncated.WithLastKnownGood(before), active));
         Assert.Equal(expected, await RenderAsync(truncated, active));
     }
 
@@ -172,22 +172,22 @@ public sealed class UnreadFileTests
         $"apiVersion: monitoring.coreos.com/{Parts[kind].Version}\nkind: {kind}\nmetadata: {{name: {name}, namespace: monitoring}}\n"
         + $"spec: {Parts[kind].Spec}";
 
-    private static PrometheusDocument Read(Dictionary<string, byte[]> files, string main = Main) =>
-        Assert.IsType<PrometheusDocument>(
+    private static PrometheusManifest Read(Dictionary<string, byte[]> files, string main = Main) =>
+        Assert.IsType<PrometheusManifest>(
             Assert.Single(
-                new DocumentReader(MonitoringKind.All)
+                new ManifestReader(MonitoringKind.All)
                     .Read([
                         new("main.yaml", "blob", Encoding.UTF8.GetBytes(main)),
                         .. files.Select(file => new SourceFile(file.Key, "blob", file.Value)),
                     ])
-                    .Documents
+                    .Manifests
             )
         );
 
-    private static async Task<PrometheusFiles> RenderAsync(PrometheusDocument document, PrometheusFiles? active) =>
+    private static async Task<PrometheusFiles> RenderAsync(PrometheusManifest document, PrometheusFiles? active) =>
         Assert.IsType<PrometheusFiles>((await RenderResultAsync(document, active)).Files);
 
-    private static async Task<RenderedFiles> RenderResultAsync(PrometheusDocument document, PrometheusFiles? active)
+    private static async Task<RenderedFiles> RenderResultAsync(PrometheusManifest document, PrometheusFiles? active)
     {
         using var promtool = new PromtoolCheck("/there/is/none");
         var live = new PrometheusLive { Cluster = document.Key, Confirmed = active };

@@ -5,7 +5,8 @@ using GitOpsOperator.Domains.Prometheus.Assembling;
 using GitOpsOperator.Domains.Prometheus.Checking;
 using GitOpsOperator.Domains.Prometheus.Configuration;
 using GitOpsOperator.Domains.Prometheus.Spec;
-using GitOpsOperator.Reconcile.Checking;
+using GitOpsOperator.Monitoring.Checking;
+using GitOpsOperator.Monitoring.References;
 using GitOpsOperator.TestKit;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.Assembling;

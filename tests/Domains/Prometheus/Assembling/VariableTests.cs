@@ -2,6 +2,7 @@ using GitOpsOperator.Domains.Prometheus.Assembling;
 using GitOpsOperator.Domains.Prometheus.Checking;
 using GitOpsOperator.Domains.Prometheus.Live;
 using GitOpsOperator.Domains.Prometheus.Tests.Planning;
+using GitOpsOperator.Monitoring.References;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.Assembling;
 
@@ -101,7 +102,7 @@ public sealed class VariableTests
         var desired = PrometheusScene.Of(("clusters/main.yaml", Server + spec), ("clusters/monitor.yaml", monitor));
         using var promtool = new PromtoolCheck("/there/is/none");
         return await new PrometheusAssembly(promtool, new Settings()).RenderAsync(
-            desired.Document,
+            desired.Manifest,
             1,
             live: null,
             TestContext.Current.CancellationToken

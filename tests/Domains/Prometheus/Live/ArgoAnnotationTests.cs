@@ -138,7 +138,7 @@ public sealed class ArgoAnnotationTests : IAsyncLifetime, IDisposable
     {
         await CreateAsEarlierReleaseAsync();
 
-        foreach (var services in new[] { _services with { Leadership = new Standby() }, _services with { Admission = new Stopped() } })
+        foreach (var services in new[] { _services with { Leadership = new Standby() }, _services with { ChangeControl = new Stopped() } })
         {
             var claim = Assert.Single(_view.Claims.Objects.Values);
             await new ArgoAnnotator(services, _view, "prometheus").AnnotateAsync(Desired.Cluster, [claim.Uid()], Token);
@@ -201,7 +201,7 @@ public sealed class ArgoAnnotationTests : IAsyncLifetime, IDisposable
     private void StartLoop()
     {
         var control = _domain.CreateControl(Desired.Cluster, () => { });
-        control.SetDesired(Desired.Document, new(Desired.Repository, Desired.Commit));
+        control.SetDesired(Desired.Manifest, new(Desired.Repository, Desired.Commit));
         _running.Add(control.RunAsync(_stop.Token));
     }
 
@@ -258,11 +258,11 @@ public sealed class ArgoAnnotationTests : IAsyncLifetime, IDisposable
         public bool IsLeader => false;
     }
 
-    private sealed class Stopped : IAdmission
+    private sealed class Stopped : IChangeControl
     {
         public ChangeSignal Changes { get; } = new();
 
-        public Denied? Admit(StepRequest step) => new(new BlockerRule("stopped"), "all changes are stopped", null);
+        public Denied? FindDenial(StepRequest step) => new(new BlockerRule("stopped"), "all changes are stopped", null);
 
         public void RenewSlot(ClusterKey cluster) { }
 

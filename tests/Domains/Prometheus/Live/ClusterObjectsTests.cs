@@ -2,6 +2,7 @@ using System.Net;
 using GitOpsOperator.Domains.Prometheus.Spec;
 using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Drift.Tests.Cache;
+using GitOpsOperator.Monitoring.References;
 using GitOpsOperator.Specs;
 using GitOpsOperator.TestKit;
 using Microsoft.Extensions.Logging.Abstractions;
@@ -28,7 +29,7 @@ public sealed class ClusterObjectsTests
         var cache = new KubernetesCache(connection, new("default"), new() { MaxAge = MaxAge }, time, NullLoggerFactory.Instance);
         var objects = new ClusterObjects(
             cache,
-            [.. MonitoringKind.InCluster.Select(kind => ((DocumentKind)kind, kind.Resource))],
+            [.. MonitoringKind.InCluster.Select(kind => ((ManifestKind)kind, kind.Resource))],
             () => Interlocked.Increment(ref changes)
         );
         using var stop = new CancellationTokenSource();
@@ -59,13 +60,13 @@ public sealed class ClusterObjectsTests
         var now = objects.Current;
         Assert.Equal("shop", now.NamespaceLabels["apps"]["team"]);
         Assert.Equal(["words", "web"], now.Objects.Select(item => item.Key.Name));
-        var web = (MonitoringDocument)now.Objects.Single(item => item.Key.Name == "web");
+        var web = (MonitoringManifest)now.Objects.Single(item => item.Key.Name == "web");
         Assert.Equal(new("servicemonitor", "apps", "web"), web.Key);
         Assert.Equal("stack", web.Labels["release"]);
         Assert.Equal("web", web.Spec["endpoints"].Items.Single()["port"].Text);
         Assert.Equal(
             "\U0001F600 \u00e9 \u2028 \\ud83d \"quoted\"\n---\nsecond: line",
-            now.Objects.OfType<MonitoringDocument>()
+            now.Objects.OfType<MonitoringManifest>()
                 .Single(item => item.Key.Name == "words")
                 .Spec["groups"]
                 .Items.Single()["rules"]

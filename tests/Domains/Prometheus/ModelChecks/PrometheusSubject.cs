@@ -52,8 +52,8 @@ internal sealed class PrometheusSubject : ServerSubject
     public override ServersDesired? Read(JsonObject manifest)
     {
         var text = Encoding.UTF8.GetBytes($"{manifest.ToJsonString()}\n---\n{Monitor}");
-        var state = new DocumentReader(MonitoringKind.All).Read([new SourceFile("clusters/main.yaml", "blob", text)]);
-        return state.Documents is [PrometheusDocument document] && !state.Findings.Any(finding => finding.Severity == FindingSeverity.Error)
+        var state = new ManifestReader(MonitoringKind.All).Read([new SourceFile("clusters/main.yaml", "blob", text)]);
+        return state.Manifests is [PrometheusManifest document] && !state.Findings.Any(finding => finding.Severity == FindingSeverity.Error)
             ? new PrometheusDesired(document.Key, new OwnerId("default"), "https://git.example", "c0ffee05", document, DriftMode.Correct)
             : null;
     }
@@ -92,12 +92,12 @@ internal sealed class PrometheusSubject : ServerSubject
 
     private static Func<ServersDesired, T, string> Cache<T>(Func<ServersDesired, T, string> hash)
     {
-        var known = new ConditionalWeakTable<PrometheusDocument, ConcurrentDictionary<(FileLayout, PrometheusVersion?, T), string>>();
+        var known = new ConditionalWeakTable<PrometheusManifest, ConcurrentDictionary<(FileLayout, PrometheusVersion?, T), string>>();
         return (desired, argument) =>
         {
             var prometheus = (PrometheusDesired)desired;
             return known
-                .GetOrCreateValue(prometheus.Document)
+                .GetOrCreateValue(prometheus.Manifest)
                 .GetOrAdd((desired.Layout, prometheus.RunningVersion, argument), _ => hash(desired, argument));
         };
     }

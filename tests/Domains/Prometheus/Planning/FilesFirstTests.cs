@@ -3,6 +3,7 @@ using GitOpsOperator.Domains.Prometheus.Checking;
 using GitOpsOperator.Domains.Prometheus.Live;
 using GitOpsOperator.Domains.Prometheus.Planning;
 using GitOpsOperator.Domains.Prometheus.Steps;
+using GitOpsOperator.Monitoring.References;
 using GitOpsOperator.Reconcile.Deciding;
 using static GitOpsOperator.Domains.Prometheus.Tests.Planning.PrometheusScene;
 
@@ -61,7 +62,7 @@ public sealed class FilesFirstTests
     public async Task Missing_or_invalid_Prometheus_Secret_does_not_block_monitor_changes(string own, string value, string? later)
     {
         var desired = Desired($"{own}\n{Selecting}");
-        var before = desired with { Document = desired.Document with { Objects = [] } };
+        var before = desired with { Manifest = desired.Manifest with { Objects = [] } };
         var (live, _) = Walk(before, await SeenWithAsync(Nothing(before), before, value));
         var stored = ConfirmedFiles.CreateSecretData(live.Confirmed, null, live.ReportedDigests);
         live = live with { Confirmed = ConfirmedFiles.Read(new() { Data = stored }, _ => null) };
@@ -78,7 +79,7 @@ public sealed class FilesFirstTests
     {
         using var promtool = new PromtoolCheck("/there/is/none");
         var assembly = new PrometheusAssembly(promtool, new OneSecret(secret));
-        return live with { Rendered = await assembly.RenderAsync(desired.Document, 1, live, TestContext.Current.CancellationToken) };
+        return live with { Rendered = await assembly.RenderAsync(desired.Manifest, 1, live, TestContext.Current.CancellationToken) };
     }
 
     /// <summary>The StatefulSet can be missing because an admission policy rejects its replacement, or because a user deleted it.</summary>
@@ -127,7 +128,7 @@ public sealed class FilesFirstTests
                 """
             )
         );
-        return desired with { Document = desired.Document with { Objects = [.. desired.Document.Objects, .. rule.Document.Objects] } };
+        return desired with { Manifest = desired.Manifest with { Objects = [.. desired.Manifest.Objects, .. rule.Manifest.Objects] } };
     }
 
     /// <summary>

@@ -70,7 +70,7 @@ public sealed class PrometheusReviewedTests
             await (await RunningAsync(Desired())).SeenByAsync(selecting)
         );
 
-        var withoutMonitor = selecting with { Document = selecting.Document with { Objects = [] } };
+        var withoutMonitor = selecting with { Manifest = selecting.Manifest with { Objects = [] } };
         (live, _) = Walk(withoutMonitor, await live.SeenByAsync(withoutMonitor));
         Assert.Equal(ReconcileBlockers.WorseThanReviewed.Id, PrometheusPlanner.DecideNext(withoutMonitor, live).Blocker?.Rule);
 

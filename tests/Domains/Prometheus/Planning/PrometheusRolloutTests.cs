@@ -53,9 +53,9 @@ public sealed class PrometheusRolloutTests
         var plain = Desired();
         var always = plain with
         {
-            Document = plain.Document with
+            Manifest = plain.Manifest with
             {
-                Annotations = plain.Document.Annotations.Add(ClusterDocument.RolloutPolicyAnnotation, "Always"),
+                Annotations = plain.Manifest.Annotations.Add(ClusterManifest.RolloutPolicyAnnotation, "Always"),
             },
         };
 

@@ -85,11 +85,11 @@ internal static class PrometheusScene
     /// <summary>Returns the single Prometheus that the files define.</summary>
     public static PrometheusDesired Of(params (string Path, string Text)[] files)
     {
-        var state = new DocumentReader(MonitoringKind.All).Read([
+        var state = new ManifestReader(MonitoringKind.All).Read([
             .. files.Select(file => new SourceFile(file.Path, "blob", Encoding.UTF8.GetBytes(file.Text))),
         ]);
         Assert.DoesNotContain(state.Findings, finding => finding.Severity == FindingSeverity.Error);
-        var document = Assert.IsType<PrometheusDocument>(Assert.Single(state.Documents));
+        var document = Assert.IsType<PrometheusManifest>(Assert.Single(state.Manifests));
         return new(document.Key, new OwnerId("default"), "https://git.example/clusters.git", "c0ffee05", document, DriftMode.Correct);
     }
 
@@ -104,7 +104,7 @@ internal static class PrometheusScene
         return live with
         {
             Rendered = await new PrometheusAssembly(promtool, null).RenderAsync(
-                desired.Document,
+                desired.Manifest,
                 shards,
                 live,
                 TestContext.Current.CancellationToken

@@ -112,7 +112,7 @@ public sealed class RefusedPartTests
     public async Task Wider_selector_adds_all_monitors_except_the_rejected_one()
     {
         var before = Team(Usual, "", "", release: "a");
-        before = before with { Document = before.Document with { Objects = Team(Usual, "", "").Document.Objects } };
+        before = before with { Manifest = before.Manifest with { Objects = Team(Usual, "", "").Manifest.Objects } };
         var live = await FollowAsync(before, Nothing(before));
 
         var end = await FollowAsync(Team(Usual, "monitor-b", ""), live);
@@ -142,7 +142,7 @@ public sealed class RefusedPartTests
         var before = Team(Usual, "", "");
         var live = await FollowAsync(before, Nothing(before));
         var after = Team($"externalLabels: {{a: {Refused}}}", "", "");
-        after = after with { Document = after.Document with { Objects = after.Document.Objects.RemoveAt(0) } };
+        after = after with { Manifest = after.Manifest with { Objects = after.Manifest.Objects.RemoveAt(0) } };
 
         var end = await FollowAsync(after, live, Rejected, files => files.Digest != live.Confirmed!.Digest);
 

@@ -210,9 +210,9 @@ public sealed class TakeoverLossTests
     private static PrometheusDesired Approving(PrometheusDesired desired, Blocker blocker) =>
         desired with
         {
-            Document = desired.Document with
+            Manifest = desired.Manifest with
             {
-                Annotations = desired.Document.Annotations.Add(ClusterDocument.ApprovalAnnotation, blocker.Approval!),
+                Annotations = desired.Manifest.Annotations.Add(ClusterManifest.ApprovalAnnotation, blocker.Approval!),
             },
         };
 }

@@ -8,6 +8,7 @@ using GitOpsOperator.Domains.Prometheus.Live;
 using GitOpsOperator.Domains.Prometheus.Rendering;
 using GitOpsOperator.Domains.Prometheus.Spec;
 using GitOpsOperator.Drift.Owners;
+using GitOpsOperator.Monitoring.References;
 using GitOpsOperator.Specs;
 using GitOpsOperator.Specs.Tests;
 
@@ -115,7 +116,7 @@ public sealed class FieldsInEffectTests
                 (document, index) => new SourceFile($"clusters/{index}.yaml", "blob", Encoding.UTF8.GetBytes(document.ToJsonString()))
             )
             .ToList();
-        var state = new DocumentReader(MonitoringKind.All).Read(files);
+        var state = new ManifestReader(MonitoringKind.All).Read(files);
         // Some fields are rejected unless related fields are also set. Separate test cases cover those combinations.
         if (
             path.IsRefusedAlone(state.Findings)
@@ -133,7 +134,7 @@ public sealed class FieldsInEffectTests
             throw new InvalidOperationException($"{path}: {value?.ToJsonString()}: {error.Field}: {error.Message}");
         }
 
-        var document = Assert.IsType<PrometheusDocument>(Assert.Single(state.Documents));
+        var document = Assert.IsType<PrometheusManifest>(Assert.Single(state.Manifests));
         var desired = new PrometheusDesired(
             document.Key,
             new OwnerId("default"),

@@ -59,7 +59,7 @@ public sealed partial class JobFilesTests(ITestOutputHelper output)
     [Fact]
     public async Task Only_the_job_file_of_a_changed_monitor_is_rebuilt()
     {
-        var document = Desired(Many, name: "remembered").Document;
+        var document = Desired(Many, name: "remembered").Manifest;
         using var promtool = new PromtoolCheck("none");
         var before = await RenderFilesAsync(document);
         var same = await RenderFilesAsync(document);
@@ -69,7 +69,7 @@ public sealed partial class JobFilesTests(ITestOutputHelper output)
         var (was, becomes) = Assert.Single(before.Jobs.Zip(without.Jobs), pair => !ReferenceEquals(pair.First, pair.Second));
         Assert.Single(ListJobs(was).Except(ListJobs(becomes)));
 
-        async Task<PrometheusFiles> RenderFilesAsync(PrometheusDocument of) =>
+        async Task<PrometheusFiles> RenderFilesAsync(PrometheusManifest of) =>
             (await new PrometheusAssembly(promtool, referenced: null).RenderAsync(of, 1, TestContext.Current.CancellationToken)).Files!;
     }
 

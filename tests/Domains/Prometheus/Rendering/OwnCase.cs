@@ -20,14 +20,14 @@ internal static class OwnCase
     public static RenderingInput Read(string name)
     {
         var content = File.ReadAllBytes(Path.Combine(Folder, name, "input.yaml"));
-        var state = new DocumentReader(MonitoringKind.All).Read([new("input.yaml", name, content)]);
+        var state = new ManifestReader(MonitoringKind.All).Read([new("input.yaml", name, content)]);
 
         // One case checks how each release expands an environment variable in an external label.
         Assert.All(
             state.Findings,
             finding => Assert.Equal(("unresolved-variable", "spec.externalLabels.cluster"), (finding.Rule, finding.Field))
         );
-        var manifest = Assert.IsType<PrometheusDocument>(Assert.Single(state.Documents));
+        var manifest = Assert.IsType<PrometheusManifest>(Assert.Single(state.Manifests));
         var prometheus = manifest.Prometheus;
         var others = manifest.Objects;
         Assert.All(others, document => Assert.True(MonitorSelection.Evaluate(prometheus, document, namespaceLabels: null).IsSelected));

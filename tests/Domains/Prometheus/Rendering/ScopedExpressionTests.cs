@@ -86,9 +86,9 @@ public sealed class ScopedExpressionTests
                 """
             )
         );
-        var input = SelectedObjects.CreateInput(rule.Document.Prometheus, rule.Document.Objects);
+        var input = SelectedObjects.CreateInput(rule.Manifest.Prometheus, rule.Manifest.Objects);
 
-        var text = RuleFile.Render(Assert.Single(rule.Document.Objects), input);
+        var text = RuleFile.Render(Assert.Single(rule.Manifest.Objects), input);
 
         Assert.Contains(
             expression,

@@ -106,9 +106,9 @@ public sealed class WebConfigurationTests
         );
 
     private static ImmutableArray<Finding> Findings(string tls, string more = "version: v3.5.3") =>
-        new DocumentReader(MonitoringKind.All)
+        new ManifestReader(MonitoringKind.All)
             .Read([
-                Documents.File(
+                SpecManifests.File(
                     "main.yaml",
                     "apiVersion: monitoring.coreos.com/v1\nkind: Prometheus\nmetadata: {name: main}\nspec:\n"
                         + $"  {more}\n  web: {{tlsConfig: {{{tls}}}}}"

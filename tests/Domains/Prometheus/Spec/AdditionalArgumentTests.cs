@@ -61,7 +61,7 @@ public sealed class AdditionalArgumentTests
     [InlineData("{name: http-grace-period, value: 1m}", "logLevel: warn", null)]
     public void Flag_that_prevents_the_Thanos_sidecar_from_starting_is_reported(string arguments, string field, string? reason)
     {
-        var findings = Documents
+        var findings = SpecManifests
             .Read(
                 $$"""
                 apiVersion: monitoring.coreos.com/v1
@@ -88,7 +88,7 @@ public sealed class AdditionalArgumentTests
     [InlineData("storage.agent.retention.max-time, value: 1h", null)]
     public void Flag_that_prevents_an_agent_from_starting_is_reported(string argument, string? reason)
     {
-        var findings = Documents
+        var findings = SpecManifests
             .Read(
                 $$"""
                 apiVersion: monitoring.coreos.com/v1alpha1
@@ -254,7 +254,7 @@ public sealed class AdditionalArgumentTests
             .Spec.Template.Spec.Containers.Single(container => container.Name == ThanosSidecar.ContainerName);
 
     private static ImmutableArray<Finding> Findings(string field, params string[] arguments) =>
-        Documents
+        SpecManifests
             .Read(
                 $"""
                 apiVersion: monitoring.coreos.com/v1

@@ -15,6 +15,6 @@ public sealed class ClaimTemplateTests
             apiVersion,
             kind,
             text =>
-                new DocumentReader(MonitoringKind.All).Read([new SourceFile("main.yaml", "blob", Encoding.UTF8.GetBytes(text))]).Findings
+                new ManifestReader(MonitoringKind.All).Read([new SourceFile("main.yaml", "blob", Encoding.UTF8.GetBytes(text))]).Findings
         );
 }

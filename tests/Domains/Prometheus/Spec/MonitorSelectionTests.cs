@@ -73,11 +73,11 @@ public sealed class MonitorSelectionTests
         string reason
     )
     {
-        var prometheus = MonitoringDocumentTests.Valid(
+        var prometheus = MonitoringManifestTests.Valid(
             $"apiVersion: monitoring.coreos.com/v1\nkind: Prometheus\nmetadata: {{name: main, namespace: monitoring}}\nspec: "
                 + $"{{serviceAccountName: prometheus, {selectors}}}"
         );
-        var monitor = MonitoringDocumentTests.Valid(
+        var monitor = MonitoringManifestTests.Valid(
             $"apiVersion: monitoring.coreos.com/v1\nkind: ServiceMonitor\nmetadata: {{name: etcd, namespace: {namespaceName}, labels: "
                 + $"{{team: orders}}}}\nspec: {{selector: {{}}, endpoints: []}}"
         );
@@ -94,11 +94,11 @@ public sealed class MonitorSelectionTests
     [InlineData("port: web, tlsConfig: {cert: {secret: {name: a, key: c}}, keySecret: {name: a, key: b}}", true, "")]
     public void ServiceMonitor_that_reads_files_is_excluded_if_file_access_is_denied(string endpoint, bool selected, string named)
     {
-        var prometheus = MonitoringDocumentTests.Valid(
+        var prometheus = MonitoringManifestTests.Valid(
             "apiVersion: monitoring.coreos.com/v1\nkind: Prometheus\nmetadata: {name: main}\nspec: {serviceMonitorSelector: "
                 + "{}, serviceAccountName: prometheus, arbitraryFSAccessThroughSMs: {deny: true}}"
         );
-        var monitor = MonitoringDocumentTests.Valid(
+        var monitor = MonitoringManifestTests.Valid(
             $"apiVersion: monitoring.coreos.com/v1\nkind: ServiceMonitor\nmetadata: {{name: etcd}}\nspec: {{selector: {{}}, "
                 + $"endpoints: [{{port: web}}, {{{endpoint}}}]}}"
         );
@@ -112,11 +112,11 @@ public sealed class MonitorSelectionTests
     [Fact]
     public void Namespace_label_selector_matches_nothing_if_labels_are_unavailable()
     {
-        var prometheus = MonitoringDocumentTests.Valid(
+        var prometheus = MonitoringManifestTests.Valid(
             "apiVersion: monitoring.coreos.com/v1\nkind: Prometheus\nmetadata: {name: main}\nspec: {ruleSelector: {}, "
                 + "ruleNamespaceSelector: {matchLabels: {a: b}}}"
         );
-        var rule = MonitoringDocumentTests.Valid(
+        var rule = MonitoringManifestTests.Valid(
             "apiVersion: monitoring.coreos.com/v1\nkind: PrometheusRule\nmetadata: {name: a, namespace: shop}\nspec: {groups: []}"
         );
         Assert.False(MonitorSelection.Evaluate(prometheus, rule, namespaceLabels: null).IsSelected);

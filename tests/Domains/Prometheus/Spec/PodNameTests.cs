@@ -128,7 +128,7 @@ public sealed class PodNameTests
     [InlineData("main-2", null, "main main-2")]
     public void Object_name_collision_between_two_Prometheus_manifests_is_reported(string name, string? expected, string left)
     {
-        var state = Documents.Read(
+        var state = SpecManifests.Read(
             $$"""
             apiVersion: monitoring.coreos.com/v1
             kind: Prometheus
@@ -144,11 +144,11 @@ public sealed class PodNameTests
 
         var finding = state.Findings.SingleOrDefault();
         Assert.Equal(expected, finding is null ? null : $"{finding.Severity} {finding.Location.Line} {finding.Field}");
-        Assert.Equal(left, string.Join(' ', state.Documents.Select(document => document.Key.Name)));
+        Assert.Equal(left, string.Join(' ', state.Manifests.Select(manifest => manifest.Key.Name)));
     }
 
     private static ImmutableArray<Finding> Findings(string name, string field) =>
-        Documents
+        SpecManifests
             .Read(
                 $$"""
                 apiVersion: monitoring.coreos.com/v1

@@ -3,7 +3,7 @@ using GitOpsOperator.Domains.Prometheus.Cli;
 using GitOpsOperator.Domains.Prometheus.Configuration;
 using GitOpsOperator.Domains.Prometheus.Spec;
 using GitOpsOperator.Domains.Prometheus.Tests.Planning;
-using GitOpsOperator.Reconcile.Checking;
+using GitOpsOperator.Monitoring.Checking;
 using GitOpsOperator.TestKit;
 
 namespace GitOpsOperator.Domains.Prometheus.Tests.Spec;
@@ -40,7 +40,7 @@ public sealed class RulePlacesTests
     public async Task Invalid_rule_is_reported_at_the_location_of_its_expression(string release, string expression, string label)
     {
         var text = Documents.Replace("EXPRESSION", expression, StringComparison.Ordinal).Replace("LABEL", label, StringComparison.Ordinal);
-        var rule = Assert.Single(PrometheusScene.Of(("rules.yaml", text)).Document.Objects);
+        var rule = Assert.Single(PrometheusScene.Of(("rules.yaml", text)).Manifest.Objects);
         var version = PrometheusVersion.Parse(Binaries.Prometheus(release));
         using var promtool = new PromtoolCheck(Path.Combine(Binaries.Folder, "prometheus"));
 

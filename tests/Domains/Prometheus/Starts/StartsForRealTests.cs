@@ -90,7 +90,7 @@ public sealed class StartsForRealTests
     }
 
     public static IEnumerable<TheoryDataRow<string, int>> Generated =>
-        RunnableDocuments.ListCases(10, Binaries.Newest, Binaries.Newer, Binaries.Old).LongUnless(row => row.Data is (Binaries.Newest, 0));
+        RunnableManifests.ListCases(10, Binaries.Newest, Binaries.Newer, Binaries.Old).LongUnless(row => row.Data is (Binaries.Newest, 0));
 
     [Theory]
     [MemberData(nameof(Generated))]
@@ -106,13 +106,13 @@ public sealed class StartsForRealTests
             metadata: {name: main, namespace: monitoring}
             spec: {version: v{{version}}, ruleSelector: {}, ruleNamespaceSelector: {}, {{lacking}} }
             """;
-        var generator = new DocumentGenerator(
+        var generator = new ManifestGenerator(
             MonitoringKind.All,
-            DocumentFields.FromTable(MonitoringFieldTable.Table, "PrometheusSpec"),
+            ManifestFields.FromTable(MonitoringFieldTable.Table, "PrometheusSpec"),
             usual
         );
         using var promtool = new PromtoolCheck(Path.Combine(Binaries.Folder, "prometheus"));
-        var document = await RunnableDocuments.CreateAsync(
+        var document = await RunnableManifests.CreateAsync(
             generator,
             usual,
             number,
@@ -124,7 +124,7 @@ public sealed class StartsForRealTests
                 && $"{candidate.Root!["spec"]!["query"]?["timeout"]}" is not ("0" or "0s" or "1ms")
                 // At startup, Prometheus allocates a kilobyte for each concurrent query, so the generator's largest values take too long.
                 && $"{candidate.Root!["spec"]!["query"]?["maxConcurrency"]}".Length <= 5
-                && (await RenderAsync((PrometheusDocument)candidate.Cluster, promtool)).Files is not null
+                && (await RenderAsync((PrometheusManifest)candidate.Cluster, promtool)).Files is not null
         );
 
         await StartAsync(Of(("clusters/main.yaml", document.Yaml), ("clusters/rule.yaml", Rule)), version, promtool);
@@ -156,14 +156,14 @@ public sealed class StartsForRealTests
         await StartAsync(desired, version, promtool);
     }
 
-    private static Task<RenderedFiles> RenderAsync(PrometheusDocument document, PromtoolCheck promtool) =>
+    private static Task<RenderedFiles> RenderAsync(PrometheusManifest document, PromtoolCheck promtool) =>
         new PrometheusAssembly(promtool, null).RenderAsync(document, 1, TestContext.Current.CancellationToken);
 
     /// <summary>Waits until the process is ready and returns a sample of the rule <c>alive</c>.</summary>
     private static async Task StartAsync(PrometheusDesired desired, string version, PromtoolCheck promtool)
     {
         var cancellationToken = TestContext.Current.CancellationToken;
-        var rendered = await RenderAsync(desired.Document, promtool);
+        var rendered = await RenderAsync(desired.Manifest, promtool);
         Assert.True(rendered.Files is not null, rendered.Refusal);
         Assert.All(
             rendered.Selection,

@@ -1,5 +1,5 @@
 using System.Text.Json.Nodes;
-using GitOpsOperator.Operator.Commands;
+using GitOpsOperator.Cli;
 using GitOpsOperator.Operator.Tests.Deploy.Chart;
 using GitOpsOperator.Reconcile.Commands;
 

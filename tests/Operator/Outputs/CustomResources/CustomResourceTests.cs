@@ -302,10 +302,10 @@ public sealed class CustomResourceTests
     public async Task CRD_accepts_and_preserves_every_manifest_field()
     {
         await using var world = await DefinedAsync();
-        var state = new DocumentReader(Modules.AllKinds).Read([
-            new("everything.yaml", "0", System.Text.Encoding.UTF8.GetBytes(EtcdDocumentWithEverything.Text)),
+        var state = new ManifestReader(Modules.AllKinds).Read([
+            new("everything.yaml", "0", System.Text.Encoding.UTF8.GetBytes(EtcdManifestWithEverything.Text)),
         ]);
-        var spec = EtcdSpecFields.Write(((EtcdClusterDocument)state.Documents.Single()).Spec);
+        var spec = EtcdSpecFields.Write(((EtcdClusterManifest)state.Manifests.Single()).Spec);
         var file = world.Write(
             "everything.json",
             $$"""{"apiVersion": "gitops-operator.dev/v1alpha1", "kind": "EtcdCluster", "metadata": {"name": "everything"}, "spec": """

@@ -151,7 +151,7 @@ internal sealed class PageSample
         {
             Noun = "member",
         };
-        return new(cluster, DocumentChange.Changed, [new("spec.size", "3", "5")], plan);
+        return new(cluster, ManifestChangeKind.Changed, [new("spec.size", "3", "5")], plan);
 
         static PlannedStep[] PlanJoin(string member) =>
             [

@@ -1,4 +1,4 @@
-using GitOpsOperator.Operator.Admission;
+using GitOpsOperator.Operator.ChangeControl;
 using GitOpsOperator.Operator.Outputs.StatusBranch;
 using GitOpsOperator.Reconcile.Health;
 using GitOpsOperator.Reconcile.Reporting;
@@ -16,7 +16,7 @@ public sealed class StatusSubjectTests
         [
             Create("a") with
             {
-                Blocker = new(AdmissionBlockers.WaveNotStarted, "it waits", "Wait"),
+                Blocker = new(ChangeControlBlockers.WaveNotStarted, "it waits", "Wait"),
             },
             Create("b") with
             {
@@ -24,7 +24,7 @@ public sealed class StatusSubjectTests
             },
             Create("c") with
             {
-                Blocker = new(AdmissionBlockers.RolloutStopped, "b failed", "Revert"),
+                Blocker = new(ChangeControlBlockers.RolloutStopped, "b failed", "Revert"),
             },
             Create("d") with
             {

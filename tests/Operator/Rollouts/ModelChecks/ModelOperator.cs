@@ -9,14 +9,14 @@ using GitOpsOperator.Specs;
 
 namespace GitOpsOperator.Operator.Tests.Rollouts.ModelChecks;
 
-/// <param name="Document">The manifest that the cluster receives, or null if it keeps its last accepted manifest.</param>
-internal sealed record ModelHandover(ClusterDocument? Document, Blocker? Held);
+/// <param name="Manifest">The manifest that the cluster receives, or null if it keeps its last accepted manifest.</param>
+internal sealed record ModelHandover(ClusterManifest? Manifest, Blocker? Held);
 
 /// <summary>Runs the real planner and the real review on a state of the model. Every call parses the stored record.</summary>
 internal sealed class ModelOperator(ImmutableArray<int> waves, int stopAfterFailures, int atOnce)
 {
     private readonly ImmutableArray<ClusterKey> _keys = ModelTree.Keys[..waves.Length];
-    private readonly Dictionary<(string Revision, bool IsLenient), Dictionary<ClusterKey, SourcedDocument>> _revisions = [];
+    private readonly Dictionary<(string Revision, bool IsLenient), Dictionary<ClusterKey, SourcedManifest>> _revisions = [];
 
     private Waves Waves => field ??= new([CreateWave(0), CreateWave(1)], stopAfterFailures);
 
@@ -45,8 +45,8 @@ internal sealed class ModelOperator(ImmutableArray<int> waves, int stopAfterFail
             [
                 .. _keys.Select(key =>
                     plan.Holds.TryGetValue(key, out var hold)
-                        ? new ModelHandover(input.FindRunningManifest(key)?.Document, hold.Blocker)
-                        : new(documents.GetValueOrDefault(key)?.Document, null)
+                        ? new ModelHandover(input.FindRunningManifest(key)?.Manifest, hold.Blocker)
+                        : new(documents.GetValueOrDefault(key)?.Manifest, null)
                 ),
             ]
         );
@@ -56,14 +56,14 @@ internal sealed class ModelOperator(ImmutableArray<int> waves, int stopAfterFail
     {
         var (before, after) = (Read(world, world.Revision), Read(world, tree.Name(world.History.Count)));
         var changes = _keys
-            .Select(key => (Key: key, Was: before.GetValueOrDefault(key)?.Document, Becomes: after.GetValueOrDefault(key)?.Document))
+            .Select(key => (Key: key, Was: before.GetValueOrDefault(key)?.Manifest, Becomes: after.GetValueOrDefault(key)?.Manifest))
             .Where(file =>
                 file.Becomes is null ? tree.Has(_keys.IndexOf(file.Key), FileMarks.Deleted) : !ReferenceEquals(file.Was, file.Becomes)
             )
             .Select(file => new ProposedChange(
                 file.Key,
                 "",
-                file.Becomes is null ? DocumentChange.Removed : DocumentChange.Changed,
+                file.Becomes is null ? ManifestChangeKind.Removed : ManifestChangeKind.Changed,
                 [],
                 file.Becomes
             ));
@@ -73,18 +73,18 @@ internal sealed class ModelOperator(ImmutableArray<int> waves, int stopAfterFail
         };
         var reviewer = new WaveReviewer(
             Waves,
-            revision => Read(world, revision).ToDictionary(entry => entry.Key, entry => entry.Value.Document),
-            new((target, _) => Task.FromResult(CreateInput(world, target)), document => IsLive(world, document))
+            revision => Read(world, revision).ToDictionary(entry => entry.Key, entry => entry.Value.Manifest),
+            new((target, _) => Task.FromResult(CreateInput(world, target)), manifest => IsLive(world, manifest))
         );
         return reviewer.ForecastRolloutAsync(proposal, usesLiveState: true, CancellationToken.None).GetAwaiter().GetResult().Lines;
     }
 
     private RolloutInput CreateInput(ModelWorld world, RolloutTarget target)
     {
-        if (world.Approvals.Length > 0 && target.Documents.FirstOrDefault() is { Document: var first } sourced)
+        if (world.Approvals.Length > 0 && target.Manifests.FirstOrDefault() is { Manifest: var first } sourced)
         {
-            var approving = first with { Annotations = first.Annotations.Add(ClusterDocument.ApprovalAnnotation, world.Approvals) };
-            target = target with { Documents = [sourced with { Document = approving }, .. target.Documents.Skip(1)] };
+            var approving = first with { Annotations = first.Annotations.Add(ClusterManifest.ApprovalAnnotation, world.Approvals) };
+            target = target with { Manifests = [sourced with { Manifest = approving }, .. target.Manifests.Skip(1)] };
         }
 
         return new(Waves, RolloutRecord.Read(world.Record), target, key => GetReport(world, key), ModelWorld.GetTime(world.Tick));
@@ -99,15 +99,15 @@ internal sealed class ModelOperator(ImmutableArray<int> waves, int stopAfterFail
             _ => null,
         };
 
-    private bool IsLive(ModelWorld world, ClusterDocument document) =>
-        ModelTree.GetSpec(document) != world.Clusters[_keys.IndexOf(document.Key)].Spec;
+    private bool IsLive(ModelWorld world, ClusterManifest manifest) =>
+        ModelTree.GetSpec(manifest) != world.Clusters[_keys.IndexOf(manifest.Key)].Spec;
 
     private ImmutableArray<ClusterKey> ListInvalid(ModelWorld world, ModelTree tree) =>
         world.IsLenient
             ? []
             : [.. _keys.Where((_, cluster) => tree.Has(cluster, FileMarks.Invalid) && !tree.Has(cluster, FileMarks.Deleted))];
 
-    private Dictionary<ClusterKey, SourcedDocument> Read(ModelWorld world, string revision) =>
+    private Dictionary<ClusterKey, SourcedManifest> Read(ModelWorld world, string revision) =>
         _revisions.TryGetValue((revision, world.IsLenient), out var known)
             ? known
             : _revisions[(revision, world.IsLenient)] = ModelTree.Read(revision, _keys.Length, world.IsLenient);

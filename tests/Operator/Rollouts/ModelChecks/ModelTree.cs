@@ -30,7 +30,7 @@ internal readonly record struct ModelTree(int Bits)
 
     private const int BitsPerFile = 7;
 
-    private static readonly ConcurrentDictionary<(int Cluster, int Spec, bool IsSuspended), ClusterDocument> Documents = [];
+    private static readonly ConcurrentDictionary<(int Cluster, int Spec, bool IsSuspended), ClusterManifest> Documents = [];
 
     public static ImmutableArray<ClusterKey> Keys { get; } = [.. "abcd".Select(name => new ClusterKey("toy", "default", $"{name}"))];
 
@@ -39,7 +39,7 @@ internal readonly record struct ModelTree(int Bits)
 
     public static int GetValue(int spec, int field) => (spec >> (2 * field)) & 3;
 
-    public static int GetSpec(ClusterDocument document) => ((ToyDocument)document).Nodes;
+    public static int GetSpec(ClusterManifest manifest) => ((ToyManifest)manifest).Nodes;
 
     /// <param name="number">The position of the commit in the history, which makes the name unique.</param>
     public string Name(int number) => $"{(char)('A' + number)}{Bits:x7}";
@@ -72,10 +72,10 @@ internal readonly record struct ModelTree(int Bits)
 
     /// <summary>Returns the valid manifests of a revision. The text of the second field differs between clusters.</summary>
     /// <param name="isLenient">Whether the operator's policy allows the manifests that are marked as invalid.</param>
-    public static Dictionary<ClusterKey, SourcedDocument> Read(string revision, int clusters, bool isLenient)
+    public static Dictionary<ClusterKey, SourcedManifest> Read(string revision, int clusters, bool isLenient)
     {
         var tree = Parse(revision);
-        var documents = new Dictionary<ClusterKey, SourcedDocument>();
+        var documents = new Dictionary<ClusterKey, SourcedManifest>();
         for (var cluster = 0; cluster < clusters; cluster++)
         {
             if (!tree.Has(cluster, isLenient ? FileMarks.Deleted : FileMarks.Invalid | FileMarks.Deleted))
@@ -88,7 +88,7 @@ internal readonly record struct ModelTree(int Bits)
         return documents;
     }
 
-    private static ClusterDocument CreateDocument((int Cluster, int Spec, bool IsSuspended) file)
+    private static ClusterManifest CreateDocument((int Cluster, int Spec, bool IsSuspended) file)
     {
         var none = ImmutableSortedDictionary<string, string>.Empty;
         var key = Keys[file.Cluster];
@@ -98,7 +98,7 @@ internal readonly record struct ModelTree(int Bits)
             2 => none.Add("spec.second[0]", key.Name).Add("spec.second[1]", "more"),
             var value => none.Add("spec.second", $"{key.Name}{value}"),
         };
-        return new ToyDocument(key, new($"{key.Name}.yaml", 1, 1), "", none, none, file.Spec)
+        return new ToyManifest(key, new($"{key.Name}.yaml", 1, 1), "", none, none, file.Spec)
         {
             Fields = second
                 .Add("spec.name", key.Name)

@@ -188,8 +188,8 @@ internal sealed class RolloutModel(ImmutableArray<int> waves, int stopAfterFailu
     private ModelCluster Receive(ModelWorld world, int cluster, ModelHandover handed)
     {
         var state = world.Clusters[cluster] with { Held = handed.Held };
-        var isPaused = world.Tree.Has(cluster, FileMarks.Deleted) || (handed.Document?.IsSuspended ?? state.IsPaused);
-        if (handed.Document is { IsSuspended: true } && !world.Tree.Has(cluster, FileMarks.Suspended))
+        var isPaused = world.Tree.Has(cluster, FileMarks.Deleted) || (handed.Manifest?.IsSuspended ?? state.IsPaused);
+        if (handed.Manifest is { IsSuspended: true } && !world.Tree.Has(cluster, FileMarks.Suspended))
         {
             Report("a held cluster is suspended although Git resumes it", world, ModelTree.Keys[cluster].Name);
         }
@@ -201,12 +201,12 @@ internal sealed class RolloutModel(ImmutableArray<int> waves, int stopAfterFailu
             state = state with { IsPaused = isPaused, Outcome = ClusterOutcome.InProgress, Since = world.Tick };
         }
 
-        if (isPaused || handed.Document is null || ModelTree.GetSpec(handed.Document) == state.Spec)
+        if (isPaused || handed.Manifest is null || ModelTree.GetSpec(handed.Manifest) == state.Spec)
         {
             return state;
         }
 
-        var spec = ModelTree.GetSpec(handed.Document);
+        var spec = ModelTree.GetSpec(handed.Manifest);
         var rollback = state.Good.IndexOf(spec);
         var unchanged = SameFields(spec, state.Spec).Sum(ModelCluster.Bits);
         if (handed.Held is not null)

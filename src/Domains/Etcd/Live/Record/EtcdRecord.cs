@@ -220,11 +220,11 @@ public sealed record EtcdRecord
     [JsonPropertyName("Reconnects")]
     public int Reconnects { get; init; }
 
-    internal bool IsAlreadyApplied(EtcdClusterDocument document)
+    internal bool IsAlreadyApplied(EtcdClusterManifest manifest)
     {
-        var isHibernationApplied = document.Spec.Hibernate && Hibernates;
-        var isDeletionApplied = Deleted is { IsRecreated: false } && document.Tombstone == Incarnation;
-        return document.Spec.Suspend || isHibernationApplied || isDeletionApplied || document.Spec == Accepted?.Spec;
+        var isHibernationApplied = manifest.Spec.Hibernate && Hibernates;
+        var isDeletionApplied = Deleted is { IsRecreated: false } && manifest.Tombstone == Incarnation;
+        return manifest.Spec.Suspend || isHibernationApplied || isDeletionApplied || manifest.Spec == Accepted?.Spec;
     }
 }
 

@@ -32,7 +32,7 @@ internal static class DeletionRules
         {
             return new Blocked(
                 EtcdBlockers.TombstoneOfAnotherUid,
-                $"cannot delete the cluster: the annotation {ClusterDocument.TombstoneAnnotation} is {ShortenForDisplay(tombstone)}, "
+                $"cannot delete the cluster: the annotation {ClusterManifest.TombstoneAnnotation} is {ShortenForDisplay(tombstone)}, "
                     + $"but the cluster's UID is {context.Record.Incarnation}",
                 $"To delete this cluster {(context.Desired.Spec.DeleteVolumes ? "and its volumes" : "but keep its volumes")}, set "
                     + $"{new BlockerFix.DeleteCluster(context.Record.Incarnation)} in {context.Desired.Source.Path}. "

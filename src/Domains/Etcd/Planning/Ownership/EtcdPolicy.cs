@@ -15,7 +15,7 @@ namespace GitOpsOperator.Domains.Etcd.Planning;
 /// The record may have been edited, so its current content is checked. Imports need no check, because the operator never contacts an
 /// external endpoint for a manifest that comes from the record.
 /// </remarks>
-internal sealed class EtcdPolicy(DocumentPolicy policy, EtcdDesired stored, EtcdLive live)
+internal sealed class EtcdPolicy(ManifestPolicy policy, EtcdDesired stored, EtcdLive live)
 {
     private readonly EtcdTarget _effective = stored.GetEffectiveTarget(live);
 
@@ -124,7 +124,7 @@ internal sealed class EtcdPolicy(DocumentPolicy policy, EtcdDesired stored, Etcd
         new(
             policy,
             "EtcdCluster",
-            new EtcdClusterDocument(
+            new EtcdClusterManifest(
                 stored.Cluster,
                 new(stored.Source.Path, stored.Source.Line, 1),
                 stored.Source.BlobId,

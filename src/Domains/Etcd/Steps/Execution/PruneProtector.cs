@@ -19,7 +19,7 @@ internal sealed partial class PruneProtector(
     OwnedObjects objects,
     KubernetesView view,
     OwnerId owner,
-    IAdmission admission,
+    IChangeControl changeControl,
     TimeProvider time,
     ILogger logger
 )
@@ -91,8 +91,8 @@ internal sealed partial class PruneProtector(
         {
             var cluster = item.GetLabel(ObjectLabels.Cluster) ?? item.GetLabel(ObjectLabels.Instance) ?? "";
             var request = new StepRequest(new("etcd", item.Metadata.NamespaceProperty, cluster), Disruptive: false, Urgent: false);
-            var isAdmitted = admission.Admit(request) is null;
-            if (isAdmitted && !_patchTimes.ContainsKey(item.Metadata.Uid))
+            var isPermitted = changeControl.FindDenial(request) is null;
+            if (isPermitted && !_patchTimes.ContainsKey(item.Metadata.Uid))
             {
                 _patchTimes[item.Metadata.Uid] = time.GetTimestamp();
                 await PatchAsync(kind, item, cancellationToken);

@@ -68,9 +68,9 @@ internal static class PodMonitorJob
         }
 
         rules.AddRange(EndpointSettings.RenderEndpointLabel(endpoint));
-        rules.AddRange(Relabeling.FromDocument(scrapeClass["relabelings"]));
+        rules.AddRange(Relabeling.FromManifest(scrapeClass["relabelings"]));
         rules.AddRange(
-            Relabeling.WithEnforcedNamespace(context, monitor, MonitorKind.PodMonitor, Relabeling.FromDocument(endpoint["relabelings"]))
+            Relabeling.WithEnforcedNamespace(context, monitor, MonitorKind.PodMonitor, Relabeling.FromManifest(endpoint["relabelings"]))
         );
         if (!context.Input.OnEachNode)
         {

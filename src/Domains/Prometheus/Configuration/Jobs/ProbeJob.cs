@@ -147,8 +147,8 @@ internal static class ProbeJob
         SpecNode scrapeClass
     )
     {
-        rules.AddRange(Relabeling.FromDocument(scrapeClass["relabelings"]));
-        rules.AddRange(Relabeling.WithEnforcedNamespace(context, probe, MonitorKind.Probe, Relabeling.FromDocument(userRules)));
+        rules.AddRange(Relabeling.FromManifest(scrapeClass["relabelings"]));
+        rules.AddRange(Relabeling.WithEnforcedNamespace(context, probe, MonitorKind.Probe, Relabeling.FromManifest(userRules)));
     }
 
     private static ConfigMapping CreateReplaceRule(string replacement, string regex, string target, params string[] sources) =>

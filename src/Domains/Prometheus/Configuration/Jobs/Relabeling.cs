@@ -21,7 +21,7 @@ internal static partial class Relabeling
             { "regex", "(Failed|Succeeded)" },
         };
 
-    public static ConfigSequence FromDocument(SpecNode rules) => new(rules.Items.Select(ConvertRule));
+    public static ConfigSequence FromManifest(SpecNode rules) => new(rules.Items.Select(ConvertRule));
 
     public static ConfigSequence ToLabelList(params IEnumerable<string> labels) => ConfigSequence.FromTexts(labels);
 

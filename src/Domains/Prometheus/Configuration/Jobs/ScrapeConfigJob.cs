@@ -60,7 +60,7 @@ internal static class ScrapeConfigJob
     {
         var spec = scrapeConfig.Spec;
         var rules = new ConfigSequence { Relabeling.SaveJobName };
-        rules.AddRange(Relabeling.FromDocument(scrapeClass["relabelings"]));
+        rules.AddRange(Relabeling.FromManifest(scrapeClass["relabelings"]));
         if (spec["jobName"].Text is { } name)
         {
             rules.Add(
@@ -76,7 +76,7 @@ internal static class ScrapeConfigJob
         // prometheus-operator enforces the namespace label on targets only if the ScrapeConfig has its own relabelings.
         if (spec["relabelings"].Count > 0)
         {
-            var userRules = Relabeling.FromDocument(spec["relabelings"]);
+            var userRules = Relabeling.FromManifest(spec["relabelings"]);
             rules.AddRange(Relabeling.WithEnforcedNamespace(context, scrapeConfig, MonitorKind.ScrapeConfig, userRules));
         }
 

@@ -110,8 +110,8 @@ internal static class ScrapeSettings
         SpecNode scrapeClass
     )
     {
-        var relabelings = Relabeling.FromDocument(scrapeClass["metricRelabelings"]);
-        relabelings.AddRange(Relabeling.WithEnforcedNamespace(context, monitor, kind, Relabeling.FromDocument(rules)));
+        var relabelings = Relabeling.FromManifest(scrapeClass["metricRelabelings"]);
+        relabelings.AddRange(Relabeling.WithEnforcedNamespace(context, monitor, kind, Relabeling.FromManifest(rules)));
         if (relabelings.Count > 0)
         {
             job.Add("metric_relabel_configs", relabelings);

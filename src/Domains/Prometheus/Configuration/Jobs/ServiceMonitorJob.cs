@@ -93,9 +93,9 @@ internal static class ServiceMonitorJob
         }
 
         rules.AddRange(EndpointSettings.RenderEndpointLabel(endpoint));
-        rules.AddRange(Relabeling.FromDocument(scrapeClass["relabelings"]));
+        rules.AddRange(Relabeling.FromManifest(scrapeClass["relabelings"]));
         rules.AddRange(
-            Relabeling.WithEnforcedNamespace(context, monitor, MonitorKind.ServiceMonitor, Relabeling.FromDocument(endpoint["relabelings"]))
+            Relabeling.WithEnforcedNamespace(context, monitor, MonitorKind.ServiceMonitor, Relabeling.FromManifest(endpoint["relabelings"]))
         );
         rules.AddShardingByZone(context);
         return rules;

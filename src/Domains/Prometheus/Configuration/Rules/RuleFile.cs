@@ -13,7 +13,7 @@ public static class RuleFile
     public const string MarkerFile = PrometheusMarkers.RuleFile;
 
     /// <summary>Caches the rule file texts of each PrometheusRule, keyed by the enforced namespace label and the omitted fields.</summary>
-    private static readonly ConditionalWeakTable<MonitoringDocument, ConcurrentDictionary<string, string>> Texts = [];
+    private static readonly ConditionalWeakTable<MonitoringManifest, ConcurrentDictionary<string, string>> Texts = [];
 
     private static readonly HashSet<string> ThanosOnlyFields = ["partial_response_strategy"];
 
@@ -39,9 +39,9 @@ public static class RuleFile
     /// <summary>Returns the file name of a PrometheusRule, assuming that no other rule has the same file name.</summary>
     public static string GetName(ClusterKey rule) => $"{rule.Namespace}-{rule.Name}.yaml";
 
-    public static string Render(MonitoringDocument rule, PrometheusVersion version) => Render(rule, version, label: null);
+    public static string Render(MonitoringManifest rule, PrometheusVersion version) => Render(rule, version, label: null);
 
-    public static string Render(MonitoringDocument rule, RenderingInput input) =>
+    public static string Render(MonitoringManifest rule, RenderingInput input) =>
         Render(
             rule,
             input.Version,
@@ -60,7 +60,7 @@ public static class RuleFile
         return ConfigWriter.Write(root.With("groups", new ConfigSequence(scopedGroups)));
     }
 
-    private static string Render(MonitoringDocument rule, PrometheusVersion version, string? label)
+    private static string Render(MonitoringManifest rule, PrometheusVersion version, string? label)
     {
         var omittedFields = FindUnsupportedFields(version, rule).Select(gate => gate.Name).ToHashSet();
         return Texts
@@ -68,10 +68,10 @@ public static class RuleFile
             .GetOrAdd($"{label} {string.Join(' ', omittedFields)}", _ => Write(rule, omittedFields, label));
     }
 
-    public static IEnumerable<VersionGate> FindUnsupportedFields(PrometheusVersion version, MonitoringDocument rule) =>
+    public static IEnumerable<VersionGate> FindUnsupportedFields(PrometheusVersion version, MonitoringManifest rule) =>
         NewFields.Where(gate => !gate.Supports(version) && rule.Spec["groups"].Items.Any(group => group[gate.Name].Exists));
 
-    private static string Write(MonitoringDocument rule, IReadOnlySet<string> omittedFields, string? label)
+    private static string Write(MonitoringManifest rule, IReadOnlySet<string> omittedFields, string? label)
     {
         var groups = rule.Spec["groups"].Items.Select(group => ConvertGroup(group, omittedFields));
         var scopedGroups = label is null ? groups : groups.Select(group => ScopeGroup(group, label, rule.Key.Namespace));

@@ -54,7 +54,7 @@ internal static class AlertingSection
         rendered.Add("relabel_configs", RenderRelabelings(alertmanager, role));
         if (alertmanager["alertRelabelings"].Count > 0 && context.CheckSupport(VersionGates.Alerting.AlertRelabelConfigs))
         {
-            rendered.Add(VersionGates.Alerting.AlertRelabelConfigs.Name, Relabeling.FromDocument(alertmanager["alertRelabelings"]));
+            rendered.Add(VersionGates.Alerting.AlertRelabelConfigs.Name, Relabeling.FromManifest(alertmanager["alertRelabelings"]));
         }
 
         return rendered;
@@ -87,7 +87,7 @@ internal static class AlertingSection
             rules.Add(Relabeling.KeepMatching("__meta_kubernetes_pod_container_port_number", alertmanager["port"].ScalarText!));
         }
 
-        rules.AddRange(Relabeling.FromDocument(alertmanager["relabelings"]));
+        rules.AddRange(Relabeling.FromManifest(alertmanager["relabelings"]));
         return rules;
     }
 

@@ -31,7 +31,7 @@ internal static class RemoteWriteSection
         rendered.Copy(context, VersionGates.RemoteWrite.SendNativeHistograms, target["sendNativeHistograms"]);
         if (target["writeRelabelConfigs"].Count > 0)
         {
-            rendered.Add("write_relabel_configs", Relabeling.FromDocument(target["writeRelabelConfigs"]));
+            rendered.Add("write_relabel_configs", Relabeling.FromManifest(target["writeRelabelConfigs"]));
         }
 
         AddAccess(rendered, context, namespaceName, target);

@@ -1,5 +1,6 @@
 using GitOpsOperator.Domains.Prometheus.Live;
 using GitOpsOperator.Domains.Prometheus.Spec;
+using GitOpsOperator.Monitoring.References;
 using GitOpsOperator.Monitoring.Selection;
 
 namespace GitOpsOperator.Domains.Prometheus.Configuration;
@@ -20,12 +21,12 @@ internal sealed class PrometheusLedger(ClusterKey prometheus, PrometheusFiles? c
 
     public static bool IsRule(Candidate resource) => resource.Kind == MonitoringKind.PrometheusRule.Name;
 
-    public void SelectResources(PrometheusDocument document, ISelectableObjects? cluster)
+    public void SelectResources(PrometheusManifest document, ISelectableObjects? cluster)
     {
         if (cluster is { WatchesObjects: false } && document.SelectsFromCluster == true)
         {
             AddWarnings([
-                $"{PrometheusDocument.ObjectsFromAnnotation} requests monitors and rules from the Kubernetes cluster, but the "
+                $"{PrometheusManifest.ObjectsFromAnnotation} requests monitors and rules from the Kubernetes cluster, but the "
                     + "operator is not configured to watch them. Enable prometheus.objectsFromCluster",
             ]);
         }
@@ -46,7 +47,7 @@ internal sealed class PrometheusLedger(ClusterKey prometheus, PrometheusFiles? c
             WithoutGuessedDuplicates([.. sources.CollectCandidates()]),
             selectors.Values,
             (candidate, namespaceLabels) =>
-                candidate.Document is MonitoringDocument manifest
+                candidate.Manifest is MonitoringManifest manifest
                     ? MonitorSelection.Evaluate(document.Prometheus, manifest, namespaceLabels)
                     : selectors[candidate.Kind].Evaluate(candidate.Key.Namespace, candidate.Labels!, namespaceLabels)
         );
@@ -65,7 +66,7 @@ internal sealed class PrometheusLedger(ClusterKey prometheus, PrometheusFiles? c
     protected override bool HasLastKnownGood(Candidate resource) =>
         IsRule(resource) ? FindRuleFile(resource) is not null : Monitors.ContainsKey(resource.Name);
 
-    private Dictionary<ClusterKey, string?> MapLoadedPaths(PrometheusDocument document)
+    private Dictionary<ClusterKey, string?> MapLoadedPaths(PrometheusManifest manifest)
     {
         var loadedPaths = Monitors.Keys.ToDictionary(ParseName, string? (_) => null);
         foreach (var (name, path) in confirmed?.Sources ?? ImmutableSortedDictionary<string, string>.Empty)
@@ -73,7 +74,7 @@ internal sealed class PrometheusLedger(ClusterKey prometheus, PrometheusFiles? c
             loadedPaths[ParseName(name)] = path;
         }
 
-        foreach (var rule in _ruleFiles.GuessUnlisted(document.BrokenObjects.Where(IsRule), document.Key.Namespace))
+        foreach (var rule in _ruleFiles.GuessUnlisted(manifest.BrokenObjects.Where(IsRule), manifest.Key.Namespace))
         {
             loadedPaths[rule] = null;
         }

@@ -11,15 +11,15 @@ public static class SelectedObjects
     public static readonly PrometheusVersion DefaultVersion = PrometheusVersion.Parse("3.5.3");
 
     /// <summary>Caches one <c>MonitorObject</c> for each manifest. That object is the cache key for the monitor's rendered jobs.</summary>
-    private static readonly ConditionalWeakTable<MonitoringDocument, MonitorObject> Monitors = [];
+    private static readonly ConditionalWeakTable<MonitoringManifest, MonitorObject> Monitors = [];
 
     /// <param name="resources">
     /// The selected resources (see <see cref="MonitorSelection"/>). Rules are ignored, because they have separate files.
     /// </param>
     /// <param name="liveVersion">The running version, which is used if the manifest does not specify a version.</param>
     public static RenderingInput CreateInput(
-        MonitoringDocument prometheus,
-        IReadOnlyCollection<MonitoringDocument> resources,
+        MonitoringManifest prometheus,
+        IReadOnlyCollection<MonitoringManifest> resources,
         PrometheusVersion? liveVersion = null
     ) =>
         new()
@@ -42,13 +42,13 @@ public static class SelectedObjects
         };
 
     private static ImmutableSortedDictionary<string, MonitorObject> CollectByKind(
-        IReadOnlyCollection<MonitoringDocument> documents,
+        IReadOnlyCollection<MonitoringManifest> manifests,
         MonitoringKind kind
     ) =>
-        documents
-            .Where(document => document.Kind == kind.Name)
+        manifests
+            .Where(manifest => manifest.Kind == kind.Name)
             .ToImmutableSortedDictionary(
-                document => $"{document.Key.Namespace}/{document.Key.Name}",
+                manifest => $"{manifest.Key.Namespace}/{manifest.Key.Name}",
                 document => Monitors.GetValue(document, manifest => new(manifest.Key.Namespace, manifest.Key.Name, manifest.Spec)),
                 StringComparer.Ordinal
             );

@@ -687,7 +687,7 @@ public sealed partial class RestoreTests
         Assert.Equal([0, 2, 4], live.Voters.Where(MemberHealth.IsHealthyVoter).Select(voter => voter.Index));
         Assert.False(live.Record!.Successor!.IsRestored);
 
-        bool MayRun(EtcdStep step) => !step.Describe(live).IsDisruptive || EtcdAdmission.Classify(live, step) is (true, _) or (_, true);
+        bool MayRun(EtcdStep step) => !step.Describe(live).IsDisruptive || EtcdUrgency.Classify(live, step) is (true, _) or (_, true);
     }
 
     [Theory]
@@ -702,8 +702,8 @@ public sealed partial class RestoreTests
         var step = Assert.IsType<Decision<EtcdStep>.Act>(Scene.Next(approved, live)).Step;
 
         Assert.True(step.Describe(live).IsDisruptive);
-        Assert.Equal((false, false), EtcdAdmission.Classify(live, step));
-        Assert.True(EtcdAdmission.Classify(live, new EtcdStep.RemoveFromClientService(0)).HasStarted);
+        Assert.Equal((false, false), EtcdUrgency.Classify(live, step));
+        Assert.True(EtcdUrgency.Classify(live, new EtcdStep.RemoveFromClientService(0)).HasStarted);
     }
 
     [Theory]

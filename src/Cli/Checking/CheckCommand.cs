@@ -1,0 +1,163 @@
+using System.CommandLine;
+using System.Text.Json.Nodes;
+using GitOpsOperator.Cli.Running;
+using GitOpsOperator.Drift.Cache;
+using GitOpsOperator.Operator;
+using GitOpsOperator.Operator.Configuration;
+using GitOpsOperator.Operator.Hosting;
+using GitOpsOperator.Operator.Outputs.Reports;
+using GitOpsOperator.Reconcile.Commands;
+using k8s;
+
+namespace GitOpsOperator.Cli.Checking;
+
+internal static class CheckCommand
+{
+    private const string OperatorCheck = "operator";
+
+    public static Command Create(ModuleFactory modules)
+    {
+        var command = new OperatorCommand(
+            "check",
+            """
+            Check the operator's prerequisites, before or after installation. This command makes no changes.
+
+            The checks cover the API server, the permissions of the operator and of team service accounts, namespaces,
+            CRDs, connectivity to members, promtool, amtool, repositories, Git providers and the running operator. Each
+            check prints one line, with a suggested fix if it fails. Repository checks require a configuration file.
+            """,
+            OperatorCommand.DescribeExit(ExitCode.Success, "no errors were found"),
+            OperatorCommand.DescribeExit(ExitCode.Blocked, "a prerequisite is missing")
+        );
+        var output = command.AddOutput();
+        var account = command.AddOption<string?>(
+            "--service-account",
+            "Service account whose permissions to check, as NAMESPACE/NAME, such as gitops-operator-system/gitops-operator. "
+                + "Defaults to the current user"
+        );
+        account.Require(
+            name => name?.Split('/') is [{ Length: > 0 }, { Length: > 0 }],
+            name => $"invalid value '{name}'. Use NAMESPACE/NAME"
+        );
+        command.AddColor();
+        var options = new ConfigurationOptions(command, modules);
+        return command.WithAction(
+            async (parsed, terminal, cancellationToken) =>
+            {
+                var isJson = parsed.GetValue(output) == "json";
+                var results = new List<CheckResult>();
+                if (ReadConfiguration(options, parsed, ReportResult) is { } configuration)
+                {
+                    await RunAsync(configuration, parsed.GetValue(account), ReportResult, cancellationToken);
+                }
+
+                if (isJson)
+                {
+                    terminal.PrintJson(ResultJson.Write([], ("checks", new JsonArray([.. results.Select(result => result.ToJson())]))));
+                }
+
+                return results.Exists(result => result.Severity == CheckSeverity.Error) ? Verdict.Blocked : Verdict.Done;
+
+                // Print each result immediately, because some checks are slow.
+                void ReportResult(CheckResult result)
+                {
+                    results.Add(result);
+                    terminal.Print(isJson ? null : result.ToText(terminal.Colors));
+                }
+            }
+        );
+    }
+
+    private static async Task RunAsync(
+        OperatorConfiguration configuration,
+        string? account,
+        Action<CheckResult> report,
+        CancellationToken cancellationToken
+    )
+    {
+        var access = KubernetesAccess.LoadConfiguration(configuration.Kubeconfig, configuration.Context);
+        using var connection = ApiConnection.Open(access, KubernetesAccess.Timeout, TimeProvider.System);
+        var clusterChecks = new ClusterChecks(connection.Client, configuration, account);
+        var serverResult = await clusterChecks.CheckServerAsync(cancellationToken);
+        report(serverResult);
+        if (serverResult.Severity != CheckSeverity.Error)
+        {
+            await clusterChecks.RunAsync(report, cancellationToken);
+        }
+
+        ToolCheck.Run(configuration).ToList().ForEach(report);
+        foreach (var repository in configuration.Repositories)
+        {
+            await new RepositoryChecks(configuration, repository).RunAsync(report, cancellationToken);
+        }
+
+        if (serverResult.Severity != CheckSeverity.Error)
+        {
+            report(await CheckOperatorAsync(configuration, cancellationToken));
+        }
+    }
+
+    /// <returns>The configuration, or null if it is invalid.</returns>
+    private static OperatorConfiguration? ReadConfiguration(ConfigurationOptions options, ParseResult parsed, Action<CheckResult> report)
+    {
+        const string Check = "configuration";
+        const string Fix = "To check repositories, specify a configuration file with --config";
+        try
+        {
+            var configuration = options.ReadIfExists(parsed, isOutside: !KubernetesClientConfiguration.IsInCluster());
+            var path = options.GetPath(parsed);
+            report(
+                configuration.File is null
+                    ? CheckResult.Warning(Check, $"{path} does not exist", Fix)
+                    : CheckResult.Ok(Check, $"{path} is valid")
+            );
+            return configuration;
+        }
+        catch (ConfigurationException exception)
+        {
+            report(CheckResult.Error(Check, string.Join("; ", exception.Errors), "Correct the configuration. Other checks were skipped"));
+            return null;
+        }
+    }
+
+    private static async Task<CheckResult> CheckOperatorAsync(OperatorConfiguration configuration, CancellationToken cancellationToken)
+    {
+        using var shards = new OperatorShards(OperatorClient.FromConfiguration(configuration));
+        try
+        {
+            return EvaluateOperator(await shards.ReadStatusAsync(cancellationToken));
+        }
+        catch (NoOperatorException)
+        {
+            return CheckResult.Warning(
+                OperatorCheck,
+                $"{shards.SharedClient.Name} has never run in this Kubernetes cluster",
+                ClusterChecks.InstallHint
+            );
+        }
+        catch (CommandException exception)
+        {
+            return CheckResult.Error(OperatorCheck, exception.Message, "To view the operator's logs, run gitops-operator logs");
+        }
+    }
+
+    internal static CheckResult EvaluateOperator(OperatorStatusDto status)
+    {
+        if (status.Operator?.Stopped is { } stopReason)
+        {
+            return CheckResult.Warning(OperatorCheck, stopReason, "To resume the operator, run gitops-operator resume");
+        }
+
+        if (status.Repositories?.Find(repository => repository.Error is not null) is { } failing)
+        {
+            return CheckResult.Warning(
+                OperatorCheck,
+                $"cannot sync repository {failing.Name}: {failing.Error}",
+                "For details, run gitops-operator status"
+            );
+        }
+
+        var clusters = Plural.Format((status.Clusters ?? []).Count, "cluster");
+        return CheckResult.Ok(OperatorCheck, $"version {status.Operator?.Version} is running and reports {clusters}");
+    }
+}

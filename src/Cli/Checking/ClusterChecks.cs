@@ -1,0 +1,88 @@
+using System.Net;
+using GitOpsOperator.Cli.Running;
+using GitOpsOperator.Operator.Configuration;
+using GitOpsOperator.Operator.Hosting;
+using k8s;
+using k8s.Autorest;
+
+namespace GitOpsOperator.Cli.Checking;
+
+/// <param name="account">The service account whose permissions are checked, as <c>NAMESPACE/NAME</c>. Null means the current user.</param>
+internal sealed class ClusterChecks(Kubernetes client, OperatorConfiguration configuration, string? account)
+{
+    public const string InstallHint = "To install the operator, run kubectl apply -k deploy";
+
+    private const string Server = "api-server";
+
+    /// <summary>Checks that the API server responds. All other Kubernetes checks depend on this check.</summary>
+    public async Task<CheckResult> CheckServerAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await ApiServerProbe.GetVersionAsync(client, TimeProvider.System, cancellationToken) is { Length: > 0 } version
+                ? CheckResult.Ok(Server, $"{client.BaseUri} runs Kubernetes {version}")
+                : CheckResult.Warning(Server, $"cannot read the version from {client.BaseUri}", "Check the kubeconfig credentials");
+        }
+        catch (IOException exception)
+        {
+            return new(CheckSeverity.Error, Server, exception.Message);
+        }
+    }
+
+    public async Task RunAsync(Action<CheckResult> report, CancellationToken cancellationToken)
+    {
+        using var operatorClient = OperatorClient.FromConfiguration(configuration);
+        var lease = (operatorClient.Lease.Namespace, operatorClient.Lease.Name);
+        (await new PermissionsCheck(new(client, account), configuration, lease).RunAsync(cancellationToken)).ForEach(report);
+        foreach (var repository in configuration.Repositories.Where(repository => repository.Impersonate.Length > 0))
+        {
+            var teamCheck = new TeamAccountCheck(client, configuration, repository, account, lease.Namespace);
+            (await teamCheck.RunAsync(cancellationToken)).ForEach(report);
+        }
+
+        foreach (var @namespace in configuration.Namespaces.Append(lease.Namespace).Distinct())
+        {
+            report(await CheckNamespaceAsync(@namespace, @namespace == lease.Namespace, cancellationToken));
+        }
+
+        report(await CheckCrdsAsync(cancellationToken));
+        report(await new MemberCheck(client, configuration).RunAsync(cancellationToken));
+    }
+
+    private async Task<CheckResult> CheckNamespaceAsync(string @namespace, bool hostsOperator, CancellationToken cancellationToken)
+    {
+        var check = $"namespace {@namespace}";
+        try
+        {
+            await client.CoreV1.ReadNamespaceAsync(@namespace, cancellationToken: cancellationToken);
+            return CheckResult.Ok(check, "exists");
+        }
+        catch (HttpOperationException exception) when (exception.Response.StatusCode == HttpStatusCode.NotFound)
+        {
+            return hostsOperator
+                ? CheckResult.Warning(check, "the operator's namespace does not exist", InstallHint)
+                : CheckResult.Error(check, "does not exist", "Create the namespace, or remove it from the namespaces setting");
+        }
+        catch (HttpOperationException exception) when (exception.Response.StatusCode == HttpStatusCode.Forbidden)
+        {
+            return CheckResult.Ok(check, "skipped, because the current user lacks the optional permission to read this namespace");
+        }
+    }
+
+    /// <summary>
+    /// Checks that the CRDs are installed. The operator works without them, but <c>kubectl get</c> cannot show the clusters.
+    /// </summary>
+    private async Task<CheckResult> CheckCrdsAsync(CancellationToken cancellationToken)
+    {
+        const string Check = "definitions";
+        var request = client.CustomObjects.GetAPIResourcesAsync("gitops-operator.dev", "v1alpha1", cancellationToken);
+        if (await request.IgnoreStatusAsync(HttpStatusCode.NotFound) is not { } kinds)
+        {
+            const string Missing = "the gitops-operator.dev CRDs are not installed, so kubectl get cannot show clusters";
+            return CheckResult.Warning(Check, Missing, "To install the CRDs, apply deploy/definitions.yaml");
+        }
+
+        var names = kinds.Resources.Where(kind => !kind.Name.Contains('/', StringComparison.Ordinal)).Select(kind => kind.Kind);
+        return CheckResult.Ok(Check, string.Join(", ", names.Order(StringComparer.Ordinal)));
+    }
+}

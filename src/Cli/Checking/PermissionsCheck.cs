@@ -1,0 +1,94 @@
+using GitOpsOperator.Operator.Configuration;
+using k8s.Autorest;
+
+namespace GitOpsOperator.Cli.Checking;
+
+internal sealed class PermissionsCheck(AccessReviews reviews, OperatorConfiguration configuration, (string Namespace, string Name) lease)
+{
+    private const string Check = "rights";
+
+    public async Task<List<CheckResult>> RunAsync(CancellationToken cancellationToken)
+    {
+        var files = RoleFiles.List(configuration.Modules.Where(module => module.IsEnabled));
+        var permissions = files.SelectMany(ListPermissions).ToList();
+        try
+        {
+            var denied = await reviews.FindDeniedAsync(permissions, cancellationToken);
+            if (denied.Count == 0)
+            {
+                var message = $"{reviews.Subject} has all {permissions.Count} permissions listed in {string.Join(" and ", files)}";
+                return [CheckResult.Ok(Check, message)];
+            }
+
+            var groups = denied
+                .GroupBy(permission => (permission.File, permission.Group, permission.Resource, permission.Namespace))
+                .OrderBy(group => group.Key);
+            return [.. groups.Select(group => DescribeDenied([.. group]))];
+        }
+        catch (HttpOperationException exception) when (AccessReviews.IsReviewRejected(exception))
+        {
+            return [reviews.DescribeRejection(Check, exception)];
+        }
+    }
+
+    /// <param name="denied">The missing permissions for one resource in one namespace.</param>
+    private CheckResult DescribeDenied(List<RbacPermission> denied)
+    {
+        var permission = denied[0];
+        return new(
+            IsOptional(permission) ? CheckSeverity.Warning : CheckSeverity.Error,
+            Check,
+            $"{reviews.Subject} cannot {AccessReviews.Format(denied, permission.FullResource)} "
+                + $"in {permission.Namespace ?? "all namespaces"}",
+            DescribeFix(permission.File, permission.Namespace)
+        );
+    }
+
+    private static bool IsOptional(RbacPermission permission) =>
+        permission is { IsClusterScoped: true } or { Group: "gitops-operator.dev" } or { Resource: "controllerrevisions" };
+
+    /// <summary>
+    /// Returns the fix for a missing permission. A namespace-scoped operator needs the rules of the RBAC file in each namespace that it
+    /// watches.
+    /// </summary>
+    private string DescribeFix(string file, string? @namespace)
+    {
+        var remedy = $"Apply {file}, which grants and documents the required permissions";
+        if (@namespace is null || !configuration.Namespaces.Contains(@namespace))
+        {
+            return remedy;
+        }
+
+        var suffix = file.Split('/') is [_, var folder, _] ? $"-{folder}" : "";
+        return $"{remedy}. Also apply deploy/namespaced/access{suffix}.yaml in namespace {@namespace}";
+    }
+
+    /// <summary>
+    /// Lists the permissions in an RBAC file. ClusterRole rules apply to the watched namespaces, and Role rules apply to the operator's own
+    /// namespace.
+    /// </summary>
+    private IEnumerable<RbacPermission> ListPermissions(string file)
+    {
+        var clusterRolePermissions =
+            from permission in RoleFiles.ReadClusterRoles(file)
+            from namespaceName in configuration.Namespaces.DefaultIfEmpty()
+            where namespaceName is null || !permission.IsClusterScoped
+            select permission with
+            {
+                Namespace = namespaceName,
+            };
+        return clusterRolePermissions.Concat(RoleFiles.ReadRoles(file).SelectMany(ScopeToOperator));
+    }
+
+    /// <summary>
+    /// The name of the Lease depends on the operator ID, so the name from the RBAC file is replaced with the actual name. A shard needs its
+    /// own Lease in addition to the Lease that all shards share.
+    /// </summary>
+    private IEnumerable<RbacPermission> ScopeToOperator(RbacPermission permission)
+    {
+        string?[] names = permission is { Group: "coordination.k8s.io", Name: not null }
+            ? [lease.Name, configuration.Shard.Shard.GetInstanceName(lease.Name)]
+            : [permission.Name];
+        return names.Distinct().Select(name => permission with { Namespace = lease.Namespace, Name = name });
+    }
+}

@@ -1,0 +1,224 @@
+using System.Net;
+using GitOpsOperator.Cli.Running;
+using GitOpsOperator.Operator.Configuration;
+using GitOpsOperator.Reconcile.Modules;
+using k8s;
+using k8s.Autorest;
+
+namespace GitOpsOperator.Cli.Checking;
+
+/// <summary>
+/// Checks a team's service account, which is set in a repository's <c>impersonate</c> option. The operator must be allowed to impersonate
+/// the account. The account must be able to manage every kind of cluster that the repository may define, in every allowed namespace.
+/// </summary>
+/// <param name="operatorAccount">The operator's service account as <c>NAMESPACE/NAME</c>, or null for the current user.</param>
+internal sealed class TeamAccountCheck(
+    IKubernetes client,
+    OperatorConfiguration configuration,
+    RepositoryConfiguration repository,
+    string? operatorAccount,
+    string operatorNamespace
+)
+{
+    private readonly string _check = $"account of {repository.Name}";
+    private readonly string _namespace = repository.Impersonate.Split('/')[0];
+    private readonly string _name = repository.Impersonate.Split('/')[1];
+    private readonly string _operatorSubject = operatorAccount?.Replace('/', ':') ?? $"{operatorNamespace}:gitops-operator";
+    private readonly AccessReviews _operator = new(client, operatorAccount);
+
+    // The operator is not allowed to query the permissions of other accounts, so it impersonates the team's account for the access review.
+    private readonly AccessReviews _team = new(client, repository.Impersonate, isImpersonated: operatorAccount is null);
+
+    public async Task<List<CheckResult>> RunAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            var impersonate = new RbacPermission("", "serviceaccounts", "impersonate", _name) { Namespace = _namespace };
+            var mayImpersonate = (await _operator.FindDeniedAsync([impersonate], cancellationToken)).Count == 0;
+            var namespaces = await ListAllowedNamespacesAsync(cancellationToken);
+            var results = await WarnAboutMissingObjectsAsync(namespaces, cancellationToken);
+            if (!mayImpersonate)
+            {
+                results.Add(DescribeImpersonationDenied());
+            }
+
+            // Without --service-account, checking the team's permissions requires impersonation.
+            if (!mayImpersonate && operatorAccount is null)
+            {
+                return results;
+            }
+
+            results.AddRange(await CheckPermissionsAsync(namespaces, cancellationToken));
+            return results.Count == 0 ? [DescribeSuccess(namespaces)] : results;
+        }
+        catch (HttpOperationException exception) when (AccessReviews.IsReviewRejected(exception))
+        {
+            return [_team.DescribeRejection(_check, exception)];
+        }
+    }
+
+    /// <summary>
+    /// Reports that the permission to impersonate the team's account is missing. Without <c>--service-account</c>, the result is only a
+    /// warning, because the current user might not be the operator.
+    /// </summary>
+    private CheckResult DescribeImpersonationDenied() =>
+        new(
+            operatorAccount is null ? CheckSeverity.Warning : CheckSeverity.Error,
+            _check,
+            $"{_operator.Subject} lacks permission to impersonate {_team.Subject}",
+            $"Grant the operator this permission: kubectl -n {_namespace} create role impersonate-{_name} --verb=impersonate "
+                + $"--resource=serviceaccounts --resource-name={_name} && kubectl -n {_namespace} create rolebinding impersonate-{_name} "
+                + $"--role=impersonate-{_name} --serviceaccount={_operatorSubject}"
+        );
+
+    /// <summary>
+    /// Reports success and names the account that is allowed to impersonate the team's service account. Without <c>--service-account</c>,
+    /// the command checks the current user. The current user is the operator only if the command runs in the operator's pod.
+    /// </summary>
+    private CheckResult DescribeSuccess(List<string> namespaces) =>
+        CheckResult.Ok(
+            _check,
+            $"{_operator.Subject} can impersonate {_team.Subject}, which has all required permissions in {string.Join(", ", namespaces)}"
+        );
+
+    /// <summary>
+    /// Returns a warning for each missing namespace of the team, and then a warning if the service account is missing. The warnings are in
+    /// the order in which the user must create the objects.
+    /// </summary>
+    private async Task<List<CheckResult>> WarnAboutMissingObjectsAsync(List<string> namespaces, CancellationToken cancellationToken)
+    {
+        var missing = new List<CheckResult>();
+        foreach (var namespaceName in namespaces.Prepend(_namespace).Distinct())
+        {
+            if (await IsMissingAsync(client.CoreV1.ReadNamespaceAsync(namespaceName, cancellationToken: cancellationToken)))
+            {
+                missing.Add(
+                    CheckResult.Warning(
+                        _check,
+                        $"missing namespace {namespaceName}",
+                        $"Create it: kubectl create namespace {namespaceName}"
+                    )
+                );
+            }
+        }
+
+        if (await IsMissingAsync(client.CoreV1.ReadNamespacedServiceAccountAsync(_name, _namespace, cancellationToken: cancellationToken)))
+        {
+            missing.Add(
+                CheckResult.Warning(
+                    _check,
+                    $"{_team.Subject} does not exist. Role bindings that refer to this account still take effect",
+                    $"Create the account: kubectl -n {_namespace} create serviceaccount {_name}"
+                )
+            );
+        }
+
+        return missing;
+    }
+
+    /// <summary>
+    /// Returns true only if the API server reports that the object does not exist. Returns false if the request is forbidden. A forbidden
+    /// request is normal, because the operator has no permission to read service accounts.
+    /// </summary>
+    private static async Task<bool> IsMissingAsync(Task request)
+    {
+        try
+        {
+            await request;
+            return false;
+        }
+        catch (HttpOperationException exception) when (AccessReviews.IsReviewRejected(exception))
+        {
+            return exception.Response.StatusCode == HttpStatusCode.NotFound;
+        }
+    }
+
+    private async Task<IEnumerable<CheckResult>> CheckPermissionsAsync(List<string> namespaces, CancellationToken cancellationToken)
+    {
+        if (namespaces.Count == 0)
+        {
+            const string Fix =
+                "Add the team's namespaces to allow.namespaces, or create the namespaces and rerun as a user who can list them";
+            var reason = $"cannot check the permissions of {_team.Subject}, because no namespace was found for the team";
+            return [CheckResult.Warning(_check, reason, Fix)];
+        }
+
+        var policy = configuration.GetPolicy(repository);
+        var permissions =
+            from namespaceName in namespaces
+            let modules = configuration.Modules.Where(module => module.IsEnabled && MayDefineCluster(module, namespaceName))
+            from file in RoleFiles.List(modules)
+            from permission in RoleFiles.ReadClusterRoles(file).Where(IsUsedByClusters)
+            select permission with
+            {
+                Namespace = namespaceName,
+            };
+        var denied = await _team.FindDeniedAsync(permissions, cancellationToken);
+        return denied
+            .GroupBy(permission => (permission.Namespace, permission.File))
+            .Select(group => DescribeDenied(group.Key.Namespace!, group.Key.File, group));
+
+        bool MayDefineCluster(IDomainModule module, string namespaceName) =>
+            module.Kinds.Any(kind => kind.DefinesCluster && policy.Allows(kind.Name, namespaceName));
+    }
+
+    /// <summary>
+    /// Reports missing permissions. If only one workload type, such as Prometheus, needs a permission, the result is a warning, because the
+    /// team might not use that workload type.
+    /// </summary>
+    private CheckResult DescribeDenied(string namespaceName, string file, IEnumerable<RbacPermission> denied)
+    {
+        var role = RoleFiles.ReadName(file);
+        var permissions = denied.GroupBy(permission => permission.FullResource).Select(group => AccessReviews.Format(group, group.Key));
+        return new(
+            file == RoleFiles.Common ? CheckSeverity.Error : CheckSeverity.Warning,
+            _check,
+            $"{_team.Subject} lacks these permissions in namespace {namespaceName}: {string.Join("; ", permissions)}",
+            $"Grant the permissions listed in {file}: kubectl -n {namespaceName} create rolebinding {_name}-{role} --clusterrole={role} "
+                + $"--serviceaccount={_namespace}:{_name}"
+        );
+    }
+
+    /// <summary>
+    /// Returns whether the team's account needs a permission. The operator uses its own account for watches and for writing Events, custom
+    /// resources and statuses.
+    /// </summary>
+    private static bool IsUsedByClusters(RbacPermission permission) =>
+        permission switch
+        {
+            { Resource: "events" } => permission.Verb == "list",
+            { Verb: "list" or "watch" } or { IsClusterScoped: true } or { Group: "gitops-operator.dev" } => false,
+            _ => !permission.Resource.EndsWith("/status", StringComparison.Ordinal),
+        };
+
+    /// <summary>
+    /// Lists the namespaces that the repository may use. If all namespaces are allowed, the service account's own namespace is checked as a
+    /// sample.
+    /// </summary>
+    private async Task<List<string>> ListAllowedNamespacesAsync(CancellationToken cancellationToken)
+    {
+        var patterns = repository.Allow.Namespaces;
+        var names = patterns.Where(name => name.AsSpan().IndexOfAny('*', '?') < 0).ToList();
+        if (names.Count < patterns.Count)
+        {
+            // Exclude the operator's namespace from wildcard matches. The check must never advise granting a team permissions in that
+            // namespace.
+            var candidates = patterns.Contains("*") ? [_namespace] : await ListExistingNamespacesAsync(cancellationToken);
+            names.AddRange(candidates.Where(name => name != operatorNamespace));
+        }
+
+        return [.. names.Where(configuration.GetPolicy(repository).AllowsNamespace).Distinct().Order(StringComparer.Ordinal)];
+    }
+
+    /// <summary>
+    /// If the user is not allowed to list namespaces, returns the namespaces from the configuration. The command's output names each
+    /// namespace that was checked.
+    /// </summary>
+    private async Task<IEnumerable<string>> ListExistingNamespacesAsync(CancellationToken cancellationToken)
+    {
+        var namespaces = await client
+            .CoreV1.ListNamespaceAsync(cancellationToken: cancellationToken)
+            .IgnoreStatusAsync(HttpStatusCode.Forbidden);
+        return namespaces?.Items.Select(item => item.Metadata.Name) ?? configuration.Namespaces.Append(_namespace);
+    }
+}

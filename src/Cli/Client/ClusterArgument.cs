@@ -1,0 +1,85 @@
+using System.CommandLine;
+using GitOpsOperator.Operator.Outputs.Reports;
+using GitOpsOperator.Operator.State;
+using GitOpsOperator.Reconcile.Commands;
+
+namespace GitOpsOperator.Cli.Running;
+
+/// <summary>
+/// The argument that selects a cluster, such as <c>etcd/orders</c>, <c>etcd/shop/orders</c> or <c>etcd/orders -n shop</c>.
+/// </summary>
+/// <param name="defaultHelp">The help text that describes the default. Null makes the argument required.</param>
+internal sealed class ClusterArgument(Command command, string? defaultHelp = null)
+{
+    /// <summary>The name of the argument. Shell completion suggests cluster names for any argument with this name.</summary>
+    public const string Name = "cluster";
+
+    public const string Syntax = "Cluster name as KIND/NAME or KIND/NAMESPACE/NAME, such as etcd/orders";
+
+    private readonly Argument<string?> _cluster = command.AddArgument<string?>(
+        Name,
+        defaultHelp is null ? Syntax : $"{Syntax}. {defaultHelp}",
+        isOptional: defaultHelp is not null
+    );
+
+    private readonly Option<string?> _namespace = command.AddOption<string?>("--namespace", "Namespace of the cluster", "-n");
+
+    /// <exception cref="CommandException">The argument is not a valid cluster name.</exception>
+    public ClusterSelection Read(ParseResult parsed) => ClusterSelection.Parse(parsed.GetValue(_cluster), parsed.GetValue(_namespace));
+}
+
+/// <param name="Cluster">The selected cluster, or null for all clusters in the namespace.</param>
+/// <param name="Namespace">The selected namespace, or null for all namespaces.</param>
+internal sealed record ClusterSelection(ClusterKey? Cluster, string? Namespace)
+{
+    public bool Contains(ClusterKey cluster) =>
+        Cluster is { } selectedKey ? cluster == selectedKey : Namespace is null || cluster.Namespace == Namespace;
+
+    /// <exception cref="CommandException">The argument is not a valid cluster name.</exception>
+    public static ClusterSelection Parse(string? name, string? @namespace)
+    {
+        if (name is null)
+        {
+            return new(null, @namespace);
+        }
+
+        if (ClusterKey.TryParse(name, out var key, @namespace))
+        {
+            return new(key, @namespace);
+        }
+
+        throw new CommandException(
+            ClusterKey.TryParse(name, out var other)
+                ? $"Conflicting namespaces: '{name}' is in namespace {other.Namespace}, but --namespace is {@namespace}"
+                : $"Invalid cluster name '{name}'. Use KIND/NAME or KIND/NAMESPACE/NAME, such as etcd/orders or etcd/shop/orders"
+        );
+    }
+
+    /// <exception cref="CommandException">The operator does not know the named cluster.</exception>
+    public IEnumerable<ClusterReportDto> Select(OperatorStatusDto status)
+    {
+        var reports = status.Clusters ?? [];
+        if (Cluster is not { } selectedKey)
+        {
+            return reports.Where(cluster => ClusterKey.TryParse(cluster.Cluster, out var key) && Contains(key));
+        }
+
+        var report = reports.FirstOrDefault(cluster => cluster.Cluster == selectedKey.ToString());
+        return [report ?? throw new CommandException(DescribeUnknownCluster(selectedKey, status))];
+    }
+
+    private static string DescribeUnknownCluster(ClusterKey selectedKey, OperatorStatusDto status)
+    {
+        var reports = status.Clusters ?? [];
+        var hint = ClusterNameHint.Describe(selectedKey, [.. reports.Select(report => report.Cluster)]);
+        var syncProblems = string.Concat(
+            (status.Repositories ?? [])
+                .Where(repository => repository.Error is not null || repository.Polled is null)
+                .Select(repository => $". Repository {repository.Name} {DescribeSyncProblem(repository)}")
+        );
+        return $"Unknown cluster {selectedKey}. {hint}{syncProblems}";
+
+        static string DescribeSyncProblem(RepositoryStatusDto repository) =>
+            repository.Error is { } error ? $"cannot be synced: {error}" : "has not been read yet";
+    }
+}

@@ -1,0 +1,288 @@
+using System.Net;
+using System.Text.Json;
+using System.Text.RegularExpressions;
+using GitOpsOperator.Operator.Clusters;
+using GitOpsOperator.Operator.Configuration;
+using GitOpsOperator.Operator.Hosting;
+using GitOpsOperator.Operator.Outputs.Answers;
+using GitOpsOperator.Operator.Outputs.Reports;
+using GitOpsOperator.Operator.Requests;
+using GitOpsOperator.Reconcile.Commands;
+using k8s;
+
+namespace GitOpsOperator.Cli.Running;
+
+/// <summary>
+/// A client that queries the running operator for its observations and decisions. The client reads the leader election Lease to find the
+/// active replica. It then connects to that replica directly or through the API server.
+/// </summary>
+/// <remarks>If the operator does not respond, each query throws a <c>CommandException</c> with its last known state.</remarks>
+/// <param name="operatorName">The operator's name, in the form <c>NAMESPACE/ID</c>.</param>
+/// <param name="server">The operator's URL, or null to discover the URL from the Lease.</param>
+internal sealed partial class OperatorClient(string operatorName, Uri? server, string kubeconfig, string? context, TimeProvider time)
+    : IDisposable
+{
+    private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(500);
+
+    private Kubernetes? _client;
+    private OperatorConnection? _connection;
+
+    /// <summary>
+    /// The namespace and name of the operator's Lease, or null if they must be derived from the operator's name. The value comes from a
+    /// configuration file or is derived from the Lease that all shards share.
+    /// </summary>
+    public (string Namespace, string Name)? LeaseKey { get; init; }
+
+    /// <summary>The operator's name as the user specified it, in the form <c>NAMESPACE/ID</c>.</summary>
+    public string Name => operatorName;
+
+    /// <summary>
+    /// True if the operator is discovered through its Lease. False if the user specified the operator's URL. With a URL, the operator may
+    /// run in a different Kubernetes cluster than the one in the kubeconfig.
+    /// </summary>
+    public bool IsFoundByLease => server is null;
+
+    public TimeSpan ResponseTimeout { get; init; } = KubernetesAccess.Timeout;
+
+    /// <summary>
+    /// The operator ID, which is used to label the Kubernetes objects that the operator manages. All shards of an operator have the same
+    /// ID.
+    /// </summary>
+    /// <exception cref="CommandException">The operator's name is not in the form <c>NAMESPACE/ID</c>.</exception>
+    public string Id => ShardSuffix().Replace(ParsedName.Id, "");
+
+    /// <summary>
+    /// The Lease that the operator's replicas share. If the Lease has a custom name, users can specify that name instead of the operator
+    /// ID.
+    /// </summary>
+    public OperatorLease Lease =>
+        field ??= LeaseKey is var (@namespace, name)
+            ? new(this, @namespace, [name], time)
+            : new(this, ParsedName.Namespace, [$"gitops-operator-{ParsedName.Id}", ParsedName.Id], time);
+
+    private (string Namespace, string Id) ParsedName =>
+        operatorName.Split('/') is [{ Length: > 0 } @namespace, { Length: > 0 } id]
+            ? (@namespace, id)
+            : throw new CommandException(
+                $"--operator: invalid value '{operatorName}'. Use NAMESPACE/ID, such as gitops-operator-system/default"
+            );
+
+    public static OperatorClient FromConfiguration(OperatorConfiguration configuration)
+    {
+        var election = configuration.LeaderElection;
+        var @namespace = election.Namespace.Length > 0 ? election.Namespace : OperatorConnectionOptions.Namespace;
+        var hasLease = election.Enabled == true || LeaderElectionConfiguration.IsInPod(configuration.Kubeconfig);
+        var localUrl =
+            !hasLease && configuration.Http.Endpoint is { Port: > 0 } endpoint && IPAddress.IsLoopback(endpoint.Address)
+                ? new UriBuilder(Uri.UriSchemeHttp, endpoint.Address.ToString(), endpoint.Port).Uri
+                : null;
+        return new(
+            $"{@namespace}/{configuration.OperatorId}",
+            localUrl,
+            configuration.Kubeconfig,
+            configuration.Context,
+            TimeProvider.System
+        )
+        {
+            LeaseKey = election.Name.Length > 0 ? (@namespace, election.Name) : null,
+        };
+    }
+
+    public Kubernetes Client => _client ??= new(KubernetesAccess.LoadConfiguration(kubeconfig, context));
+
+    private OperatorConnection Connection =>
+        _connection ??= new(this, server, () => KubernetesAccess.CreatePodConnections(Client, kubeconfig, context, time), time);
+
+    /// <summary>
+    /// Returns the ConfigMap through which the operator receives requests. The ConfigMap's name is taken from the operator's status. If the
+    /// status is unavailable, the ConfigMap is assumed to have the same name as the Lease.
+    /// </summary>
+    public OperatorConfigMap GetConfigMap(OperatorStatusDto? status) =>
+        status?.Operator?.ConfigMap?.Split('/') is [var @namespace, var name]
+            ? new(Client, @namespace, name)
+            : new(Client, Lease.Namespace, Lease.Name);
+
+    /// <summary>
+    /// Polls the operator's status until a condition is met. Polling continues while the operator starts or another replica takes over.
+    /// </summary>
+    /// <param name="revision">
+    /// An optional commit ID. If the ID is set, the status shows whether each repository has applied that commit or a descendant.
+    /// </param>
+    /// <returns>Whether the condition was met before the timeout, and the last status.</returns>
+    /// <exception cref="CommandException">The operator was unresponsive when the timeout expired.</exception>
+    public async Task<(bool IsMet, OperatorStatusDto Status)> WaitAsync(
+        Func<OperatorStatusDto, bool> condition,
+        TimeSpan timeout,
+        CancellationToken cancellationToken,
+        string? revision = null,
+        Action? onUnresponsive = null
+    )
+    {
+        OperatorStatusDto? lastStatus = null;
+        var isMet = await RetryUntilAsync(PollStatusAsync, timeout, onUnresponsive, cancellationToken);
+        return (isMet, lastStatus!);
+
+        async Task<bool> PollStatusAsync()
+        {
+            lastStatus = await ReadAsync(cancellationToken, revision);
+            return condition(lastStatus);
+        }
+    }
+
+    /// <param name="poll">Sends one request and returns true if the wait is over.</param>
+    private async Task<bool> RetryUntilAsync(
+        Func<Task<bool>> poll,
+        TimeSpan timeout,
+        Action? onUnresponsive,
+        CancellationToken cancellationToken
+    )
+    {
+        var startedAt = time.GetTimestamp();
+        using var timer = new PeriodicTimer(Interval, time);
+        while (true)
+        {
+            try
+            {
+                var isMet = await poll();
+                if (isMet || time.GetElapsedTime(startedAt) >= timeout)
+                {
+                    return isMet;
+                }
+            }
+            catch (OperatorUnresponsiveException) when (time.GetElapsedTime(startedAt) < timeout)
+            {
+                onUnresponsive?.Invoke();
+            }
+
+            await timer.WaitForNextTickAsync(cancellationToken);
+        }
+    }
+
+    /// <param name="revision">
+    /// An optional commit ID. If the ID is set, the status shows whether each repository has applied that commit or a descendant.
+    /// </param>
+    public async Task<OperatorStatusDto> ReadAsync(CancellationToken cancellationToken, string? revision = null)
+    {
+        var path = revision is null
+            ? ReportRoutes.Status
+            : $"{ReportRoutes.Status}?{ReportRoutes.Revision}={Uri.EscapeDataString(revision)}";
+        var response =
+            await QueryAsync(path, cancellationToken)
+            ?? throw new CommandException(
+                $"The operator at {Connection.Address} has no status endpoint. Either the operator is older than this CLI, or "
+                    + "http.page is false in its configuration"
+            );
+        try
+        {
+            return JsonSerializer.Deserialize<OperatorStatusDto>(response, OperatorStatusDto.Json)
+                ?? throw new JsonException("the response is empty");
+        }
+        catch (JsonException exception)
+        {
+            throw new CommandException($"The server at {Connection.Address} did not return a valid operator status: {exception.Message}");
+        }
+    }
+
+    /// <summary>
+    /// Returns the operator's explanation of a cluster's state, or null if the operator has not observed the cluster successfully.
+    /// </summary>
+    public Task<string?> ExplainAsync(ClusterKey cluster, CancellationToken cancellationToken) =>
+        QueryAsync(CommandRoutes.GetPath(cluster, CommandRoutes.Explanation) + "?omitFindings=true", cancellationToken);
+
+    /// <summary>
+    /// Returns the operator settings that affect plans, as YAML. Returns null if the operator's version does not support this query.
+    /// </summary>
+    public Task<string?> ReadSettingsAsync(CancellationToken cancellationToken) => QueryAsync(CommandRoutes.Settings, cancellationToken);
+
+    /// <summary>
+    /// Returns the <c>plan</c> or <c>diff</c> output for a cluster. Returns null if the operator has not observed the cluster or is too old
+    /// to support the query.
+    /// </summary>
+    /// <param name="query"><see cref="CommandRoutes.Plan"/> or <see cref="CommandRoutes.Drift"/>.</param>
+    public async Task<CommandResponse?> QueryAsync(ClusterKey cluster, string query, bool isVerbose, CancellationToken cancellationToken)
+    {
+        var response = await QueryAsync(CommandRoutes.GetPath(cluster, query) + (isVerbose ? "?verbose=true" : ""), cancellationToken);
+        return response is null ? null : JsonSerializer.Deserialize<CommandResponse>(response, OperatorStatusDto.Json);
+    }
+
+    /// <summary>Returns a client for each shard. For an unsharded operator, returns only this client.</summary>
+    /// <exception cref="CommandException">The operator has never run, or the user lacks permission to read its Lease.</exception>
+    public async Task<IReadOnlyList<(Shard Shard, OperatorClient Operator)>> FindShardsAsync(CancellationToken cancellationToken)
+    {
+        if (server is not null)
+        {
+            return [(Shard.Unsharded, this)];
+        }
+
+        await ApiServerProbe.GetVersionAsync(Client, ResponseTimeout, time, cancellationToken);
+        var lease = await Lease.ReadAsync(cancellationToken);
+        return
+        [
+            .. Shard
+                .ListFromHolder(lease.Spec?.HolderIdentity)
+                .Select(shard => (shard, shard.IsUnsharded ? this : CreateShardClient(shard))),
+        ];
+    }
+
+    private OperatorClient CreateShardClient(Shard shard) =>
+        new(shard.GetInstanceName(operatorName), null, kubeconfig, context, time)
+        {
+            ResponseTimeout = ResponseTimeout,
+            LeaseKey = (Lease.Namespace, shard.GetInstanceName(Lease.Name)),
+        };
+
+    /// <summary>Requests an immediate poll of all repositories, so that the operator sees a commit that was just pushed.</summary>
+    /// <returns>False if the poll did not finish within a few seconds, or if the operator is too old to support the request.</returns>
+    public async Task<bool> PollAsync(CancellationToken cancellationToken) =>
+        await RequestPollAsync(waited: TimeSpan.Zero, cancellationToken) == HttpStatusCode.OK;
+
+    /// <summary>Requests an immediate poll of all repositories and waits for the poll to finish, even if the Git server is slow.</summary>
+    /// <param name="onPending">A callback that runs each time the operator reports that the poll is still in progress.</param>
+    /// <returns>
+    /// False if the poll did not finish before the timeout. If the operator is too old to support the request, returns true without
+    /// waiting.
+    /// </returns>
+    /// <exception cref="CommandException">The operator was unresponsive when the timeout expired.</exception>
+    public Task<bool> WaitForPollAsync(TimeSpan timeout, Action onPending, CancellationToken cancellationToken)
+    {
+        var startedAt = time.GetTimestamp();
+        return RetryUntilAsync(TryPollAsync, timeout, onPending, cancellationToken);
+
+        async Task<bool> TryPollAsync()
+        {
+            if (await RequestPollAsync(time.GetElapsedTime(startedAt), cancellationToken) != HttpStatusCode.Accepted)
+            {
+                return true;
+            }
+
+            onPending();
+            return false;
+        }
+    }
+
+    /// <param name="waited">The time that has elapsed since the command first requested the poll.</param>
+    private async Task<HttpStatusCode> RequestPollAsync(TimeSpan waited, CancellationToken cancellationToken)
+    {
+        var path = string.Create(
+            CultureInfo.InvariantCulture,
+            $"{PollRoutes.Poll}?{PollRoutes.WaitedParameter}={(long)waited.TotalMilliseconds}"
+        );
+        return (await Connection.SendAsync(HttpMethod.Post, path, cancellationToken)).Code;
+    }
+
+    /// <returns>The response body, or null if the operator returns 404.</returns>
+    private async Task<string?> QueryAsync(string path, CancellationToken cancellationToken)
+    {
+        var (code, body) = await Connection.SendAsync(HttpMethod.Get, path, cancellationToken);
+        return code == HttpStatusCode.NotFound ? null : body;
+    }
+
+    public void Dispose()
+    {
+        _connection?.Dispose();
+        _client?.Dispose();
+    }
+
+    [GeneratedRegex(@"-shard-\d+$")]
+    private static partial Regex ShardSuffix();
+}

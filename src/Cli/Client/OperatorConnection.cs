@@ -1,0 +1,114 @@
+using System.Net;
+using GitOpsOperator.Operator.Configuration;
+using GitOpsOperator.Operator.Election;
+using GitOpsOperator.Reconcile.Commands;
+using GitOpsOperator.Reconcile.Connecting;
+using k8s.Models;
+
+namespace GitOpsOperator.Cli.Running;
+
+/// <summary>Connects to the active replica of an operator, directly or through the API server.</summary>
+/// <param name="server">The operator's URL, or null to discover the URL from the Lease.</param>
+internal sealed class OperatorConnection(OperatorClient owner, Uri? server, Func<PodConnections> createPodConnections, TimeProvider time)
+    : IDisposable
+{
+    /// <summary>The environment variable with the viewer token, which is required if the operator sets <c>http.viewers</c>.</summary>
+    private const string TokenVariable = "GITOPS_OPERATOR_TOKEN";
+
+    private HttpClient? _http;
+
+    /// <summary>The viewer token, or null if the user has not set one.</summary>
+    public static string? Token => EnvironmentSetting.Read(TokenVariable);
+
+    /// <summary>The URL of the active replica, or null if it has not been discovered yet.</summary>
+    public Uri? Address { get; private set; }
+
+    /// <exception cref="OperatorUnresponsiveException">
+    /// The operator does not respond. The message includes the operator's last known state.
+    /// </exception>
+    /// <exception cref="CommandException">The operator does not exist or requires a token.</exception>
+    public async Task<(HttpStatusCode Code, string Body)> SendAsync(HttpMethod method, string path, CancellationToken cancellationToken)
+    {
+        using var timeout = new CancellationTokenSource(owner.ResponseTimeout, time);
+        using var linkedSource = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
+        try
+        {
+            Address ??= server ?? await DiscoverAddressAsync(linkedSource.Token);
+            _http ??= CreateClient(new());
+            using var request = new HttpRequestMessage(method, new Uri(Address, path));
+            request.Headers.Authorization = Token is { } token ? new("Bearer", token) : null;
+            using var response = await _http.SendAsync(request, linkedSource.Token);
+            if (response.StatusCode == HttpStatusCode.Unauthorized)
+            {
+                throw new CommandException($"The operator at {Address} requires a token. Set {TokenVariable} to an http.viewers token");
+            }
+
+            // An older operator lacks some routes, and rejects a request to poll in several ways. The caller handles these responses.
+            var isExpected = method == HttpMethod.Post || response.StatusCode == HttpStatusCode.NotFound;
+            if (!isExpected)
+            {
+                response.EnsureSuccessStatusCode();
+            }
+
+            return (response.StatusCode, await response.Content.ReadAsStringAsync(linkedSource.Token));
+        }
+        catch (Exception exception)
+            when (!cancellationToken.IsCancellationRequested
+                && exception is HttpRequestException or IOException or OperationCanceledException
+            )
+        {
+            var reason =
+                exception is OperationCanceledException ? $"timed out after {owner.ResponseTimeout.TotalSeconds:0} s" : exception.Message;
+            var addressSuffix = Address is null ? "" : $" at {Address}";
+            var renewal = server is null ? owner.Lease.LastRenewal : "";
+            Disconnect();
+            throw new OperatorUnresponsiveException($"The operator{addressSuffix} does not respond: {reason}{renewal}");
+        }
+    }
+
+    /// <summary>
+    /// Returns the pod name from a Lease's holder identity. The identity consists of the pod name and a suffix that is unique to the
+    /// process.
+    /// </summary>
+    public static string GetPodName(string holder) => holder[..Math.Max(0, holder.LastIndexOf('_'))];
+
+    public void Dispose() => Disconnect();
+
+    /// <summary>Discards the connection, because a different replica may be active by the next request.</summary>
+    private void Disconnect()
+    {
+        _http?.Dispose();
+        _http = null;
+        Address = null;
+    }
+
+    private async Task<Uri> DiscoverAddressAsync(CancellationToken cancellationToken)
+    {
+        var (lease, holder) = await owner.Lease.ReadLeaseAndHolderAsync(cancellationToken);
+        if (lease.GetAnnotation(LeaseCalls.PageAnnotation) is not { } pageUrl)
+        {
+            throw new CommandException(
+                $"Cannot query operator {owner.Name} ({holder}), because its HTTP server is disabled. To enable the server, set http.listen"
+            );
+        }
+
+        var address = new Uri(pageUrl);
+        if (!address.IsLoopback)
+        {
+            var connections = createPodConnections();
+            connections.AddHost(address.Host, new(LeaseCalls.GetPodNamespace(lease), GetPodName(holder)));
+            _http = CreateClient(new() { ConnectCallback = connections.ConnectAsync });
+        }
+
+        return address;
+    }
+
+    private static HttpClient CreateClient(SocketsHttpHandler handler)
+    {
+        handler.UseProxy = false;
+        handler.AllowAutoRedirect = false;
+
+        // Disable HttpClient's default timeout of 100 seconds, which would override a longer request timeout.
+        return new(handler) { Timeout = Timeout.InfiniteTimeSpan };
+    }
+}

@@ -1,0 +1,75 @@
+using GitOpsOperator.Operator.Clusters;
+using GitOpsOperator.Operator.Outputs.Reports;
+using GitOpsOperator.Reconcile.Commands;
+
+namespace GitOpsOperator.Cli.Running;
+
+/// <summary>A client for all shards of a running operator. An unsharded operator is treated as a single shard.</summary>
+/// <remarks>
+/// The methods throw <see cref="CommandException"/> if the operator has never run, its Lease cannot be read, or a shard does not respond.
+/// </remarks>
+internal sealed class OperatorShards(OperatorClient sharedClient) : IDisposable
+{
+    private IReadOnlyList<(Shard Shard, OperatorClient Operator)>? _shards;
+
+    /// <summary>The operator as the user specified it. This client refers to the Lease that all shards share.</summary>
+    public OperatorClient SharedClient => sharedClient;
+
+    public async Task<OperatorStatusDto> ReadStatusAsync(CancellationToken cancellationToken)
+    {
+        var statuses = new List<OperatorStatusDto>();
+        foreach (var shard in await ListShardsAsync(cancellationToken))
+        {
+            statuses.Add(await shard.ReadAsync(cancellationToken));
+        }
+
+        var merged = statuses[0];
+        if (statuses.Count == 1)
+        {
+            return merged;
+        }
+
+        merged.Operator!.Stopped = statuses.Select(status => status.Operator?.Stopped).FirstOrDefault(stopped => stopped is not null);
+        merged.Clusters =
+        [
+            .. statuses.SelectMany(status => status.Clusters ?? []).OrderBy(cluster => cluster.Cluster, StringComparer.Ordinal),
+        ];
+        foreach (var repository in merged.Repositories ?? [])
+        {
+            MergeRepository(repository, statuses);
+        }
+
+        return merged;
+    }
+
+    private static void MergeRepository(RepositoryStatusDto repository, List<OperatorStatusDto> statuses)
+    {
+        var copies = statuses.SelectMany(status => status.Repositories ?? []).Where(copy => copy.Name == repository.Name).ToList();
+        var failedCopy = repository.Error is null ? copies.Find(copy => copy.Error is not null) : repository;
+        repository.Error = failedCopy?.Error;
+        repository.ErrorKind = failedCopy?.ErrorKind;
+        repository.StatusError ??= copies.Select(copy => copy.StatusError).FirstOrDefault(error => error is not null);
+        repository.Polled = copies.Exists(copy => copy.Polled is null) ? null : repository.Polled;
+        repository.Findings = [.. copies.SelectMany(copy => copy.Findings ?? []).Distinct()];
+        repository.FindingDetails = [.. copies.SelectMany(copy => copy.FindingDetails ?? []).Distinct()];
+    }
+
+    public async Task<OperatorClient> FindShardAsync(ClusterKey cluster, CancellationToken cancellationToken) =>
+        (await LoadShardsAsync(cancellationToken)).First(entry => entry.Shard.Contains(cluster)).Operator;
+
+    public async Task<IReadOnlyList<OperatorClient>> ListShardsAsync(CancellationToken cancellationToken) =>
+        [.. (await LoadShardsAsync(cancellationToken)).Select(entry => entry.Operator)];
+
+    private async Task<IReadOnlyList<(Shard Shard, OperatorClient Operator)>> LoadShardsAsync(CancellationToken cancellationToken) =>
+        _shards ??= await sharedClient.FindShardsAsync(cancellationToken);
+
+    public void Dispose()
+    {
+        foreach (var (_, shard) in _shards ?? [])
+        {
+            shard.Dispose();
+        }
+
+        sharedClient.Dispose();
+    }
+}

@@ -1,0 +1,73 @@
+using System.CommandLine;
+using GitOpsOperator.Operator.Hosting;
+using GitOpsOperator.Reconcile.Commands;
+
+namespace GitOpsOperator.Cli;
+
+internal static class CommonOptions
+{
+    public static Option<string> AddOutput(this Command command, params string[] moreFormats)
+    {
+        string[] formats = ["text", "json", .. moreFormats];
+        var note = formats.Contains("json-list") ? ". The json-list format contains only the list of clusters" : "";
+        var option = command.AddOption<string>("--output", $"Output format: {string.Join(", ", formats)}{note}", "-o");
+        option.AcceptOnlyFromAmong(formats);
+        return option.WithDefault(() => "text");
+    }
+
+    public static void AddColor(this OperatorCommand command)
+    {
+        const string Help = "When to use color: always, never or auto. With auto, terminal output is colored unless NO_COLOR is set";
+        var option = command.AddOption<string>("--color", Help).WithDefault(() => "auto");
+        option.AcceptOnlyFromAmong("always", "never", "auto");
+        command.OpenTerminal = parsed => new(parsed.InvocationConfiguration) { Colors = new(IsEnabled(parsed.GetRequiredValue(option))) };
+
+        static bool IsEnabled(string mode) =>
+            mode == "auto" ? ShouldUseColors(!Console.IsOutputRedirected, Environment.GetEnvironmentVariable) : mode == "always";
+    }
+
+    /// <summary>
+    /// Returns whether <c>--color auto</c> enables colors. The terminal must support colors, and the <c>NO_COLOR</c> variable must be empty
+    /// or unset (https://no-color.org).
+    /// </summary>
+    public static bool ShouldUseColors(bool isTerminal, Func<string, string?> getVariable) =>
+        isTerminal && string.IsNullOrEmpty(getVariable("NO_COLOR")) && getVariable("TERM") != "dumb";
+
+    /// <summary>
+    /// Adds <c>--kubeconfig</c>, unless another group of options has added it. If the flag is omitted, the value is null and the caller
+    /// must check <c>GITOPS_OPERATOR_KUBECONFIG</c>.
+    /// </summary>
+    public static Option<string?> AddKubeconfig(this Command command) =>
+        command.FindOrAdd(
+            "--kubeconfig",
+            "Path to the kubeconfig file (env: GITOPS_OPERATOR_KUBECONFIG). Defaults to KUBECONFIG or ~/.kube/config, "
+                + "with the pod's service account as a fallback"
+        );
+
+    public static Option<string?> AddContext(this Command command) =>
+        command.FindOrAdd("--context", "Kubeconfig context. Defaults to the current context");
+
+    public static Option<TimeSpan> AddQueryTimeout(this Command command) =>
+        command.AddTimeout(KubernetesAccess.Timeout, "How long to wait for a response");
+
+    public static Option<TimeSpan> AddTimeout(this Command command, TimeSpan defaultTimeout, string description, string name = "--timeout")
+    {
+        var option = command.AddOption<TimeSpan>(name, $"{description}, in seconds or as a duration such as 90s or 15m");
+        option.CustomParser = result =>
+        {
+            var text = result.Tokens[0].Value;
+            var isNumber = int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var seconds);
+            var timeout = !isNumber && Duration.TryParse(text, out var duration) ? duration : TimeSpan.FromSeconds(seconds);
+            if (timeout <= TimeSpan.Zero || timeout > TimeSpan.FromDays(1))
+            {
+                result.AddError($"{name}: invalid duration '{text}'. Use a positive value up to one day, such as 90, 90s or 15m");
+            }
+
+            return timeout;
+        };
+        return option.WithDefault(() => defaultTimeout);
+    }
+
+    private static Option<string?> FindOrAdd(this Command command, string name, string description) =>
+        (Option<string?>?)command.Options.FirstOrDefault(option => option.Name == name) ?? command.AddOption<string?>(name, description);
+}

@@ -1,0 +1,104 @@
+using System.CommandLine;
+using System.CommandLine.Completions;
+using GitOpsOperator.Cli.Running;
+using GitOpsOperator.Reconcile.Commands;
+using k8s.Exceptions;
+
+namespace GitOpsOperator.Cli.Completing;
+
+/// <summary>
+/// Implements <c>__complete WORD…</c>, which prints the completions for the last word. The last word may be empty. The shell runs this
+/// command each time the user presses Tab.
+/// </summary>
+internal static class Completion
+{
+    public const string Command = "__complete";
+
+    /// <summary>The timeout for fetching cluster names. It is short because the user is waiting at the prompt.</summary>
+    private static readonly TimeSpan ResponseTimeout = TimeSpan.FromSeconds(2);
+
+    public static async Task<IEnumerable<string>> ListAsync(RootCommand root, IReadOnlyList<string> words)
+    {
+        var prefix = words.Count == 0 ? "" : words[^1];
+        var candidates = await ListCandidatesAsync(root, [.. words.SkipLast(1)], prefix);
+        return candidates.Where(candidate => candidate.StartsWith(prefix, StringComparison.Ordinal));
+    }
+
+    private static async Task<IEnumerable<string>> ListCandidatesAsync(RootCommand root, string[] before, string prefix)
+    {
+        if (before is not [var name, .. var arguments])
+        {
+            return prefix.StartsWith('-')
+                ? ["--help", "--version"]
+                : root.Subcommands.Where(child => !child.Hidden).Select(child => child.Name);
+        }
+
+        return root.Subcommands.FirstOrDefault(child => child.Name == name) is { } command
+            ? await CompleteArgumentAsync(command, arguments, prefix)
+            : [];
+    }
+
+    private static async Task<IEnumerable<string>> CompleteArgumentAsync(Command command, string[] arguments, string prefix)
+    {
+        var position = 0;
+        Option? pendingOption = null;
+        foreach (var word in arguments)
+        {
+            var isValue = pendingOption is not null;
+            pendingOption = isValue ? null : command.Options.FirstOrDefault(option => TakesValue(option) && IsNamed(option, word));
+            if (!isValue && !word.StartsWith('-'))
+            {
+                position++;
+            }
+        }
+
+        if (pendingOption is not null)
+        {
+            return ListValues(pendingOption);
+        }
+
+        if (prefix.StartsWith('-'))
+        {
+            return command.Options.Where(option => !option.Hidden).Select(option => option.Name).Append("--help");
+        }
+
+        var variadicArgument = command.Arguments.LastOrDefault(argument => argument.Arity.MaximumNumberOfValues > 1);
+        return (command.Arguments.ElementAtOrDefault(position) ?? variadicArgument) switch
+        {
+            null => [],
+            { Name: ClusterArgument.Name } => await QueryNamesAsync(arguments, withRepositories: false),
+            { Name: ReconcileCommand.Target } => await QueryNamesAsync(arguments, withRepositories: true),
+            var argument => ListValues(argument),
+        };
+    }
+
+    private static bool TakesValue(Option option) => option.Arity.MaximumNumberOfValues > 0 && option.ValueType != typeof(bool);
+
+    private static bool IsNamed(Option option, string word) => option.Name == word || option.Aliases.Contains(word);
+
+    private static IEnumerable<string> ListValues(Symbol symbol) =>
+        symbol.GetCompletions(CompletionContext.Empty).Select(completion => completion.Label);
+
+    /// <summary>
+    /// Returns the cluster and repository names from all shards of the running operator. Returns an empty list on an error or timeout,
+    /// because shell completion cannot display errors.
+    /// </summary>
+    private static async Task<IEnumerable<string>> QueryNamesAsync(string[] arguments, bool withRepositories)
+    {
+        var command = new Command("operator") { TreatUnmatchedTokensAsErrors = false };
+        var options = new OperatorConnectionOptions(command);
+        using var deadline = new CancellationTokenSource(ResponseTimeout);
+        try
+        {
+            using var shards = options.CreateClient(command.Parse(arguments));
+            var status = await shards.ReadStatusAsync(deadline.Token);
+            var repositories = withRepositories ? (status.Repositories ?? []).Select(repository => repository.Name) : [];
+            return repositories.Concat((status.Clusters ?? []).Select(cluster => cluster.Cluster)).OfType<string>();
+        }
+        catch (Exception exception)
+            when (exception is CommandException or KubeConfigException or IOException or HttpRequestException or OperationCanceledException)
+        {
+            return [];
+        }
+    }
+}

@@ -1,0 +1,142 @@
+using System.CommandLine;
+using GitOpsOperator.Operator.Hosting;
+using GitOpsOperator.Operator.Outputs.Reports;
+using GitOpsOperator.Operator.Requests;
+using GitOpsOperator.Reconcile.Commands;
+using GitOpsOperator.Reconcile.Deciding;
+using GitOpsOperator.Reconcile.Reporting;
+
+namespace GitOpsOperator.Cli.Running;
+
+/// <param name="target">The name of a repository or cluster, or null for all repositories.</param>
+/// <param name="failedPass">The verdict if the operator handles the request, but a reconcile pass fails.</param>
+internal sealed class ReconcileCommand(string? target, Verdict failedPass, Terminal terminal)
+{
+    /// <summary>The name of the argument. Shell completion suggests repository and cluster names for any argument with this name.</summary>
+    public const string Target = "target";
+
+    /// <summary>How long to wait for the result. This timeout exceeds the operator's own 30-second limit for a reconcile request.</summary>
+    private static readonly TimeSpan ResponseTimeout = TimeSpan.FromSeconds(45);
+
+    /// <summary>How long to wait for the operator to observe the clusters after it has polled Git.</summary>
+    private static readonly TimeSpan ObservationTimeout = TimeSpan.FromSeconds(10);
+
+    public static Command Create()
+    {
+        var command = new OperatorCommand(
+            "reconcile",
+            """
+            Poll repositories immediately and print the result.
+
+            If you specify a cluster, the operator polls the cluster's repository and retries without waiting for the
+            backoff delay. Safety rules, maintenance windows and limits still apply.
+            """,
+            OperatorCommand.DescribeExit(ExitCode.Success, "no errors were found"),
+            OperatorCommand.DescribeExit(ExitCode.Progressing, "the request is still pending"),
+            OperatorCommand.DescribeExit(ExitCode.Blocked, "a manifest is invalid")
+        );
+        var target = command.AddArgument<string?>(
+            Target,
+            "Repository or cluster to reconcile, such as etcd/orders. Defaults to all repositories",
+            isOptional: true
+        );
+        var options = new OperatorConnectionOptions(command);
+        return command.WithAction(
+            async (parsed, terminal, cancellationToken) =>
+            {
+                using var client = options.CreateClient(parsed);
+                var targetName = parsed.GetValue(target);
+                var shards = ClusterKey.TryParse(targetName, out var cluster)
+                    ? [await client.FindShardAsync(cluster, cancellationToken)]
+                    : await client.ListShardsAsync(cancellationToken);
+                var verdicts = new List<Verdict>();
+                foreach (var shard in shards)
+                {
+                    verdicts.Add(
+                        await new ReconcileCommand(targetName, failedPass: Verdict.Waiting, terminal).RunAsync(shard, cancellationToken)
+                    );
+                }
+
+                return Verdicts.Combine(verdicts);
+            }
+        );
+    }
+
+    public async Task<Verdict> RunAsync(OperatorClient client, CancellationToken cancellationToken)
+    {
+        var configMap = client.GetConfigMap(await client.ReadAsync(cancellationToken));
+        ApiServerProbe.PrintAddress(client.Client, terminal);
+        var request = ReconcileRequest.Create(TimeProvider.System.GetUtcNow(), target).Value;
+        await configMap.AnnotateAsync(ReconcileRequest.Annotation, request, cancellationToken);
+        var (isHandled, status) = await client.WaitAsync(
+            latest => latest.Operator?.Request?.Value == request,
+            ResponseTimeout,
+            cancellationToken
+        );
+        if (!isHandled)
+        {
+            terminal.Warn(
+                $"The request was saved in ConfigMap {configMap}, "
+                    + $"but the operator did not complete it in {ResponseTimeout.TotalSeconds:0} s. "
+                    + "The operator may be busy with an earlier request, or a newer request may have replaced yours"
+            );
+            return Verdict.Waiting;
+        }
+
+        var outcome = status.Operator!.Request!;
+        if (outcome.Error is { } error && outcome.GoesOn != true)
+        {
+            throw new CommandException($"Cannot reconcile: {error}");
+        }
+
+        (_, status) = await client.WaitAsync(
+            latest => ListRequestedClusters(latest, outcome).TrueForAll(entry => entry.Pending != true),
+            ObservationTimeout,
+            cancellationToken
+        );
+        return PrintOutcome(status, outcome);
+    }
+
+    private Verdict PrintOutcome(OperatorStatusDto status, ReconcileRequestDto outcome)
+    {
+        var cluster = ClusterKey.TryParse(target, out var key) ? $"{key}" : null;
+        var repositories = (status.Repositories ?? []).FindAll(entry => outcome.Repositories?.Contains(entry.Name!) == true);
+        var clusters = ListRequestedClusters(status, outcome).FindAll(entry => cluster is null || entry.Cluster == cluster);
+        var problems = new List<Problem>();
+        foreach (var repository in repositories)
+        {
+            var skippedErrors = StatusFindings.ListSkippedErrors(status, repository, clusters);
+            var findings = Plural.Format((repository.Findings ?? []).Count, "validation issue");
+            var skippedSuffix = skippedErrors.Count == 0 ? "" : $", {ClusterReport.DescribeSkipped(skippedErrors.Count)}";
+            terminal.Print($"repository {repository.Name}: {repository.Error ?? $"at {repository.Revision}, {findings}{skippedSuffix}"}");
+            var errors = StatusFindings.List(status, repository, FindingSeverity.Error).Concat(skippedErrors);
+            problems.AddRange(errors.Select(error => new Problem(Verdict.Blocked, error)));
+        }
+
+        var report = cluster is not null && clusters.Count == 1 ? clusters[0].ToReport() : null;
+        terminal.Print(report is null ? null : StatusText.Summarize(report));
+        problems.AddRange(clusters.Select(FindReconcileProblem).OfType<Problem>());
+
+        if (outcome.GoesOn == true)
+        {
+            problems.Add(new(Verdict.Waiting, $"{outcome.Error}"));
+        }
+
+        var verdict = Problem.Report(terminal, problems);
+        return repositories.Exists(repository => repository.Error is not null) ? Verdict.Unknown : verdict;
+    }
+
+    private Problem? FindReconcileProblem(ClusterReportDto cluster)
+    {
+        var message = $"{cluster.Cluster}: not reconciled yet";
+        if (cluster.Pending == true)
+        {
+            return new(Verdict.Waiting, message);
+        }
+
+        return cluster.Blocked?.Rule == ReconcileBlockers.PassFailed.Id ? new(failedPass, $"{message}: {cluster.Blocked?.Reason}") : null;
+    }
+
+    private static List<ClusterReportDto> ListRequestedClusters(OperatorStatusDto status, ReconcileRequestDto request) =>
+        (status.Clusters ?? []).FindAll(cluster => cluster.Repository is not { } name || request.Repositories?.Contains(name) == true);
+}

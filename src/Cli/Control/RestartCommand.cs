@@ -1,0 +1,73 @@
+using System.CommandLine;
+using GitOpsOperator.Reconcile.Commands;
+using GitOpsOperator.Reconcile.Modules;
+using GitOpsOperator.Reconcile.Reporting;
+
+namespace GitOpsOperator.Cli.Running;
+
+internal static class RestartCommand
+{
+    public static Command Create()
+    {
+        var command = new OperatorCommand(
+            "restart",
+            $"""
+            Restart a cluster's pods one at a time. As in a rolling update, the operator respects quorum, the
+            disruption budget, maintenance windows and limits. Pods created after the request are not restarted.
+            To follow the progress, run gitops-operator wait.
+
+            To request a restart through Git, set the manifest's {ClusterManifest.RestartAnnotation} annotation to a timestamp.
+            """,
+            OperatorCommand.DescribeExit(ExitCode.Success, "the operator acknowledged the request"),
+            OperatorCommand.DescribeExit(ExitCode.Progressing, "the operator has not acknowledged the request yet"),
+            OperatorCommand.DescribeExit(ExitCode.Blocked, "the cluster is suspended or orphaned")
+        );
+        var cluster = new ClusterArgument(command);
+        var options = new OperatorConnectionOptions(command);
+        return command.WithAction(
+            async (parsed, terminal, cancellationToken) =>
+            {
+                var key = cluster.Read(parsed).Cluster!.Value;
+                using var client = options.CreateClient(parsed);
+                return await RunAsync(await client.FindShardAsync(key, cancellationToken), key, terminal, cancellationToken);
+            }
+        );
+    }
+
+    private static async Task<Verdict> RunAsync(
+        OperatorClient client,
+        ClusterKey cluster,
+        Terminal terminal,
+        CancellationToken cancellationToken
+    )
+    {
+        var status = await client.ReadAsync(cancellationToken);
+        var report =
+            status.Clusters?.Find(entry => entry.Cluster == $"{cluster}")
+            ?? throw new CommandException($"Operator {client.Name} does not manage {cluster}. Check the name with gitops-operator status");
+        if (report.ToReport()?.Phase is ClusterPhase.Suspended or ClusterPhase.Orphaned)
+        {
+            terminal.Warn(
+                $"Cannot restart {cluster}, because the operator does not change clusters in the {report.Phase} phase. "
+                    + "Resume the cluster or restore its manifest in Git first"
+            );
+            return Verdict.Blocked;
+        }
+
+        // Use the operator's time, because the local clock may be ahead or behind.
+        var now = status.Timestamp;
+        await client
+            .GetConfigMap(status)
+            .UpdateAnnotationAsync(
+                ClusterManifest.RestartAnnotation,
+                requests => RestartRequests.Add(requests, cluster, now),
+                cancellationToken
+            );
+        terminal.Print($"{cluster}: pods created before {RestartTime.Write(now)} will be restarted one at a time");
+        var verdict = await new ReconcileCommand($"{cluster}", failedPass: Verdict.Done, terminal).RunAsync(client, cancellationToken);
+
+        // Manifest errors and failed passes are printed but do not cancel the restart, so report success. After a failure, a CI job might
+        // retry the command and restart the pods twice.
+        return verdict == Verdict.Blocked ? Verdict.Done : verdict;
+    }
+}

@@ -1,0 +1,133 @@
+using System.CommandLine;
+using GitOpsOperator.Operator.ChangeControl;
+using GitOpsOperator.Operator.Hosting;
+using GitOpsOperator.Operator.Outputs.Reports;
+using GitOpsOperator.Reconcile.Commands;
+
+namespace GitOpsOperator.Cli.Running;
+
+/// <summary>
+/// Implements <c>suspend</c> and <c>resume</c>, which set and remove the annotation that stops the operator from changing any cluster.
+/// </summary>
+/// <param name="reason">The value of the annotation, or null to remove the annotation.</param>
+internal sealed class SuspendCommands(string? reason, Terminal terminal)
+{
+    /// <summary>
+    /// How long to wait for the operator to acknowledge the request. The operator watches the ConfigMap and normally sees the annotation in
+    /// less than a second.
+    /// </summary>
+    private static readonly TimeSpan ResponseTimeout = TimeSpan.FromSeconds(10);
+
+    public static Command CreateSuspend() =>
+        Create(
+            "suspend",
+            """
+            Stop the running operator from making changes until you run the resume command. The operator finishes the
+            current step and continues to observe, plan and report. The request applies to all shards, and you can run
+            this command even if the operator is unresponsive.
+
+            To suspend a single cluster, edit its manifest instead. See docs/git/drift.md#suspend-one-cluster.
+            """,
+            hasReason: true
+        );
+
+    public static Command CreateResume() =>
+        Create("resume", "Let the operator make changes again after it was suspended or stopped manually.", hasReason: false);
+
+    private static Command Create(string name, string description, bool hasReason)
+    {
+        var command = new OperatorCommand(
+            name,
+            description,
+            OperatorCommand.DescribeExit(ExitCode.Success, "the operator acknowledged the request"),
+            OperatorCommand.DescribeExit(ExitCode.Progressing, "the operator has not acknowledged the request yet")
+        );
+        const string Help = "Reason for the suspension, shown in the operator's status";
+        var reasonOption = hasReason ? command.AddOption<string>("--reason", Help).WithDefault(() => "") : null;
+        var options = new OperatorConnectionOptions(command);
+        return command.WithAction(
+            async (parsed, terminal, cancellationToken) =>
+            {
+                using var client = options.CreateClient(parsed);
+                var suspension = new SuspendCommands(reasonOption is null ? null : parsed.GetRequiredValue(reasonOption), terminal);
+                return await suspension.SetSuspensionAsync(client, cancellationToken);
+            }
+        );
+    }
+
+    private async Task<Verdict> SetSuspensionAsync(OperatorShards client, CancellationToken cancellationToken)
+    {
+        var shards = await client.ListShardsAsync(cancellationToken);
+        ApiServerProbe.PrintAddress(client.SharedClient.Client, terminal);
+
+        // The suspend command must not wait for an unresponsive operator. It queries the operator first only if the user specified a URL,
+        // because the ConfigMap's name is then unknown. The resume command reports whether the operator was suspended.
+        var queriesFirst = reason is null || !client.SharedClient.IsFoundByLease;
+        var previousStatuses = queriesFirst
+            ? await Task.WhenAll(shards.Select(shard => shard.ReadAsync(cancellationToken).IgnoreFailureAsync()))
+            : new OperatorStatusDto?[shards.Count];
+        var results = new List<Problem>();
+        if (shards.Count > 1)
+        {
+            // All shards watch this ConfigMap, so the stop also applies to shards that are added later.
+            if (await TryAnnotateAsync(client.SharedClient.GetConfigMap(status: null)) is { } refusal)
+            {
+                results.Add(refusal);
+            }
+        }
+
+        results.AddRange(await Task.WhenAll(shards.Zip(previousStatuses, UpdateShardAsync)));
+        terminal.Print(results.Where(result => result.Verdict == Verdict.Done).Select(result => result.Text).Distinct());
+        return Problem.Report(terminal, results.FindAll(result => result.Verdict != Verdict.Done));
+
+        async Task<Problem> UpdateShardAsync(OperatorClient shard, OperatorStatusDto? status)
+        {
+            var configMap = shard.GetConfigMap(status);
+            if (await TryAnnotateAsync(configMap) is { } refusal)
+            {
+                return refusal;
+            }
+
+            if (await WaitForAcknowledgementAsync(shard, cancellationToken) is { } waitError)
+            {
+                var request = reason is null ? "resume" : "suspend";
+                return new(Verdict.Waiting, $"The {request} request was saved in ConfigMap {configMap}. {waitError}");
+            }
+
+            var resumeMessage = status is { Operator.Stopped: null } ? "The operator was not suspended" : "The operator has resumed";
+            return new(Verdict.Done, reason is null ? resumeMessage : $"All changes are suspended: {StopSwitch.FormatMessage(reason)}");
+        }
+
+        async Task<Problem?> TryAnnotateAsync(OperatorConfigMap configMap)
+        {
+            try
+            {
+                await configMap.AnnotateAsync(StopSwitch.Annotation, reason, cancellationToken);
+                return null;
+            }
+            catch (CommandException exception)
+            {
+                return new(Verdict.Unknown, exception.Message);
+            }
+        }
+    }
+
+    /// <summary>
+    /// Waits for the operator to acknowledge the request. Returns null on success, and otherwise the reason for the failure.
+    /// </summary>
+    private async Task<string?> WaitForAcknowledgementAsync(OperatorClient shard, CancellationToken cancellationToken)
+    {
+        try
+        {
+            var (isMet, _) = await shard.WaitAsync(IsAcknowledged, ResponseTimeout, cancellationToken);
+            return isMet ? null : $"The operator did not acknowledge the request within {ResponseTimeout.TotalSeconds:0} s";
+        }
+        catch (CommandException exception)
+        {
+            return exception.Message;
+        }
+
+        bool IsAcknowledged(OperatorStatusDto status) =>
+            reason is null ? status.Operator?.Stopped is null : status.Operator?.Stopped is not null;
+    }
+}

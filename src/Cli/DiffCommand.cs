@@ -1,0 +1,37 @@
+using System.CommandLine;
+using GitOpsOperator.Operator;
+using GitOpsOperator.Reconcile.Commands;
+
+namespace GitOpsOperator.Cli;
+
+internal static class DiffCommand
+{
+    public static Command Create(ModuleFactory modules)
+    {
+        var command = new OperatorCommand(
+            "diff",
+            """
+            Show how each live cluster differs from Git and how the operator handles each difference. The output also
+            shows who made the change, if Kubernetes recorded it. This command makes no changes.
+
+            By default, the command queries the running operator. If you specify a configuration file, the command
+            inspects the clusters directly. Settings in the file override the operator's settings.
+            """,
+            OperatorCommand.DescribeExit(ExitCode.Success, "no differences were found"),
+            OperatorCommand.DescribeExit(ExitCode.Changes, "differences were found"),
+            OperatorCommand.DescribeExit(ExitCode.Progressing, "the latest commit is still being applied, or a comparison could not run"),
+            OperatorCommand.DescribeExit(ExitCode.Blocked, "a manifest is invalid or was rejected by a rule")
+        );
+        var output = command.AddOutput("markdown", "json-list");
+        command.AddColor();
+        var options = new PlanningOptions(command, modules);
+        return command.WithAction(
+            async (parsed, terminal, cancellationToken) =>
+            {
+                var result = new CommandResult { IsDiff = true };
+                await options.AddLatestResultsAsync(parsed, result, loss: null, cancellationToken);
+                return ResultPrinter.Print(result, parsed.GetRequiredValue(output), terminal);
+            }
+        );
+    }
+}

@@ -1,0 +1,160 @@
+using System.CommandLine;
+using GitOpsOperator.Cli.Running;
+using GitOpsOperator.Operator;
+using GitOpsOperator.Preview;
+using GitOpsOperator.Reconcile.Commands;
+using GitOpsOperator.Reconcile.Modules;
+
+namespace GitOpsOperator.Cli;
+
+internal sealed class ExplainCommand(string clusterName, ParseResult parsed, Terminal terminal)
+{
+    private ImmutableArray<Finding> _findings = [];
+
+    public static Command Create(ModuleFactory modules)
+    {
+        var command = new OperatorCommand(
+            "explain",
+            """
+            Show a cluster's observed state, the result of each safety check, and the next step. If the cluster is
+            waiting, the output shows why and how to unblock the cluster. This command makes no changes.
+
+            The command queries the running operator. If the operator does not respond and a configuration file
+            specifies the repository, the command prints a notice and inspects the cluster directly. A direct
+            inspection has no history, so the command assumes that the cluster has been stable.
+
+            If you specify PATH, the command explains the manifests in that path instead. This requires neither a
+            Kubernetes cluster nor a configuration file, but it works only for some kinds of cluster. For a
+            cluster that routes alerts, the output shows the routes and the receivers of each alerting rule.
+            """,
+            OperatorCommand.DescribeExit(ExitCode.Success, "the explanation was printed"),
+            OperatorCommand.DescribeExit(ExitCode.Blocked, "the manifests do not produce a valid configuration")
+        );
+        var allModules = modules();
+        var cluster = command.AddArgument<string>(ClusterArgument.Name, ClusterArgument.Syntax);
+        var path = command.AddArgument<string?>("path", "Folder or file with the manifests to explain offline", isOptional: true);
+        var output = command.AddOutput();
+        var render = command.AddOption(new RenderOption());
+        command.AddColor();
+        var options = new PlanningOptions(command, modules);
+        allModules.SelectMany(module => module.Explainer?.Options ?? []).ToList().ForEach(command.Options.Add);
+        return command.WithAction(
+            async (parsed, terminal, cancellationToken) =>
+            {
+                var clusterName = parsed.GetRequiredValue(cluster);
+                var isJson = parsed.GetValue(output) == "json";
+                var colors = isJson ? TerminalColors.Disabled : terminal.Colors;
+                var run = new ExplainCommand(clusterName, parsed, terminal);
+                var (text, isUsable) = parsed.GetValue(path) is { } folder
+                    ? await run.ExplainManifestAsync(allModules, new(folder, allModules, render.Read(parsed)), cancellationToken)
+                    : (await run.ExplainClusterAsync(options, colors, cancellationToken), true);
+                if (isJson)
+                {
+                    terminal.PrintJson(ResultJson.Write(run._findings, ("cluster", clusterName), ("explanation", text.TrimEnd('\n'))));
+                }
+                else
+                {
+                    terminal.PrintText(text);
+                }
+
+                return isUsable ? Verdict.Done : Verdict.Blocked;
+            }
+        );
+    }
+
+    private async Task<(string Text, bool IsUsable)> ExplainManifestAsync(
+        ImmutableArray<IDomainModule> modules,
+        LocalFolder folder,
+        CancellationToken cancellationToken
+    )
+    {
+        var state = folder.Read().Interpret(new(modules.SelectMany(module => module.Kinds)));
+        ReportFindings(state.Findings);
+        if (state.Manifests.FirstOrDefault(manifest => IsNamed(manifest.Key)) is not { } manifest)
+        {
+            var clusterNames = string.Join(", ", state.Manifests.Select(manifest => manifest.Key));
+            var hint = clusterNames.Length == 0 ? "The path contains no cluster manifests" : $"Available clusters: {clusterNames}";
+            throw new CommandException($"Cannot find {clusterName} in {folder.Path}. {hint}");
+        }
+
+        if (manifest.AwaitsSpec)
+        {
+            throw new CommandException($"Cannot explain {clusterName} offline, because its spec comes from Kubernetes. Omit the path");
+        }
+
+        var explainer =
+            FindExplainer(manifest)
+            ?? throw new CommandException(
+                $"Cannot explain {clusterName} offline, because this kind of cluster must be inspected live. Omit the path, or run "
+                    + $"gitops-operator validate {folder.Path} to check the manifest"
+            );
+        var explanation = await explainer.ExplainAsync(manifest, parsed, cancellationToken);
+        if (explainer is not IOfflineAlertRouter router || router.ReadRoutes(manifest, parsed) is not { } routes)
+        {
+            return (explanation.Text, explanation.IsUsable);
+        }
+
+        var sources =
+            from document in state.Manifests
+            let source = FindExplainer(document) as IOfflineAlertSource
+            where source is not null
+            select (document.Key, source.ReadRules(document));
+        var routing = await OfflineRouting.DescribeAsync(manifest.Key, routes, sources, cancellationToken);
+        return ($"{explanation.Text}\n\n{routing}", explanation.IsUsable);
+
+        IManifestExplainer? FindExplainer(ClusterManifest document) =>
+            modules.First(module => module.Kinds.Any(kind => kind.Domain == document.Key.Domain)).Explainer;
+    }
+
+    private async Task<string> ExplainClusterAsync(PlanningOptions options, TerminalColors colors, CancellationToken cancellationToken)
+    {
+        var selection = ClusterSelection.Parse(clusterName, @namespace: null);
+        var cluster = selection.Cluster!.Value;
+        using var shards = (await options.GroupByOperatorAsync(parsed, [cluster], cancellationToken))[0].Operator;
+        try
+        {
+            var shard = await shards.FindShardAsync(cluster, cancellationToken);
+            var status = await shard.ReadAsync(cancellationToken);
+            var report = selection.Select(status).Single();
+            var response = $"{await shard.ExplainAsync(cluster, cancellationToken)}";
+            var isOlderOperator = report.FindingDetails is null;
+            var explanation = isOlderOperator ? WithoutFindings(response, report.Findings ?? []) : response;
+            return $"{StatusText.Format(status, report, colors, showWarnings: true)}\n{explanation}";
+        }
+        catch (CommandException exception) when (options.HasFile(parsed))
+        {
+            terminal.Warn($"{exception.Message}. Inspecting the cluster directly instead");
+        }
+
+        var configuration = await options.ReadAsync(parsed, shards, cancellationToken);
+        await using var session = await LiveClusterSession.BeginAsync(configuration, terminal, cancellationToken);
+        var revision = await session.ReadRepositoriesAsync(cancellationToken);
+        ReportFindings(revision.Findings);
+        var manifest =
+            revision.Manifests.FirstOrDefault(entry => entry.Cluster == cluster)
+            ?? throw new CommandException(
+                $"Cannot find a manifest for {clusterName} in the configured repositories. Use a name such as etcd/orders"
+            );
+        return await session.Domains[cluster.Domain].ExplainAsync(manifest.Manifest, manifest.Source, cancellationToken);
+    }
+
+    /// <summary>Prints the findings immediately, because an invalid manifest may be the reason why the cluster is not found.</summary>
+    private void ReportFindings(ImmutableArray<Finding> findings)
+    {
+        _findings = findings;
+        terminal.Warn(findings.Select(finding => finding.ToString()));
+    }
+
+    /// <summary>
+    /// Removes the warnings that the cluster status already shows. Only older operators include them, because they ignore
+    /// <c>omitFindings</c>.
+    /// </summary>
+    internal static string WithoutFindings(string explanation, IEnumerable<string> findings)
+    {
+        var printedLines = findings.Select(finding => $"! {finding}".TrimEnd('.')).ToHashSet();
+        return string.Join('\n', explanation.Split('\n').Where(line => !printedLines.Contains(line.TrimStart().TrimEnd('.'))));
+    }
+
+    private bool IsNamed(ClusterKey key) =>
+        clusterName == $"{key.Domain}/{key.Name}" || clusterName == $"{key.Domain}/{key.Namespace}/{key.Name}";
+}

@@ -1,0 +1,77 @@
+using GitOpsOperator.Operator.Configuration;
+using GitOpsOperator.Operator.Outputs.Reports;
+using GitOpsOperator.Sync.Rendering.Inputs;
+
+namespace GitOpsOperator.Cli;
+
+/// <summary>The location of a local folder or file within its Git repository.</summary>
+/// <param name="Path">The path relative to the repository's root. Empty for the root itself.</param>
+/// <param name="Repositories">The entries under <c>repositories</c> in the configuration that refer to this Git repository.</param>
+internal sealed record FolderLocation(string Path, bool IsFile, ImmutableArray<RepositoryConfiguration> Repositories)
+{
+    /// <summary>
+    /// True if the repository was guessed because the checkout matches no configured URL. To guess, the command finds a running cluster
+    /// whose manifest is in the folder and uses that cluster's repository.
+    /// </summary>
+    public bool IsGuessed { get; private init; }
+
+    /// <summary>The repository folders that the operator reads, formatted for messages.</summary>
+    public string TrackedFolders => string.Join(" and ", Repositories.Select(repository => $"{repository.Path}/").Distinct());
+
+    /// <summary>
+    /// Finds the folder's location in its Git checkout. If the checkout matches no configured repository, uses the location of a running
+    /// cluster whose manifest is in the folder.
+    /// </summary>
+    /// <param name="reports">The running operator's cluster reports. Empty if the operator was not queried.</param>
+    /// <returns>The location, or null if the folder is not in a configured repository.</returns>
+    public static FolderLocation? Find(
+        string folder,
+        IEnumerable<RepositoryConfiguration> configured,
+        IEnumerable<ClusterManifest> manifests,
+        IReadOnlyCollection<ClusterReportDto> reports
+    )
+    {
+        var matches =
+            from manifest in manifests
+            join report in reports on manifest.Key.ToString() equals report.Cluster
+            where $"/{report.Path}".EndsWith($"/{manifest.Entry.Path}", StringComparison.Ordinal)
+            select (manifest.Entry.Path, report);
+        var (localPath, runningCluster) = matches.FirstOrDefault();
+        var checkout = WorkingCopy.Find(folder);
+        var repositories = configured.Where(repository => checkout?.MatchesUrl(repository.Url) == true).ToImmutableArray();
+        var isGuessed = repositories.IsEmpty;
+        if (isGuessed && runningCluster is not null)
+        {
+            repositories = [.. configured.Where(repository => MayBelongTo(runningCluster, repository))];
+        }
+
+        if (repositories.IsEmpty)
+        {
+            return null;
+        }
+
+        var path = checkout?.GetRelativePath(folder) ?? runningCluster!.Path![..^localPath.Length].TrimEnd('/');
+        return new(path, File.Exists(folder), repositories) { IsGuessed = isGuessed };
+    }
+
+    public bool IsTracked(string file) => FindRepository(file) is not null;
+
+    /// <summary>
+    /// Returns the configured repository whose <c>path</c> contains the given file, or null if the file is outside all configured paths.
+    /// </summary>
+    public RepositoryConfiguration? FindRepository(string file) =>
+        Repositories.FirstOrDefault(repository => repository.Scope.Contains(ToRepositoryPath(file)));
+
+    public string ToRepositoryPath(string file) => IsFile ? Path : TreePath.Join(Path, file) ?? file;
+
+    /// <summary>Returns whether a live cluster's manifest is expected to be in this folder.</summary>
+    public bool Contains(ClusterReportDto cluster) =>
+        cluster.Path is { } file
+        && ContainsFile(file)
+        && Repositories.Any(repository => repository.Scope.Contains(file) && MayBelongTo(cluster, repository));
+
+    private bool ContainsFile(string file) => Path.Length == 0 || file == Path || file.StartsWith($"{Path}/", StringComparison.Ordinal);
+
+    private static bool MayBelongTo(ClusterReportDto cluster, RepositoryConfiguration repository) =>
+        cluster.Repository is null || cluster.Repository == repository.Name;
+}

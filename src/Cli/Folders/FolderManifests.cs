@@ -1,0 +1,117 @@
+using GitOpsOperator.Operator.ChangeControl;
+using GitOpsOperator.Operator.Clusters;
+using GitOpsOperator.Operator.Configuration;
+using GitOpsOperator.Operator.Outputs.Reports;
+using GitOpsOperator.Operator.Repositories;
+using GitOpsOperator.Reconcile.Modules;
+using GitOpsOperator.Reconcile.Reporting;
+using GitOpsOperator.Sync.Rendering;
+
+namespace GitOpsOperator.Cli;
+
+/// <summary>The manifests in a local folder, as the operator would read them after a commit.</summary>
+internal sealed record FolderManifests(ImmutableArray<SourcedManifest> Manifests, ImmutableArray<Finding> Findings, RevisionInput Revision)
+{
+    public ImmutableArray<ClusterKey> RemovedClusters => RevisionEvaluation.Evaluate(Revision).RemovedKeys;
+
+    /// <summary>The folder's location in a configured repository, or null if the folder is not in a configured repository.</summary>
+    public FolderLocation? Location { get; init; }
+
+    /// <summary>The files that the operator would read.</summary>
+    public ImmutableArray<SourceFile> Files { get; init; } = [];
+
+    /// <param name="reports">The running operator's cluster reports. Empty if the operator does not respond.</param>
+    public static FolderManifests Interpret(
+        LocalFolder folder,
+        OperatorConfiguration configuration,
+        IReadOnlyCollection<ClusterReportDto> reports
+    )
+    {
+        var kinds = configuration
+            .Repositories.SelectMany(repository => configuration.GetKinds(repository))
+            .Union(configuration.Kinds)
+            .ToImmutableArray();
+        var location = FindLocation(folder, configuration, kinds, reports);
+        var (trackedFiles, pathWarnings) = SplitByTrackedPath(folder.Read(configuration, location), location, kinds);
+        var state = trackedFiles.Validate(kinds, configuration, location).State;
+        var source = new ManifestRevision(folder.Path, "the working folder") { Approvals = state.Approvals, IsDraft = true };
+        return new(
+            [.. state.Manifests.Select(manifest => new SourcedManifest(manifest, GetSource(manifest)))],
+            [.. state.Findings, .. pathWarnings, .. IgnoredManifests.FindDisabled(trackedFiles.Files, configuration.Modules)],
+            new(state.Manifests, state.Findings) { ManagedPaths = ListManagedPaths(location, reports) }
+        )
+        {
+            Location = location,
+            Files = trackedFiles.Files,
+        };
+
+        ManifestRevision GetSource(ClusterManifest manifest) =>
+            location?.FindRepository(manifest.Entry.Path) is { } repository
+                ? source with
+                {
+                    Mode = repository.Mode,
+                    Note = new MaintenanceWindows(repository.Windows, TimeProvider.System).FindDenial(manifest.Key)?.Reason,
+                }
+                : source;
+    }
+
+    /// <summary>Filters out the files that the operator would not read, and returns a warning for each manifest in those files.</summary>
+    /// <param name="location">The folder's location in the repository. If the location is unknown (null), no file is filtered out.</param>
+    public static (LocalManifests Followed, ImmutableArray<Finding> Outside) SplitByTrackedPath(
+        LocalManifests manifests,
+        FolderLocation? location,
+        ImmutableArray<ManifestKind> kinds
+    )
+    {
+        if (location is null || manifests.Files.All(file => location.IsTracked(file.EntryPath)))
+        {
+            return (manifests, []);
+        }
+
+        var byTracking = manifests.Files.ToLookup(file => location.IsTracked(file.EntryPath));
+        return (
+            manifests with
+            {
+                Files = [.. byTracking[true]],
+            },
+            [.. IgnoredManifests.FindOutside([.. byTracking[false]], kinds, location)]
+        );
+    }
+
+    private static FolderLocation? FindLocation(
+        LocalFolder folder,
+        OperatorConfiguration configuration,
+        ImmutableArray<ManifestKind> kinds,
+        IReadOnlyCollection<ClusterReportDto> reports
+    )
+    {
+        var manifests = folder.Read(configuration, location: null).Interpret(new(kinds)).Manifests;
+        var location = FolderLocation.Find(folder.Path, configuration.Repositories, manifests, reports);
+        if (location is null && configuration.Repositories.Any(repository => repository.Render == RenderMode.Plain))
+        {
+            // Retry without Kustomize. A Kustomize build can rename clusters, so the built names may not match running clusters that were
+            // created from plain files.
+            var plainManifests = new LocalFolder(folder.Path, configuration.Modules, RenderMode.Plain)
+                .Read()
+                .Interpret(new(kinds))
+                .Manifests;
+            location = FolderLocation.Find(folder.Path, configuration.Repositories, plainManifests, reports);
+        }
+
+        return location;
+    }
+
+    private static Dictionary<ClusterKey, string?> ListManagedPaths(FolderLocation? location, IEnumerable<ClusterReportDto> reports)
+    {
+        var paths = new Dictionary<ClusterKey, string?>();
+        foreach (var report in reports.Where(report => report.Revision is not null && report.Phase != nameof(ClusterPhase.Orphaned)))
+        {
+            if (location is not null && location.Contains(report) && ClusterKey.TryParse(report.Cluster, out var key))
+            {
+                paths[key] = report.Path;
+            }
+        }
+
+        return paths;
+    }
+}

@@ -1,0 +1,101 @@
+using GitOpsOperator.Operator.Clusters;
+using GitOpsOperator.Operator.Outputs.Reports;
+using GitOpsOperator.Operator.Repositories;
+using GitOpsOperator.Reconcile.Deciding;
+using GitOpsOperator.Reconcile.Modules;
+using GitOpsOperator.Reconcile.Reporting;
+
+namespace GitOpsOperator.Cli;
+
+/// <summary>
+/// Predicts whether the operator would reject the manifests in a local folder after they are committed. Also lists the checks that cannot
+/// run locally.
+/// </summary>
+/// <param name="origins">The repository URL and file path that are recorded on each running cluster.</param>
+internal sealed class FolderSyncCheck(RepositoryScopes scopes, IReadOnlyDictionary<ClusterKey, ClusterOrigin> origins)
+{
+    /// <param name="reports">The running operator's cluster reports. Empty if the operator does not respond.</param>
+    /// <param name="knownOrigins">The origins of all existing clusters, including clusters that have no pods.</param>
+    public RevisionOutcome Evaluate(
+        FolderManifests folder,
+        IEnumerable<ClusterReportDto> reports,
+        IEnumerable<KeyValuePair<ClusterKey, ClusterOrigin>> knownOrigins
+    ) =>
+        RevisionEvaluation.Evaluate(
+            folder.Revision with
+            {
+                Conflicts = FindConflicts(folder, reports),
+                EntryPaths = knownOrigins.ToDictionary(cluster => cluster.Key, cluster => FindLocalPath(folder, cluster.Value) ?? ""),
+            }
+        );
+
+    /// <param name="limit">The maximum number of clusters that one commit may change, or 0 for no limit.</param>
+    public IEnumerable<string> ListNotChecked(FolderManifests folder, int limit)
+    {
+        var mayExceedLimit = folder.Manifests.Length > limit || !folder.RemovedClusters.IsEmpty;
+        if (limit > 0 && mayExceedLimit)
+        {
+            yield return $"Not checked: the limit on the number of clusters that one commit may change ({limit}). "
+                + "Use plan --revision to check this limit.";
+        }
+
+        var uncheckedEntries = folder
+            .Manifests.Where(entry => origins.ContainsKey(entry.Cluster) && !IsOwned(folder.Location, entry))
+            .ToList();
+        if (uncheckedEntries.Count == 0)
+        {
+            yield break;
+        }
+
+        var reason = folder.Location switch
+        {
+            null => "The folder is not in a clone of a configured repository, so the check for removed manifests was also skipped",
+            { IsGuessed: true } => "No Git remote matches a configured URL, so the repository was inferred from the cluster names",
+            _ => "Another repository or configuration entry is the current owner. To transfer a cluster, first remove it from that owner",
+        };
+        var clusters = string.Join(", ", uncheckedEntries.Select(entry => entry.Cluster));
+        yield return $"Not checked: whether this repository may manage {clusters}. {reason}.";
+    }
+
+    /// <summary>Returns the clusters that another repository still defines, each with the reason and the fix.</summary>
+    private Dictionary<ClusterKey, string> FindConflicts(FolderManifests folder, IEnumerable<ClusterReportDto> reports)
+    {
+        if (folder.Location is not { IsGuessed: false } location)
+        {
+            return [];
+        }
+
+        // If the owner is another configuration entry for this Git repository, the same commit could remove the owner's manifest.
+        var definedElsewhere = reports
+            .Where(report => IsDefined(report) && !location.Repositories.Any(repository => repository.Name == report.Repository))
+            .Select(report => (report.Cluster, report.Repository))
+            .ToHashSet();
+        return folder
+            .Manifests.Select(entry => entry.Cluster)
+            .Distinct()
+            .Where(cluster => FindOwner(cluster) is { } owner && definedElsewhere.Contains((cluster.ToString(), owner)))
+            .ToDictionary(cluster => cluster, cluster => ClusterOwners.DescribeOwner(cluster, FindOwner(cluster)!));
+    }
+
+    /// <summary>Other folders and repositories can have files with the same name, so the repository and the full path must match.</summary>
+    private static string? FindLocalPath(FolderManifests folder, ClusterOrigin origin)
+    {
+        if (folder.Location is not { } location)
+        {
+            return null;
+        }
+
+        var localScopes = new RepositoryScopes(location.Repositories.Select(repository => repository.Scope));
+        var localPaths = folder.Manifests.Select(entry => entry.Manifest.Entry.Path);
+        return localScopes.Find(origin) is null ? null : localPaths.FirstOrDefault(path => location.ToRepositoryPath(path) == origin.Path);
+    }
+
+    private static bool IsDefined(ClusterReportDto cluster) =>
+        cluster.Phase != nameof(ClusterPhase.Orphaned) && cluster.Blocked?.Rule != ReconcileBlockers.ManifestUnread.Id;
+
+    private bool IsOwned(FolderLocation? location, SourcedManifest entry) =>
+        location is { IsGuessed: false } && location.FindRepository(entry.Manifest.Entry.Path)?.Name == FindOwner(entry.Cluster);
+
+    private string? FindOwner(ClusterKey cluster) =>
+        origins.TryGetValue(cluster, out var origin) ? scopes.Find(origin, cluster)?.Name : null;
+}

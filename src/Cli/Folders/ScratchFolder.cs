@@ -1,0 +1,11 @@
+namespace GitOpsOperator.Cli;
+
+/// <summary>A temporary directory for one command. The directory is deleted when this object is disposed.</summary>
+internal sealed class ScratchFolder : IDisposable
+{
+    public string Path { get; } = Directory.CreateTempSubdirectory("gitops-operator-").FullName;
+
+    public string Mirror => System.IO.Path.Combine(Path, "mirror");
+
+    public void Dispose() => Directory.Delete(Path, recursive: true);
+}

@@ -1,0 +1,44 @@
+using GitOpsOperator.Reconcile.Modules;
+
+namespace GitOpsOperator.Cli;
+
+/// <summary>Returns a warning for each manifest that the operator ignores because of its configuration.</summary>
+internal static class IgnoredManifests
+{
+    public static readonly Rule DisabledRule = new(
+        "domain-disabled",
+        "The operator ignores the manifest because its workload type is not enabled in the configuration."
+    );
+
+    public static readonly Rule OutsideRule = new(
+        "outside-path",
+        "The operator ignores the manifest because it is outside the folder that repositories[].path specifies."
+    );
+
+    public static IEnumerable<Finding> FindDisabled(ImmutableArray<SourceFile> files, ImmutableArray<IDomainModule> modules) =>
+        from module in modules
+        where !module.IsEnabled
+        let reason = $"{module.Options?.Section}.enabled is false or missing in the configuration. "
+            + "This warning may not apply if a Kustomize component adds the missing setting during installation"
+        from warning in WarnAboutManifests(files, module.Kinds, DisabledRule, reason)
+        select warning;
+
+    public static IEnumerable<Finding> FindOutside(
+        ImmutableArray<SourceFile> files,
+        IEnumerable<ManifestKind> kinds,
+        FolderLocation location
+    ) => WarnAboutManifests(files, kinds, OutsideRule, $"only {location.TrackedFolders} is read from this repository");
+
+    private static IEnumerable<Finding> WarnAboutManifests(
+        ImmutableArray<SourceFile> files,
+        IEnumerable<ManifestKind> kinds,
+        Rule rule,
+        string reason
+    )
+    {
+        var state = new ManifestReader(kinds).Read(files);
+        var message = $"the operator ignores this manifest, because {reason}";
+        return from manifest in state.Manifests.Concat(state.Resources)
+            select new Finding(FindingSeverity.Warning, manifest.Location, "", message, rule.Id, manifest.Key);
+    }
+}

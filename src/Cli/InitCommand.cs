@@ -1,0 +1,84 @@
+using System.CommandLine;
+using System.Text;
+using System.Text.RegularExpressions;
+using GitOpsOperator.Cli.Running;
+using GitOpsOperator.Operator;
+using GitOpsOperator.Reconcile.Commands;
+using GitOpsOperator.Reconcile.Modules;
+
+namespace GitOpsOperator.Cli;
+
+internal static partial class InitCommand
+{
+    public static Command Create(ModuleFactory modules)
+    {
+        var command = new OperatorCommand(
+            "init",
+            """
+            Print starter manifests, with comments, for a new cluster. The output is ready to commit to Git.
+            """,
+            OperatorCommand.DescribeExit(ExitCode.Success, "the manifests were printed")
+        );
+        var cluster = command.AddArgument<string>(
+            "cluster",
+            "Name of the new cluster, as KIND/NAME or KIND/NAMESPACE/NAME, such as etcd/orders"
+        );
+        return command.WithOutput(parsed =>
+        {
+            var key = ClusterSelection.Parse(parsed.GetRequiredValue(cluster), @namespace: null).Cluster!.Value;
+            var template = GetTemplate(ListTemplates(modules), key.Domain);
+            var text = Regex.Replace(template.Text(), $@"\b{Regex.Escape(template.Name)}\b", _ => key.Name);
+            text = Namespace().Replace(text, $"namespace: {key.Namespace}");
+            ThrowIfRefused(text, modules());
+            return text;
+        });
+    }
+
+    public static Command CreateSchema(ModuleFactory modules)
+    {
+        var command = new OperatorCommand(
+            "schema",
+            """
+            Print the JSON Schema for a kind of cluster. Editors use the schema to complete fields and highlight errors.
+
+            To use the schema with the YAML language server, add this comment as the first line of the manifest:
+            `# yaml-language-server: $schema=FILE`
+            """,
+            OperatorCommand.DescribeExit(ExitCode.Success, "the schema was printed")
+        );
+        var templates = ListTemplates(modules);
+        var kind = command.AddArgument<string>("kind", $"Kind of cluster, such as {templates[0].Domain}");
+        return command.WithOutput(parsed =>
+        {
+            var kindName = parsed.GetRequiredValue(kind);
+            return GetTemplate(templates, kindName).Schema?.Invoke()
+                ?? throw new CommandException(
+                    $"No schema is available for {kindName}, because these manifests use another operator's format. Download the schema "
+                        + "from that operator's project, or check the manifests with gitops-operator validate"
+                );
+        });
+    }
+
+    /// <exception cref="CommandException">The cluster's name or namespace is invalid.</exception>
+    private static void ThrowIfRefused(string text, ImmutableArray<IDomainModule> modules)
+    {
+        var file = new SourceFile("document.yaml", "", Encoding.UTF8.GetBytes(text));
+        var findings = new ManifestReader([.. modules.SelectMany(module => module.Kinds)]).Read([file]).Findings;
+        if (findings.FirstOrDefault(finding => finding.Severity == FindingSeverity.Error) is { } refusal)
+        {
+            throw new CommandException($"{refusal.Field}: {refusal.Message}");
+        }
+    }
+
+    private static ImmutableArray<ManifestTemplate> ListTemplates(ModuleFactory modules) =>
+        [.. modules().Select(module => module.Template).OfType<ManifestTemplate>()];
+
+    private static ManifestTemplate GetTemplate(ImmutableArray<ManifestTemplate> templates, string domain) =>
+        templates.FirstOrDefault(template => template.Domain == domain)
+        ?? throw new CommandException(
+            $"Unknown kind '{domain}'. Supported kinds: {string.Join(", ", templates.Select(template => template.Domain))}"
+        );
+
+    [GeneratedRegex("(?<=^  )namespace: .*$", RegexOptions.Multiline)]
+    private static partial Regex Namespace();
+}

@@ -1,0 +1,95 @@
+using System.Collections.Frozen;
+using GitOpsOperator.Cli.Checking;
+using GitOpsOperator.Operator.Configuration;
+using GitOpsOperator.Operator.Hosting;
+using GitOpsOperator.Operator.PullRequests;
+using GitOpsOperator.Operator.Repositories;
+using GitOpsOperator.Reconcile.Commands;
+using GitOpsOperator.Reconcile.Modules;
+using GitOpsOperator.Reconcile.Plans;
+using GitOpsOperator.Reconcile.References;
+
+namespace GitOpsOperator.Cli;
+
+/// <summary>
+/// A read-only session in which a command observes live clusters directly. Disposing of the session deletes the session's temporary files.
+/// </summary>
+internal sealed class LiveClusterSession : IAsyncDisposable
+{
+    private readonly ScratchFolder _scratch = new();
+    private readonly ILoggerFactory _loggers = OperatorLogging.Create(LogLevel.Warning);
+    private readonly ServiceProvider _services;
+
+    private LiveClusterSession(OperatorConfiguration configuration, ProposedObjects? proposed)
+    {
+        configuration.StateDirectory = _scratch.Path;
+        _services = OperatorServices.BuildForReading(configuration, _loggers, proposed);
+    }
+
+    public IServiceProvider Services => _services;
+
+    public AlertPreviewer Previewer => _services.GetRequiredService<AlertPreviewer>();
+
+    /// <summary>The commits that were read, with one line for each repository.</summary>
+    public ImmutableArray<string> Commits { get; private set; } = [];
+
+    public FrozenDictionary<string, IClusterDomain> Domains =>
+        field ??= _services.GetServices<IClusterDomain>().ToFrozenDictionary(domain => domain.Domain);
+
+    /// <summary>Starts a session and waits until the live state has been loaded from Kubernetes.</summary>
+    /// <param name="configuration">
+    /// The configuration to use. The session replaces the state directory with a temporary directory, so that it does not modify the Git
+    /// mirrors of a running operator.
+    /// </param>
+    public static async Task<LiveClusterSession> BeginAsync(
+        OperatorConfiguration configuration,
+        Terminal terminal,
+        CancellationToken cancellationToken,
+        ProposedObjects? proposed = null
+    )
+    {
+        using var client = await ApiServerProbe.ConnectAsync(configuration, terminal, cancellationToken);
+        configuration.SecretsDenied = await new AccessReviews(client, account: null).FindDeniedSecretsAsync(
+            configuration.Namespaces,
+            cancellationToken
+        );
+        var session = new LiveClusterSession(configuration, proposed);
+        try
+        {
+            await session._services.GetRequiredService<BackgroundWork>().StartWatchesAsync(KubernetesAccess.Timeout, cancellationToken);
+            return session;
+        }
+        catch
+        {
+            await session.DisposeAsync();
+            throw;
+        }
+    }
+
+    public async Task<RevisionManifests> ReadRepositoriesAsync(CancellationToken cancellationToken)
+    {
+        var revisions = new List<RevisionManifests>();
+        foreach (var repository in _services.GetByRepository<RepositoryFollower>().Values)
+        {
+            try
+            {
+                var newest = await repository.ReadWithoutApplyingAsync(cancellationToken);
+                Commits = Commits.Add($"repository {repository.Name}: at {PlanText.ShortenCommit(newest.Revision!)}, the newest commit");
+                revisions.Add(newest);
+            }
+            catch (IOException exception)
+            {
+                throw new IOException($"repository {repository.Name}: {exception.Message}", exception);
+            }
+        }
+
+        return new([.. revisions.SelectMany(revision => revision.Manifests)], [.. revisions.SelectMany(revision => revision.Findings)]);
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await _services.DisposeAsync();
+        _loggers.Dispose();
+        _scratch.Dispose();
+    }
+}

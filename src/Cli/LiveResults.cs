@@ -1,0 +1,148 @@
+using GitOpsOperator.Cli.Running;
+using GitOpsOperator.Drift.Comparison;
+using GitOpsOperator.Drift.Ledger;
+using GitOpsOperator.Operator.ChangeControl;
+using GitOpsOperator.Operator.Clusters;
+using GitOpsOperator.Operator.Outputs.Answers;
+using GitOpsOperator.Preview;
+using GitOpsOperator.Reconcile.Commands;
+using GitOpsOperator.Reconcile.Modules;
+using GitOpsOperator.Reconcile.Plans;
+using GitOpsOperator.Reconcile.Reporting;
+
+namespace GitOpsOperator.Cli;
+
+/// <summary>Computes plans and drift by observing the live clusters directly, instead of using the operator's results.</summary>
+/// <param name="loss">The failure to simulate before planning, or null to plan without a simulated failure.</param>
+internal sealed class LiveResults(LiveClusterSession session, CommandResult result, Loss? loss)
+{
+    public async Task AddRepositoriesAsync(OperatorShards shards, CancellationToken cancellationToken)
+    {
+        var (manifests, findings) = await session.ReadRepositoriesAsync(cancellationToken);
+        result.Commits.AddRange(session.Commits);
+        result.Findings.AddRange(findings);
+        if (manifests.IsEmpty && findings.IsEmpty)
+        {
+            result.Problems.Add(Problem.NothingDefined);
+        }
+
+        var status = result.IsDiff ? null : await shards.ReadStatusAsync(cancellationToken).IgnoreFailureAsync();
+        await AddAsync(manifests, status?.Reports ?? [], cancellationToken);
+    }
+
+    /// <param name="reports">The running operator's cluster reports. Empty if the operator does not respond.</param>
+    public async Task AddAsync(
+        IEnumerable<SourcedManifest> manifests,
+        IEnumerable<ClusterReport> reports,
+        CancellationToken cancellationToken
+    )
+    {
+        var reportsByCluster = reports.DistinctBy(report => report.Cluster).ToDictionary(report => report.Cluster);
+        var entries = manifests.OrderBy(entry => entry.Cluster).ToList();
+        foreach (var (manifest, source) in entries)
+        {
+            try
+            {
+                await (result.IsDiff ? AddDriftAsync(manifest, source, cancellationToken) : AddPlanAsync(manifest, source));
+            }
+            catch (SecretsDeniedException exception)
+            {
+                result.Problems.Add(new(Verdict.Unknown, exception.Message));
+            }
+        }
+
+        if (!result.IsDiff && loss is null)
+        {
+            var clusters = entries.Select(entry => new PreviewedCluster(entry.Manifest, Former: null));
+            result.Alerts = result.Alerts.Concat(await session.Previewer.PreviewAsync(() => clusters, cancellationToken));
+        }
+
+        async Task AddPlanAsync(ClusterManifest manifest, ManifestRevision source)
+        {
+            var domain = session.Domains[manifest.Key.Domain];
+            var report = reportsByCluster.GetValueOrDefault(manifest.Key);
+            IEnumerable<PlanView> plans = loss is { } simulatedLoss
+                ? await domain.PlanAfterLossAsync(simulatedLoss, manifest, source, cancellationToken)
+                : [WithBlocker(await domain.PlanAsync(manifest, source, cancellationToken), source, report)];
+            foreach (var plan in plans)
+            {
+                result.Add(source.IsDraft ? WithLocalPath(plan, manifest, source) : plan);
+            }
+        }
+    }
+
+    /// <summary>
+    /// Returns true if the manifest in Git has been fully applied. The result can be true even if the plan has steps, because steps also
+    /// correct drift and repair failed members.
+    /// </summary>
+    internal static bool IsApplied(PlanForecast plan, bool isSpecChanged, ImmutableArray<DriftEntry> drifts)
+    {
+        if (plan.Verdict == PlanVerdict.NothingToDo)
+        {
+            return true;
+        }
+
+        if (isSpecChanged || !plan.Change.IsEmpty || plan.NeedsCommit || drifts.Any(entry => entry.Fact.IsInProgress))
+        {
+            return false;
+        }
+
+        // The operator accepts a manifest before it restarts the pods. The restarts may still be stuck or waiting for a maintenance window.
+        return drifts.Any(entry => entry.IsOpen) || (plan.Summary.Restart == 0 && plan.Stop is null);
+    }
+
+    private async Task AddDriftAsync(ClusterManifest manifest, ManifestRevision source, CancellationToken cancellationToken)
+    {
+        // Drift is measured against the last manifest that the operator accepted. Only the plan shows whether that manifest is the newest
+        // one in Git.
+        var domain = session.Domains[manifest.Key.Domain];
+        var plan = (await domain.PlanAsync(manifest, source, cancellationToken)).Forecast;
+        if (plan is { Verdict: PlanVerdict.Unknown, Stop: { } failure })
+        {
+            result.Problems.Add(new(Verdict.Unknown, $"{manifest.Key}: cannot compute the plan: {failure.Reason}"));
+            return;
+        }
+
+        var drifts = await domain.FindDriftsAsync(manifest, source, cancellationToken);
+        var isApplied = IsApplied(plan, domain.IsChange(manifest), drifts);
+        result.Add(manifest.Key, CommandRoutes.RenderDrift(manifest.Key, drifts, isApplied));
+        result.Problems.AddRange(plan.Skipped.Select(Problem.FromSkipped));
+        if (!isApplied && !manifest.IsSuspended && plan.Verdict != PlanVerdict.Suspended)
+        {
+            const string Activity = "run gitops-operator plan to see the remaining steps";
+            result.Problems.Add(Problem.DescribeUnapplied(manifest.Key, plan.Stop, plan.Verdict == PlanVerdict.Refused, Activity));
+        }
+    }
+
+    /// <summary>
+    /// Labels the plan with the path of the local manifest file. The local path is used even if an identical manifest is already committed
+    /// and applied. The plan already contains the source's note.
+    /// </summary>
+    private static PlanView WithLocalPath(PlanView plan, ClusterManifest manifest, ManifestRevision source)
+    {
+        var forecast = plan.Forecast with { Source = $"{manifest.Entry.Path}:{manifest.Entry.Line}", Commit = source.Commit };
+        return PlanView.Create(forecast, source with { Note = null });
+    }
+
+    /// <summary>
+    /// Stops the plan if the running operator reports the same commit as blocked or refused. The operator observes clusters continuously,
+    /// so it detects blockers that this command would miss. Temporary blockers, such as a maintenance window, do not change the plan.
+    /// </summary>
+    private static PlanView WithBlocker(PlanView plan, ManifestRevision source, ClusterReport? report)
+    {
+        if (
+            report is not { Phase: ClusterPhase.Blocked or ClusterPhase.Refused, Blocker: { } blocker }
+            || report.Revision != source.Commit
+            || plan.Verdict == PlanVerdict.Unknown
+            || ChangeControlBlockers.Contains(blocker.Rule)
+        )
+        {
+            return plan;
+        }
+
+        return plan.WithBlocker(
+            report.BlockedSince is { } since ? blocker with { Reason = $"{blocker.Reason} (since {DriftTime.ToText(since)})" } : blocker,
+            report.Phase == ClusterPhase.Refused ? PlanVerdict.Refused : PlanVerdict.Waits
+        );
+    }
+}

@@ -1,0 +1,112 @@
+using System.CommandLine;
+using GitOpsOperator.Operator;
+using GitOpsOperator.Reconcile.Commands;
+using GitOpsOperator.Reconcile.Plans;
+
+namespace GitOpsOperator.Cli;
+
+internal static class PlanCommand
+{
+    private static readonly Dictionary<string, Loss> Losses = new()
+    {
+        ["member-lost"] = Loss.Member,
+        ["node-lost"] = Loss.Node,
+        ["zone-lost"] = Loss.Zone,
+    };
+
+    public static Command Create(ModuleFactory modules)
+    {
+        var command = new OperatorCommand(
+            "plan",
+            """
+            Show the steps that would make each cluster match Git. The plan shows the members, voting members and quorum
+            before and after the change, the impact on clients, and any irreversible steps. This command makes no changes.
+
+            The command uses the settings of the running operator, unless a configuration file overrides them. If you
+            specify neither PATH nor a configuration file, the command shows the operator's own plans. If the operator
+            does not respond, the command prints the settings that it assumes.
+
+            If PATH is in a Git checkout that is behind the operator's current commit, the output starts with a warning,
+            because the plan would appear to undo the missing commits. With json or json-list output, the warning is
+            printed to standard error. With json output, it also appears in the "warnings" field.
+            The warning does not affect the exit code.
+            """,
+            OperatorCommand.DescribeExit(ExitCode.Success, "no changes are needed"),
+            OperatorCommand.DescribeExit(ExitCode.Changes, "changes are planned"),
+            OperatorCommand.DescribeExit(ExitCode.Progressing, "a cluster is still progressing"),
+            OperatorCommand.DescribeExit(ExitCode.Blocked, "a manifest is invalid or an approval is missing"),
+            OperatorCommand.DescribeExit(ExitCode.Unmanaged, "a cluster is no longer managed")
+        );
+        var path = command.AddArgument<string?>(
+            "path",
+            "Folder of manifests to plan. Defaults to the repositories set in the configuration file or the running operator",
+            isOptional: true
+        );
+        var output = command.AddOutput("markdown", "json-list");
+        var revision = command.AddOption<string?>(
+            "--revision",
+            "Branch or ref to plan as if it were merged, such as refs/heads/feature. The plan matches a pull request comment"
+        );
+        var repository = command.AddOption<string?>("--repository", "Repository that --revision refers to");
+        var documentsOnly = command.AddOption<bool>(
+            "--documents-only",
+            "Validate the manifests and show the changed fields without reading the live state. Requires --revision"
+        );
+        var whatIf = command.AddOption<string?>(
+            "--what-if",
+            "Simulate the loss of each member (including its data), node or zone, and show the resulting plans. Clusters that "
+                + "do not support this simulation are skipped"
+        );
+        whatIf.AcceptOnlyFromAmong([.. Losses.Keys]);
+        var verbose = command.AddOption<bool>("--verbose", "Include the details of the fault analysis in the text output");
+        var chartOutput = command.AddOption<string?>(
+            "--chart-output",
+            "Output of helm template, or - for standard input. The plan uses the objects in this file instead of the live ones"
+        );
+        var render = command.AddOption(new RenderOption());
+        command.AddColor();
+        var options = new PlanningOptions(command, modules);
+        command.Reject(
+            isSet => !isSet(revision) && (isSet(repository) || isSet(documentsOnly)),
+            "--repository and --documents-only require --revision"
+        );
+        command.Reject(isSet => isSet(revision) && isSet(path), "specify either a folder or --revision, but not both");
+        command.Reject(
+            isSet => isSet(revision) && isSet(whatIf),
+            "cannot combine --what-if with --revision. Use --what-if with the current commit or a folder"
+        );
+        command.Reject(isSet => isSet(chartOutput) && !isSet(path), "--chart-output requires a folder");
+        command.Reject(isSet => isSet(render) && !isSet(path), "--render requires a folder");
+        return command.WithAction(
+            async (parsed, terminal, cancellationToken) =>
+            {
+                var result = new CommandResult { IsVerbose = parsed.GetValue(verbose) };
+                var loss = parsed.GetValue(whatIf) is { } lossName ? Losses[lossName] : (Loss?)null;
+                if (parsed.GetValue(revision) is { } proposedRef)
+                {
+                    var isLive = !parsed.GetValue(documentsOnly);
+                    using var shards = options.FindOperator(parsed);
+                    var settings = isLive
+                        ? await options.ReadAsync(parsed, shards, cancellationToken)
+                        : options.ReadWithoutOperator(parsed);
+                    var plan = new RevisionPlan(settings, parsed.GetValue(repository), result);
+                    await plan.AddAsync(proposedRef, isLive, terminal, cancellationToken);
+                }
+                else if (parsed.GetValue(path) is { } folder)
+                {
+                    var localFolder = new LocalFolder(folder, modules(), render.Read(parsed));
+                    var chart = parsed.GetValue(chartOutput) is { } file
+                        ? Modules.ReadChartOutput(await ConvertCommand.ReadAsync(file, cancellationToken))
+                        : null;
+                    await new FolderPlan(localFolder, result, loss, terminal, chart).AddAsync(options, parsed, cancellationToken);
+                }
+                else
+                {
+                    await options.AddLatestResultsAsync(parsed, result, loss, cancellationToken);
+                }
+
+                return ResultPrinter.Print(result, parsed.GetRequiredValue(output), terminal);
+            }
+        );
+    }
+}

@@ -1,0 +1,170 @@
+using System.CommandLine;
+using GitOpsOperator.Cli.Running;
+using GitOpsOperator.Operator;
+using GitOpsOperator.Operator.Configuration;
+using GitOpsOperator.Operator.Hosting;
+using GitOpsOperator.Reconcile.Commands;
+using GitOpsOperator.Reconcile.Modules;
+using GitOpsOperator.Reconcile.Plans;
+
+namespace GitOpsOperator.Cli;
+
+/// <summary>
+/// Defines the shared flags of <c>plan</c>, <c>diff</c> and <c>explain</c>, and loads the settings for these commands. Settings in a
+/// configuration file take precedence, and the running operator supplies the rest. If the operator does not respond, the command assumes
+/// values for the missing settings and prints the assumed values.
+/// </summary>
+internal sealed class PlanningOptions(Command command, ModuleFactory modules)
+{
+    private readonly ConfigurationOptions _configuration = new(command, modules);
+    private readonly OperatorConnectionOptions _operator = new(command);
+
+    public bool HasFile(ParseResult parsed) => _configuration.HasFile(parsed);
+
+    /// <summary>
+    /// Returns a client for the operator to query. The flags take precedence over the configuration file. The default is the operator that
+    /// <c>deploy/</c> installs.
+    /// </summary>
+    /// <param name="id">
+    /// The operator ID to use if the user did not specify an operator. This operator must run in <c>gitops-operator-system</c>. Null means
+    /// the ID <c>default</c>.
+    /// </param>
+    public OperatorShards FindOperator(ParseResult parsed, string? id = null)
+    {
+        if (!HasFile(parsed))
+        {
+            return _operator.CreateClient(parsed, id);
+        }
+
+        var configuration = _configuration.ReadWithFallback(parsed, "", [], requireComplete: false);
+        return _operator.IsOperatorSpecified(parsed)
+            ? _operator.CreateClient(parsed, id, configuration.Kubeconfig)
+            : new(OperatorClient.FromConfiguration(configuration));
+    }
+
+    /// <summary>
+    /// Groups clusters by the operator that manages them. A new cluster is assigned to the operator that the flags or the configuration
+    /// file specify. If neither specifies an operator, the default operator is used.
+    /// </summary>
+    public async Task<IReadOnlyList<(OperatorShards Operator, IReadOnlySet<ClusterKey> Clusters)>> GroupByOperatorAsync(
+        ParseResult parsed,
+        IReadOnlyCollection<ClusterKey> clusters,
+        CancellationToken cancellationToken
+    )
+    {
+        if (HasFile(parsed) || _operator.IsOperatorSpecified(parsed))
+        {
+            return [(FindOperator(parsed), clusters.ToHashSet())];
+        }
+
+        using var defaultOperator = _operator.CreateClient(parsed);
+        await ApiServerProbe.GetVersionAsync(defaultOperator.SharedClient.Client, TimeProvider.System, cancellationToken);
+        var owners = await ObjectOwners.FindAsync(
+            defaultOperator.SharedClient.Client,
+            OperatorConnectionOptions.Namespace,
+            clusters,
+            cancellationToken
+        );
+        var groups = clusters.GroupBy(cluster => owners.GetValueOrDefault(cluster)).ToList();
+
+        // If all existing clusters belong to one operator, assign the new clusters to that operator too.
+        return groups.Count(group => group.Key is not null) <= 1
+            ? [(FindOperator(parsed, owners.Values.FirstOrDefault()), clusters.ToHashSet())]
+            : [.. groups.Select(group => (FindOperator(parsed, group.Key), (IReadOnlySet<ClusterKey>)group.ToHashSet()))];
+    }
+
+    /// <summary>
+    /// Adds the results for the newest commit. Uses the running operator's results, unless a configuration file or a simulated failure
+    /// requires the command to observe the clusters directly.
+    /// </summary>
+    public async Task AddLatestResultsAsync(ParseResult parsed, CommandResult result, Loss? loss, CancellationToken cancellationToken)
+    {
+        using var shards = FindOperator(parsed);
+        if (!HasFile(parsed) && loss is null)
+        {
+            await OperatorQueries.AddResultsAsync(shards, result, cancellationToken);
+            return;
+        }
+
+        var configuration = await ReadAsync(parsed, shards, cancellationToken);
+        await using var session = await LiveClusterSession.BeginAsync(
+            configuration,
+            new(parsed.InvocationConfiguration),
+            cancellationToken
+        );
+        await new LiveResults(session, result, loss).AddRepositoriesAsync(shards, cancellationToken);
+    }
+
+    public async Task<OperatorConfiguration> ReadAsync(ParseResult parsed, OperatorShards shards, CancellationToken cancellationToken)
+    {
+        // Validate the operator's name first. Otherwise, an invalid name would look like an unresponsive operator, and the command would
+        // continue with assumed settings.
+        var id = shards.SharedClient.Id;
+        var name = shards.SharedClient.Name;
+        var terminal = new Terminal(parsed.InvocationConfiguration);
+        string? settings = null;
+        var reason = $"Cannot read the settings of operator {name}, because the operator is older than this CLI";
+        try
+        {
+            // All shards have the same settings.
+            var shardClients = await shards.ListShardsAsync(cancellationToken);
+            settings = await shardClients[0].ReadSettingsAsync(cancellationToken);
+        }
+        catch (CommandException exception)
+        {
+            reason = exception.Message.TrimEnd('.');
+        }
+
+        if (settings is null)
+        {
+            var sections = FindAssumedSections(parsed);
+            var options = sections.SelectMany(section => section.AssumedEnabled.Select(option => $"{section.Section}.{option}: true"));
+            terminal.Warn(sections.Count == 0 ? null : $"{reason}. Assuming these settings: {string.Join(", ", options)}");
+
+            // Include the operator ID, because the objects of managed clusters are labeled with that ID.
+            return _configuration.ReadWithFallback(parsed, $"operatorId: \"{id}\"\n{ToYaml(sections)}", differingKeys: []);
+        }
+
+        var differingKeys = new List<string>();
+        var configuration = _configuration.ReadWithFallback(parsed, settings, differingKeys);
+        if (differingKeys.Count > 0)
+        {
+            terminal.Warn(
+                $"{configuration.File} and operator {name} have different values for {string.Join(", ", differingKeys)}. "
+                    + "The values in the file take precedence"
+            );
+        }
+
+        return configuration;
+    }
+
+    public OperatorConfiguration ReadWithoutOperator(ParseResult parsed) =>
+        _configuration.ReadWithFallback(parsed, ToYaml(FindAssumedSections(parsed)), differingKeys: []);
+
+    /// <summary>
+    /// Returns the workload sections, such as <c>prometheus</c>, that are missing from the configuration file and need assumed values. A
+    /// file at the operator's default path is treated as complete.
+    /// </summary>
+    private List<DomainOptions> FindAssumedSections(ParseResult parsed)
+    {
+        if (HasFile(parsed) && !_configuration.IsSpecified(parsed))
+        {
+            return [];
+        }
+
+        return
+        [
+            .. modules()
+                .Select(module => module.Options)
+                .OfType<DomainOptions>()
+                .Where(section => !section.AssumedEnabled.IsEmpty && !_configuration.HasConfiguredSection(parsed, section.Section)),
+        ];
+    }
+
+    private static string ToYaml(IEnumerable<DomainOptions> sections) =>
+        string.Concat(
+            sections.Select(section =>
+                $"{section.Section}: {{{string.Join(", ", section.AssumedEnabled.Select(option => $"{option}: true"))}}}\n"
+            )
+        );
+}

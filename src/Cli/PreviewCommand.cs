@@ -1,0 +1,125 @@
+using System.CommandLine;
+using GitOpsOperator.Operator;
+using GitOpsOperator.Preview;
+using GitOpsOperator.Reconcile.Commands;
+
+namespace GitOpsOperator.Cli;
+
+internal static class PreviewCommand
+{
+    public static Command Create(ModuleFactory modules)
+    {
+        var command = new OperatorCommand(
+            "preview",
+            """
+            Replay the changed alerting rules of a Git checkout on stored samples. This command does not need a Kubernetes cluster.
+
+            For each new, changed or removed rule, it shows how often the rule would have fired and which receivers it would have
+            reached. It sends no alert and does not modify the checkout. See docs/monitoring/alert-preview.md.
+            """,
+            OperatorCommand.DescribeExit(ExitCode.Success, "no change affects alerts"),
+            OperatorCommand.DescribeExit(ExitCode.Changes, "rules or routes have changed, or a change was not previewed"),
+            OperatorCommand.DescribeExit(ExitCode.Blocked, "a file is invalid, or a requested limit is exceeded")
+        );
+        var path = command.AddArgument<string>("path", "Folder or file with rule manifests or plain rule files");
+        var baseRef = command.AddOption<string>("--base", "Branch, tag or commit to compare with").WithDefault(() => "main");
+        var readLimits = AddLimits(command);
+        var readPolicy = AddPolicy(command);
+        var validateOnly = command.AddOption<bool>("--validate-only", "Validate the changed files without querying any server");
+        var fileUrl = command.AddOption<string?>("--file-url", "URL that precedes a file's path in the links of the Markdown output");
+        fileUrl.HelpName = "URL";
+        var output = command.AddOutput("markdown");
+        var render = command.AddOption(new RenderOption());
+        var identity = new IdentityOptions(command);
+        var readers = Modules.CreateCheckoutReaders();
+        readers.Rules.Options.Concat(readers.Routes.Options).ToList().ForEach(command.Options.Add);
+        return command.WithAction(RunAsync);
+
+        async Task<Verdict> RunAsync(ParseResult parsed, Terminal terminal, CancellationToken cancellationToken)
+        {
+            using var ruleReader = readers.Rules;
+            using var routeReader = readers.Routes;
+            var limits = readLimits(parsed);
+            var folder = new LocalFolder(parsed.GetRequiredValue(path), modules(), render.Read(parsed))
+            {
+                Identity = identity.Read(parsed),
+            };
+            var checkout = folder.ReadVersions(parsed.GetRequiredValue(baseRef));
+            checkout.RequestTimeout = limits.QueryTimeout;
+            checkout.IsOffline = parsed.GetValue(validateOnly);
+            var rules = await ruleReader.ReadAsync(checkout, parsed, cancellationToken);
+            var routes = await routeReader.ReadAsync(checkout, parsed, cancellationToken);
+            Modules.ReportUnreadChanges(checkout);
+            var preview = checkout.HasErrors ? AlertPreview.Empty : await ReplayAsync(checkout, rules, routes, limits, cancellationToken);
+            var summary = PreviewSummary.Create(checkout, rules, preview, readPolicy(parsed));
+            new PreviewResult(checkout, preview, summary, parsed.GetValue(fileUrl)).Print(terminal, parsed.GetRequiredValue(output));
+            return summary.Verdict;
+        }
+    }
+
+    private static Func<ParseResult, PreviewPolicy> AddPolicy(Command command)
+    {
+        var failOnWarnings = command.AddOption<bool>(
+            "--fail-on-warnings",
+            "Exit with 4 if there is a warning, or a change that was not previewed"
+        );
+        var maxFirings = command
+            .AddOption<int?>(
+                "--max-firings",
+                "Exit with 4 if a new or changed rule would have fired more often, or if its count is unknown"
+            )
+            .Require(count => count is null or >= 0, _ => "--max-firings: the number is negative. Use 0 or more");
+        return parsed => new(parsed.GetValue(failOnWarnings), parsed.GetValue(maxFirings));
+    }
+
+    private static Func<ParseResult, PreviewLimits> AddLimits(Command command)
+    {
+        var history = command.AddOption<string>("--history", "Length of the period to replay, from 1m to 365d").WithDefault(() => "7d");
+        var end = command.AddOption<DateTimeOffset?>(
+            "--end",
+            "End of the period, such as 2026-03-01T12:00:00Z. Defaults to the current time"
+        );
+        var maxQueries = command.AddOption<int>("--max-queries", "Maximum number of queries").WithDefault(() => 1000);
+        var queryTimeout = command.AddTimeout(TimeSpan.FromMinutes(1), "Time limit for one query", "--query-timeout");
+        var timeout = command.AddTimeout(TimeSpan.FromMinutes(10), "Time limit for all queries");
+        return parsed =>
+        {
+            var text = parsed.GetRequiredValue(history);
+            if (!Duration.TryParse(text, out var period) || !PreviewLimits.IsValidHistory(period))
+            {
+                throw new CommandException($"{history.Name}: invalid duration '{text}'. Use 1m to 365d, such as 12h or 14d");
+            }
+
+            if (parsed.GetValue(end) < DateTimeOffset.UnixEpoch || parsed.GetValue(end) > TimeProvider.System.GetUtcNow())
+            {
+                throw new CommandException($"{end.Name}: invalid time. Use a time between 1970 and now");
+            }
+
+            return new(parsed.GetValue(maxQueries), parsed.GetValue(queryTimeout), parsed.GetValue(timeout))
+            {
+                History = period,
+                End = parsed.GetValue(end),
+                Settings = (maxQueries.Name, timeout.Name),
+            };
+        };
+    }
+
+    private static async Task<AlertPreview> ReplayAsync(
+        CheckoutComparison checkout,
+        RuleChange rules,
+        RouteChange routes,
+        PreviewLimits limits,
+        CancellationToken cancellationToken
+    )
+    {
+        var progress = Console.IsErrorRedirected ? TextWriter.Null : Console.Error;
+        var engine = new PreviewEngine(_ => [routes], limits, TimeProvider.System)
+        {
+            ReportProgress = (number, count) => progress.Write($"\rReplaying rule {number} of {count}"),
+        };
+
+        var preview = await engine.RunAsync([rules], [.. checkout.MissingTools, .. checkout.Notes], cancellationToken);
+        await progress.WriteAsync("\r\e[K");
+        return preview;
+    }
+}

@@ -1,0 +1,4 @@
+using GitOpsOperator.Cli;
+using GitOpsOperator.Operator;
+
+return await CommandLine.RunAsync(args, Modules.Create);

@@ -1,0 +1,33 @@
+using System.Text.RegularExpressions;
+
+namespace GitOpsOperator.Cli;
+
+/// <summary>
+/// Detects whether the program was started under its own name or as a kubectl plugin. kubectl runs plugins from executables named
+/// <c>kubectl-NAME</c>.
+/// </summary>
+internal static partial class ProgramName
+{
+    public const string Default = "gitops-operator";
+
+    private const string PluginFile = "kubectl-gitops";
+    private const string Plugin = "kubectl gitops";
+
+    /// <summary>
+    /// The name under which the program was started. If the program was started through a symbolic link, the name is in the process
+    /// arguments. If the executable was renamed, the name is in the process path.
+    /// </summary>
+    public static string Current { get; } =
+        ReadInvokedPath().Append(Environment.ProcessPath).Any(path => Path.GetFileNameWithoutExtension(path) == PluginFile)
+            ? Plugin
+            : Default;
+
+    public static string ReplaceIn(string text, string name) => name == Default ? text : Command().Replace(text, name);
+
+    private static IEnumerable<string?> ReadInvokedPath() =>
+        File.Exists("/proc/self/cmdline") ? File.ReadAllText("/proc/self/cmdline").Split('\0').Take(1) : [];
+
+    /// <summary>Matches the program's name, except where it is part of a path, an image reference or a longer name.</summary>
+    [GeneratedRegex(@"(?<![\w/.-])gitops-operator(?=[ \n]|$)")]
+    private static partial Regex Command();
+}

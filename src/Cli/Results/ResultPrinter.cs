@@ -1,0 +1,112 @@
+using System.Text.Json.Nodes;
+using GitOpsOperator.Operator.PullRequests;
+using GitOpsOperator.Preview;
+using GitOpsOperator.Reconcile.Commands;
+using GitOpsOperator.Reconcile.Reviews;
+
+namespace GitOpsOperator.Cli;
+
+/// <summary>Prints the result of <c>plan</c> or <c>diff</c> to standard output, and each problem to standard error.</summary>
+internal static class ResultPrinter
+{
+    /// <summary>The maximum length of a review in Markdown. Text of this length fits in a comment on every major Git provider.</summary>
+    private const int MaxReviewLength = 65_536 - PlanComment.MaxMarkerLength;
+
+    public static Verdict Print(CommandResult result, string format, Terminal terminal)
+    {
+        if (format == "markdown" && result.Review is { } review)
+        {
+            // The review already lists its own problems.
+            var asOf = review.WithoutLiveState is null ? TimeProvider.System.GetUtcNow() : (DateTimeOffset?)null;
+            terminal.PrintText(ReviewMarkdown.Write(review with { AsOf = asOf }, MaxReviewLength));
+            terminal.Warn(result.Findings.Except(review.Findings).Select(finding => finding.ToString()));
+            return result.Verdict;
+        }
+
+        terminal.Warn(result.Commits.Distinct());
+        Problem.Report(terminal, result.Problems);
+        terminal.Warn(result.Findings.Distinct().Select(finding => finding.ToString()));
+        if (format is "json" or "json-list")
+        {
+            terminal.Warn(result.Warnings.Select(warning => $"Warning: {warning}").Concat(result.NotChecked).Distinct());
+            terminal.PrintJson(
+                format == "json" ? WriteJson(result) : $"[{string.Join(",\n", result.Clusters.Select(cluster => cluster.Json))}]"
+            );
+            return result.Verdict;
+        }
+
+        PrintParagraphs(result, isMarkdown: format == "markdown", terminal);
+        return result.Verdict;
+    }
+
+    private static void PrintParagraphs(CommandResult result, bool isMarkdown, Terminal terminal)
+    {
+        // Warnings, skipped checks and the conclusion belong in standard output, because a CI job may omit standard error when it posts a
+        // pull request comment.
+        string?[] paragraphs =
+        [
+            .. result.Warnings.Distinct().Select(warning => isMarkdown ? $"> **Warning:** {warning}" : $"Warning: {warning}"),
+            .. result.Clusters.Select(cluster => isMarkdown ? cluster.Markdown : ColorVerdictLine(cluster, result.IsDiff, terminal.Colors)),
+            result.Alerts.IsEmpty ? null : WriteAlerts(result.Alerts, isMarkdown),
+            .. result.NotChecked.Distinct(),
+            DescribeConclusion(result),
+        ];
+        terminal.PrintText(string.Join("\n\n", paragraphs.OfType<string>().Select(paragraph => paragraph.TrimEnd('\n'))));
+    }
+
+    private static string WriteAlerts(AlertPreview alerts, bool isMarkdown) =>
+        isMarkdown ? PreviewMarkdown.Write(alerts, MaxReviewLength, ReviewLinks.None.File).TrimStart('\n') : PreviewText.Write(alerts);
+
+    private static string WriteJson(CommandResult result)
+    {
+        (string, JsonNode?)[] alerts = result.Alerts.IsEmpty ? [] : [("alertPreview", PreviewJson.Write(result.Alerts))];
+        (string, JsonNode?)[] verdict = result.Review is { } review ? [("verdict", ReviewMessages.DescribeVerdict(review))] : [];
+        return ResultJson.Write(
+            result.Findings.Distinct(),
+            [
+                .. verdict,
+                ("warnings", ResultJson.ToArray(result.Warnings.Distinct())),
+                ("clusters", new JsonArray([.. result.Clusters.Select(cluster => JsonNode.Parse(cluster.Json))])),
+                ("commits", ResultJson.ToArray(result.Commits.Distinct())),
+                ("notCompared", ResultJson.ToArray(result.ListProblems(Verdict.Unknown))),
+                ("notChecked", ResultJson.ToArray(result.NotChecked.Distinct())),
+                ("waiting", ResultJson.ToArray(result.ListProblems(Verdict.Waiting))),
+                ("leftOut", ResultJson.ToArray(result.ListProblems(Verdict.Blocked))),
+                .. alerts,
+            ]
+        );
+    }
+
+    /// <summary>Colors the line that states the verdict, which is the first line of a drift report and the last line of a plan.</summary>
+    private static string ColorVerdictLine(ClusterResult cluster, bool isDiff, TerminalColors colors)
+    {
+        var lines = cluster.Text.TrimEnd('\n').Split('\n');
+        var index = isDiff ? 0 : lines.Length - 1;
+        lines[index] = colors.Colorize(lines[index], ColoredText.GetColor(cluster.Verdict));
+        return string.Join('\n', lines);
+    }
+
+    /// <summary>Returns the verdict of a review or a summary of the problems, or null if there is nothing to add.</summary>
+    private static string? DescribeConclusion(CommandResult result)
+    {
+        if (result.Review is { } review)
+        {
+            return string.Join('\n', review.Waves.Append($"{ReviewMessages.DescribeVerdict(review).ReplaceLineEndings(" ")}."));
+        }
+
+        // If one cluster needs no changes, a reader could overlook that another cluster is blocked.
+        var blockedCount = result.Clusters.Exists(cluster => cluster.HasNoSteps)
+            ? result.Clusters.Count(cluster => cluster.Verdict == Verdict.Blocked)
+            : 0;
+        (int Count, string Noun, string Description)[] kinds =
+        [
+            (result.Findings.Distinct().Count(finding => Verdicts.From(finding) == Verdict.Blocked), "error", "in the manifests"),
+            (blockedCount, "cluster", "waiting for a new commit"),
+            (result.ListProblems(Verdict.Blocked).Count(), "manifest", "rejected or skipped"),
+            (result.ListProblems(Verdict.Waiting).Count(), "item", "not yet in sync with Git"),
+            (result.ListProblems(Verdict.Unknown).Count(), "item", "not checked"),
+        ];
+        var counts = kinds.Where(kind => kind.Count > 0).Select(kind => $"{Plural.Format(kind.Count, kind.Noun)} {kind.Description}");
+        return string.Join(", ", counts) is { Length: > 0 } summary ? $"Problems found: {summary}." : null;
+    }
+}

@@ -1,0 +1,90 @@
+using System.Text.Json.Nodes;
+using GitOpsOperator.Sync.Rendering.Inputs;
+
+namespace GitOpsOperator.Cli;
+
+/// <summary>
+/// Counts the manifests, files, errors and warnings of a <c>validate</c> run. Related kinds are counted together under one noun, such as
+/// "monitor".
+/// </summary>
+internal sealed class ValidationSummary(
+    DesiredState state,
+    IEnumerable<SourceFile> files,
+    ImmutableArray<Finding> findings,
+    ImmutableArray<ManifestKind> kinds
+)
+{
+    private readonly ImmutableArray<ClusterKey> _validKeys = [.. state.Manifests.Concat(state.Resources).Select(manifest => manifest.Key)];
+    private readonly ImmutableArray<Finding> _errors = [.. findings.Where(finding => finding.Severity == FindingSeverity.Error)];
+    private readonly int _fileCount = files.Select(file => file.Path).Distinct().Count();
+
+    private int WarningCount => findings.Length - _errors.Length;
+
+    /// <summary>Returns a line such as <c>1 cluster and 2 rules in 3 files: 0 errors, 1 warning</c>.</summary>
+    public string ToText()
+    {
+        var valid = CountByNoun(_validKeys)
+            .Where(entry => entry.Count > 0 || entry.Noun == ManifestKind.ClusterNoun)
+            .Select(entry => Plural.Format(entry.Count, entry.Noun))
+            .ToArray();
+        var invalid = CountByNoun(_errors.Select(error => error.Subject).OfType<ClusterKey>().Except(_validKeys))
+            .Where(entry => entry.Count > 0)
+            .Select(entry => Plural.Format(entry.Count, $"invalid {entry.Noun}"))
+            .ToArray();
+        return $"{Join(valid)} in {Plural.Format(_fileCount, "file")}: "
+            + $"{Plural.Format(_errors.Length, "error")}, {Plural.Format(WarningCount, "warning")}"
+            + (invalid.Length == 0 ? "" : $" (not counted: {Join(invalid)})");
+    }
+
+    public IEnumerable<string> ListNotChecked() =>
+        WarningGroups
+            .Split(findings)
+            .Where(RenderRules.IsOmission)
+            .CountBy(finding => finding.Rule == RenderRules.ManifestOmitted.Id ? "omitted file" : "skipped source")
+            .Select(group => $"Not checked: {Plural.Format(group.Value, group.Key)}.");
+
+    /// <summary>Returns null if manifests were checked, or if the only findings concern the files of other tools.</summary>
+    public string? ExplainNoManifests()
+    {
+        if (_validKeys.Length + _errors.Length > 0)
+        {
+            return null;
+        }
+
+        var mainOmission = findings
+            .Where(RenderRules.IsOmission)
+            .MaxBy(finding => (finding.Rule != RenderRules.ManifestOmitted.Id, finding.Members.Count));
+        if (mainOmission is not null)
+        {
+            return $"no manifest was checked. Main reason: {mainOmission.Message}";
+        }
+
+        return findings.IsEmpty ? "the folder contains no supported manifests. Check the path" : null;
+    }
+
+    public JsonObject ToJson()
+    {
+        var counts = new JsonObject();
+        foreach (var (noun, count) in CountByNoun(_validKeys))
+        {
+            counts[$"{noun}s"] = count;
+        }
+
+        counts["files"] = _fileCount;
+        counts["errors"] = _errors.Length;
+        counts["warnings"] = WarningCount;
+        return counts;
+    }
+
+    private IEnumerable<(string Noun, int Count)> CountByNoun(IEnumerable<ClusterKey> keys)
+    {
+        var byNoun = keys.ToLookup(key => kinds.FirstOrDefault(kind => kind.Domain == key.Domain)?.SummaryNoun);
+        return kinds
+            .Select(kind => kind.SummaryNoun)
+            .Prepend(ManifestKind.ClusterNoun)
+            .Distinct()
+            .Select(noun => (noun, byNoun[noun].Count()));
+    }
+
+    private static string Join(string[] items) => items is [var only] ? only : $"{string.Join(", ", items[..^1])} and {items[^1]}";
+}

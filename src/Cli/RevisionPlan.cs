@@ -1,0 +1,143 @@
+using GitOpsOperator.Drift.Comparison;
+using GitOpsOperator.Operator.Clusters;
+using GitOpsOperator.Operator.Configuration;
+using GitOpsOperator.Operator.Hosting;
+using GitOpsOperator.Operator.PullRequests;
+using GitOpsOperator.Operator.Repositories;
+using GitOpsOperator.Operator.Rollouts;
+using GitOpsOperator.Operator.State;
+using GitOpsOperator.Reconcile.Commands;
+using GitOpsOperator.Reconcile.Modules;
+using GitOpsOperator.Reconcile.Plans;
+using GitOpsOperator.Reconcile.Reporting;
+using GitOpsOperator.Sync.Files;
+using GitOpsOperator.Sync.Git.Mirror;
+using GitOpsOperator.Sync.Git.Network;
+
+namespace GitOpsOperator.Cli;
+
+/// <summary>
+/// Implements <c>plan --revision</c>, which shows the effect of merging a branch. The output matches the operator's comment on a pull
+/// request.
+/// </summary>
+internal sealed class RevisionPlan(OperatorConfiguration configuration, string? repository, CommandResult result)
+{
+    /// <summary>The rollout derives failures and skipped resources from cluster reports, which only the running operator has.</summary>
+    private const string UnknownHolds =
+        "whether a cluster in an earlier wave holds the rollout. The operator's comment on the pull request includes this check";
+
+    private readonly RepositoryConfiguration _repository = SelectRepository(configuration, repository);
+
+    /// <param name="isLive">False to validate the manifests without reading the live state.</param>
+    public async Task AddAsync(string revision, bool isLive, Terminal terminal, CancellationToken cancellationToken)
+    {
+        using var scratch = new ScratchFolder();
+        var time = TimeProvider.System;
+        using var network = new GitNetwork(time);
+        using var mirror = configuration.OpenMirror(_repository, scratch.Mirror, _repository.OpenRemote(time), network, time);
+        if (await mirror.PollAsync(cancellationToken) is PollResult.Failed failed)
+        {
+            throw new IOException(failed.Error.Message);
+        }
+
+        var (head, error) = await mirror.FetchProposalAsync(revision, "revision", cancellationToken);
+        var proposed = head ?? throw new IOException(error!.Message);
+        await using var session = isLive ? await LiveClusterSession.BeginAsync(configuration, terminal, cancellationToken) : null;
+        var (clusters, rollout) = session is null
+            ? (new NoClusters(), null)
+            : await PrepareLiveReviewAsync(session, mirror, cancellationToken);
+
+        using var loggers = OperatorLogging.Create(LogLevel.Warning);
+        var proposals = new Proposals(mirror, configuration.GetKinds(_repository), configuration.GetPolicy(_repository));
+        var proposal = proposals.Compare(mirror.Revision!, proposed);
+        var reviewer = new Reviewer(
+            _repository.Url,
+            _repository.Mode,
+            new(_repository.Windows, TimeProvider.System),
+            new(configuration.Limits.ClustersChangedAtOnce),
+            new(_repository.RolloutWaves, proposals.FindManifests, rollout),
+            clusters,
+            loggers.CreateLogger<Reviewer>()
+        );
+        var review = await reviewer.ReviewAsync(proposal, isLive ? null : "--documents-only was specified", cancellationToken);
+        if (session is not null)
+        {
+            var previewer = new ProposalPreviewer(session.Previewer, proposals.FindManifests, clusters, account: null);
+            review = review with { Alerts = await previewer.PreviewAsync(proposal, cancellationToken) };
+        }
+
+        var hasWaves = isLive && !_repository.RolloutWaves.IsEmpty && !review.Clusters.IsEmpty;
+        result.Add(hasWaves ? review with { NotChecked = review.NotChecked.Add(UnknownHolds) } : review);
+        result.Findings.AddRange(WarnAboutIgnoredManifests(mirror, proposal));
+    }
+
+    public static RepositoryConfiguration SelectRepository(OperatorConfiguration configuration, string? name)
+    {
+        var repositories = configuration.Repositories;
+        if (name is null && repositories.Count != 1)
+        {
+            throw new ConfigurationException([
+                $"--revision requires a single repository, but {repositories.Count} are configured. Select a repository with --repository",
+            ]);
+        }
+
+        return repositories.FirstOrDefault(repository => name is null || repository.Name == name)
+            ?? throw new ConfigurationException([
+                $"--repository: unknown repository {name}. Configured repositories: "
+                    + string.Join(", ", repositories.Select(repository => repository.Name)),
+            ]);
+    }
+
+    /// <summary>Selects the render mode as the operator would, and returns the live state of the clusters and of the rollout.</summary>
+    private async Task<(ILiveClusters, LiveRollout?)> PrepareLiveReviewAsync(
+        LiveClusterSession session,
+        GitMirror mirror,
+        CancellationToken cancellationToken
+    )
+    {
+        var name = _repository.Name;
+        var services = session.Services.GetRequiredService<RepositoryServiceScopes>()[name];
+        var supervisor = services.GetRequiredService<ClusterSupervisor>();
+        await services.Create<RenderChoice>(mirror).SelectModeAsync(mirror.Revision!, cancellationToken);
+        var clusters = new LiveClusters(session.Domains.Values, supervisor, services.GetRequiredService<OperatorState>(), name);
+        return (clusters, new(services.GetRequiredService<RepositoryRollout>().CreateInputAsync, supervisor.IsChange));
+    }
+
+    private ImmutableArray<Finding> WarnAboutIgnoredManifests(GitMirror mirror, Proposal proposal)
+    {
+        if (mirror.ReadFiles(proposal.Head) is not RevisionFiles.Read head)
+        {
+            return [];
+        }
+
+        var targetFiles = (mirror.ReadFiles(proposal.Target) as RevisionFiles.Read)
+            ?.Files.Select(file => (file.Path, file.BlobId))
+            .ToHashSet();
+        var changedFiles = head.Files.Where(file => targetFiles?.Contains((file.Path, file.BlobId)) != true);
+        return [.. IgnoredManifests.FindDisabled([.. changedFiles], configuration.Modules)];
+    }
+
+    /// <summary>A stub for reviews that must not read any live cluster.</summary>
+    private sealed class NoClusters : ILiveClusters
+    {
+        public Task<ImmutableArray<DriftFact>> FindDriftAsync(
+            ClusterManifest manifest,
+            ManifestRevision source,
+            CancellationToken cancellationToken
+        ) => throw new InvalidOperationException("Cannot read the live state with --documents-only");
+
+        public string? AppliedRevision => null;
+
+        public IReadOnlyDictionary<ClusterKey, string> FindOwnedByOthers(IEnumerable<ClusterKey> clusters) =>
+            throw new InvalidOperationException("Cannot read the live state with --documents-only");
+
+        public Task<PlanForecast> PlanAsync(ClusterManifest manifest, ManifestRevision source, CancellationToken cancellationToken) =>
+            throw new InvalidOperationException("Cannot read the live state with --documents-only");
+
+        public Task<string?> FindHeldRevisionAsync(CancellationToken cancellationToken) => Task.FromResult<string?>(null);
+
+        public ClusterReport? FindReport(ClusterKey cluster) => null;
+
+        public bool BelongsToAnotherShard(ClusterKey cluster) => false;
+    }
+}

@@ -1,0 +1,68 @@
+using System.CommandLine;
+using GitOpsOperator.Cli.Checking;
+using GitOpsOperator.Cli.Completing;
+using GitOpsOperator.Cli.Running;
+using GitOpsOperator.Drift.Cache;
+using GitOpsOperator.Operator;
+using GitOpsOperator.Operator.Configuration;
+using GitOpsOperator.Operator.Hosting;
+using GitOpsOperator.Reconcile.Backups;
+using GitOpsOperator.Reconcile.Commands;
+
+namespace GitOpsOperator.Cli;
+
+internal static class RootCommandFactory
+{
+    public static RootCommand Create(ModuleFactory modules)
+    {
+        var root = CreateBuiltIn(modules);
+        var program = new ProgramAccess(
+            (kubeconfig, context) =>
+                ApiConnection.Open(
+                    KubernetesAccess.LoadConfiguration(kubeconfig ?? EnvironmentSetting.Read("GITOPS_OPERATOR_KUBECONFIG") ?? "", context),
+                    new CacheOptions().MaxAge,
+                    TimeProvider.System
+                ),
+            () => OperatorLogging.Create(LogLevel.Warning)
+        );
+        root.Subcommands.Add(ConvertCommand.Create(Modules.CreateConverters(), program));
+        root.Subcommands.Add(StoreCommands.CreateFetch());
+        root.Subcommands.Add(StoreBackupCommand.Create());
+        modules().SelectMany(module => module.CreateCommands(program)).ToList().ForEach(root.Subcommands.Add);
+        return root;
+    }
+
+    private static RootCommand CreateBuiltIn(ModuleFactory modules) =>
+        new(
+            """
+            Manage etcd, Valkey, Prometheus and Alertmanager on Kubernetes from Git.
+
+            To try it without Kubernetes, run "gitops-operator validate examples/repo" or
+            "make demo" in a checkout of the project.
+
+            Exit codes: 0 success, 1 changes found, 2 error, 3 progressing, 4 blocked,
+            5 cluster no longer managed. See docs/cli.md for details.
+            """
+        )
+        {
+            RunCommand.Create(modules),
+            SyncCommand.Create(modules),
+            PlanCommand.Create(modules),
+            PreviewCommand.Create(modules),
+            DiffCommand.Create(modules),
+            ExplainCommand.Create(modules),
+            InitCommand.Create(modules),
+            InitCommand.CreateSchema(modules),
+            ValidateCommand.Create(modules),
+            StatusCommand.Create(),
+            WaitCommand.Create(),
+            ReconcileCommand.Create(),
+            RestartCommand.Create(),
+            SuspendCommands.CreateSuspend(),
+            SuspendCommands.CreateResume(),
+            EventsCommand.Create(),
+            LogsCommand.Create(),
+            CheckCommand.Create(modules),
+            CompletionCommand.Create(),
+        };
+}

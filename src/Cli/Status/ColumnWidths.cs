@@ -1,0 +1,58 @@
+namespace GitOpsOperator.Cli.Running;
+
+internal static class ColumnWidths
+{
+    /// <summary>The number of spaces between two columns.</summary>
+    public const int Gap = 3;
+
+    /// <summary>
+    /// The preferred minimum width of a column. If the table does not fit with columns of this width, optional columns are hidden.
+    /// </summary>
+    private const int PreferredWidth = 16;
+
+    /// <summary>
+    /// The minimum readable width of a column, which fits every cluster phase name. The first column is truncated only after all other
+    /// columns have shrunk to this width.
+    /// </summary>
+    private const int MinWidth = 11;
+
+    /// <summary>
+    /// Returns the width of each column, or 0 for a hidden column. The widest columns are truncated first. The first column is kept intact
+    /// for as long as possible, because users copy names from it.
+    /// </summary>
+    /// <param name="naturalWidths">The length of the longest cell in each column.</param>
+    /// <param name="optional">The indexes of the columns that may be hidden, least important first.</param>
+    public static int[] Fit(int[] naturalWidths, int limit, IEnumerable<int> optional)
+    {
+        int[] widths = [.. naturalWidths];
+        foreach (var column in optional)
+        {
+            var preferredWidths = widths.Select((width, index) => index == 0 ? width : Math.Min(width, PreferredWidth));
+            if (SumWidths(preferredWidths) > limit)
+            {
+                widths[column] = 0;
+            }
+        }
+
+        Shrink(widths, limit, first: 1, minimum: MinWidth);
+        Shrink(widths, limit, first: 0, minimum: 1);
+        return widths;
+    }
+
+    /// <param name="first">The index of the first column that may be truncated.</param>
+    private static void Shrink(int[] widths, int limit, int first, int minimum)
+    {
+        for (var excess = SumWidths(widths) - limit; excess > 0; excess--)
+        {
+            var widest = widths.Skip(first).DefaultIfEmpty().Max();
+            if (widest <= minimum)
+            {
+                return;
+            }
+
+            widths[Array.IndexOf(widths, widest, first)]--;
+        }
+    }
+
+    private static int SumWidths(IEnumerable<int> widths) => widths.Where(width => width > 0).Sum(width => width + Gap) - Gap;
+}

@@ -1,0 +1,78 @@
+using System.CommandLine;
+using System.Text.Json;
+using GitOpsOperator.Drift.Comparison;
+using GitOpsOperator.Operator.Outputs.Reports;
+using GitOpsOperator.Reconcile.Commands;
+using GitOpsOperator.Reconcile.Reporting;
+
+namespace GitOpsOperator.Cli.Running;
+
+internal static class EventsCommand
+{
+    public static Command Create()
+    {
+        var command = new OperatorCommand(
+            "events",
+            """
+            Show cluster events, oldest first. Events include steps, blockers, and the loss and recovery of members.
+
+            The operator keeps this history even after the Kubernetes Events have expired. Events from before the
+            operator's last start are read from the status branch, so they are unavailable if writeBack is false.
+            """,
+            OperatorCommand.DescribeExit(ExitCode.Success, "the events were printed")
+        );
+        var output = command.AddOutput();
+        var timeout = command.AddQueryTimeout();
+        command.AddColor();
+        var cluster = new ClusterArgument(command, "Defaults to all clusters");
+        var options = new OperatorConnectionOptions(command);
+        return command.WithAction(
+            async (parsed, terminal, cancellationToken) =>
+            {
+                using var shards = options.CreateClient(parsed, timeout: parsed.GetValue(timeout));
+                var status = await shards.ReadStatusAsync(cancellationToken);
+                var events = cluster
+                    .Read(parsed)
+                    .Select(status)
+                    .SelectMany(ListEvents)
+                    .OrderBy(entry => DriftTime.Parse(entry.Time))
+                    .ToList();
+                if (parsed.GetValue(output) == "json")
+                {
+                    var result = new { Version = OperatorStatusDto.CurrentVersion, Events = events };
+                    terminal.PrintJson(JsonSerializer.Serialize(result, StatusCommand.IndentedJson));
+                }
+                else
+                {
+                    TextCell[] header = ["LAST SEEN", "TYPE", "REASON", "CLUSTER", "MESSAGE"];
+                    var rows = events.Select(entry => entry.ToRow(status.Timestamp));
+                    terminal.PrintText(events.Count == 0 ? "No events." : TextTable.Format([header, .. rows], terminal.Colors));
+                }
+
+                if (DriftTime.Parse(status.Operator?.Started) is { } startedAt)
+                {
+                    terminal.Warn(
+                        $"The operator started {AgeText.Format(status.Timestamp - startedAt)} ago. "
+                            + "Earlier events are shown only if they were "
+                            + "written to the status branch in Git"
+                    );
+                }
+
+                return Verdict.Done;
+            }
+        );
+    }
+
+    private static IEnumerable<ClusterEvent> ListEvents(ClusterReportDto cluster) =>
+        (cluster.History ?? []).Select(entry => new ClusterEvent(cluster.Cluster!, entry.Time, entry.Type, entry.Reason, entry.Message));
+
+    /// <summary>An event with the fields of the JSON output.</summary>
+    private sealed record ClusterEvent(string Cluster, string? Time, string? Type, string? Reason, string? Message)
+    {
+        public TextCell[] ToRow(DateTimeOffset now)
+        {
+            var type = new TextCell(Type ?? "", Type == "Warning" ? TextColor.Yellow : TextColor.None);
+            return [AgeText.FormatSince(DriftTime.Parse(Time), now), type, Reason ?? "", Cluster, Message ?? ""];
+        }
+    }
+}

@@ -1,0 +1,138 @@
+using System.CommandLine;
+using GitOpsOperator.Drift.Owners;
+using GitOpsOperator.Operator.Election;
+using GitOpsOperator.Reconcile.Commands;
+using k8s;
+using k8s.Models;
+
+namespace GitOpsOperator.Cli.Running;
+
+internal static class LogsCommand
+{
+    public static Command Create()
+    {
+        var command = new OperatorCommand(
+            "logs",
+            """
+            Print logs from the operator's pods or from a cluster's members. If there are several pods, each line starts
+            with the pod name.
+
+            Like kubectl logs, this command reads from the API server, so it works even if the operator is unresponsive.
+            """,
+            OperatorCommand.DescribeExit(ExitCode.Success, "the logs were printed")
+        );
+        var cluster = command.AddArgument<string?>(
+            ClusterArgument.Name,
+            "Cluster (KIND/NAME, such as etcd/orders) or single member (KIND/NAME/MEMBER, such as etcd/orders/orders-0). "
+                + "Defaults to the operator's pods",
+            isOptional: true
+        );
+        var @namespace = command.AddOption<string?>("--namespace", "Namespace of the cluster", "-n");
+        var follow = command.AddOption<bool>("--follow", "Stream new log lines", "-f");
+        var previous = command.AddOption<bool>("--previous", "Print the logs of the previous container instance", "-p");
+        var tail = command.AddOption<int?>("--tail", "Number of recent lines to print per pod. Defaults to all lines");
+        tail.Require(lines => lines >= 0, _ => "the number of lines must be 0 or greater");
+        var container = command.AddOption<string?>("--container", "Container name. Defaults to the main container", "-c");
+        var options = new OperatorConnectionOptions(command);
+        return command.WithAction(
+            async (parsed, terminal, cancellationToken) =>
+            {
+                using var shards = options.CreateClient(parsed);
+                var pods = parsed.GetValue(cluster) is { } name
+                    ? await ListClusterPodsAsync(
+                        shards.SharedClient.Client,
+                        ParseTargets(name, parsed.GetValue(@namespace)),
+                        cancellationToken
+                    )
+                    : await ListOperatorPodsAsync(shards, cancellationToken);
+                var logs = new PodLogs(
+                    shards.SharedClient.Client,
+                    terminal,
+                    parsed.GetValue(follow),
+                    parsed.GetValue(previous),
+                    parsed.GetValue(tail),
+                    parsed.GetValue(container)
+                );
+                await logs.WriteAsync(pods, cancellationToken);
+                return Verdict.Done;
+            }
+        );
+    }
+
+    /// <exception cref="CommandException">The operator does not run in a pod, or the user lacks permission to list pods.</exception>
+    private static async Task<IReadOnlyList<V1Pod>> ListOperatorPodsAsync(OperatorShards shards, CancellationToken cancellationToken)
+    {
+        var pods = new List<V1Pod>();
+        foreach (var shard in await shards.ListShardsAsync(cancellationToken))
+        {
+            var (lease, holder) = await shard.Lease.ReadLeaseAndHolderAsync(cancellationToken);
+            var @namespace = LeaseCalls.GetPodNamespace(lease);
+            var listing = shard.Client.CoreV1.ListNamespacedPodAsync(@namespace, cancellationToken: cancellationToken);
+            var allPods = await listing.ExplainRefusalAsync($"list the pods for operator {shard.Name}");
+            var leader =
+                allPods.Items.FirstOrDefault(pod => pod.Metadata.Name == OperatorConnection.GetPodName(holder))
+                ?? throw new CommandException(
+                    $"Cannot find a pod for operator {shard.Name} ({holder}) in namespace {@namespace}. "
+                        + "If the operator runs outside Kubernetes, check the logs on its host"
+                );
+            var controller = leader.GetController()?.Uid;
+            pods.AddRange(allPods.Items.Where(pod => pod == leader || (controller is not null && pod.GetController()?.Uid == controller)));
+        }
+
+        return pods;
+    }
+
+    /// <summary>
+    /// Returns the possible interpretations of a name, most likely first. For example, <c>etcd/shop/orders</c> usually means the cluster
+    /// <c>orders</c> in the namespace <c>shop</c>. It can also mean the member <c>orders</c> of the cluster <c>shop</c>.
+    /// </summary>
+    /// <exception cref="CommandException">The name is not a valid cluster or member name.</exception>
+    internal static IReadOnlyList<(ClusterKey Cluster, string? Member)> ParseTargets(string name, string? @namespace) =>
+        name.Split('/') switch
+        {
+            [var kind, var cluster] => [(new(kind, @namespace ?? "default", cluster), null)],
+            [var kind, var cluster, var member] when @namespace is not null => [(new(kind, @namespace, cluster), member)],
+            [var kind, var first, var second] => [(new(kind, first, second), null), (new(kind, "default", first), second)],
+            [var kind, var namespaceName, var cluster, var member] when @namespace is null || @namespace == namespaceName =>
+            [
+                (new(kind, namespaceName, cluster), member),
+            ],
+            _ => throw new CommandException(
+                $"Invalid cluster or member name '{name}'. Use a name such as etcd/orders or etcd/orders/orders-0"
+            ),
+        };
+
+    private static async Task<IReadOnlyList<V1Pod>> ListClusterPodsAsync(
+        Kubernetes client,
+        IReadOnlyList<(ClusterKey Cluster, string? Member)> targets,
+        CancellationToken cancellationToken
+    )
+    {
+        var errors = new List<string>();
+        foreach (var (cluster, member) in targets)
+        {
+            var selector = $"{ObjectLabels.Instance}={cluster.Name}";
+            var response = await client
+                .CoreV1.ListNamespacedPodAsync(cluster.Namespace, labelSelector: selector, cancellationToken: cancellationToken)
+                .ExplainRefusalAsync($"list the pods for {cluster}");
+            var allPods = response
+                .Items.Where(pod => ObjectOwners.BelongsToDomain(pod, cluster.Domain))
+                .OrderBy(pod => pod.Name(), StringComparer.Ordinal)
+                .ToList();
+            var pods = allPods.Where(pod => member is null || pod.Metadata.Name == member || pod.GetLabel(ObjectLabels.Member) == member);
+            if (pods.ToList() is { Count: > 0 } matches)
+            {
+                return matches;
+            }
+
+            errors.Add(
+                allPods.Count == 0
+                    ? $"{cluster} has no pods"
+                    : $"{cluster} has no pod for member '{member}'. "
+                        + $"Found pods: {string.Join(", ", allPods.Select(pod => pod.Metadata.Name))}"
+            );
+        }
+
+        throw new CommandException(string.Join(". ", errors));
+    }
+}

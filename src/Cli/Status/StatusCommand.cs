@@ -1,0 +1,133 @@
+using System.CommandLine;
+using System.Text.Json;
+using GitOpsOperator.Operator.Outputs.Reports;
+using GitOpsOperator.Reconcile.Commands;
+using GitOpsOperator.Reconcile.Reporting;
+
+namespace GitOpsOperator.Cli.Running;
+
+internal sealed class StatusCommand(ClusterSelection selection, Terminal terminal)
+{
+    private static readonly TimeSpan WatchInterval = TimeSpan.FromSeconds(1);
+
+    internal static readonly JsonSerializerOptions IndentedJson = new(OperatorStatusDto.Json) { WriteIndented = true };
+
+    public static Command Create()
+    {
+        var command = new OperatorCommand(
+            "status",
+            """
+            Show the status of clusters as reported by the running operator. Errors and blockers are listed first.
+            Warnings are shown as a count unless you specify --warnings.
+
+            For a single cluster, the output includes the phase and its duration, the current step or blocker, members,
+            backups, drift and recent events. In a narrow terminal, long table cells are truncated and some columns may
+            be hidden. Redirected output is never truncated.
+
+            If the operator does not respond, the command exits with code 2. Text output then shows the last status that
+            the operator wrote to its custom resources, and the age of that status.
+            """,
+            OperatorCommand.DescribeExit(ExitCode.Success, "the status was printed"),
+            OperatorCommand.DescribeExit(ExitCode.Progressing, "the operator has not finished reading all repositories")
+        );
+        var output = command.AddOutput("yaml");
+        var watch = command.AddOption<bool>("--watch", "Keep watching and print a line for each change", "-w");
+        var warnings = command.AddOption<bool>("--warnings", "Print each warning in full instead of a count");
+        var timeout = command.AddQueryTimeout();
+        command.AddColor();
+        var cluster = new ClusterArgument(command, "If omitted, all clusters are listed in a table");
+        var options = new OperatorConnectionOptions(command);
+        return command.WithAction(
+            async (parsed, terminal, cancellationToken) =>
+            {
+                using var shards = options.CreateClient(parsed, timeout: parsed.GetValue(timeout));
+                var selection = cluster.Read(parsed);
+                OperatorStatusDto status;
+                try
+                {
+                    status = await shards.ReadStatusAsync(cancellationToken);
+                }
+                catch (OperatorUnresponsiveException exception)
+                    when (exception is not NoOperatorException && shards.SharedClient.IsFoundByLease && parsed.GetValue(output) == "text")
+                {
+                    await new LastStatus(shards.SharedClient, selection).PrintAsync(terminal, cancellationToken);
+                    throw;
+                }
+
+                var statusCommand = new StatusCommand(selection, terminal);
+                statusCommand.PrintStatus(status, parsed.GetRequiredValue(output), parsed.GetValue(warnings));
+                if (parsed.GetValue(watch))
+                {
+                    await statusCommand.WatchAsync(shards, status, cancellationToken);
+                }
+
+                return Problem.Report(terminal, selection.Cluster is null ? FindUnreadRepositories(status) : []);
+            }
+        );
+    }
+
+    internal static List<Problem> FindUnreadRepositories(OperatorStatusDto status) =>
+        [
+            .. from repository in status.Repositories ?? []
+            where repository.Polled is null
+            let reason = repository.Error is null ? "has not been read yet" : "cannot be synced"
+            select new Problem(Verdict.Waiting, $"repository {repository.Name} {reason}, so its clusters may be missing from the output"),
+        ];
+
+    private void PrintStatus(OperatorStatusDto status, string output, bool showWarnings)
+    {
+        status.Clusters = [.. selection.Select(status)];
+        var cluster = selection.Cluster is null ? null : status.Clusters.Single();
+        if (output == "json")
+        {
+            terminal.PrintJson(JsonSerializer.Serialize((object?)cluster ?? status, IndentedJson));
+        }
+        else if (output == "yaml")
+        {
+            terminal.PrintText(StatusYaml.Write((object?)cluster ?? status));
+        }
+        else if (cluster is null)
+        {
+            terminal.PrintText(StatusText.Format(status, terminal.Colors, TextTable.TerminalWidth, showWarnings));
+        }
+        else
+        {
+            terminal.PrintText(StatusText.Format(status, cluster, terminal.Colors, TextTable.TerminalWidth, showWarnings));
+        }
+    }
+
+    private async Task WatchAsync(OperatorShards shards, OperatorStatusDto status, CancellationToken cancellationToken)
+    {
+        var lastReports = status.Reports.DistinctBy(report => report.Cluster).ToDictionary(report => report.Cluster);
+        var isResponsive = true;
+        using var timer = new PeriodicTimer(WatchInterval);
+        while (await timer.WaitForNextTickAsync(cancellationToken))
+        {
+            try
+            {
+                status = await shards.ReadStatusAsync(cancellationToken);
+                isResponsive = true;
+            }
+            catch (OperatorUnresponsiveException exception)
+            {
+                // The operator does not respond while another replica takes over, so keep watching.
+                terminal.Warn(isResponsive ? exception.Message : null);
+                isResponsive = false;
+                continue;
+            }
+
+            foreach (var report in status.Reports.Where(report => selection.Contains(report.Cluster)))
+            {
+                var lastReport = lastReports.GetValueOrDefault(report.Cluster);
+                var change = ReportChange.Find(lastReport, report).Text;
+                if (lastReport?.PhaseText != report.PhaseText || change is not null)
+                {
+                    var phase = ColoredText.FormatPhase(report, terminal.Colors);
+                    terminal.Print($"{status.Time}  {report.Cluster}  {phase}  {report.Summary}  {change}".TrimEnd());
+                }
+
+                lastReports[report.Cluster] = report;
+            }
+        }
+    }
+}

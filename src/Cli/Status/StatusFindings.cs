@@ -1,0 +1,58 @@
+using GitOpsOperator.Operator.Outputs.Reports;
+using GitOpsOperator.Reconcile.Deciding;
+
+namespace GitOpsOperator.Cli.Running;
+
+internal static class StatusFindings
+{
+    private const int MaxNotes = 5;
+
+    public static bool HasSeveralRepositories(OperatorStatusDto status) => status.Repositories is { Count: > 1 };
+
+    public static IEnumerable<string> List(OperatorStatusDto status, RepositoryStatusDto repository, FindingSeverity severity) =>
+        repository
+            .ListFindings()
+            .Where(entry => entry.Finding.Severity == severity)
+            .Select(entry => FormatPrefix(status, repository) + entry.Text);
+
+    public static List<string> ListSkippedErrors(
+        OperatorStatusDto status,
+        RepositoryStatusDto repository,
+        IEnumerable<ClusterReportDto> clusters
+    ) =>
+        [
+            .. clusters
+                .Where(cluster => (cluster.Repository ?? repository.Name) == repository.Name)
+                // Skip clusters whose repository is unreadable. Those clusters keep the previous versions of their monitors and rules, so
+                // only the repository's error is relevant.
+                .Where(cluster => cluster.Blocked?.Rule != ReconcileBlockers.ManifestUnread.Id)
+                .SelectMany(cluster => cluster.LeftOut ?? [])
+                .Distinct()
+                .Select(error => FormatPrefix(status, repository) + error),
+        ];
+
+    /// <summary>Divides a cluster's findings by severity. A skipped resource counts as an error.</summary>
+    /// <returns>
+    /// The errors, the first few notes, and all remaining warnings. A note has no severity and may mean that alerts are not delivered, so
+    /// it must not be reduced to a count.
+    /// </returns>
+    public static (List<string> Errors, List<string> Notes, List<string> Warnings) SplitBySeverity(ClusterReportDto cluster)
+    {
+        var findings = cluster.Findings ?? [];
+        var errorLines = findings.Where(finding => cluster.FindSeverity(finding) == FindingSeverity.Error);
+        var errors = errorLines.Concat(cluster.LeftOut ?? []).Distinct().ToList();
+        var warnings = findings.Where(finding => !errors.Contains(finding) && !errors.Contains(finding.TrimEnd('.'))).ToList();
+        var notes = warnings.Where(finding => cluster.FindSeverity(finding) is null).Take(MaxNotes).ToList();
+        return (errors, notes, [.. warnings.Except(notes)]);
+    }
+
+    /// <param name="cluster">The cluster that the warnings belong to, or null for the warnings of all repositories.</param>
+    public static string SummarizeWarnings(int count, ClusterKey? cluster)
+    {
+        var arguments = cluster is null ? "status" : $"status {cluster}";
+        return $"{Plural.Format(count, "warning")}. For details, run: {ProgramName.Current} {arguments} --warnings";
+    }
+
+    private static string FormatPrefix(OperatorStatusDto status, RepositoryStatusDto repository) =>
+        HasSeveralRepositories(status) ? $"{repository.Name}: " : "";
+}

@@ -1,0 +1,165 @@
+using System.CommandLine;
+using GitOpsOperator.Operator.Outputs.Reports;
+using GitOpsOperator.Reconcile.Commands;
+using GitOpsOperator.Reconcile.Reporting;
+
+namespace GitOpsOperator.Cli.Running;
+
+internal sealed class WaitCommand(OperatorClient client, ClusterKey cluster, string? revision, TimeSpan timeout)
+{
+    private const string NoResponseMessage = "waiting for the operator to respond";
+
+    /// <summary>How long to wait for the first response from an operator that may still be starting.</summary>
+    private static readonly TimeSpan ResponseTimeout = TimeSpan.FromMinutes(1);
+
+    /// <summary>The time in which a cluster can still report its status after earlier clusters have used up the timeout.</summary>
+    private static readonly TimeSpan MinimumTimeout = TimeSpan.FromSeconds(5);
+
+    private readonly ProgressLine _line = ProgressLine.CreateForConsole();
+    private (WaitProgress Progress, long At)? _lastResponse;
+
+    public static Command Create()
+    {
+        var command = new OperatorCommand(
+            "wait",
+            """
+            Wait until the running operator reports that a cluster matches Git, and show the progress. If you specify
+            several clusters, the command waits for each one in turn. The timeout applies to all clusters together.
+
+            If the cluster is blocked, the command keeps waiting, because most blockers are temporary. The command exits
+            immediately if a new commit is required. A commit is required if a manifest or rule has an error, an
+            approval is missing, or the cluster is suspended.
+            """,
+            OperatorCommand.DescribeExit(ExitCode.Success, "the cluster has converged"),
+            OperatorCommand.DescribeExit(ExitCode.Progressing, "the cluster was still progressing at the timeout"),
+            OperatorCommand.DescribeExit(ExitCode.Blocked, "the cluster needs a new commit or was still blocked at the timeout")
+        );
+        var revision = command.AddOption<string?>(
+            "--revision",
+            "Also wait until the operator has synced this commit or a descendant. Specify at least 7 characters of the hash"
+        );
+        revision.Require(
+            commit => commit is { Length: >= 7 and <= 64 } && commit.All(char.IsAsciiHexDigit),
+            commit => $"invalid commit hash '{commit}'. Use at least 7 hex digits from git rev-parse HEAD"
+        );
+        var timeout = command.AddTimeout(TimeSpan.FromMinutes(10), "How long to wait");
+        command.AddColor();
+        var clusters = command.AddArgument<string[]>(ClusterArgument.Name, $"{ClusterArgument.Syntax}. You can specify several clusters");
+        clusters.Arity = ArgumentArity.OneOrMore;
+        var @namespace = command.AddOption<string?>("--namespace", "Namespace of the cluster", "-n");
+        var options = new OperatorConnectionOptions(command);
+        return command.WithAction(
+            async (parsed, terminal, cancellationToken) =>
+            {
+                using var shards = options.CreateClient(parsed);
+                var keys = Array.ConvertAll(
+                    parsed.GetRequiredValue(clusters),
+                    name => ClusterSelection.Parse(name, parsed.GetValue(@namespace)).Cluster!.Value
+                );
+                var timeLeft = parsed.GetValue(timeout);
+                var verdicts = new List<Verdict>();
+                foreach (var key in keys)
+                {
+                    var startedAt = TimeProvider.System.GetTimestamp();
+                    var shard = await shards.FindShardAsync(key, cancellationToken);
+                    verdicts.Add(
+                        await new WaitCommand(shard, key, parsed.GetValue(revision), timeLeft).RunAsync(terminal, cancellationToken)
+                    );
+                    timeLeft -= TimeProvider.System.GetElapsedTime(startedAt);
+                    timeLeft = timeLeft < MinimumTimeout ? MinimumTimeout : timeLeft;
+                }
+
+                return verdicts.Max();
+            }
+        );
+    }
+
+    private async Task<Verdict> RunAsync(Terminal terminal, CancellationToken cancellationToken)
+    {
+        WaitProgress progress;
+        try
+        {
+            progress = await WaitAsync(cancellationToken);
+        }
+        catch (OperatorUnresponsiveException exception) when (_lastResponse is var (last, receivedAt))
+        {
+            var age = AgeText.Format(TimeProvider.System.GetElapsedTime(receivedAt));
+            throw new OperatorUnresponsiveException($"{exception.Message.TrimEnd('.')}. Last reported status ({age} ago): {last.Text}");
+        }
+        finally
+        {
+            _line.Clear();
+        }
+
+        var text = terminal.Colors.Colorize(progress.Text, ColoredText.GetColor(progress.Verdict));
+        terminal.Print($"{text} ({(progress.IsFinal ? "after" : "timed out after")} {_line.Elapsed})");
+        terminal.Print([.. progress.SkippedErrors.Select(error => $"  {error}"), progress.Remediation]);
+        return progress.Verdict;
+    }
+
+    private async Task<WaitProgress> WaitAsync(CancellationToken cancellationToken)
+    {
+        var initialStatus = await ReadConclusiveStatusAsync(cancellationToken);
+        var startedAt = TimeProvider.System.GetTimestamp();
+
+        // Force a poll, because the user may have pushed just after the operator last read the repository.
+        var polling = WaitProgress.CreatePolling(cluster);
+        var needsPoll = revision is null || WaitProgress.IsPastRevision(initialStatus, revision);
+        if (needsPoll && !await client.WaitForPollAsync(timeout, () => _line.Show(polling.Text), cancellationToken))
+        {
+            return polling;
+        }
+
+        if (revision is null)
+        {
+            ThrowIfClusterUnknown(await ReadConclusiveStatusAsync(cancellationToken));
+        }
+
+        var timeLeft = timeout - TimeProvider.System.GetElapsedTime(startedAt);
+        await client.WaitAsync(ShowAndCheckProgress, timeLeft, cancellationToken, revision);
+        return _lastResponse!.Value.Progress;
+    }
+
+    /// <summary>
+    /// Does not fail immediately if the cluster is unknown or the operator does not respond. The cluster may be in a commit that was just
+    /// pushed, and the operator may still be starting.
+    /// </summary>
+    private async Task<OperatorStatusDto> ReadConclusiveStatusAsync(CancellationToken cancellationToken)
+    {
+        var limit = timeout < ResponseTimeout ? timeout : ResponseTimeout;
+        var (_, status) = await client.WaitAsync(
+            RecordAndCheckStatus,
+            limit,
+            cancellationToken,
+            revision,
+            () => _line.Show(NoResponseMessage)
+        );
+        return status;
+    }
+
+    private void ThrowIfClusterUnknown(OperatorStatusDto status) => _ = new ClusterSelection(cluster, Namespace: null).Select(status);
+
+    private WaitProgress RecordProgress(OperatorStatusDto status)
+    {
+        var progress = WaitProgress.FromStatus(status, cluster, revision);
+        _lastResponse = (progress, TimeProvider.System.GetTimestamp());
+        return progress;
+    }
+
+    private bool ShowAndCheckProgress(OperatorStatusDto status)
+    {
+        var progress = RecordProgress(status);
+        if (!progress.IsFinal)
+        {
+            _line.Show(progress.Text);
+        }
+
+        return progress.IsFinal;
+    }
+
+    private bool RecordAndCheckStatus(OperatorStatusDto status)
+    {
+        RecordProgress(status);
+        return revision is not null || WaitProgress.IsExistenceKnown(status, cluster);
+    }
+}

@@ -1,0 +1,198 @@
+using System.Net;
+using GitOpsOperator.Cli.Running;
+using GitOpsOperator.Operator.ChangeControl;
+using GitOpsOperator.Operator.Clusters;
+using GitOpsOperator.Operator.Configuration;
+using GitOpsOperator.Operator.Outputs.Reports;
+using GitOpsOperator.Operator.Repositories;
+using GitOpsOperator.Reconcile.Commands;
+using GitOpsOperator.Reconcile.Reporting;
+using GitOpsOperator.Reconcile.Writing;
+using GitOpsOperator.Sync.Git;
+using k8s;
+using k8s.Autorest;
+using k8s.Models;
+
+namespace GitOpsOperator.Cli;
+
+/// <summary>
+/// Keeps <c>sync</c> from interfering with an installed operator that has the same operator ID. An operator with another ID needs no such
+/// protection, because operators do not change objects that carry another ID.
+/// </summary>
+internal sealed class InstalledOperator(IKubernetes client, OperatorConfiguration configuration)
+{
+    /// <summary>The fix if <c>sync</c> cannot determine whether an installed operator manages the same clusters.</summary>
+    public const string SeparateHint =
+        "If no installed operator manages these clusters, set leaderElection.namespace to a namespace without an operator, such as "
+        + "default, and set leaderElection.enabled to false";
+
+    private readonly (string Namespace, string Name) _ownLease = configuration.LeaderElection.GetLeaseKey(
+        configuration.OperatorId,
+        configuration.Kubeconfig
+    );
+
+    private V1Lease? _lease;
+
+    /// <summary>True if the Lease was held when the command read it. A slow query can outlast the renewal that was read.</summary>
+    private bool _isLeaseHeld;
+
+    /// <summary>The status of the installed operator, or null if it does not respond.</summary>
+    private OperatorStatusDto? _status;
+
+    private bool IsNamespaceSet => configuration.LeaderElection.Namespace.Length > 0;
+
+    /// <summary>True if the command must acquire its own Lease before it changes anything.</summary>
+    private bool UsesElection => configuration.LeaderElection.IsEnabled(configuration.Kubeconfig);
+
+    private string Namespace => _lease?.Namespace() ?? (IsNamespaceSet ? _ownLease.Namespace : OperatorConnectionOptions.Namespace);
+
+    private string Name => $"{Namespace}/{configuration.OperatorId}";
+
+    /// <summary>Looks for the operator's Lease and returns the active emergency stop, or null if there is no stop.</summary>
+    /// <exception cref="CommandException">The account cannot read the Lease or a ConfigMap, so a stop cannot be ruled out.</exception>
+    public async Task<Problem?> FindStopAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            _lease = await FindLeaseAsync(cancellationToken);
+            _isLeaseHeld = IsHeld(_lease);
+            var configMapNames = Shard
+                .ListFromHolder(_lease?.Spec?.HolderIdentity)
+                .Select(shard => shard.GetInstanceName(_ownLease.Name))
+                .Prepend(_ownLease.Name);
+            foreach (var (@namespace, name) in configMapNames.Select(name => (Namespace, name)).Append(_ownLease).Distinct())
+            {
+                // The role of a namespace-scoped operator permits listing this ConfigMap by name, but does not permit getting it.
+                var configMaps = await client.CoreV1.ListNamespacedConfigMapAsync(
+                    @namespace,
+                    fieldSelector: $"metadata.name={name}",
+                    cancellationToken: cancellationToken
+                );
+                if (configMaps.Items.SingleOrDefault()?.GetAnnotation(StopSwitch.Annotation) is { } reason)
+                {
+                    return new(
+                        Verdict.Blocked,
+                        $"Cannot sync, because {StopSwitch.FormatMessage(reason)}. To end the emergency stop, run "
+                            + $"kubectl -n {@namespace} annotate configmap {name} {StopSwitch.Annotation}-"
+                    );
+                }
+            }
+
+            return null;
+        }
+        catch (HttpOperationException exception)
+        {
+            var failure = new KubernetesCallException($"check whether operator {Name} is running or stopped", exception);
+            throw new CommandException($"{failure.Message}. Grant this permission. {SeparateHint}");
+        }
+    }
+
+    /// <summary>Reads the status of the installed operator, unless the operator has released its Lease.</summary>
+    /// <exception cref="CommandException">The operator holds its Lease, but the command cannot query the operator.</exception>
+    public async Task LoadStatusAsync(CancellationToken cancellationToken)
+    {
+        // A Lease that seems to have expired does not skip the query, because the local clock may be ahead.
+        if (string.IsNullOrEmpty(_lease?.Spec?.HolderIdentity))
+        {
+            return;
+        }
+
+        // A viewer token can hide repositories, so a status that was read with a token cannot prove that the clusters are unrelated.
+        using var shards = new OperatorShards(
+            new(Name, null, configuration.Kubeconfig, configuration.Context, TimeProvider.System) { LeaseKey = (Namespace, _ownLease.Name) }
+        );
+        _status = OperatorConnection.Token is null ? await shards.ReadStatusAsync(cancellationToken).IgnoreFailureAsync() : null;
+        var waitsForLease = UsesElection && Namespace == _ownLease.Namespace;
+        if (_status is null && _isLeaseHeld && !waitsForLease)
+        {
+            var fix = OperatorConnection.Token is null
+                ? $"Check that the operator sets http.listen, and grant get and create on pods/portforward in namespace {Namespace}"
+                : "Unset GITOPS_OPERATOR_TOKEN, because a token can hide clusters";
+            throw new CommandException(
+                $"Cannot sync, because operator {Name} holds its Lease and the command cannot query which clusters it manages. {fix}. "
+                    + $"Alternatively, shut the operator down. {SeparateHint}"
+            );
+        }
+    }
+
+    /// <summary>
+    /// Verifies that a running operator has no repository and no cluster in common with the command. Different URLs do not prove this,
+    /// because a fork or a local clone defines the same clusters.
+    /// </summary>
+    /// <exception cref="CommandException">The operator manages one of the clusters, or might manage one.</exception>
+    public async Task EnsureUnrelatedAsync(IEnumerable<RepositoryFollower> repositories, CancellationToken cancellationToken)
+    {
+        const string Fix = "To make that operator apply a commit now, run gitops-operator reconcile. To use sync, shut the operator down";
+        if (_status is not { } status)
+        {
+            return;
+        }
+
+        var urls = configuration.Repositories.SelectMany(entry => entry.FormerUrls.Append(entry.Url)).Select(RepositoryUrl.GetIdentity);
+        if (status.Repositories?.Find(other => urls.Contains(RepositoryUrl.GetIdentity(other.Url ?? ""))) is { } sharedRepository)
+        {
+            throw CreateRefusal($"follows {sharedRepository.Url}. {Fix}");
+        }
+
+        if (status.Repositories?.Find(other => other.Polled is null) is { } unreadRepository)
+        {
+            throw CreateRefusal($"has not read repository {unreadRepository.Name}, which might define the same clusters. {SeparateHint}");
+        }
+
+        foreach (var repository in repositories)
+        {
+            var (manifests, findings) = await repository.ReadWithoutApplyingAsync(cancellationToken);
+            var keys = manifests.Select(entry => $"{entry.Cluster}").Concat(findings.Select(finding => $"{finding.Subject}")).ToHashSet();
+            var managedReports = status.Reports.Where(report => report.Phase != ClusterPhase.Orphaned);
+            if (managedReports.FirstOrDefault(report => keys.Contains($"{report.Cluster}")) is { } managedReport)
+            {
+                throw CreateRefusal($"manages {managedReport.Cluster}. {Fix}");
+            }
+        }
+
+        CommandException CreateRefusal(string reason) => new($"Cannot sync, because operator {Name} is running and {reason}");
+    }
+
+    private static bool IsHeld(V1Lease? lease) =>
+        lease?.Spec is { HolderIdentity.Length: > 0, RenewTime: { } renewTime, LeaseDurationSeconds: { } seconds }
+        && TimeProvider.System.GetUtcNow() - renewTime < TimeSpan.FromSeconds(seconds);
+
+    /// <summary>
+    /// Searches all namespaces for the Lease if that is permitted. Otherwise, checks only the expected namespace. The user can skip the
+    /// search by selecting a namespace and disabling leader election.
+    /// </summary>
+    private async Task<V1Lease?> FindLeaseAsync(CancellationToken cancellationToken)
+    {
+        if (IsNamespaceSet && configuration.LeaderElection.Enabled == false)
+        {
+            return null;
+        }
+
+        var leaseApi = client.CoordinationV1;
+        var allLeases = IsNamespaceSet
+            ? null
+            : await leaseApi
+                .ListLeaseForAllNamespacesAsync(fieldSelector: $"metadata.name={_ownLease.Name}", cancellationToken: cancellationToken)
+                .IgnoreStatusAsync(HttpStatusCode.Forbidden);
+
+        // The command's own Lease can remain from an earlier run. If an operator holds that Lease, the election stops the command.
+        var candidates = allLeases?.Items.Where(lease => !UsesElection || lease.Namespace() != _ownLease.Namespace).ToList();
+        if (candidates is { Count: > 1 })
+        {
+            // An earlier run with leader election leaves a released Lease in the command's own namespace.
+            candidates.RemoveAll(lease => lease.Namespace() == _ownLease.Namespace && !IsHeld(lease));
+        }
+
+        return candidates switch
+        {
+            null => await leaseApi
+                .ReadNamespacedLeaseAsync(_ownLease.Name, Namespace, cancellationToken: cancellationToken)
+                .IgnoreStatusAsync(HttpStatusCode.NotFound),
+            { Count: > 1 } duplicates => throw new CommandException(
+                $"Cannot identify the installed operator, because the Lease {_ownLease.Name} exists in several namespaces: "
+                    + $"{string.Join(", ", duplicates.Select(lease => lease.Namespace()))}. Select one with leaderElection.namespace"
+            ),
+            var matches => matches.SingleOrDefault(),
+        };
+    }
+}

@@ -1,0 +1,82 @@
+using System.CommandLine;
+using GitOpsOperator.Operator;
+using GitOpsOperator.Operator.Clusters;
+using GitOpsOperator.Operator.Configuration;
+using GitOpsOperator.Operator.Election;
+using GitOpsOperator.Operator.Hosting;
+using GitOpsOperator.Operator.Repositories;
+using GitOpsOperator.Reconcile.Commands;
+
+namespace GitOpsOperator.Cli;
+
+internal sealed class SyncCommand(OperatorConfiguration configuration, Terminal terminal)
+{
+    public static Command Create(ModuleFactory modules)
+    {
+        var command = new OperatorCommand(
+            "sync",
+            """
+            Apply the newest commit of each configured repository, write the status to Git, and exit. The command runs
+            all rollout waves, and waits for each soak time that ends before the timeout.
+
+            The command obeys the emergency stop of an installed operator with the same ID. It refuses to run while
+            that operator is running and manages one of the same repositories or clusters. The command finds the
+            operator through its Lease, so it cannot detect an operator that runs without leader election.
+            """,
+            OperatorCommand.DescribeExit(ExitCode.Success, "all clusters have converged"),
+            OperatorCommand.DescribeExit(ExitCode.Progressing, "a cluster is still progressing or waiting for its wave"),
+            OperatorCommand.DescribeExit(ExitCode.Blocked, "a cluster is blocked, a manifest is invalid or an emergency stop is active")
+        );
+        var timeout = command.AddOption<int>("--timeout", "Seconds to wait for the clusters to converge").WithDefault(() => 600);
+        var options = new ConfigurationOptions(command, modules);
+        return command.WithAction(
+            (parsed, terminal, cancellationToken) =>
+                new SyncCommand(options.Read(parsed), terminal).RunAsync(TimeSpan.FromSeconds(parsed.GetValue(timeout)), cancellationToken)
+        );
+    }
+
+    private async Task<Verdict> RunAsync(TimeSpan timeout, CancellationToken cancellationToken)
+    {
+        using var client = await ApiServerProbe.ConnectAsync(configuration, terminal, cancellationToken);
+        var installation = new InstalledOperator(client, configuration);
+        if (await installation.FindStopAsync(cancellationToken) is { } stop)
+        {
+            return Problem.Report(terminal, stop);
+        }
+
+        await installation.LoadStatusAsync(cancellationToken);
+        using var loggers = OperatorLogging.Create((LogLevel)configuration.Logging.Level);
+        await using var services = OperatorServices.Build(configuration, loggers, TimeProvider.System);
+        await services.GetRequiredService<BackgroundWork>().StartWatchesAsync(KubernetesAccess.Timeout, cancellationToken);
+        await installation.EnsureUnrelatedAsync(services.GetByRepository<RepositoryFollower>().Values, cancellationToken);
+        await using var leadership = await AcquireLeaseAsync(services.GetRequiredService<LeaseElections>(), cancellationToken);
+
+        // The supervisor is disposed first, so the reconcile loops stop before the Lease is released.
+        await using var clusters = services.GetRequiredService<ClusterSupervisor>();
+        var run = services.Create<SyncRun>();
+        await run.ReconcileAsync(timeout, leadership.Lost, cancellationToken);
+        return run.PrintResult(terminal);
+    }
+
+    /// <exception cref="CommandException">Another operator is active.</exception>
+    private async Task<LeadershipSession> AcquireLeaseAsync(LeaseElections elections, CancellationToken cancellationToken)
+    {
+        // If the last holder was killed, the Lease must expire first.
+        using var timeout = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        timeout.CancelAfter(
+            TimeSpan.FromTicks(Math.Max(KubernetesAccess.Timeout.Ticks, 2 * configuration.LeaderElection.LeaseDuration.Ticks))
+        );
+        try
+        {
+            return await LeadershipSession.AcquireAsync(elections.All, timeout.Token);
+        }
+        catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
+        {
+            throw new CommandException(
+                "Cannot acquire the Lease, because an operator with the same ID is active or this account cannot update the Lease. The "
+                    + "log above shows the cause. Let that operator reconcile the clusters, or shut it down. "
+                    + InstalledOperator.SeparateHint
+            );
+        }
+    }
+}

@@ -1,0 +1,138 @@
+using GitOpsOperator.Cli.Running;
+using GitOpsOperator.Operator.ChangeControl;
+using GitOpsOperator.Operator.Clusters;
+using GitOpsOperator.Operator.Outputs.Reports;
+using GitOpsOperator.Operator.Outputs.StatusBranch;
+using GitOpsOperator.Operator.Repositories;
+using GitOpsOperator.Operator.Rollouts;
+using GitOpsOperator.Operator.State;
+using GitOpsOperator.Reconcile.Commands;
+using GitOpsOperator.Reconcile.Deciding;
+using GitOpsOperator.Reconcile.Reporting;
+using GitOpsOperator.Sync.Git;
+
+namespace GitOpsOperator.Cli;
+
+/// <summary>Reconciles the clusters for <c>sync</c> until no cluster and no rollout can make progress, and prints the result.</summary>
+internal sealed class SyncRun(
+    IReadOnlyDictionary<string, RepositoryFollower> repositories,
+    IReadOnlyDictionary<string, RepositoryRollout> rollouts,
+    IReadOnlyDictionary<string, StatusBranchWriter> writers,
+    ClusterSupervisor clusters,
+    OperatorState state
+)
+{
+    private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(200);
+    private static readonly TimeSpan PauseAfterFailedPoll = TimeSpan.FromSeconds(2);
+
+    private static DateTimeOffset Now => TimeProvider.System.GetUtcNow();
+
+    private IEnumerable<(ClusterKey Cluster, ClusterReport? Report, bool IsPending)> Snapshot =>
+        repositories.Values.SelectMany(repository => state.Clusters.TakeSnapshot(repository.Name));
+
+    /// <summary>A cluster whose wave has just started still has its old report, so the supervisor alone would consider it idle.</summary>
+    private bool IsIdle => !Snapshot.Any(entry => entry.IsPending || entry.Report?.Phase == ClusterPhase.Progressing) && clusters.IsIdle;
+
+    /// <summary>Reconciles and then writes the status to Git. After a timeout, the reports show which clusters are still busy.</summary>
+    /// <param name="leaseLost">Completes if another process takes the Lease.</param>
+    public async Task ReconcileAsync(TimeSpan timeout, Task leaseLost, CancellationToken cancellationToken)
+    {
+        foreach (var repository in repositories.Values)
+        {
+            await repository.SyncAsync(cancellationToken);
+        }
+
+        var deadline = Now + timeout;
+        using var timer = new PeriodicTimer(Interval);
+        while (
+            await AdvanceRolloutsAsync(deadline, cancellationToken) && Now < deadline && await timer.WaitForNextTickAsync(cancellationToken)
+        )
+        {
+            if (leaseLost.IsCompleted)
+            {
+                throw new CommandException("Cannot finish the sync, because another operator took the Lease. That operator continues");
+            }
+        }
+
+        foreach (var writer in writers.Values)
+        {
+            await writer.WriteAsync(cancellationToken);
+        }
+    }
+
+    public Verdict PrintResult(Terminal terminal)
+    {
+        var problems = new List<Problem>();
+        var verdicts = new List<Verdict>();
+        foreach (var (name, report) in repositories.Values.Select(repository => (repository.Name, repository.Report)))
+        {
+            problems.AddRange(report.Findings.Select(finding => new Problem(Verdicts.From(finding), finding.ToString())));
+            if (report.Error is not null)
+            {
+                problems.Add(new(Verdict.Unknown, $"repository {name}: {report.Error}"));
+            }
+
+            if (state.StatusWriteErrors.TryGetValue(name, out var error))
+            {
+                problems.Add(new(Verdict.Unknown, $"repository {name}: cannot write the status: {error}"));
+            }
+
+            problems.AddRange(Problem.FromRollout(name, RolloutReportDto.FromReport(report.Rollout)));
+        }
+
+        foreach (var (cluster, report, isPending) in Snapshot)
+        {
+            // An outdated report describes an older commit. The report of a failed pass is shown anyway, because it contains the error.
+            var isOutdated = isPending && report?.Blocker?.Kind != ReconcileBlockers.PassFailed;
+            if (report is null || isOutdated)
+            {
+                terminal.Print($"{cluster}: not reconciled yet");
+                verdicts.Add(Verdict.Waiting);
+                continue;
+            }
+
+            terminal.Print(StatusText.Summarize(report), report.Blocker is { } blocker ? $"  {blocker.Remediation}" : null);
+            problems.AddRange(report.Skipped.Select(Problem.FromSkipped));
+            verdicts.Add(GetVerdict(report));
+        }
+
+        return verdicts.Count + problems.Count == 0
+            ? Problem.Report(terminal, Problem.NothingDefined)
+            : Verdicts.Combine([.. verdicts, Problem.Report(terminal, problems)]);
+    }
+
+    /// <summary>Starts the waves that are ready, and returns whether more progress is possible before the deadline.</summary>
+    private async Task<bool> AdvanceRolloutsAsync(DateTimeOffset deadline, CancellationToken cancellationToken)
+    {
+        // Check the clusters before the rollouts. Otherwise, the last cluster of a wave could finish unnoticed between the two checks.
+        var isBusy = !IsIdle;
+        foreach (var repository in repositories.Values.Where(entry => entry.Report.Rollout is not null && CanRolloutContinue(entry.Report)))
+        {
+            var rollout = rollouts[repository.Name];
+            if (rollout.HasOutcomeChanged || rollout.DueAt <= Now)
+            {
+                await Task.Delay(repository.Report.Error is null ? TimeSpan.Zero : PauseAfterFailedPoll, cancellationToken);
+                await repository.SyncAsync(cancellationToken);
+                isBusy = true;
+            }
+
+            var isNextWaveDueInTime = rollout.DueAt < deadline && rollout.Report?.Waves.Any(wave => wave.Begun < wave.Clusters) == true;
+            isBusy |= isNextWaveDueInTime;
+        }
+
+        return isBusy;
+    }
+
+    /// <summary>A rollout continues while the Git server is unavailable. Polling again does not clear other errors.</summary>
+    private static bool CanRolloutContinue(RepositoryReport report) =>
+        report.Error is null || report.ErrorKind is SyncErrorKind.Unreachable or SyncErrorKind.TimedOut or SyncErrorKind.Busy;
+
+    /// <summary>Suspended and orphaned clusters count as done, because the user excluded them from reconciliation in Git.</summary>
+    private static Verdict GetVerdict(ClusterReport report) =>
+        report switch
+        {
+            { Phase: ClusterPhase.Suspended or ClusterPhase.Orphaned } => Verdict.Done,
+            _ when report.Blocker?.Kind == ChangeControlBlockers.WaveNotStarted => Verdict.Waiting,
+            _ => Verdicts.FromFinalReport(report),
+        };
+}

@@ -1,0 +1,216 @@
+using System.CommandLine;
+using GitOpsOperator.Operator;
+using GitOpsOperator.Operator.Configuration;
+using GitOpsOperator.Reconcile.Commands;
+using GitOpsOperator.Reconcile.Modules;
+
+namespace GitOpsOperator.Cli;
+
+internal static class ValidateCommand
+{
+    public static Command Create(ModuleFactory factory)
+    {
+        var command = new OperatorCommand(
+            "validate",
+            """
+            Check manifests for errors, locally or in a CI job. This command does not need a Kubernetes cluster.
+
+            Each problem is printed on one line in this format: `path:line:column: error|warning: field: message [rule]`.
+            The last line shows the number of clusters, monitors, rules and receivers. Each manifest counts once, even if
+            it contains several entries. JSON output has the same numbers in the "counts" field.
+
+            A file that is empty or contains only manifests for other tools is valid, so a pre-commit hook can check any
+            YAML file. If a folder contains no supported manifests, the exit code is 2, because the path is probably wrong.
+            """,
+            OperatorCommand.DescribeExit(ExitCode.Success, "no errors were found"),
+            OperatorCommand.DescribeExit(ExitCode.Blocked, "a manifest is invalid")
+        );
+        var allModules = factory();
+        var checks = allModules.Select(module => module.Check).OfType<IManifestCheck>().ToList();
+        var pathArgument = command.AddArgument<string>("path", "Folder or file with the manifests to validate");
+        var alsoRead = command.AddOption<string[]>(
+            "--also-read",
+            "Another operator's API group whose manifests should also be validated. Same as the alsoRead setting"
+        );
+        alsoRead.HelpName = "GROUP";
+        alsoRead.AcceptOnlyFromAmong([.. Modules.ListForeignGroups(allModules)]);
+        var configOption = command.AddOption<string?>(
+            "--config",
+            "Operator configuration file to validate against. Manifests that it forbids are errors, and manifests that it "
+                + "ignores are warnings. The token, key and kubeconfig files that it refers to do not have to exist",
+            "-c"
+        );
+        var repositoryOption = command.AddOption<string?>(
+            "--repository",
+            "Repository whose 'allow' and 'limits' settings to apply. Requires --config. Defaults to the repository that matches "
+                + "one of the folder's Git remotes. If none matches, the repository that produces the fewest errors is used"
+        );
+        var output = command.AddOutput();
+        var render = command.AddOption(new RenderOption());
+        var identity = new IdentityOptions(command);
+        var verbose = command.AddOption<bool>("--verbose", "List each warning, instead of one warning for each cause");
+        command.AddColor();
+        checks.SelectMany(check => check.Options).ToList().ForEach(command.Options.Add);
+        command.Reject(isSet => isSet(repositoryOption) && !isSet(configOption), "--repository requires --config");
+        return command.WithAction(RunAsync);
+
+        async Task<Verdict> RunAsync(ParseResult parsed, Terminal terminal, CancellationToken cancellationToken)
+        {
+            var folder = new LocalFolder(parsed.GetRequiredValue(pathArgument), allModules, render.Read(parsed))
+            {
+                Identity = identity.Read(parsed),
+            };
+            var request = new Request(
+                folder,
+                parsed.GetValue(configOption),
+                parsed.GetValue(repositoryOption),
+                parsed.GetValue(alsoRead) ?? [],
+                IsVerbose: parsed.GetValue(verbose),
+                IsJson: parsed.GetValue(output) == "json"
+            );
+            return await ValidateAsync(request, factory, checks, parsed, terminal, cancellationToken);
+        }
+    }
+
+    private static async Task<Verdict> ValidateAsync(
+        Request request,
+        ModuleFactory factory,
+        List<IManifestCheck> checks,
+        ParseResult parsed,
+        Terminal terminal,
+        CancellationToken cancellationToken
+    )
+    {
+        var path = request.Folder.Path;
+        var config = request.ConfigFile;
+        var repository = request.Repository;
+        var configuration = ReadConfiguration(config, repository, factory);
+        var modules = configuration.Modules;
+        var kinds = ListValidatedKinds(configuration);
+
+        var location = config is null ? null : FolderLocation.Find(path, configuration.Repositories, [], []);
+        var (manifests, pathWarnings) = FolderManifests.SplitByTrackedPath(
+            request.Folder.Read(configuration, location),
+            location,
+            [.. kinds]
+        );
+        if (repository is not null && manifests.Files.IsEmpty && !pathWarnings.IsEmpty)
+        {
+            throw new ConfigurationException([
+                $"--repository {repository}: {path} has no manifests under {location!.TrackedFolders}, the repository's configured path",
+            ]);
+        }
+
+        // With --repository, do not warn about files outside that repository's folder. Another configured repository may read them.
+        pathWarnings = repository is null ? pathWarnings : [];
+        var foreignKinds = Modules.ListForeignKinds(modules, request.ForeignGroups);
+        var validation = manifests.Validate([.. kinds, .. foreignKinds], configuration, location);
+        var state = validation.State;
+        var results = await Task.WhenAll(checks.Select(check => check.CheckAsync(state, manifests.Files, parsed, cancellationToken)));
+        var findings = MergeFindings(state.Findings, [.. results.SelectMany(result => result.Findings)]);
+        if (config is not null)
+        {
+            findings = [.. findings, .. pathWarnings, .. IgnoredManifests.FindDisabled(manifests.Files, modules)];
+        }
+
+        findings = request.IsVerbose ? [.. WarningGroups.Split(findings)] : CombineWarnings(findings);
+        var summary = new ValidationSummary(state, manifests.Files, findings, kinds);
+        string[] notChecked =
+        [
+            .. results.SelectMany(result => result.SkippedChecks),
+            .. summary.ListNotChecked(),
+            .. from manifest in state.Manifests
+            where manifest.AwaitsSpec
+            select $"Not checked: the spec of {manifest.Key}, which comes from Kubernetes. Use plan --chart-output to check it.",
+        ];
+        if (request.IsJson)
+        {
+            PrintJson(terminal, validation, findings, summary, notChecked);
+        }
+        else
+        {
+            terminal.Print(findings.Select(finding => ColoredText.Format(finding, terminal.Colors)));
+            terminal.Print([.. notChecked, validation.Describe(), summary.ToText()]);
+        }
+
+        // A folder without manifests usually means that the path is wrong. A file without manifests is accepted, because a pre-commit
+        // hook passes every changed file.
+        if (Directory.Exists(path) && summary.ExplainNoManifests() is { } cause)
+        {
+            throw new CommandException($"cannot validate {path}: {cause}");
+        }
+
+        if (manifests.Files.IsEmpty && !pathWarnings.IsEmpty)
+        {
+            throw new CommandException($"cannot validate {path}: the path is outside the folders that the operator reads");
+        }
+
+        return Verdicts.Combine(findings.Select(Verdicts.From));
+    }
+
+    private static OperatorConfiguration ReadConfiguration(string? config, string? repository, ModuleFactory factory)
+    {
+        var configuration = config is null
+            ? new OperatorConfiguration(factory())
+            : ConfigurationReader.ReadWithoutCredentials(config, Environment.GetEnvironmentVariable, factory);
+        if (repository is not null)
+        {
+            configuration.Repositories = [RevisionPlan.SelectRepository(configuration, repository)];
+        }
+
+        return configuration;
+    }
+
+    private static ImmutableArray<ManifestKind> ListValidatedKinds(OperatorConfiguration configuration)
+    {
+        // Validate every workload type unless the configuration file explicitly disables it. The operator's environment may enable a
+        // type that the file does not mention.
+        var settings = configuration.FileContent;
+        var modules = configuration.Modules;
+        return Modules.ListKinds([
+            .. modules.Where(module => module.IsEnabled || !SettingsTree.HasOption(settings, $"{module.Options?.Section}", "enabled")),
+        ]);
+    }
+
+    private static ImmutableArray<Finding> MergeFindings(ImmutableArray<Finding> findings, List<Finding> checkFindings)
+    {
+        var replacedWarnings = checkFindings.Select(finding => finding with { Severity = FindingSeverity.Warning }).ToHashSet();
+        return findings.RemoveAll(replacedWarnings.Contains).AddRange(checkFindings);
+    }
+
+    /// <summary>A Kustomize base or component repeats its warnings for each build that includes it.</summary>
+    private static ImmutableArray<Finding> CombineWarnings(ImmutableArray<Finding> findings)
+    {
+        var withCauses = WarningGroups
+            .Split(findings)
+            .Select(finding => finding with { Cause = finding.Cause ?? $"{finding.Location} {finding.Field} {finding.Message}" });
+        return [.. WarningGroups.Combine(withCauses)];
+    }
+
+    private static void PrintJson(
+        Terminal terminal,
+        ValidatedFolder validation,
+        ImmutableArray<Finding> findings,
+        ValidationSummary summary,
+        string[] notChecked
+    ) =>
+        terminal.PrintJson(
+            ResultJson.Write(
+                findings,
+                ("clusters", ResultJson.ToArray(validation.State.Manifests.Select(manifest => manifest.Key.ToString()))),
+                ("counts", summary.ToJson()),
+                ("notChecked", ResultJson.ToArray(notChecked)),
+                ("repositories", ResultJson.ToArray(validation.Repositories)),
+                ("repositoryGuessed", validation.IsGuessed)
+            )
+        );
+
+    private sealed record Request(
+        LocalFolder Folder,
+        string? ConfigFile,
+        string? Repository,
+        string[] ForeignGroups,
+        bool IsVerbose,
+        bool IsJson
+    );
+}

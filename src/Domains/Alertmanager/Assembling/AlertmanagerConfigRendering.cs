@@ -1,0 +1,74 @@
+using GitOpsOperator.Domains.Alertmanager.Configuration;
+using GitOpsOperator.Domains.Alertmanager.Spec;
+using GitOpsOperator.Monitoring.Selection;
+using GitOpsOperator.Reconcile.References;
+
+namespace GitOpsOperator.Domains.Alertmanager.Assembling;
+
+/// <summary>Renders the manifests of one Alertmanager and resolves their references to Secrets and ConfigMaps.</summary>
+/// <param name="version">The Alertmanager version that will load the configuration.</param>
+internal sealed class AlertmanagerConfigRendering(AlertmanagerManifest manifest, AlertmanagerVersion version, ReferencedContents contents)
+{
+    private static readonly ImmutableDictionary<ReferencedObject, IReadOnlyDictionary<string, string>?> NoObjects = ImmutableDictionary<
+        ReferencedObject,
+        IReadOnlyDictionary<string, string>?
+    >.Empty;
+
+    private readonly ConfigurationVariables _variables = new(manifest, contents);
+
+    public async Task<ConfigRendering> RenderAsync(AlertmanagerConfigManifest config, CancellationToken cancellationToken) =>
+        await _variables.ExpandAsync(await RenderUnexpandedAsync(config, cancellationToken), cancellationToken);
+
+    private async Task<ConfigRendering> RenderUnexpandedAsync(AlertmanagerConfigManifest config, CancellationToken cancellationToken)
+    {
+        var unresolved = ConfigRendering.Render(config, version, NoObjects, new());
+        return unresolved.References.Count == 0
+            ? unresolved
+            : ConfigRendering.Render(config, version, await contents.ReadAsync(unresolved.References, cancellationToken), contents.Files);
+    }
+
+    /// <param name="baseResource">The AlertmanagerConfig that <c>spec.alertmanagerConfiguration</c> references, if it exists.</param>
+    /// <exception cref="InvalidDataException">The base configuration is missing or invalid.</exception>
+    public async Task<BaseConfiguration> RenderBaseAsync(Candidate? baseResource, CancellationToken cancellationToken)
+    {
+        var @base = manifest.Spec["alertmanagerConfiguration"].IsBlank
+            ? await ReadBaseFromSecretAsync(cancellationToken)
+            : await ReadBaseFromConfigAsync(baseResource, cancellationToken);
+        return await _variables.ExpandAsync(@base, cancellationToken);
+    }
+
+    private async Task<BaseConfiguration> ReadBaseFromSecretAsync(CancellationToken cancellationToken)
+    {
+        var secretName = manifest.Spec["configSecret"].NonEmptyText;
+        var secret = new ReferencedObject(IsSecret: true, manifest.Key.Namespace, manifest.BaseSecret);
+        var secrets = await contents.RequireAsync([secret], cancellationToken);
+        return BaseConfiguration.FromSecret(secrets[secret], $"{secret.Namespace}/{secret.Name}", isNamed: secretName is not null);
+    }
+
+    private async Task<BaseConfiguration> ReadBaseFromConfigAsync(Candidate? baseResource, CancellationToken cancellationToken)
+    {
+        var baseSpec = manifest.Spec["alertmanagerConfiguration"];
+        var name = $"{manifest.Key.Namespace}/{baseSpec["name"].Text}";
+        if (baseResource?.Manifest is not AlertmanagerConfigManifest config)
+        {
+            var problem = baseResource is null ? "not found" : $"({baseResource.Location}) is invalid: {baseResource.Error}";
+            throw new InvalidDataException($"spec.alertmanagerConfiguration: AlertmanagerConfig {name} {problem}");
+        }
+
+        var requestedEntries = new ReferencedEntries(NoObjects, manifest.Key.Namespace, new());
+        BaseConfiguration.FromConfig(ConfigRendering.Render(config, version, NoObjects, new()), baseSpec, version, requestedEntries);
+        var referencedObjects = await contents.RequireAsync(requestedEntries.References, cancellationToken);
+        var entries = new ReferencedEntries(referencedObjects, manifest.Key.Namespace, contents.Files);
+        var rendered = await RenderUnexpandedAsync(config, cancellationToken);
+        if (contents.FindReadError(rendered.References) is { } refusal)
+        {
+            throw new InvalidDataException($"spec.alertmanagerConfiguration: {refusal}");
+        }
+
+        var @base = BaseConfiguration.FromConfig(rendered, baseSpec, version, entries);
+        string[] missing = [.. rendered.Missing, .. entries.Missing];
+        return missing.Length == 0
+            ? @base
+            : throw new InvalidDataException($"spec.alertmanagerConfiguration: cannot find {string.Join(", ", missing.Distinct())}");
+    }
+}

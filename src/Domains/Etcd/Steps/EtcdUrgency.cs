@@ -1,0 +1,55 @@
+using GitOpsOperator.Domains.Etcd.Live;
+using GitOpsOperator.Reconcile.Loop;
+
+namespace GitOpsOperator.Domains.Etcd.Steps;
+
+/// <summary>Determines whether a disruptive step must wait for a maintenance window.</summary>
+internal static class EtcdUrgency
+{
+    /// <returns>The values of <see cref="StepRequest.Urgent"/> and <see cref="StepRequest.HasStarted"/> for the step.</returns>
+    public static (bool Urgent, bool? HasStarted) Classify(EtcdLive live, EtcdStep step) =>
+        step switch
+        {
+            // A fault never makes a pending change urgent. The planner offers a limited repair instead.
+            EtcdStep.WriteRecord { Purpose: RecordPurpose.PlannedDisruption } or EtcdStep.EnableDowngrade => IsRollingOut(live)
+                ? (Urgent: IsDegraded(live), HasStarted: true)
+                : (Urgent: false, HasStarted: false),
+            // Stopping the cluster needs its own maintenance window, even during a rollout. A restore can also cure the loss of quorum.
+            EtcdStep.WriteRecord { Purpose: RecordPurpose.Deletion or RecordPurpose.Hibernation } => (Urgent: false, HasStarted: false),
+            EtcdStep.WriteRecord { Purpose: RecordPurpose.Restore } or EtcdStep.EndRestore => (
+                Urgent: HasLostQuorum(live),
+                HasStarted: false
+            ),
+            EtcdStep.UpdateMember { IsRepair: true } => (Urgent: true, HasStarted: false),
+            // A restart or removal passed the maintenance window when it was recorded.
+            _ => (Urgent: IsDegraded(live), HasStarted: HasRecordedDisruption(live) ? (bool?)true : null),
+        };
+
+    private static bool HasRecordedDisruption(EtcdLive live) =>
+        live.Record is { Intent: EtcdIntent.Update or EtcdIntent.Remove } or { HasStarted: true };
+
+    /// <summary>Returns true if another failure could cause a loss of quorum or data, or if an alarm blocks writes.</summary>
+    private static bool IsDegraded(EtcdLive live) =>
+        live.Voters.Any(member => !MemberHealth.IsHealthyVoter(member) || VolumeHealth.IsEndangered(member))
+        || live.ForeignVoters.Any(member => !member.IsHealthy)
+        || live.Alarms.Any();
+
+    /// <summary>A downgrade starts with the migration of the data, before the first restart is recorded.</summary>
+    private static bool IsRollingOut(EtcdLive live) => live.Record is { HasStarted: true } || IsDowngrading(live);
+
+    private static bool IsDowngrading(EtcdLive live) =>
+        live.Record?.DowngradedFrom is not null && live.Voters.Any(voter => MemberHealth.GetStatus(voter)?.DowngradeTarget is not null);
+
+    /// <summary>A member with a ready pod is not counted, because it may serve clients although the operator cannot reach it.</summary>
+    private static bool HasLostQuorum(EtcdLive live)
+    {
+        if (live is not { Membership: null, Record.Successor: { } successor })
+        {
+            return false;
+        }
+
+        var members = live.Members.Where(member => member.Index != successor.Seed).ToArray();
+        var downCount = members.Count(MemberHealth.IsDown);
+        return successor.OnlyWithoutQuorum || members.Length - downCount < Quorum.GetMajority(members.Length);
+    }
+}

@@ -1,0 +1,41 @@
+using GitOpsOperator.Drift.Cache;
+using k8s;
+using k8s.Models;
+
+namespace GitOpsOperator.Monitoring.PodSpecs;
+
+/// <param name="Name">The name of the template. A pod's PVC is named <c>NAME-POD</c>.</param>
+/// <param name="Kind">The volume's properties other than its size, as canonical text for comparison.</param>
+public sealed record ClaimTemplate(string Name, Quantity Size, string Kind)
+{
+    /// <summary>
+    /// The template's labels and annotations, as canonical text for comparison. A change to the labels or annotations does not require a
+    /// new volume.
+    /// </summary>
+    public string Metadata { get; init; } = "";
+
+    /// <param name="template">The rendered or live template. Defaults that the API server added do not affect the result.</param>
+    public static ClaimTemplate? FromClaim(V1PersistentVolumeClaim? template)
+    {
+        if (template?.Spec is not { } spec)
+        {
+            return null;
+        }
+
+        var selector = spec.Selector is { } labelSelector ? $", selector {KubernetesJson.Serialize(labelSelector)}" : "";
+        var storageClass = spec.StorageClassName is { } name ? $"class {name}" : "the default class";
+        var kind = $"{string.Join(",", spec.AccessModes ?? [])} {spec.VolumeMode ?? "Filesystem"} of {storageClass}{selector}";
+        return new(template.Metadata.Name, GetSize(template), kind)
+        {
+            Metadata = FormatEntries("label", template.Metadata.Labels) + FormatEntries("annotation", template.Metadata.Annotations),
+        };
+    }
+
+    private static string FormatEntries(string kind, IDictionary<string, string>? entries) =>
+        string.Concat(entries?.Select(entry => $"{kind} {entry.Key}={entry.Value}\n").Order(StringComparer.Ordinal).ToArray() ?? []);
+
+    /// <summary>Returns the requested size, or zero if the PVC does not request a size.</summary>
+    public static Quantity GetSize(V1PersistentVolumeClaim claim) => ClaimRequest.GetSize(claim) ?? default;
+
+    public string GetClaimName(string pod) => $"{Name}-{pod}";
+}

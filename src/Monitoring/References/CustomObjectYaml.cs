@@ -1,0 +1,67 @@
+using System.Buffers;
+using System.Text;
+using System.Text.Json;
+using System.Text.RegularExpressions;
+using GitOpsOperator.Drift.Cache;
+
+namespace GitOpsOperator.Monitoring.References;
+
+/// <summary>Serializes a custom resource as a manifest, so that it can be parsed like a file from Git.</summary>
+public static partial class CustomObjectYaml
+{
+    /// <summary>
+    /// Returns the object as YAML. JSON is valid YAML except for escaped surrogate pairs, which this method converts (YAML 1.2, section
+    /// 5.7).
+    /// </summary>
+    public static ReadOnlyMemory<byte> Write(ManifestKind kind, CustomObject item)
+    {
+        var buffer = new ArrayBufferWriter<byte>();
+        using (var json = new Utf8JsonWriter(buffer, new() { Indented = true }))
+        {
+            json.WriteStartObject();
+            json.WriteString("apiVersion", kind.ApiVersion);
+            json.WriteString("kind", kind.Name);
+            json.WriteStartObject("metadata");
+            json.WriteString("name", item.Metadata.Name);
+            json.WriteString("namespace", item.Metadata.NamespaceProperty);
+            json.WriteStartObject("labels");
+            foreach (var (label, value) in item.Metadata.Labels ?? new Dictionary<string, string>())
+            {
+                json.WriteString(label, value);
+            }
+
+            json.WriteEndObject();
+            json.WriteEndObject();
+            if (item.Spec is not null)
+            {
+                json.WritePropertyName("spec");
+                item.Spec.WriteTo(json);
+            }
+
+            json.WriteEndObject();
+        }
+
+        var text = Encoding.UTF8.GetString(buffer.WrittenSpan);
+        return Encoding.UTF8.GetBytes(EscapeRegex().Replace(text, ToYamlEscape));
+    }
+
+    private static string ToYamlEscape(Match escape)
+    {
+        if (!escape.Groups["high"].Success)
+        {
+            return escape.Value;
+        }
+
+        var codePoint = char.ConvertToUtf32(ParseCodeUnit(escape.Groups["high"].Value), ParseCodeUnit(escape.Groups["low"].Value));
+        return string.Create(CultureInfo.InvariantCulture, $"\\U{codePoint:X8}");
+
+        static char ParseCodeUnit(string digits) => (char)int.Parse(digits, NumberStyles.HexNumber, CultureInfo.InvariantCulture);
+    }
+
+    /// <summary>
+    /// Matches every escape sequence, so that the second character of an escaped backslash is not mistaken for the start of another
+    /// sequence.
+    /// </summary>
+    [GeneratedRegex(@"\\(?:u(?<high>[dD][89abAB][0-9a-fA-F]{2})\\u(?<low>[dD][c-fC-F][0-9a-fA-F]{2})|.)", RegexOptions.CultureInvariant)]
+    private static partial Regex EscapeRegex();
+}

@@ -1,0 +1,129 @@
+using System.Collections.Concurrent;
+using System.Net;
+using System.Text;
+using GitOpsOperator.Reconcile.References;
+using GitOpsOperator.Reconcile.Writing;
+using GitOpsOperator.Specs.Reading;
+using k8s;
+using k8s.Autorest;
+
+namespace GitOpsOperator.Monitoring.References;
+
+/// <summary>Reads the user-managed Secrets and ConfigMaps that manifests reference.</summary>
+public interface IReferencedObjects
+{
+    /// <summary>Returns the data of a Secret or ConfigMap by key, or null if the object does not exist.</summary>
+    /// <exception cref="KubernetesCallException">The API server refused the call.</exception>
+    Task<IReadOnlyDictionary<string, string>?> ReadAsync(ReferencedObject reference, CancellationToken cancellationToken);
+}
+
+/// <summary>
+/// Reads user-managed Secrets and ConfigMaps by name, because the operator does not watch these objects. Results are cached briefly. Even
+/// with this cache, the operator sees a changed password sooner than the kubelet would update a mounted Secret. Missing objects are not
+/// cached.
+/// </summary>
+public sealed class ReferencedObjects(IKubernetes client, TimeProvider time) : IReferencedObjects
+{
+    /// <summary>
+    /// How long an object is cached. For comparison, the kubelet takes a minute or more to update a mounted Secret
+    /// (https://kubernetes.io/docs/concepts/configuration/secret/#mounted-secrets-are-updated-automatically).
+    /// </summary>
+    private static readonly TimeSpan CacheLifetime = TimeSpan.FromSeconds(30);
+
+    /// <summary>
+    /// The cached objects. The cache key includes the service account that read the object, because another account may lack permission to
+    /// read it.
+    /// </summary>
+    private readonly ConcurrentDictionary<
+        (string? Account, ReferencedObject Reference),
+        (long ReadAt, IReadOnlyDictionary<string, string> Entries)
+    > _cache = [];
+
+    public ProposedObjects Proposed { get; init; } = ProposedObjects.None;
+
+    public async Task<IReadOnlyDictionary<string, string>?> ReadAsync(ReferencedObject reference, CancellationToken cancellationToken)
+    {
+        if (Proposed.Contents.TryGetValue(reference, out var proposedEntries))
+        {
+            return proposedEntries;
+        }
+
+        var key = (Impersonation.Account, reference);
+        if (_cache.TryGetValue(key, out var cached) && IsFresh(cached.ReadAt))
+        {
+            return cached.Entries;
+        }
+
+        // Evict expired entries, because they may contain passwords.
+        foreach (var (cachedKey, entry) in _cache)
+        {
+            if (!IsFresh(entry.ReadAt))
+            {
+                _cache.TryRemove(cachedKey, out _);
+            }
+        }
+
+        var readAt = time.GetTimestamp();
+        var entries = await FetchAsync(reference, cancellationToken);
+        if (entries is not null)
+        {
+            _cache[key] = (readAt, entries);
+        }
+
+        return entries;
+    }
+
+    /// <summary>Reads one key of a Secret or ConfigMap. Returns null if the key does not exist or access is denied.</summary>
+    public async Task<string?> ReadAsync(ReferencedObject reference, string key, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return (await ReadAsync(reference, cancellationToken))?.GetValueOrDefault(key);
+        }
+        catch (KubernetesCallException exception) when (exception.StatusCode == HttpStatusCode.Forbidden)
+        {
+            return null;
+        }
+    }
+
+    public void Clear() => _cache.Clear();
+
+    private bool IsFresh(long readAt) => time.GetElapsedTime(readAt) < CacheLifetime;
+
+    private async Task<Dictionary<string, string>?> FetchAsync(ReferencedObject reference, CancellationToken cancellationToken)
+    {
+        // Reject invalid names. The client library does not escape names in URLs, so "../" could reach another namespace.
+        if (!MetadataStyle.Object.IsValidName(reference.Name) || !MetadataStyle.Object.IsValidName(reference.Namespace))
+        {
+            return null;
+        }
+
+        try
+        {
+            if (!reference.IsSecret)
+            {
+                var configMap = await client.CoreV1.ReadNamespacedConfigMapAsync(
+                    reference.Name,
+                    reference.Namespace,
+                    cancellationToken: cancellationToken
+                );
+                return configMap.Data is { } texts ? new(texts) : [];
+            }
+
+            var secret = await client.CoreV1.ReadNamespacedSecretAsync(
+                reference.Name,
+                reference.Namespace,
+                cancellationToken: cancellationToken
+            );
+            return secret.Data is { } data ? data.ToDictionary(entry => entry.Key, entry => Encoding.UTF8.GetString(entry.Value)) : [];
+        }
+        catch (HttpOperationException exception) when (exception.Response.StatusCode == HttpStatusCode.NotFound)
+        {
+            return null;
+        }
+        catch (HttpOperationException exception)
+        {
+            throw new KubernetesCallException($"read {reference}", exception);
+        }
+    }
+}

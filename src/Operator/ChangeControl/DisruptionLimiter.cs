@@ -1,0 +1,123 @@
+using GitOpsOperator.Drift.Cache;
+
+namespace GitOpsOperator.Operator.ChangeControl;
+
+/// <summary>
+/// Limits how many clusters undergo a disruptive change at the same time. A cluster acquires a slot before its first disruptive step and
+/// releases the slot when the change finishes or is blocked. Waiting clusters receive slots in order of arrival.
+/// </summary>
+/// <remarks>
+/// Repairs of degraded clusters use a second pool with the same number of slots, so a repair never waits for a planned change.
+/// </remarks>
+/// <param name="changes">The signal to notify when a slot is released.</param>
+internal sealed class DisruptionLimiter(int limit, ChangeSignal changes, TimeProvider time)
+{
+    /// <summary>
+    /// A cluster loses its slot if it completes no step within this time. After losing the slot, the cluster can request a new one.
+    /// </summary>
+    public static readonly TimeSpan SlotTimeout = TimeSpan.FromMinutes(15);
+
+    /// <summary>A waiting cluster is removed from the queue if it does not request a slot again within this time.</summary>
+    private static readonly TimeSpan WaitTimeout = TimeSpan.FromMinutes(2);
+
+    private readonly Lock _lock = new();
+    private readonly Dictionary<ClusterKey, Slot> _holders = [];
+    private readonly Dictionary<ClusterKey, Waiter> _waiters = [];
+
+    /// <summary>
+    /// Returns true if the cluster holds a slot for a planned change. A slot for a repair does not count. Otherwise, a repair would let a
+    /// planned change bypass the maintenance window.
+    /// </summary>
+    public bool IsChanging(ClusterKey cluster)
+    {
+        lock (_lock)
+        {
+            return _holders.TryGetValue(cluster, out var slot) && !slot.Urgent && time.GetElapsedTime(slot.RenewedAt) < SlotTimeout;
+        }
+    }
+
+    /// <param name="urgent">True if the step repairs a degraded cluster.</param>
+    /// <returns>Null if the cluster now holds a slot. Otherwise, the reason why it must wait.</returns>
+    public string? TryAcquire(ClusterKey cluster, bool urgent)
+    {
+        lock (_lock)
+        {
+            var now = time.GetTimestamp();
+            RemoveExpiredEntries(now);
+
+            if (_holders.TryGetValue(cluster, out var slot))
+            {
+                if (urgent || !slot.Urgent)
+                {
+                    return null;
+                }
+
+                // The repair is complete, so the cluster must queue for a slot in the pool for planned changes.
+                _holders.Remove(cluster);
+            }
+
+            var waitingSince = _waiters.GetValueOrDefault(cluster)?.Since ?? now;
+            _waiters[cluster] = new(waitingSince, now, urgent);
+            var holders = _holders.Where(entry => entry.Value.Urgent == urgent).Select(entry => entry.Key).Order().ToList();
+            if (GetQueuePosition(cluster, urgent) < limit - holders.Count)
+            {
+                _waiters.Remove(cluster);
+                _holders[cluster] = new(now, urgent);
+                return null;
+            }
+
+            return $"its turn: only {Plural.Format(limit, "cluster")} can be {(urgent ? "repaired" : "changed")} at a time"
+                + (holders.Count > 0 ? $" (in progress: {string.Join(", ", holders)})" : "");
+        }
+    }
+
+    public void Renew(ClusterKey cluster)
+    {
+        lock (_lock)
+        {
+            if (_holders.TryGetValue(cluster, out var slot))
+            {
+                _holders[cluster] = slot with { RenewedAt = time.GetTimestamp() };
+            }
+        }
+    }
+
+    public void Release(ClusterKey cluster)
+    {
+        bool released;
+        lock (_lock)
+        {
+            released = _holders.Remove(cluster) | _waiters.Remove(cluster);
+        }
+
+        if (released)
+        {
+            changes.Notify();
+        }
+    }
+
+    private void RemoveExpiredEntries(long now)
+    {
+        foreach (var holder in _holders.Where(entry => time.GetElapsedTime(entry.Value.RenewedAt, now) >= SlotTimeout).ToList())
+        {
+            _holders.Remove(holder.Key);
+        }
+
+        foreach (var waiter in _waiters.Where(entry => time.GetElapsedTime(entry.Value.RequestedAt, now) >= WaitTimeout).ToList())
+        {
+            _waiters.Remove(waiter.Key);
+        }
+    }
+
+    private int GetQueuePosition(ClusterKey cluster, bool urgent) =>
+        _waiters
+            .Where(entry => entry.Value.Urgent == urgent)
+            .OrderBy(entry => entry.Value.Since)
+            .ThenBy(entry => entry.Key)
+            .TakeWhile(entry => entry.Key != cluster)
+            .Count();
+
+    private sealed record Slot(long RenewedAt, bool Urgent);
+
+    private sealed record Waiter(long Since, long RequestedAt, bool Urgent);
+}

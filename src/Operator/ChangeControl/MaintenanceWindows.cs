@@ -1,0 +1,42 @@
+using GitOpsOperator.Reconcile.Loop;
+
+namespace GitOpsOperator.Operator.ChangeControl;
+
+/// <summary>
+/// Decides when the clusters of a repository may be disrupted. A cluster that matches no window may be disrupted at any time.
+/// </summary>
+internal sealed class MaintenanceWindows(IEnumerable<MaintenanceWindow> windows, TimeProvider time)
+{
+    private readonly ImmutableArray<MaintenanceWindow> _windows = [.. windows];
+
+    public IEnumerable<string> Patterns => _windows.SelectMany(window => window.Clusters);
+
+    /// <returns>The reason to wait, or null if the cluster may be disrupted now.</returns>
+    public Denied? FindDenial(ClusterKey cluster)
+    {
+        var now = time.GetUtcNow();
+        var windows = _windows.Where(window => window.AppliesTo(cluster)).ToArray();
+        if (windows.Length == 0 || windows.Any(window => window.IsOpen(now)))
+        {
+            return null;
+        }
+
+        var next = windows
+            .Select(window => (Window: window, At: window.NextOpening(now)))
+            .Where(entry => entry.At is not null)
+            .OrderBy(entry => entry.At)
+            .FirstOrDefault();
+        return next.Window is { } nextWindow
+            ? new(
+                ChangeControlBlockers.MaintenanceWindow,
+                "running members can be restarted, moved or removed only during the maintenance window, "
+                    + $"which opens at {nextWindow.FormatLocalTime(next.At!.Value)}",
+                "The operator resumes automatically when the window opens"
+            )
+            : new(
+                ChangeControlBlockers.MaintenanceWindow,
+                "this cluster has no upcoming maintenance window",
+                "Add a future maintenance window to repositories.maintenanceWindows in the operator's configuration"
+            );
+    }
+}

@@ -1,0 +1,130 @@
+using GitOpsOperator.Operator.ChangeControl;
+using GitOpsOperator.Operator.Clusters;
+using GitOpsOperator.Operator.State;
+using GitOpsOperator.Reconcile.Modules;
+using GitOpsOperator.Reconcile.Reporting;
+using GitOpsOperator.Sync.Files;
+using GitOpsOperator.Sync.Git.Mirror;
+using GitOpsOperator.Sync.Git.Status;
+using GitOpsOperator.Sync.Rendering;
+
+namespace GitOpsOperator.Operator.Repositories;
+
+internal sealed record RevisionManifests(ImmutableArray<SourcedManifest> Manifests, ImmutableArray<Finding> Findings)
+{
+    /// <summary>The revision that was read, or null if the caller does not need it.</summary>
+    public string? Revision { get; init; }
+
+    /// <param name="runningClusters">The existing clusters of the repository.</param>
+    public RevisionInput CreateInput(IEnumerable<KeyValuePair<ClusterKey, ClusterOrigin>> runningClusters) =>
+        new([.. Manifests.Select(manifest => manifest.Manifest)], Findings)
+        {
+            EntryPaths = runningClusters.ToDictionary(cluster => cluster.Key, cluster => cluster.Value.Path),
+        };
+}
+
+/// <summary>
+/// Reads the manifests of one repository. The result also contains the last commit that changed each manifest, and each cluster's status
+/// from the status branch.
+/// </summary>
+/// <param name="readStatuses">Reads the recorded statuses from the status branch. Throws <see cref="IOException"/> on failure.</param>
+internal sealed class RepositoryManifests(
+    GitMirror mirror,
+    ManifestReader reader,
+    DriftMode mode,
+    ReviewedPlans reviewedPlans,
+    MaintenanceWindows windows,
+    Func<CancellationToken, Task<RecordedClusterStatuses>> readStatuses
+)
+{
+    private RecordedClusterStatuses _statuses = RecordedClusterStatuses.None;
+
+    /// <summary>
+    /// The error from the last attempt to read the status branch, or null if the attempt succeeded. The operator creates no new clusters
+    /// while the status branch is unreadable.
+    /// </summary>
+    public string? StatusReadError { get; private set; }
+
+    /// <summary>
+    /// True if the status branch may contain statuses that this process has not read yet. If the branch's newest commit is unreadable, the
+    /// branch counts as empty.
+    /// </summary>
+    public bool AwaitsStatuses { get; private set; } = true;
+
+    /// <summary>The repository URL and settings that clusters use while the operator cannot read any revision of the repository.</summary>
+    public ManifestRevision FallbackSource => new(mirror.Options.Url, "", mode) { Policy = reader.Policy };
+
+    public async Task ReadStatusesAsync(CancellationToken cancellationToken)
+    {
+        try
+        {
+            _statuses = await readStatuses(cancellationToken);
+            StatusReadError = null;
+            AwaitsStatuses = false;
+        }
+        catch (IOException exception)
+        {
+            StatusReadError = exception.Message;
+            AwaitsStatuses &= exception is not UnreadableTipException;
+        }
+    }
+
+    public RevisionManifests ParseManifests(string revision, RevisionFiles.Read files, IReadingMeter? meter = null)
+    {
+        var state = reader.Read(files.Files, files.Refused, files.Skipped, meter);
+        var commits = mirror.FindLastChanges(revision, state.Manifests.Concat(state.Resources).Select(manifest => manifest.Files));
+        var resourceCommits = state
+            .Resources.Where(resource => commits.ContainsKey(resource.Files))
+            .DistinctBy(resource => resource.Location.Path)
+            .ToDictionary(resource => resource.Location.Path, resource => commits[resource.Files]);
+        return new(
+            [
+                .. state.Manifests.Select(manifest => new SourcedManifest(
+                    manifest,
+                    CreateSource(manifest.Key, commits.GetValueOrDefault(manifest.Files, revision), state.Approvals) with
+                    {
+                        Reviewed = reviewedPlans.Find(manifest),
+                        Note = windows.FindDenial(manifest.Key)?.Reason,
+                        ResourceCommits = manifest
+                            .ResourceFiles.Distinct()
+                            .Where(resourceCommits.ContainsKey)
+                            .ToImmutableDictionary(path => path, path => resourceCommits[path]),
+                    }
+                )),
+            ],
+            files.Findings.AddRange(state.Findings)
+        );
+    }
+
+    /// <param name="commit">The last commit that changed the manifest.</param>
+    /// <param name="approvals">The digests from the approval annotations of all manifests in the revision.</param>
+    public ManifestRevision CreateSource(ClusterKey cluster, string commit, ImmutableArray<string> approvals)
+    {
+        var statuses = _statuses;
+        return new(mirror.Options.Url, commit, mode)
+        {
+            Policy = reader.Policy,
+            RecordedStatus = statuses.Find(cluster),
+            ReadStoredReport = () => statuses.FindReport(cluster),
+            StatusReadError = StatusReadError,
+            Approvals = approvals,
+        };
+    }
+
+    public TruncatedFiles FindTruncatedFiles(string revision) => new(reader, path => mirror.ReadFileVersions(revision, path));
+
+    /// <inheritdoc cref="ManifestReader.MayDefine"/>
+    public bool MayDefine(ClusterKey cluster) => reader.MayDefine(cluster);
+
+    /// <summary>Returns whether the status branch lists the cluster as managed rather than orphaned.</summary>
+    public bool WasManaged(ClusterKey cluster) =>
+        _statuses.Find(cluster) is not null || _statuses.FindReport(cluster) is { Phase: not ClusterPhase.Orphaned };
+
+    public bool WasOrphaned(ClusterKey cluster) => _statuses.FindReport(cluster) is { Phase: ClusterPhase.Orphaned };
+
+    /// <summary>Returns the manifests of an earlier revision. The result is empty if the revision is missing or unreadable.</summary>
+    public IReadOnlyDictionary<ClusterKey, SourcedManifest> ReadManifests(string revision, RenderMode? render = null) =>
+        mirror.HasCommit(revision) && mirror.ReadFiles(revision, mode: render) is RevisionFiles.Read files
+            ? ParseManifests(revision, files).Manifests.ToDictionary(manifest => manifest.Cluster)
+            : ImmutableDictionary<ClusterKey, SourcedManifest>.Empty;
+}

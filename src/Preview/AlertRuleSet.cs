@@ -1,0 +1,77 @@
+namespace GitOpsOperator.Preview;
+
+/// <summary>The rules of one server, and the destinations of its alerts.</summary>
+public sealed record AlertRuleSet(
+    ImmutableArray<AlertRule> Rules,
+    ImmutableArray<RecordingRule> Recordings,
+    ImmutableArray<AlertDelivery> Deliveries
+)
+{
+    public static readonly AlertRuleSet Empty = new([], [], []);
+
+    public ImmutableDictionary<string, string> ExternalLabels { get; init; } = [];
+
+    /// <summary>A text that changes whenever a setting outside the rules can change the labels or destinations of an alert.</summary>
+    public string DeliverySettings { get; init; } = "";
+
+    /// <summary>The settings that affect routing but that the preview cannot evaluate, as sentences without periods.</summary>
+    public ImmutableArray<string> Caveats { get; init; } = [];
+}
+
+/// <param name="Resource">The manifest that defines the rule, or null if it is unknown.</param>
+/// <param name="Definition">A text that changes if the rule or the settings of its group change.</param>
+/// <param name="Labels">The labels that follow from the rule alone.</param>
+public sealed record AlertRule(string Name, ClusterKey? Resource, string Expression, string Definition, AlertLabels Labels)
+{
+    /// <summary>The location of the expression in Git, or null if the rule does not come from Git.</summary>
+    public SourceLocation? Location { get; init; }
+
+    public required RuleEvaluation Evaluation { get; init; }
+
+    /// <summary>The labels of the rule and its group, with unexpanded templates.</summary>
+    public required IReadOnlyDictionary<string, string> LabelTemplates { get; init; }
+
+    /// <summary>The expression without differences in whitespace and comments.</summary>
+    public required string NormalizedExpression { get; init; }
+
+    /// <summary>All fields except the name and the expression, by paths such as <c>labels.severity</c>.</summary>
+    public required IReadOnlyDictionary<string, string> Fields { get; init; }
+
+    /// <summary>Returns true if the expression may select series of a recording rule.</summary>
+    public required Func<RecordingRule, bool> Reads { get; init; }
+}
+
+/// <param name="Limit">The maximum number of active alerts, or 0 for no limit.</param>
+public sealed record RuleEvaluation(TimeSpan Interval, TimeSpan QueryOffset, TimeSpan For, TimeSpan KeepFiringFor, int Limit);
+
+/// <param name="Rule">The expression and settings, in the form that can be replayed.</param>
+public sealed record RecordingRule(string Metric, AlertRule Rule, IReadOnlyDictionary<string, string> FixedLabels);
+
+/// <param name="Relabel">
+/// Adds the external labels and applies the relabeling rules. Returns null for a dropped alert, and throws
+/// <see cref="AlertRoutingException"/> if the result is unknown.
+/// </param>
+public sealed record AlertDelivery(AlertDestination Destination, Func<AlertLabels, AlertLabels?> Relabel)
+{
+    /// <exception cref="AlertRoutingException">The routes cannot be evaluated.</exception>
+    public async Task<AlertRoute> RouteAsync(AlertLabels labels, IAlertRoutes routes, CancellationToken cancellationToken)
+    {
+        AlertLabels? sentLabels;
+        try
+        {
+            sentLabels = Relabel(labels);
+        }
+        catch (AlertRoutingException failure)
+        {
+            return failure.ToRoute();
+        }
+
+        return sentLabels is null ? new([]) { IsDropped = true } : await routes.RouteAsync(sentLabels, cancellationToken);
+    }
+}
+
+/// <summary>A Service to which a cluster sends its alerts.</summary>
+public readonly record struct AlertDestination(string Namespace, string Service)
+{
+    public override string ToString() => $"Service {Namespace}/{Service}";
+}

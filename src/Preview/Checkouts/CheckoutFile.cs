@@ -1,0 +1,91 @@
+using System.Buffers.Text;
+using System.Text;
+using GitOpsOperator.Specs.Yaml;
+
+namespace GitOpsOperator.Preview;
+
+/// <summary>One version of a file. The readers mark the values that they compare, so that no other change goes unnoticed.</summary>
+/// <param name="text">Null if the content cannot be read.</param>
+public sealed class CheckoutFile(string path, string? text)
+{
+    private const int MinEncodedLength = 32;
+
+    private static readonly ReadingLimits Limits = new() { NodesPerDocument = 400_000, Depth = 64 };
+
+    private readonly Dictionary<YamlScalar, CheckoutFile?> _embedded = [];
+
+    public string Path => path;
+
+    public string Name => System.IO.Path.GetFileName(path);
+
+    public string Text => text ?? "";
+
+    public bool IsReadable => text is not null;
+
+    /// <summary>False for a changed file outside the previewed path, which a source that was not rendered may include.</summary>
+    public bool IsInScope { get; init; } = true;
+
+    /// <summary>True if the user has specified this file instead of a folder. Its extension then does not matter.</summary>
+    public bool IsExplicit { get; init; }
+
+    /// <summary>The variable files of Ansible need no extension.</summary>
+    public bool HasYamlName =>
+        IsExplicit
+        || path.Contains("_vars/", StringComparison.Ordinal)
+        || System.IO.Path.GetExtension(path).ToUpperInvariant() is ".YAML" or ".YML" or ".JSON" or ".RULES" or ".RULE";
+
+    /// <summary>The values that a reader compares. A file shares this set with the files that are embedded in it.</summary>
+    public HashSet<YamlNode> ComparedNodes { get; private init; } = [];
+
+    /// <summary>The kinds of the rendered manifests that this file defines or patches, and that a reader compares.</summary>
+    public HashSet<string> ComparedKinds { get; } = [];
+
+    /// <summary>Why a reader has skipped rules or routes in this file, as a clause.</summary>
+    public string? SkipReason { get; set; }
+
+    public IReadOnlyList<YamlDocument> Documents =>
+        field ??= [
+            .. DocumentSplitter
+                .Split(Text)
+                .Select(part => YamlDocument.ReadConfiguration(path, part.Text, Limits, part.FirstLine + LineOffset)),
+        ];
+
+    public IEnumerable<YamlNode> Roots =>
+        Documents.Select(document => document.Root).OfType<YamlNode>().Where(root => root is not YamlScalar { Type: ScalarType.Null });
+
+    public IEnumerable<Finding> SyntaxErrors =>
+        Documents
+            .SelectMany(document => document.Findings.ListFindings(null, limit: 20))
+            .Where(finding => finding.Severity == FindingSeverity.Error);
+
+    /// <summary>The number of lines that precede an embedded file.</summary>
+    public int LineOffset { get; private init; }
+
+    /// <summary>Returns the file that a string holds, as in a ConfigMap or a Secret. Returns null for an ordinary value.</summary>
+    public CheckoutFile? FindEmbedded(YamlScalar scalar)
+    {
+        if (_embedded.TryGetValue(scalar, out var file))
+        {
+            return file;
+        }
+
+        var isEncoded = scalar.Text.Length >= MinEncodedLength && Base64.IsValid(scalar.Text);
+        var content = isEncoded ? Encoding.UTF8.GetString(Convert.FromBase64String(scalar.Text)) : scalar.Text;
+        var isFile = content.Contains(':') && (content.Contains('\n') || content[0] is '{' or '[') && !content.Contains('\uFFFD');
+        return _embedded[scalar] = isFile
+            ? new(path, content) { ComparedNodes = ComparedNodes, LineOffset = scalar.LocateLine(0).Line - 1 }
+            : null;
+    }
+
+    /// <summary>Lists a node and all values below it, except those in embedded files.</summary>
+    public static IEnumerable<YamlNode> ListNodes(YamlNode node)
+    {
+        var children = node switch
+        {
+            YamlMapping mapping => mapping.Entries.Select(entry => entry.Value),
+            YamlSequence sequence => sequence.Items,
+            _ => [],
+        };
+        return children.SelectMany(ListNodes).Prepend(node);
+    }
+}

@@ -1,0 +1,15 @@
+namespace GitOpsOperator.Preview;
+
+/// <summary>The previewed path at the base commit or in the working copy.</summary>
+/// <param name="Manifests">The result of rendering the path with Kustomize, Flux and Argo CD.</param>
+/// <param name="Files">The changed files and the configuration files, including the inputs of builds, by path.</param>
+public sealed record CheckoutVersion(DesiredState Manifests, ImmutableSortedDictionary<string, CheckoutFile> Files)
+{
+    /// <summary>The rendered text of the manifests, including the invalid ones.</summary>
+    public required ImmutableArray<SourceFile> Rendered { get; init; }
+
+    public required ImmutableHashSet<string> BuildInputs { get; init; }
+
+    /// <summary>The reason why no manifest could be rendered, or null.</summary>
+    public required Finding? BuildError { get; init; }
+}

@@ -1,0 +1,28 @@
+namespace GitOpsOperator.Preview;
+
+/// <summary>A workload type whose clusters evaluate alerting rules, such as Prometheus.</summary>
+public interface IAlertSource
+{
+    /// <summary>Observes a cluster without changing it, and returns its rules.</summary>
+    Task<AlertSourceState> ReadRulesAsync(ClusterManifest manifest, CancellationToken cancellationToken);
+}
+
+/// <summary>Reads alerting rules from manifests alone, for the <c>explain KIND/NAME PATH</c> command.</summary>
+public interface IOfflineAlertSource
+{
+    AlertRuleSet ReadRules(ClusterManifest manifest);
+}
+
+/// <param name="Proposed">The rules that the cluster would load from the manifest, or null if the manifest cannot be rendered.</param>
+/// <param name="Active">The last known good rules. The set is empty for a new cluster.</param>
+public sealed record AlertSourceState(AlertRuleSet? Proposed, AlertRuleSet Active, IRuleReplayer Replayer);
+
+/// <summary>Replays alerting rules on the samples that a server has stored.</summary>
+public interface IRuleReplayer
+{
+    /// <param name="rules">The set that contains the rule.</param>
+    Task<RuleHistory> ReplayAsync(AlertRule rule, AlertRuleSet rules, QueryBudget budget, CancellationToken cancellationToken);
+
+    /// <summary>Searches for reasons why a rule cannot fire. Call it only after a replay of the rule has returned a count.</summary>
+    Task<RuleDiagnosis> DiagnoseAsync(AlertRule rule, bool hasFired, QueryBudget budget, CancellationToken cancellationToken);
+}

@@ -1,0 +1,299 @@
+using System.IO.Enumeration;
+using GitOpsOperator.Specs.Kubernetes;
+using GitOpsOperator.Specs.Yaml;
+
+namespace GitOpsOperator.Specs;
+
+/// <summary>
+/// Restricts the manifests of one repository, so that write access to the repository does not grant all of the operator's permissions. A
+/// manifest that violates the policy is rejected, and its cluster keeps its last known good configuration.
+/// </summary>
+public sealed record ManifestPolicy
+{
+    private const string Option = "repositories.allow";
+    private const string ChooseNamespace =
+        "Choose an allowed namespace (new clusters only, because an existing cluster's data does not move with it)";
+
+    public static readonly ManifestPolicy Everything = new();
+
+    /// <summary>The allowed namespaces. <c>*</c> matches any number of characters. The default allows all namespaces.</summary>
+    public ImmutableArray<string> Namespaces { get; init; } = ["*"];
+
+    /// <summary>
+    /// The namespaces that the operator watches. This restriction applies to every repository. An empty list means all namespaces.
+    /// </summary>
+    public ImmutableArray<string> VisibleNamespaces { get; init; } = [];
+
+    /// <summary>The names of the allowed kinds. <c>*</c> is a wildcard.</summary>
+    public ImmutableArray<string> Kinds { get; init; } = ["*"];
+
+    /// <summary>
+    /// The allowed registries (<c>registry.example.com:5000</c>) or paths within registries (<c>gcr.io/etcd-development</c>). <c>*</c>
+    /// allows all images. As in container runtimes, an image without a registry belongs to <c>docker.io</c>.
+    /// </summary>
+    public ImmutableArray<string> Images { get; init; } = ["*"];
+
+    /// <summary>
+    /// The allowed pod privileges from <see cref="PodPrivileges.Names"/>. <c>*</c> is a wildcard. Null if the setting is unknown, for
+    /// example when a manifest is validated without the operator's configuration. If the setting is unknown, requesting a privilege causes
+    /// a warning instead of an error.
+    /// </summary>
+    public ImmutableArray<string>? Privileges { get; init; }
+
+    /// <summary>The service accounts that pods may run as. <c>*</c> is a wildcard.</summary>
+    public ImmutableArray<string> ServiceAccounts { get; init; } = ["*"];
+
+    /// <summary>
+    /// The servers that the operator may contact for <c>importFrom</c>, as <c>HOST</c> or <c>HOST:PORT</c>. <c>*</c> is a wildcard. Null
+    /// allows all servers for manifests on the configured branch, and no servers for manifests in pull requests.
+    /// </summary>
+    public ImmutableArray<string>? ImportFrom { get; init; }
+
+    /// <summary>
+    /// The Service types that may expose clusters outside Kubernetes. <c>*</c> is a wildcard. The default allows all types.
+    /// </summary>
+    public ImmutableArray<string> OpenServices { get; init; } = ["*"];
+
+    /// <summary>True if manifests may request the deletion of volumes. The default is true.</summary>
+    public bool VolumeDeletion { get; init; } = true;
+
+    public bool Allows(string kind, string @namespace) => Matches(Kinds, kind) && AllowsNamespace(@namespace);
+
+    public bool AllowsNamespace(string @namespace) => Matches(Namespaces, @namespace) && IsWatched(@namespace);
+
+    /// <summary>
+    /// Returns true if the operator may contact a URL to import data. The URL comes from the <c>importFrom</c> field, or is reported by the
+    /// server that this field names.
+    /// </summary>
+    /// <param name="isMerged">
+    /// True if the manifest is on the repository's configured branch. Unmerged manifests are less trusted, because any user who can push a
+    /// branch can open a pull request.
+    /// </param>
+    public bool AllowsImport(string url, bool isMerged)
+    {
+        if (ImportFrom is not { } patterns)
+        {
+            return isMerged;
+        }
+
+        bool IsListed(Uri uri) => Matches(patterns, uri.IdnHost) || Matches(patterns, $"{uri.IdnHost}:{uri.Port}");
+        return Uri.TryCreate(url, UriKind.Absolute, out var server) && IsListed(server);
+    }
+
+    internal IEnumerable<Finding> FindViolations(ClusterManifest manifest, string kind)
+    {
+        // If the manifest awaits its spec, the remaining checks run when the spec is read from Kubernetes.
+        var violations = FindScopeViolations(manifest, kind);
+        return manifest.AwaitsSpec ? violations : violations.Concat(FindSpecViolations(manifest));
+    }
+
+    private IEnumerable<Finding> FindScopeViolations(ClusterManifest manifest, string kind)
+    {
+        if (!Matches(Kinds, kind))
+        {
+            yield return CreateFinding(
+                manifest,
+                "kind",
+                $"this repository is not allowed to define {kind} resources (allowed: {FormatList(Kinds)})",
+                ManifestRules.KindNotAllowed
+            );
+        }
+
+        if (!Matches(Namespaces, manifest.Key.Namespace))
+        {
+            yield return CreateFinding(
+                manifest,
+                "metadata.namespace",
+                $"this repository is not allowed to use {DescribeNamespace(manifest)} (allowed: {FormatList(Namespaces)})",
+                ManifestRules.NamespaceNotAllowed,
+                ChooseNamespace
+            );
+        }
+
+        if (!IsWatched(manifest.Key.Namespace))
+        {
+            yield return CreateFinding(
+                manifest,
+                "metadata.namespace",
+                $"the operator does not watch {DescribeNamespace(manifest)} (allowed: {FormatList(VisibleNamespaces)})",
+                ManifestRules.NamespaceNotAllowed,
+                ChooseNamespace,
+                option: "namespaces"
+            );
+        }
+    }
+
+    private IEnumerable<Finding> FindSpecViolations(ClusterManifest manifest)
+    {
+        if (manifest.DeletesVolumes && !VolumeDeletion)
+        {
+            yield return CreateFinding(
+                manifest,
+                "spec.deleteVolumes",
+                "this repository is not allowed to delete volumes",
+                ManifestRules.DeletionNotAllowed,
+                "Remove the field"
+            );
+        }
+
+        foreach (var privilege in manifest.Privileges.Where(request => !Matches(Privileges ?? [], request.Name)))
+        {
+            yield return CreatePrivilegeFinding(manifest, privilege);
+        }
+
+        if (manifest.ServiceAccount is var (accountField, account) && !Matches(ServiceAccounts, account))
+        {
+            yield return CreateFinding(
+                manifest,
+                accountField,
+                $"this repository is not allowed to run pods as service account {DisplayText.Quote(account)} (allowed: "
+                    + $"{FormatList(ServiceAccounts)})",
+                ManifestRules.ServiceAccountNotAllowed
+            );
+        }
+
+        if (manifest.ImportedServer is var (importField, url) && !AllowsImport(url, isMerged: true))
+        {
+            yield return CreateFinding(
+                manifest,
+                importField,
+                $"this repository is not allowed to import data from {DisplayText.Quote(url)} "
+                    + (ImportFrom is { IsEmpty: false } servers ? $"(allowed: {FormatList(servers)})" : "or any other server"),
+                ManifestRules.ImportNotAllowed,
+                "Remove the field",
+                $"{Option}.importFrom"
+            );
+        }
+
+        if (manifest.OpenService is var (serviceField, type) && !Matches(OpenServices, type))
+        {
+            yield return CreateFinding(
+                manifest,
+                serviceField,
+                $"this repository is not allowed to expose clusters with a Service of type {type}",
+                ManifestRules.ServiceNotAllowed,
+                "Remove the field",
+                $"{Option}.openServices: {type}"
+            );
+        }
+
+        foreach (var (field, image) in manifest.Images.Where(entry => !AllowsImage(entry.Image)))
+        {
+            yield return CreateFinding(
+                manifest,
+                field,
+                $"this repository is not allowed to run image {DisplayText.Quote(image)} (allowed registries: {FormatList(Images)})",
+                ManifestRules.ImageNotAllowed
+            );
+        }
+
+        foreach (var warning in FindOtherNamespaces(manifest))
+        {
+            yield return warning;
+        }
+    }
+
+    private Finding CreatePrivilegeFinding(ClusterManifest manifest, PodPrivilege privilege)
+    {
+        var request = $"{DisplayText.Quote(privilege.Value)} requests {PodPrivileges.Names[privilege.Name]}";
+        var option = $"{Option}.privileges: {privilege.Name}";
+        var rule = ManifestRules.PrivilegeNotAllowed;
+        if (Privileges is null)
+        {
+            var warning = $"{request}. The manifest is applied only if the operator's configuration allows this privilege ({option})";
+            return new(FindingSeverity.Warning, manifest.Location, privilege.Field, warning, rule.Id, manifest.Key);
+        }
+
+        var error = $"{request}. This repository is not allowed to use this privilege";
+        return CreateFinding(manifest, privilege.Field, error, rule, "Remove the field", option);
+    }
+
+    /// <summary>Returns one warning for each field that refers to a namespace that the policy does not allow.</summary>
+    private IEnumerable<Finding> FindOtherNamespaces(ClusterManifest manifest)
+    {
+        var selected = manifest
+            .SelectedNamespaces.Where(entry => !AllowsNamespace(entry.Namespace))
+            .Select(entry => (entry.Field, entry.Namespace, Effect: "Resources in that namespace are ignored"));
+        var scraped = manifest
+            .ScrapedNamespaces.Where(entry => !Matches(Namespaces, entry.Namespace))
+            .Select(entry => (entry.Field, entry.Namespace, Effect: "However, targets in that namespace can still be scraped"));
+        return selected
+            .Concat(scraped)
+            .DistinctBy(entry => entry.Field)
+            .Select(entry => new Finding(
+                FindingSeverity.Warning,
+                manifest.Location,
+                entry.Field,
+                $"this repository is not allowed to use namespace {DisplayText.Quote(entry.Namespace)}. {entry.Effect}",
+                ManifestRules.NamespaceNotAllowed.Id,
+                manifest.Key
+            ));
+    }
+
+    private static string DescribeNamespace(ClusterManifest manifest)
+    {
+        var name = DisplayText.Quote(manifest.Key.Namespace);
+
+        // If the manifest was restored from the operator's state in Kubernetes, Fields is empty.
+        var isMissing = manifest.Fields.ContainsKey("metadata.name") && !manifest.Fields.ContainsKey("metadata.namespace");
+        return isMissing ? $"namespace {name}, the default when metadata.namespace is not set" : $"namespace {name}";
+    }
+
+    private static Finding CreateFinding(
+        ClusterManifest manifest,
+        string field,
+        string message,
+        Rule rule,
+        string remediation = "Use an allowed value",
+        string option = Option
+    ) =>
+        new(
+            FindingSeverity.Error,
+            manifest.Location,
+            field,
+            $"{message}. {remediation}, or change the operator's configuration ({option})",
+            rule.Id,
+            manifest.Key
+        );
+
+    private static string FormatList(ImmutableArray<string> patterns) => string.Join(", ", patterns);
+
+    private bool IsWatched(string @namespace) => VisibleNamespaces.IsEmpty || VisibleNamespaces.Contains(@namespace);
+
+    private static bool Matches(ImmutableArray<string> patterns, string name) =>
+        patterns.Any(pattern => FileSystemName.MatchesSimpleExpression(pattern, name, ignoreCase: false));
+
+    private bool AllowsImage(string image)
+    {
+        var name = WithRegistry(image);
+        return Images.Select(registry => registry.TrimEnd('/')).Any(registry => registry == "*" || IsInRegistry(name, registry));
+    }
+
+    private static bool IsInRegistry(string image, string registry) =>
+        image.StartsWith(registry, StringComparison.Ordinal)
+        && image.AsSpan(registry.Length) is [] or ['/' or ':' or '@', ..]
+        && !IsPort(image, registry);
+
+    /// <summary>
+    /// Returns true if the allowed host is followed by a port in the image name. Allowing <c>HOST</c> must not allow <c>HOST:PORT</c>.
+    /// </summary>
+    private static bool IsPort(string image, string registry) =>
+        !registry.Contains('/', StringComparison.Ordinal) && image.AsSpan(registry.Length) is [':', ..];
+
+    /// <summary>
+    /// Adds <c>docker.io</c> to an image name that has no registry. The first component of an image name is a registry only if it is
+    /// <c>localhost</c>, or if it contains a dot, a port or an uppercase letter.
+    /// </summary>
+    private static string WithRegistry(string image)
+    {
+        var slash = image.IndexOf('/', StringComparison.Ordinal);
+        var host = slash < 0 ? "" : image[..slash];
+        var hasRegistry = host.Any(letter => letter is '.' or ':' || char.IsAsciiLetterUpper(letter)) || host == "localhost";
+        if (hasRegistry)
+        {
+            return image;
+        }
+
+        return slash < 0 ? $"docker.io/library/{image}" : $"docker.io/{image}";
+    }
+}

@@ -1,0 +1,72 @@
+using System.Text;
+using System.Text.RegularExpressions;
+using GitOpsOperator.Specs.Yaml;
+
+namespace GitOpsOperator.Specs;
+
+/// <summary>
+/// Escapes untrusted text from manifests and servers for use in the operator's Markdown. Escaping disables markup, mentions, issue
+/// references, links and bidirectional control characters. Escaped text also cannot imitate the markers that identify the operator's pull
+/// request comments.
+/// </summary>
+public static partial class MarkdownText
+{
+    /// <summary>Escapes text for a paragraph, a list item or a table cell.</summary>
+    public static string Escape(string text)
+    {
+        var escaped = EscapeRunes(
+            text,
+            rune => rune.Value is '`' or '|' or '*' or '_' or '[' or ']' or '\\' or '#' or '~' or '$' ? $"\\{rune}" : null
+        );
+
+        // Git providers turn bare URLs into links. An HTML entity inside the URL prevents this.
+        return escaped.Replace("://", "&#58;//").Replace("www.", "www&#46;").ToString();
+    }
+
+    public static string Escape(string text, int maxLength)
+    {
+        if (text.Length <= maxLength)
+        {
+            return Escape(text);
+        }
+
+        var length = char.IsHighSurrogate(text[maxLength - 1]) ? maxLength - 1 : maxLength;
+        return Escape(text[..length]) + "…";
+    }
+
+    /// <summary>Escapes text for an HTML element, in which Markdown is not interpreted.</summary>
+    public static string EscapeHtml(string text) => EscapeRunes(text, rune => rune.Value == '"' ? "&quot;" : null).ToString();
+
+    /// <summary>Removes control characters, so that text cannot control a terminal.</summary>
+    public static string ToPrintable(string text) =>
+        LogLine.Sanitize(string.Concat(text.EnumerateRunes().Select(rune => DisplayText.IsVisible(rune) ? rune.ToString() : "·")));
+
+    /// <param name="findReplacement">Returns the replacement for a character, or null to keep the character.</param>
+    private static StringBuilder EscapeRunes(string input, Func<Rune, string?> findReplacement)
+    {
+        var escaped = new StringBuilder(input.Length + 16);
+        foreach (var rune in input.EnumerateRunes())
+        {
+            _ = rune.Value switch
+            {
+                '\r' or '\n' or '\t' => escaped.Append(' '),
+                '<' => escaped.Append("&lt;"),
+                '>' => escaped.Append("&gt;"),
+                '&' => escaped.Append("&amp;"),
+                // A zero-width space after the @ prevents a mention from notifying the user.
+                '@' => escaped.Append("@\u200b"),
+                _ when findReplacement(rune) is { } replacement => escaped.Append(replacement),
+                _ when !DisplayText.IsVisible(rune) => escaped.Append(CultureInfo.InvariantCulture, $"U+{rune.Value:X4}"),
+                _ => escaped.Append(rune),
+            };
+        }
+
+        // A reference such as #123 would create a backlink in that issue or merge request. A zero-width space before the number prevents
+        // the backlink.
+        var text = IssueReferenceRegex().Replace(escaped.ToString(), "$0\u200b");
+        return escaped.Clear().Append(text);
+    }
+
+    [GeneratedRegex("(?:[#!%$~]|&amp;|G[HL]-)(?=[0-9])", RegexOptions.IgnoreCase | RegexOptions.CultureInvariant)]
+    private static partial Regex IssueReferenceRegex();
+}

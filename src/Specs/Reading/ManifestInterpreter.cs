@@ -1,0 +1,274 @@
+using GitOpsOperator.Specs.Yaml;
+
+namespace GitOpsOperator.Specs.Reading;
+
+/// <summary>Determines the kind of a manifest and passes the manifest to that kind's reader.</summary>
+/// <param name="documentLimit">The maximum number of manifests in one list.</param>
+/// <param name="rendering">The Kustomize, Flux or Argo CD context, or null if the file is read directly.</param>
+public sealed class ManifestInterpreter(
+    ImmutableArray<ManifestKind> kinds,
+    ManifestRecognizer recognizer,
+    int documentLimit,
+    IManifestRendering? rendering = null
+)
+{
+    private const int MaxErrorLength = 200;
+
+    public IEnumerable<(ParsedManifest Document, FindingList Findings)> Read(YamlDocument yaml, SourceLocation partStart, string blobId)
+    {
+        if (yaml.Root is not YamlMapping root)
+        {
+            if (yaml.IsComplete)
+            {
+                // A document that is not a mapping cannot be a manifest, so the operator's validation rules do not apply.
+                yaml.Findings.Clear();
+                yaml.Findings.Warn(
+                    yaml.Root!.Location,
+                    "",
+                    $"this YAML document is ignored, because it contains {yaml.Root.Description} instead of a Kubernetes manifest",
+                    ManifestRules.NotADocument
+                );
+            }
+
+            return [(new(null, yaml.Root?.Location ?? partStart, null), yaml.Findings)];
+        }
+
+        if (!recognizer.IsList(root))
+        {
+            return [(Read(root, yaml.Findings, blobId), yaml.Findings)];
+        }
+
+        if (!root.IsComplete)
+        {
+            return [(new(null, root.Location, null), yaml.Findings)];
+        }
+
+        return ReadItems(root, yaml.Findings, blobId);
+    }
+
+    private List<(ParsedManifest, FindingList)> ReadItems(YamlMapping list, FindingList findings, string blobId)
+    {
+        var manifests = new List<(ParsedManifest, FindingList)> { (new(null, list.Location, null), findings) };
+        var items = (list["items"] as YamlSequence)?.Items ?? [];
+        if (items.Count > documentLimit)
+        {
+            var message = $"the list contains {items.Count} manifests, but the limit is {documentLimit}. Split the list";
+            findings.AddError(list.Location, "items", message, ManifestRules.TooManyDocuments);
+            return manifests;
+        }
+
+        foreach (var (index, item) in items.Index())
+        {
+            var nextItem = items.ElementAtOrDefault(index + 1);
+            var itemFindings = findings.Extract(item.Location, nextItem?.Location);
+            if (item is YamlMapping document && !recognizer.IsForeign(document, needsKind: false))
+            {
+                manifests.Add((Read(document, itemFindings, blobId), itemFindings));
+            }
+        }
+
+        return manifests;
+    }
+
+    private ParsedManifest Read(YamlMapping root, FindingList findings, string blobId)
+    {
+        var document = new Fields(root, "", findings);
+        var kind = FindKind(document, findings);
+        if (kind is null)
+        {
+            return new(null, root.Location, null);
+        }
+
+        var key = MetadataReader.IdentifyCluster(root, kind);
+        var manifest = root.IsComplete ? ReadManifest(document, kind, blobId) : null;
+        if (manifest is null || findings.HasErrors)
+        {
+            return new(key, root.Location, null) { IsRequest = kind.IsRequest };
+        }
+
+        if (rendering is not { IsSubstituted: true })
+        {
+            UnresolvedVariables.Warn(root, findings);
+        }
+
+        return new(key, root.Location, manifest with { Origin = rendering?.Origin }) { IsRequest = kind.IsRequest };
+    }
+
+    private static ClusterManifest? ReadManifest(Fields document, ManifestKind kind, string blobId)
+    {
+        var metadata = MetadataReader.Read(document, kind, blobId);
+        var awaitsSpec = metadata?.Annotations.GetValueOrDefault(ClusterManifest.SpecFromAnnotation) == "Cluster";
+        var spec = document.ReadMapping("spec", "specify a mapping that describes the desired state");
+        if (awaitsSpec)
+        {
+            spec ??= new(new(document.Location), "spec", document.Findings);
+            RejectIgnoredFields(spec);
+        }
+
+        ClusterManifest? manifest = null;
+        if (spec is not null)
+        {
+            manifest = ReadSpec(document, kind, metadata, spec);
+        }
+        else if (!document.Has("spec"))
+        {
+            document.ReportMissing("spec", $"add a spec that describes the desired state of the {kind.MetadataStyle.Noun}");
+        }
+
+        document.Ignore(kind.MetadataStyle.IgnoredRootFields);
+        document.ReportUnknownFields();
+        return manifest is null
+            ? null
+            : manifest with
+            {
+                Fields = ManifestFields.Flatten(document.Mapping),
+                AwaitsSpec = awaitsSpec,
+                UnknownFields = [.. document.Findings.UnknownFields.Where(ClusterManifest.IsDesiredField)],
+            };
+    }
+
+    private static void RejectIgnoredFields(Fields spec)
+    {
+        foreach (var name in spec.Mapping.Entries.Select(entry => entry.Key.Text).Where(name => name != "paused"))
+        {
+            spec.AddError(
+                name,
+                "cannot set this field, because the spec comes from Kubernetes. Set it in the chart's values, or remove the annotation "
+                    + ClusterManifest.SpecFromAnnotation,
+                ManifestRules.Annotation
+            );
+        }
+    }
+
+    /// <summary>Calls the kind's reader for <c>spec</c>. An exception becomes a validation error that affects only this manifest.</summary>
+    private static ClusterManifest? ReadSpec(Fields manifest, ManifestKind kind, Metadata? metadata, Fields spec)
+    {
+        try
+        {
+            return kind.Read(metadata, spec);
+        }
+#pragma warning disable CA1031 // A failure in one manifest must not prevent reading the other manifests.
+        catch (Exception exception)
+#pragma warning restore CA1031
+        {
+            manifest.Findings.AddError(
+                manifest.GetLocation("spec"),
+                manifest.GetPath("spec"),
+                $"internal error while reading the manifest: {exception.GetType().Name}: "
+                    + $"{DisplayText.Shorten(exception.Message, MaxErrorLength)}. "
+                    + "Revert the last change to this manifest, and report this bug to the operator's maintainers",
+                ManifestRules.ReaderFailed
+            );
+            return null;
+        }
+    }
+
+    private ManifestKind? FindKind(Fields manifest, FindingList findings)
+    {
+        var isComplete = manifest.Mapping.IsComplete;
+        var allKindNames = kinds.Select(kind => kind.Name).Distinct().ToArray();
+        var rawKindName = (manifest.Mapping["kind"] as YamlScalar)?.Text;
+        if (manifest.Mapping["apiVersion"] is null && isComplete && !TargetsOperator(manifest.Mapping, allKindNames, rawKindName))
+        {
+            findings.Clear();
+            findings.Warn(
+                manifest.Location,
+                "",
+                "this YAML document is ignored, because it is not a Kubernetes manifest (apiVersion is missing)",
+                ManifestRules.NotADocument
+            );
+            return null;
+        }
+
+        var likelyKind = kinds.FirstOrDefault(kind => kind.Name == rawKindName) ?? kinds[0];
+        return ReadKind(manifest, allKindNames, versionAdvice: $"Use {likelyKind.ApiVersion}");
+    }
+
+    private ManifestKind? ReadKind(Fields manifest, string[] allKindNames, string versionAdvice)
+    {
+        var apiVersion = manifest.ReadText("apiVersion", versionAdvice);
+        var group = apiVersion is null ? null : ManifestRecognizer.GetGroup(apiVersion);
+        var groupKindNames = kinds.Where(kind => kind.ApiGroup == group).Select(kind => kind.Name).ToArray();
+        var kindNames = groupKindNames.Length == 0 ? allKindNames : groupKindNames;
+        var kindName = manifest.ReadText("kind", $"Use one of {string.Join(", ", kindNames)}");
+        if (!manifest.Mapping.IsComplete)
+        {
+            return kinds.FirstOrDefault(kind => kind.ApiVersion == apiVersion && kind.Name == kindName);
+        }
+
+        if (apiVersion is null && !manifest.Has("apiVersion"))
+        {
+            ReportMissingVersion(manifest, versionAdvice);
+            return null;
+        }
+
+        if (apiVersion is not null && IsWrongGroup(apiVersion, kindName))
+        {
+            var message = $"{DisplayText.Quote(apiVersion)} is not in the API group {ManifestKind.Group}. {versionAdvice}";
+            manifest.AddError("apiVersion", message, ManifestRules.ApiGroup);
+            return null;
+        }
+
+        if (kindName is null && !manifest.Has("kind"))
+        {
+            manifest.ReportMissing("kind", $"Use one of {string.Join(", ", kindNames)}");
+        }
+
+        return apiVersion is null || kindName is null ? null : ResolveKind(manifest, apiVersion, kindName, kindNames);
+    }
+
+    private bool IsWrongGroup(string apiVersion, string? kindName) =>
+        ManifestRecognizer.IsMisspelledGroup(apiVersion) || recognizer.IsMisplaced(apiVersion, kindName ?? "");
+
+    private static void ReportMissingVersion(Fields manifest, string versionAdvice)
+    {
+        manifest.ReportMissing("apiVersion", versionAdvice);
+        if (FindMisspelling(manifest.Mapping, "apiVersion") is { } misspelling)
+        {
+            manifest.Findings.AddError(
+                misspelling.Key.Location,
+                manifest.GetPath(misspelling.Key.Text),
+                "unknown field. Did you mean \"apiVersion\"?",
+                ManifestRules.UnknownField
+            );
+        }
+    }
+
+    private ManifestKind? ResolveKind(Fields manifest, string apiVersion, string kindName, string[] kindNames)
+    {
+        var group = ManifestRecognizer.GetGroup(apiVersion);
+        var namedKinds = kinds.Where(kind => kind.ApiGroup == group && kind.Name == kindName).ToArray();
+        if (namedKinds.Length == 0)
+        {
+            manifest.AddError(
+                "kind",
+                $"unknown kind {DisplayText.Quote(kindName)} in API group {group}. "
+                    + $"{DisplayText.AsSentence(NearestName.FormatHint(kindName, kindNames))}",
+                ManifestRules.UnknownKind
+            );
+            return null;
+        }
+
+        var kind = namedKinds.FirstOrDefault(candidate => candidate.ApiVersion == apiVersion);
+        if (kind is null)
+        {
+            manifest.AddError(
+                "apiVersion",
+                $"unsupported API version {DisplayText.Quote(apiVersion)} for {kindName}. "
+                    + $"Use {string.Join(" or ", namedKinds.Select(other => other.ApiVersion))}",
+                ManifestRules.UnknownVersion
+            );
+            // Only the API version is wrong. Continue reading, so that the cluster is identified and all errors are reported together.
+            return namedKinds[0];
+        }
+
+        return kind;
+    }
+
+    private static bool TargetsOperator(YamlMapping root, string[] kindNames, string? kindName) =>
+        kindNames.Contains(kindName)
+        || root.Entries.Exists(entry => entry.Value is YamlScalar value && ManifestRecognizer.IsOwnGroup(value.Text));
+
+    private static YamlEntry? FindMisspelling(YamlMapping root, string name) =>
+        root.Entries.Find(entry => NearestName.Find(entry.Key.Text, [name]) is not null);
+}
