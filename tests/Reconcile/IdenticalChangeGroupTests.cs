@@ -14,6 +14,22 @@ public sealed class IdenticalChangeGroupTests
     public void Grouped_plans_differ_only_in_the_cluster_name(string etcdStep, string ordersStep, int groups) =>
         Assert.Equal(groups, IdenticalChangeGroup.Group([CreateReview("etcd", etcdStep), CreateReview("orders", ordersStep)]).Count());
 
+    [Fact]
+    public void Groups_of_a_large_fleet_keep_the_order_of_their_clusters()
+    {
+        const int GroupCount = 5000;
+        var reviews = Enumerable
+            .Range(0, 2 * GroupCount)
+            .Select(number => CreateReview($"db{number}", $"copy {number % GroupCount} keys to db{number}-0"));
+
+        var groups = IdenticalChangeGroup.Group(reviews);
+
+        Assert.Equal(
+            Enumerable.Range(0, GroupCount).Select(number => ($"db{number}", $"db{number + GroupCount}")),
+            groups.Select(group => (group.First.Cluster.Name, Assert.Single(group.Others).Cluster.Name))
+        );
+    }
+
     private static ClusterReview CreateReview(string name, string sentence)
     {
         var cluster = NumberDomain.Cluster with { Name = name };

@@ -1,3 +1,5 @@
+using System.Buffers;
+
 namespace GitOpsOperator.Reconcile.Reviews;
 
 /// <summary>A group of clusters with identical changes, shown as one entry in a review.</summary>
@@ -7,16 +9,24 @@ internal sealed record IdenticalChangeGroup(ClusterReview First, ImmutableArray<
     /// <summary>Groups the clusters that have identical changes. The groups are ordered by their first cluster.</summary>
     public static IEnumerable<IdenticalChangeGroup> Group(IEnumerable<ClusterReview> reviews)
     {
+        var changes = reviews.Select(review => new ComparedChange(review, ComputeExactKey(review), ListWords(review))).ToArray();
+        var clusterNames = SearchValues.Create([.. changes.Select(change => change.Review.Cluster.Name)], StringComparison.Ordinal);
         List<List<ComparedChange>> groups = [];
-        foreach (var change in reviews.Select(review => new ComparedChange(review, ComputeExactKey(review), ListWords(review))))
+        Dictionary<string, List<List<ComparedChange>>> groupsByOutline = [];
+        foreach (var change in changes)
         {
-            if (groups.Find(group => group[0].Matches(change)) is { } matchingGroup)
+            var outline = change.ComputeOutline(clusterNames);
+            groupsByOutline.TryAdd(outline, []);
+            var candidateGroups = groupsByOutline[outline];
+            if (candidateGroups.Find(group => group[0].Matches(change)) is { } matchingGroup)
             {
                 matchingGroup.Add(change);
             }
             else
             {
-                groups.Add([change]);
+                List<ComparedChange> newGroup = [change];
+                candidateGroups.Add(newGroup);
+                groups.Add(newGroup);
             }
         }
 
@@ -53,6 +63,16 @@ internal sealed record IdenticalChangeGroup(ClusterReview First, ImmutableArray<
 
     private sealed record ComparedChange(ClusterReview Review, string ExactKey, string[] Words)
     {
+        /// <summary>
+        /// Returns the change without the words that contain the name of any cluster. Matching changes differ only in such words, so they
+        /// have the same outline.
+        /// </summary>
+        public string ComputeOutline(SearchValues<string> clusterNames)
+        {
+            var maskedWords = Words.Select(word => word.AsSpan().ContainsAny(clusterNames) ? "*" : word);
+            return $"{ExactKey}\n{string.Join(' ', maskedWords)}";
+        }
+
         /// <summary>A name such as <c>etcd</c> is also an ordinary word, so it counts as a name only where the two plans differ.</summary>
         public bool Matches(ComparedChange other) =>
             ExactKey == other.ExactKey
