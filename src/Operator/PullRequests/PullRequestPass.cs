@@ -27,17 +27,10 @@ internal sealed partial class PullRequestPass(
     ILogger<PullRequestPass> logger
 )
 {
-    /// <summary>Pipelines in forks show no activity in the target project, so each poll also checks a few idle pull requests.</summary>
-    private const int IdleChecksPerPoll = 2;
-
-    private static readonly TimeSpan OverBudgetPause = TimeSpan.FromMinutes(10);
-
     private readonly PullRequestTracker _tracker = new(settings.Repository, time, logger);
     private readonly PlanCommentWriter _comments = new(forge, PlanComment.GetMarkerPrefix(settings.OperatorId, settings.Repository), time);
-    private readonly ProposedHeads _heads = new(forge, mirror, proposals);
     private readonly MergeQueue _queue = new(settings, forge, mirror, new(forge, mirror, proposals), reviewer, reviewedPlans, time, logger);
     private readonly OptionalRequest _mergedSearch = new(settings.Repository, "the merged pull requests", time, logger);
-    private readonly OptionalRequest _activitySearch = new(settings.Repository, "the pipelines", time, logger);
 
     private bool _hasUnreadableRows;
     private string? _error;
@@ -50,6 +43,11 @@ internal sealed partial class PullRequestPass(
     public ProposalPreviewer? Previewer { get; init; }
 
     private ReviewPublisher Publisher => field ??= new(settings, forge, reviewedPlans, _tracker, _comments, time, logger);
+
+    private PullRequestReviewer PullReviewer =>
+        field ??= new(settings, forge, mirror, proposals, clusters, reviewer, Previewer, Publisher, _tracker, time);
+
+    private ReviewScheduler Scheduler => field ??= new(settings.Repository, forge, mirror, PullReviewer, _tracker, time, logger);
 
     private MergedPulls Merged => field ??= new(settings, forge, mirror, proposals, clusters, reviewedPlans, _tracker, _comments);
 
@@ -94,7 +92,7 @@ internal sealed partial class PullRequestPass(
         await _mergedSearch.RunAsync(() => Merged.ResumeTrackingAsync(target, cancellationToken));
         var pulls = await ListOpenAsync(cancellationToken);
         await Publisher.CheckOldestCommentAsync(pulls, cancellationToken);
-        await ReviewAllAsync(pulls, target, cancellationToken);
+        await Scheduler.ReviewAllAsync(pulls, target, cancellationToken);
         openPullRequests.Set(
             settings.Repository,
             [
@@ -110,48 +108,6 @@ internal sealed partial class PullRequestPass(
             await _tracker.RunWithBackoffAsync(number, null, cache => Merged.UpdateClosedPullAsync(number, cache, cancellationToken));
         }
     }
-
-    private async Task ReviewAllAsync(IReadOnlyList<PullRequest> pulls, string target, CancellationToken cancellationToken)
-    {
-        Dictionary<int, string> activities = [];
-        await _activitySearch.RunAsync(async () => activities = await forge.ReadStatusActivityAsync(pulls, cancellationToken));
-        var idleChecks = pulls
-            .Where(pull => !_tracker.IsPaused(pull))
-            .OrderBy(pull => _tracker.Find(pull.Number)?.StatusTargetCheckedAt)
-            .Take(IdleChecksPerPoll)
-            .ToHashSet();
-
-        // New commits come first, because a rate limit ends the poll.
-        var newCommitsFirst = pulls.OrderBy(pull => _tracker.Find(pull.Number)?.Status?.Commit == pull.Head);
-        foreach (var pull in newCommitsFirst)
-        {
-            await _tracker.RunWithBackoffAsync(
-                pull.Number,
-                pull.Head,
-                async cache =>
-                {
-                    var activity = activities.GetValueOrDefault(pull.Number) ?? cache.StatusActivity;
-                    if (activity != cache.StatusActivity || idleChecks.Contains(pull))
-                    {
-                        var statusTarget = await forge.FindStatusTargetAsync(pull.Number, cancellationToken);
-                        cache.RecordStatusTarget(statusTarget, activity, time.GetUtcNow());
-                    }
-
-                    if (!AwaitsMergeNotice(pull, cache.Proposal, target))
-                    {
-                        await ReviewOrReportFailureAsync(pull, cache, target, cancellationToken);
-                    }
-                }
-            );
-        }
-    }
-
-    /// <summary>The merge can be fetched before the provider closes the pull request. Another review would find no changes.</summary>
-    private bool AwaitsMergeNotice(PullRequest pull, Proposal? proposal, string target) =>
-        proposal is { Changes.IsEmpty: false }
-        && proposal.Head == pull.Head
-        && proposal.Target != target
-        && mirror.Contains(target, pull.Head);
 
     private async Task<IReadOnlyList<PullRequest>> ListOpenAsync(CancellationToken cancellationToken)
     {
@@ -173,85 +129,6 @@ internal sealed partial class PullRequestPass(
         _isListTruncated = listing.IsTruncated;
         return listing.ListByTarget(settings.Branch);
     }
-
-    private async Task ReviewOrReportFailureAsync(
-        PullRequest pull,
-        PullRequestCache cache,
-        string target,
-        CancellationToken cancellationToken
-    )
-    {
-        try
-        {
-            await ReviewAsync(pull, cache, target, cancellationToken);
-        }
-        catch (Exception error) when (error is not (ForgeException or OperationCanceledException))
-        {
-            await Publisher.PublishFailureAsync(pull, cache, cancellationToken);
-            throw;
-        }
-    }
-
-    private async Task ReviewAsync(PullRequest pull, PullRequestCache cache, string target, CancellationToken cancellationToken)
-    {
-        var proposal = await RefreshProposalAsync(pull, cache, target, cancellationToken);
-        if (proposal is null)
-        {
-            Publisher.LogHeadChanged(settings.Repository, pull.Number);
-            return;
-        }
-
-        cache.RecordLockState(pull.IsLocked);
-        proposal = await IncludeHeldChangesAsync(proposal, cancellationToken);
-        cache.FullProposal = proposal;
-        var untrustedReason = settings.FindUntrustedReason(pull);
-        var review = await reviewer.ReviewAsync(proposal, untrustedReason, cancellationToken);
-        review = review with { AsOf = untrustedReason is null ? time.GetUtcNow() : null };
-        if (Previewer is not null && review.WithoutLiveState is null)
-        {
-            review = review with { Alerts = await Previewer.PreviewAsync(proposal, cache, time.GetUtcNow(), cancellationToken) };
-        }
-
-        await Publisher.PublishAsync(pull, cache, proposal, review, cancellationToken);
-    }
-
-    /// <returns>Null if the head commit has changed in the meantime.</returns>
-    private async Task<Proposal?> RefreshProposalAsync(
-        PullRequest pull,
-        PullRequestCache cache,
-        string target,
-        CancellationToken cancellationToken
-    )
-    {
-        var hasSameCommits = cache.Proposal is { } cached && cached.Target == target && cached.Head == pull.Head;
-        var needsFetch = !hasSameCommits || cache.ReadAgainAt <= time.GetUtcNow();
-        if (!needsFetch)
-        {
-            return cache.Proposal;
-        }
-
-        proposals.SetCachedBytes(_tracker.Bytes - (cache.Proposal?.Bytes ?? 0));
-        var proposal = await _heads.FetchProposalAsync(pull, cache, target, cancellationToken);
-        if (proposal is null)
-        {
-            return null;
-        }
-
-        cache.Proposal = proposals.CheckBudget(proposal, isTrusted: settings.FindUntrustedReason(pull) is null);
-        cache.FullProposal = null;
-        cache.Preview = null;
-        cache.ReadAgainAt = cache.Proposal.IsOverBudget ? time.GetUtcNow() + OverBudgetPause : null;
-        return cache.Proposal;
-    }
-
-    /// <summary>
-    /// Extends the pull request's changes with any changes on the target branch that are still blocked by the bulk change limit. After the
-    /// merge, both sets of changes are either applied together or blocked together.
-    /// </summary>
-    private async Task<Proposal> IncludeHeldChangesAsync(Proposal proposal, CancellationToken cancellationToken) =>
-        proposal.Blocker is null && await clusters.FindHeldRevisionAsync(cancellationToken) is { } revision && mirror.HasCommit(revision)
-            ? proposals.IncludeChangesSince(revision, proposal)
-            : proposal;
 
     private void ReportErrorChange(string? error)
     {

@@ -1,0 +1,103 @@
+using GitOpsOperator.Sync.Forges;
+using GitOpsOperator.Sync.Git.Mirror;
+
+namespace GitOpsOperator.Operator.PullRequests;
+
+/// <summary>Fetches the changes of one open pull request, reviews them and publishes the result.</summary>
+/// <param name="previewer">Adds an alert preview to the reviews of trusted pull requests. Null if reviews have no preview.</param>
+internal sealed class PullRequestReviewer(
+    PullRequestSettings settings,
+    IForge forge,
+    GitMirror mirror,
+    Proposals proposals,
+    ILiveClusters clusters,
+    Reviewer reviewer,
+    ProposalPreviewer? previewer,
+    ReviewPublisher publisher,
+    PullRequestTracker tracker,
+    TimeProvider time
+)
+{
+    private static readonly TimeSpan OverBudgetPause = TimeSpan.FromMinutes(10);
+
+    private readonly ProposedHeads _heads = new(forge, mirror, proposals);
+
+    public async Task ReviewOrReportFailureAsync(
+        PullRequest pull,
+        PullRequestCache cache,
+        string target,
+        CancellationToken cancellationToken
+    )
+    {
+        try
+        {
+            await ReviewAsync(pull, cache, target, cancellationToken);
+        }
+        catch (Exception error) when (error is not (ForgeException or OperationCanceledException))
+        {
+            await publisher.PublishFailureAsync(pull, cache, cancellationToken);
+            throw;
+        }
+    }
+
+    private async Task ReviewAsync(PullRequest pull, PullRequestCache cache, string target, CancellationToken cancellationToken)
+    {
+        var proposal = await RefreshProposalAsync(pull, cache, target, cancellationToken);
+        if (proposal is null)
+        {
+            publisher.LogHeadChanged(settings.Repository, pull.Number);
+            return;
+        }
+
+        cache.RecordLockState(pull.IsLocked);
+        proposal = await IncludeHeldChangesAsync(proposal, cancellationToken);
+        cache.FullProposal = proposal;
+        var untrustedReason = settings.FindUntrustedReason(pull);
+        var review = await reviewer.ReviewAsync(proposal, untrustedReason, cancellationToken);
+        review = review with { AsOf = untrustedReason is null ? time.GetUtcNow() : null };
+        if (previewer is not null && review.WithoutLiveState is null)
+        {
+            review = review with { Alerts = await previewer.PreviewAsync(proposal, cache, time.GetUtcNow(), cancellationToken) };
+        }
+
+        await publisher.PublishAsync(pull, cache, proposal, review, cancellationToken);
+    }
+
+    /// <returns>Null if the head commit has changed in the meantime.</returns>
+    private async Task<Proposal?> RefreshProposalAsync(
+        PullRequest pull,
+        PullRequestCache cache,
+        string target,
+        CancellationToken cancellationToken
+    )
+    {
+        var hasSameCommits = cache.Proposal is { } cached && cached.Target == target && cached.Head == pull.Head;
+        var needsFetch = !hasSameCommits || cache.ReadAgainAt <= time.GetUtcNow();
+        if (!needsFetch)
+        {
+            return cache.Proposal;
+        }
+
+        proposals.SetCachedBytes(tracker.Bytes - (cache.Proposal?.Bytes ?? 0));
+        var proposal = await _heads.FetchProposalAsync(pull, cache, target, cancellationToken);
+        if (proposal is null)
+        {
+            return null;
+        }
+
+        cache.Proposal = proposals.CheckBudget(proposal, isTrusted: settings.FindUntrustedReason(pull) is null);
+        cache.FullProposal = null;
+        cache.Preview = null;
+        cache.ReadAgainAt = cache.Proposal.IsOverBudget ? time.GetUtcNow() + OverBudgetPause : null;
+        return cache.Proposal;
+    }
+
+    /// <summary>
+    /// Extends the pull request's changes with any changes on the target branch that are still blocked by the bulk change limit. After the
+    /// merge, both sets of changes are either applied together or blocked together.
+    /// </summary>
+    private async Task<Proposal> IncludeHeldChangesAsync(Proposal proposal, CancellationToken cancellationToken) =>
+        proposal.Blocker is null && await clusters.FindHeldRevisionAsync(cancellationToken) is { } revision && mirror.HasCommit(revision)
+            ? proposals.IncludeChangesSince(revision, proposal)
+            : proposal;
+}

@@ -1,0 +1,64 @@
+using GitOpsOperator.Sync.Forges;
+using GitOpsOperator.Sync.Git.Mirror;
+
+namespace GitOpsOperator.Operator.PullRequests;
+
+/// <summary>Decides the order in which a poll reviews the open pull requests, and which status targets it reads again.</summary>
+/// <param name="repository">The repository's name in the configuration.</param>
+internal sealed class ReviewScheduler(
+    string repository,
+    IForge forge,
+    GitMirror mirror,
+    PullRequestReviewer reviewer,
+    PullRequestTracker tracker,
+    TimeProvider time,
+    ILogger logger
+)
+{
+    /// <summary>Pipelines in forks show no activity in the target project, so each poll also checks a few idle pull requests.</summary>
+    private const int IdleChecksPerPoll = 2;
+
+    private readonly OptionalRequest _activitySearch = new(repository, "the pipelines", time, logger);
+
+    public async Task ReviewAllAsync(IReadOnlyList<PullRequest> pulls, string target, CancellationToken cancellationToken)
+    {
+        Dictionary<int, string> activities = [];
+        await _activitySearch.RunAsync(async () => activities = await forge.ReadStatusActivityAsync(pulls, cancellationToken));
+        var idleChecks = pulls
+            .Where(pull => !tracker.IsPaused(pull))
+            .OrderBy(pull => tracker.Find(pull.Number)?.StatusTargetCheckedAt)
+            .Take(IdleChecksPerPoll)
+            .ToHashSet();
+
+        // New commits come first, because a rate limit ends the poll.
+        var newCommitsFirst = pulls.OrderBy(pull => tracker.Find(pull.Number)?.Status?.Commit == pull.Head);
+        foreach (var pull in newCommitsFirst)
+        {
+            await tracker.RunWithBackoffAsync(
+                pull.Number,
+                pull.Head,
+                async cache =>
+                {
+                    var activity = activities.GetValueOrDefault(pull.Number) ?? cache.StatusActivity;
+                    if (activity != cache.StatusActivity || idleChecks.Contains(pull))
+                    {
+                        var statusTarget = await forge.FindStatusTargetAsync(pull.Number, cancellationToken);
+                        cache.RecordStatusTarget(statusTarget, activity, time.GetUtcNow());
+                    }
+
+                    if (!AwaitsMergeNotice(pull, cache.Proposal, target))
+                    {
+                        await reviewer.ReviewOrReportFailureAsync(pull, cache, target, cancellationToken);
+                    }
+                }
+            );
+        }
+    }
+
+    /// <summary>The merge can be fetched before the provider closes the pull request. Another review would find no changes.</summary>
+    private bool AwaitsMergeNotice(PullRequest pull, Proposal? proposal, string target) =>
+        proposal is { Changes.IsEmpty: false }
+        && proposal.Head == pull.Head
+        && proposal.Target != target
+        && mirror.Contains(target, pull.Head);
+}
