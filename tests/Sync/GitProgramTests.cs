@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using GitOpsOperator.Specs.Processes;
 using GitOpsOperator.Sync.Git;
 using GitOpsOperator.Sync.Git.Mirror;
 using GitOpsOperator.Sync.Git.Network;

@@ -1,10 +1,9 @@
 using System.Collections.Concurrent;
-using System.ComponentModel;
-using System.Diagnostics;
 using System.Text;
 using System.Text.RegularExpressions;
 using GitOpsOperator.Reconcile.Checking;
 using GitOpsOperator.Reconcile.Writing;
+using GitOpsOperator.Specs.Processes;
 
 namespace GitOpsOperator.Monitoring.Checking;
 
@@ -29,6 +28,9 @@ public static partial class ConfigurationTool
 
     private const int MaxOutputLength = 1000;
 
+    /// <summary>The number of characters to read from each output of a tool. Many log lines can precede the error.</summary>
+    private const int MaxCapturedLength = 1 << 20;
+
     /// <summary>
     /// The maximum number of concurrent runs across all clusters. All runs share the disk space and memory of the operator's container.
     /// </summary>
@@ -47,7 +49,11 @@ public static partial class ConfigurationTool
     /// </summary>
     private static readonly TimeSpan Deadline = TimeSpan.FromMinutes(2);
 
-    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(100);
+    /// <summary>Runs that were terminated for lack of memory restart one at a time.</summary>
+    private static readonly SemaphoreSlim Restarts = new(1);
+
+    /// <summary>The operator's memory limit, which all runs in this process count toward. Null in a CLI command.</summary>
+    public static ChildMemory? SharedMemory { get; set; }
 
     /// <summary>Lists the installed versions of a program, oldest first. Each version is stored as <c>VERSION/program</c>.</summary>
     /// <param name="folder">The folder to search. If it does not exist, the result is empty.</param>
@@ -155,16 +161,9 @@ public static partial class ConfigurationTool
                 await File.WriteAllTextAsync(file, text, cancellationToken);
             }
 
-            using var process =
-                Process.Start(
-                    new ProcessStartInfo(program, [.. command, .. files])
-                    {
-                        RedirectStandardOutput = true,
-                        RedirectStandardError = true,
-                        Environment = { ["GOGC"] = "400", ["GOMEMLIMIT"] = $"{limits.Memory * 3 / 4}" },
-                    }
-                ) ?? throw new InvalidOperationException($"{toolName} did not start");
-            return await WaitForResultAsync(process, toolName, files, limits, cancellationToken);
+            var toolCommand = CreateCommand(program, [.. command, .. files], limits);
+            var exit = await RunWithinSharedMemoryAsync(toolCommand, limits.Memory, cancellationToken);
+            return ClassifyExit(exit, toolName, files, limits);
         }
         finally
         {
@@ -172,69 +171,70 @@ public static partial class ConfigurationTool
         }
     }
 
-    private static async Task<RunResult> WaitForResultAsync(
-        Process process,
-        string toolName,
-        string[] files,
-        ParsingLimits limits,
+    private static ChildCommand CreateCommand(string program, string[] arguments, ParsingLimits limits) =>
+        new(program, arguments)
+        {
+            // The shims of version managers such as asdf need PATH and HOME. Programs on Windows need SystemRoot.
+            InheritedVariables = ["HOME", "SystemRoot"],
+            Variables = { ["GOGC"] = "400", ["GOMEMLIMIT"] = $"{limits.Memory * 3 / 4}" },
+            Timeout = Deadline,
+            MaxCpuTime = limits.CpuTime,
+            MaxResidentBytes = limits.Memory,
+            MaxOutputLength = MaxCapturedLength,
+            MaxErrorLength = MaxCapturedLength,
+        };
+
+    /// <summary>
+    /// Starts the tool at once, because most runs need a small part of their limit. If the operator runs short of memory, the tool is
+    /// terminated before any fetch or build, waits for memory, and runs again. Only its own limits can terminate that second run, so a lack
+    /// of shared memory never decides the result.
+    /// </summary>
+    private static async Task<ChildExit> RunWithinSharedMemoryAsync(
+        ChildCommand command,
+        long neededBytes,
         CancellationToken cancellationToken
     )
     {
-        using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        deadline.CancelAfter(Deadline);
-        try
+        if (SharedMemory is not { } memory)
         {
-            var output = process.StandardOutput.ReadToEndAsync(deadline.Token);
-            var errors = process.StandardError.ReadToEndAsync(deadline.Token);
-            var exitTask = process.WaitForExitAsync(deadline.Token);
-            while (await Task.WhenAny(exitTask, Task.Delay(PollInterval, deadline.Token)) != exitTask)
-            {
-                deadline.Token.ThrowIfCancellationRequested();
-                if (FindExceededLimit(process, limits) is { } limitError)
-                {
-                    process.Kill();
-                    return new(IsDone: true, limitError);
-                }
-            }
-
-            await exitTask;
-            if (process.ExitCode >= MinSignalExitCode)
-            {
-                return new(IsDone: false, $"{toolName} was terminated by a signal, possibly because its container ran out of memory");
-            }
-
-            return process.ExitCode == 0
-                ? new(IsDone: true, null, await output)
-                : new(IsDone: true, FormatErrorLine(await errors + await output, files));
+            return await ChildProcess.RunAsync(command, cancellationToken);
         }
-        catch (OperationCanceledException)
+
+        var claim = new MemoryClaim(memory, Path.GetFileName(command.Program), Repository: null);
+        var firstRun = command with { SharedMemory = claim with { IsRestartable = true } };
+        var firstExit = await ChildProcess.RunAsync(firstRun, cancellationToken);
+        if (firstExit.TerminationReason is null)
         {
-            process.Kill();
-            cancellationToken.ThrowIfCancellationRequested();
-            return new(IsDone: false, $"{toolName} timed out after {Deadline.TotalMinutes} minutes because the machine is overloaded");
+            return firstExit;
         }
+
+        await memory.WaitForFreeMemoryAsync(neededBytes, cancellationToken);
+        var secondRun = command with { SharedMemory = claim };
+        return await RunThrottledAsync(Restarts, () => ChildProcess.RunAsync(secondRun, cancellationToken), cancellationToken);
     }
 
-    private static string? FindExceededLimit(Process process, ParsingLimits limits)
-    {
-        try
+    private static RunResult ClassifyExit(ChildExit exit, string toolName, string[] files, ParsingLimits limits) =>
+        exit switch
         {
-            process.Refresh();
-            if (process.TotalProcessorTime > limits.CpuTime)
-            {
-                return $"validation needs more than {limits.CpuTime.TotalSeconds} s of CPU time. Simplify the configuration";
-            }
-
-            return process.WorkingSet64 > limits.Memory
-                ? $"validation needs more than {limits.Memory >> 20} MiB of memory. Simplify the configuration"
-                : null;
-        }
-        catch (Exception exception) when (exception is InvalidOperationException or Win32Exception)
-        {
-            // The process has already exited.
-            return null;
-        }
-    }
+            { ExceededLimit: ChildLimit.CpuTime } => new(
+                IsDone: true,
+                $"validation needs more than {limits.CpuTime.TotalSeconds} s of CPU time. Simplify the configuration"
+            ),
+            { ExceededLimit: ChildLimit.ResidentMemory } => new(
+                IsDone: true,
+                $"validation needs more than {limits.Memory >> 20} MiB of memory. Simplify the configuration"
+            ),
+            { ExceededLimit: ChildLimit.Timeout } => new(
+                IsDone: false,
+                $"{toolName} timed out after {Deadline.TotalMinutes} minutes because the machine is overloaded"
+            ),
+            { ExitCode: >= MinSignalExitCode } => new(
+                IsDone: false,
+                $"{toolName} was terminated by a signal, possibly because its container ran out of memory"
+            ),
+            { ExitCode: 0 } => new(IsDone: true, Error: null, exit.Output),
+            _ => new(IsDone: true, FormatErrorLine(exit.Errors + exit.Output, files)),
+        };
 
     private static string FormatErrorLine(string output, string[] files)
     {

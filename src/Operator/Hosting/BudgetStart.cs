@@ -1,4 +1,5 @@
 using GitOpsOperator.Drift.Cache;
+using GitOpsOperator.Monitoring.Checking;
 using GitOpsOperator.Operator.Configuration;
 using GitOpsOperator.Operator.Repositories;
 using k8s;
@@ -20,6 +21,7 @@ internal sealed partial class BudgetStart(
 {
     public async Task RunAsync(CancellationToken cancellationToken)
     {
+        ConfigurationTool.SharedMemory = budgets.ChildMemory;
         if (await FindDiskBytesAsync(cancellationToken) is { } bytes)
         {
             budgets.LimitDisk(bytes);

@@ -1,3 +1,4 @@
+using GitOpsOperator.Specs.Processes;
 using GitOpsOperator.Sync.Budgets;
 
 namespace GitOpsOperator.Operator.Repositories;
@@ -18,7 +19,6 @@ internal sealed class RepositoryBudgets
     private const long MinGitBytes = 16 * Mebibyte;
 
     private readonly SharedBudget _disk;
-    private readonly ChildMemory _childMemory;
 
     /// <param name="memoryBytes">
     /// The combined memory limit of the operator and its child processes, or 0 to use the container's limit.
@@ -34,13 +34,16 @@ internal sealed class RepositoryBudgets
         Memory = new("memory", MemoryOption, heapBytes, guaranteedFraction: 0.25, repositories);
 
         // Keep one eighth of the memory free, because a child process can grow between two measurements of its size.
-        _childMemory = new(totalBytes / 8 * 7, Math.Max(Memory.Share, MinGitBytes), MemoryOption);
+        ChildMemory = new(totalBytes / 8 * 7, Math.Max(Memory.Share, MinGitBytes), MemoryOption);
     }
 
     /// <summary>The memory budget for manifests, clusters, statuses and pull requests.</summary>
     public SharedBudget Memory { get; }
 
-    public RepositoryShare GetShare(string repository) => new(repository, _disk[repository], _childMemory);
+    /// <summary>The combined memory limit of the operator and its child processes.</summary>
+    public ChildMemory ChildMemory { get; }
+
+    public RepositoryShare GetShare(string repository) => new(repository, _disk[repository], ChildMemory);
 
     /// <summary>
     /// Sets the disk budget from the size of the state directory. One sixteenth of the space is kept free for data that the budget does not

@@ -16,7 +16,7 @@ public sealed class TimeLimitTests
         ["ForgeApi"] = "ForgeHttp",
         ["GitHttpClients"] = "GitNetwork",
         ["GitProgram"] = "GitNetwork",
-        ["OfflineProcess"] = "KustomizeProgram",
+        ["OfflineProcess"] = "ChildProcess",
         ["RemoteServerOptions"] = "RemoteServer",
     };
 
@@ -27,9 +27,16 @@ public sealed class TimeLimitTests
     [Fact]
     public void Every_client_and_child_process_has_a_time_limit() =>
         Assert.All(
-            Find(@"new (HttpClient|SocketsHttpHandler|Kubernetes|Socket|TcpClient|Amazon\w+Config)\b|Timeout = Timeout\.|Process\.Start\("),
+            Find(
+                @"new (HttpClient|SocketsHttpHandler|Kubernetes|Socket|TcpClient|Amazon\w+Config)\b|Timeout = Timeout\."
+                    + @"|Process\.(Start|RunAsync)\("
+            ),
             file => Assert.Contains(LimitedBy.GetValueOrDefault(file, file), Find(Limit))
         );
+
+    [Fact]
+    public void Only_the_shared_runner_starts_child_processes() =>
+        Assert.Equal(["ChildProcess", "OfflineProcess"], Find(@"\bProcessStartInfo\b|\bProcess\.Start\(").Order());
 
     [Fact]
     public void Every_step_with_a_slow_etcd_call_has_a_longer_limit() =>

@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Net;
 using System.Net.Sockets;
 using System.Text;
+using GitOpsOperator.Specs.Processes;
 using GitOpsOperator.Sync.Git;
 using GitOpsOperator.Sync.Rendering.Kustomize;
 using static GitOpsOperator.Operator.Tests.Rendering.Manifests;

@@ -1,3 +1,4 @@
+using GitOpsOperator.Specs.Processes;
 using GitOpsOperator.Sync.Budgets;
 using GitOpsOperator.Sync.Git;
 using GitOpsOperator.Sync.Git.Mirror;

@@ -1,5 +1,4 @@
 using System.Buffers.Binary;
-using GitOpsOperator.Sync.Budgets;
 using LibGit2Sharp;
 
 namespace GitOpsOperator.Sync.Git.Mirror;

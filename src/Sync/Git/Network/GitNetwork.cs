@@ -1,3 +1,4 @@
+using GitOpsOperator.Specs.Processes;
 using GitOpsOperator.Sync.Backoffs;
 using LibGit2Sharp;
 
@@ -283,7 +284,7 @@ public sealed class GitNetwork(TimeProvider time, string git = "git") : IDisposa
             : ToFailureReply(call, result);
     }
 
-    private Task<GitResult> RunAsync(
+    private Task<ChildExit> RunAsync(
         Call call,
         string[] command,
         string[] refspecs,
@@ -316,7 +317,7 @@ public sealed class GitNetwork(TimeProvider time, string git = "git") : IDisposa
 
     private static bool IsHttp(RepositoryOptions options) => !RepositoryUrl.IsSsh(options.Url) && !RepositoryUrl.IsLocal(options.Url);
 
-    private static GitNetworkReply ToFailureReply(Call call, GitResult result) =>
+    private static GitNetworkReply ToFailureReply(Call call, ChildExit result) =>
         result.TerminationReason is { } reason
             ? new() { Error = SyncErrorKind.TooLarge, Message = reason }
             : GitNetworkErrors.ToReply(result.Errors, RepositoryUrl.IsSsh(call.Options.Url), call.Options.Limits);

@@ -1,5 +1,5 @@
 using System.ComponentModel;
-using System.Diagnostics;
+using GitOpsOperator.Specs.Processes;
 
 namespace GitOpsOperator.Sync.Git.Signatures;
 
@@ -15,58 +15,23 @@ internal static class SshKeygen
     /// <exception cref="IOException">The program failed to start or timed out.</exception>
     public static async Task<SshKeygenResult> RunAsync(string[] arguments, string input, CancellationToken cancellationToken)
     {
-        using var process = Start(["-Y", .. arguments]);
-        using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        deadline.CancelAfter(Deadline);
-        try
-        {
-            // Dispose the readers explicitly, because disposing a Process leaves their pipes open.
-            using var output = process.StandardOutput;
-            using var errors = process.StandardError;
-            var outputTask = output.ReadToEndAsync(deadline.Token);
-            var errorTask = errors.ReadToEndAsync(deadline.Token);
-            await WriteInputAsync(process.StandardInput, input, deadline.Token);
-            await process.WaitForExitAsync(deadline.Token);
-            return new(process.ExitCode == 0, await outputTask, await errorTask);
-        }
-        catch (OperationCanceledException)
-        {
-            process.Kill();
-            cancellationToken.ThrowIfCancellationRequested();
-            throw new IOException($"cannot create or verify a signature: ssh-keygen timed out after {Deadline.TotalSeconds} s");
-        }
-    }
-
-    private static async Task WriteInputAsync(StreamWriter input, string text, CancellationToken cancellationToken)
-    {
-        try
-        {
-            await using (input)
-            {
-                await input.WriteAsync(text.AsMemory(), cancellationToken);
-            }
-        }
-        catch (IOException)
-        {
-            // The process exited before it read all of its input. The exit code reports the result.
-        }
-    }
-
-    private static Process Start(string[] arguments)
-    {
         var program =
             ProgramFile.Find("ssh-keygen")
             ?? throw new IOException("cannot create or verify signatures: ssh-keygen was not found in PATH. Install the OpenSSH client");
-        var startInfo = new ProcessStartInfo(program, arguments)
+        var command = new ChildCommand(program, ["-Y", .. arguments])
         {
-            RedirectStandardInput = true,
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
+            Input = input,
+            Timeout = Deadline,
+
+            // ssh-keygen reads the validity period of an allowed signer in the local time zone.
+            InheritedVariables = ["TZ"],
         };
-        startInfo.Environment.Remove("SSH_AUTH_SOCK");
         try
         {
-            return Process.Start(startInfo) ?? throw new IOException("cannot start ssh-keygen to create or verify a signature");
+            var exit = await ChildProcess.RunAsync(command, cancellationToken);
+            return exit.ExceededLimit is null
+                ? new(exit.ExitCode == 0, exit.Output, exit.Errors)
+                : throw new IOException($"cannot create or verify a signature: ssh-keygen timed out after {Deadline.TotalSeconds} s");
         }
         catch (Win32Exception exception)
         {

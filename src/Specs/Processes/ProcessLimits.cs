@@ -1,9 +1,9 @@
 using System.Runtime.InteropServices;
 
-namespace GitOpsOperator.Sync.Git.Network;
+namespace GitOpsOperator.Specs.Processes;
 
 /// <summary>Sets kernel resource limits on a process. Any child process that it starts afterward inherits the limits.</summary>
-internal static class ProcessLimits
+public static class ProcessLimits
 {
     private const int FileSize = 1;
     private const int CoreSize = 4;

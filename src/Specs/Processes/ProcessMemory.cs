@@ -1,4 +1,4 @@
-namespace GitOpsOperator.Sync.Budgets;
+namespace GitOpsOperator.Specs.Processes;
 
 /// <summary>Excludes mapped files, because the kernel can evict their pages.</summary>
 internal static class ProcessMemory

@@ -1,4 +1,4 @@
-namespace GitOpsOperator.Sync.Budgets;
+namespace GitOpsOperator.Specs;
 
 public static class ByteCount
 {

@@ -3,7 +3,7 @@ using System.Diagnostics;
 using System.Runtime.ExceptionServices;
 using System.Runtime.InteropServices;
 
-namespace GitOpsOperator.Sync.Rendering.Kustomize;
+namespace GitOpsOperator.Specs.Processes;
 
 /// <summary>
 /// Starts a process that cannot open sockets. A restricted pod cannot create a network namespace, so this class uses a seccomp filter. Any
@@ -13,7 +13,7 @@ namespace GitOpsOperator.Sync.Rendering.Kustomize;
 /// The filter is a second line of defense, because the operator has already removed all URLs from the build's input. If seccomp is
 /// unavailable, as on macOS, the process starts without a filter.
 /// </remarks>
-internal static class OfflineProcess
+public static class OfflineProcess
 {
     private const int SetNoNewPrivileges = 38;
     private const int SetSeccomp = 22;
