@@ -61,9 +61,9 @@ internal sealed class LiveResults(LiveClusterSession session, CommandResult resu
         {
             var domain = session.Domains[manifest.Key.Domain];
             var report = reportsByCluster.GetValueOrDefault(manifest.Key);
-            IEnumerable<PlanView> plans = loss is { } simulatedLoss
+            IEnumerable<PlanForecast> plans = loss is { } simulatedLoss
                 ? await domain.PlanAfterLossAsync(simulatedLoss, manifest, source, cancellationToken)
-                : [WithBlocker(await domain.PlanAsync(manifest, source, cancellationToken), source, report)];
+                : [WithBlocker((await domain.PlanAsync(manifest, source, cancellationToken)).Plan, source, report)];
             foreach (var plan in plans)
             {
                 result.Add(source.IsDraft ? WithLocalPath(plan, manifest, source) : plan);
@@ -96,14 +96,13 @@ internal sealed class LiveResults(LiveClusterSession session, CommandResult resu
         // Drift is measured against the last manifest that the operator accepted. Only the plan shows whether that manifest is the newest
         // one in Git.
         var domain = session.Domains[manifest.Key.Domain];
-        var plan = (await domain.PlanAsync(manifest, source, cancellationToken)).Forecast;
+        var (plan, drifts) = await domain.PlanAsync(manifest, source, cancellationToken);
         if (plan is { Verdict: PlanVerdict.Unknown, Stop: { } failure })
         {
             result.Problems.Add(new(Verdict.Unknown, $"{manifest.Key}: cannot compute the plan: {failure.Reason}"));
             return;
         }
 
-        var drifts = await domain.FindDriftsAsync(manifest, source, cancellationToken);
         var isApplied = IsApplied(plan, domain.IsChange(manifest), drifts);
         result.Add(manifest.Key, CommandRoutes.RenderDrift(manifest.Key, drifts, isApplied));
         result.Problems.AddRange(plan.Skipped.Select(Problem.FromSkipped));
@@ -116,19 +115,20 @@ internal sealed class LiveResults(LiveClusterSession session, CommandResult resu
 
     /// <summary>
     /// Labels the plan with the path of the local manifest file. The local path is used even if an identical manifest is already committed
-    /// and applied. The plan already contains the source's note.
+    /// and applied.
     /// </summary>
-    private static PlanView WithLocalPath(PlanView plan, ClusterManifest manifest, ManifestRevision source)
-    {
-        var forecast = plan.Forecast with { Source = $"{manifest.Entry.Path}:{manifest.Entry.Line}", Commit = source.Commit };
-        return PlanView.Create(forecast, source with { Note = null });
-    }
+    private static PlanForecast WithLocalPath(PlanForecast plan, ClusterManifest manifest, ManifestRevision source) =>
+        plan with
+        {
+            Source = $"{manifest.Entry.Path}:{manifest.Entry.Line}",
+            Commit = source.Commit,
+        };
 
     /// <summary>
     /// Stops the plan if the running operator reports the same commit as blocked or refused. The operator observes clusters continuously,
     /// so it detects blockers that this command would miss. Temporary blockers, such as a maintenance window, do not change the plan.
     /// </summary>
-    private static PlanView WithBlocker(PlanView plan, ManifestRevision source, ClusterReport? report)
+    private static PlanForecast WithBlocker(PlanForecast plan, ManifestRevision source, ClusterReport? report)
     {
         if (
             report is not { Phase: ClusterPhase.Blocked or ClusterPhase.Refused, Blocker: { } blocker }

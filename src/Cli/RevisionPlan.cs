@@ -1,4 +1,3 @@
-using GitOpsOperator.Drift.Comparison;
 using GitOpsOperator.Operator.Clusters;
 using GitOpsOperator.Operator.Configuration;
 using GitOpsOperator.Operator.Hosting;
@@ -8,7 +7,6 @@ using GitOpsOperator.Operator.Rollouts;
 using GitOpsOperator.Operator.State;
 using GitOpsOperator.Reconcile.Commands;
 using GitOpsOperator.Reconcile.Modules;
-using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Reconcile.Reporting;
 using GitOpsOperator.Sync.Files;
 using GitOpsOperator.Sync.Git.Mirror;
@@ -120,18 +118,12 @@ internal sealed class RevisionPlan(OperatorConfiguration configuration, string? 
     /// <summary>A stub for reviews that must not read any live cluster.</summary>
     private sealed class NoClusters : ILiveClusters
     {
-        public Task<ImmutableArray<DriftFact>> FindDriftAsync(
-            ClusterManifest manifest,
-            ManifestRevision source,
-            CancellationToken cancellationToken
-        ) => throw new InvalidOperationException("Cannot read the live state with --documents-only");
-
         public string? AppliedRevision => null;
 
         public IReadOnlyDictionary<ClusterKey, string> FindOwnedByOthers(IEnumerable<ClusterKey> clusters) =>
             throw new InvalidOperationException("Cannot read the live state with --documents-only");
 
-        public Task<PlanForecast> PlanAsync(ClusterManifest manifest, ManifestRevision source, CancellationToken cancellationToken) =>
+        public Task<PlanAndDrift> PlanAsync(ClusterManifest manifest, ManifestRevision source, CancellationToken cancellationToken) =>
             throw new InvalidOperationException("Cannot read the live state with --documents-only");
 
         public Task<string?> FindHeldRevisionAsync(CancellationToken cancellationToken) => Task.FromResult<string?>(null);

@@ -6,6 +6,7 @@ using GitOpsOperator.Domains.Etcd.Planning;
 using GitOpsOperator.Domains.Etcd.Spec;
 using GitOpsOperator.Domains.Etcd.Tests.Planning;
 using GitOpsOperator.Drift.Comparison;
+using GitOpsOperator.Drift.Ledger;
 using GitOpsOperator.Drift.Owners;
 using GitOpsOperator.Operator.PullRequests;
 using GitOpsOperator.Reconcile.Modules;
@@ -46,7 +47,7 @@ internal sealed class SceneClusters : ILiveClusters
     /// <summary>The source of the most recently planned manifest.</summary>
     public ManifestRevision? Source { get; private set; }
 
-    public Task<PlanForecast> PlanAsync(ClusterManifest manifest, ManifestRevision source, CancellationToken cancellationToken)
+    public Task<PlanAndDrift> PlanAsync(ClusterManifest manifest, ManifestRevision source, CancellationToken cancellationToken)
     {
         Plans++;
         Source = source;
@@ -55,14 +56,9 @@ internal sealed class SceneClusters : ILiveClusters
         var desired = EtcdDomain.CreateDesired(new OwnerId("default"), (EtcdClusterManifest)manifest, source);
         var plan = _faults.Check(desired, live, EtcdForecast.ComputePlan(desired, live, Scene.Hashes), Scene.Hashes);
         VerdictAgreement.Check(plan);
-        return Task.FromResult(plan with { Skipped = Skipped(manifest) });
+        var drifts = Drift.Select(fact => new DriftEntry(fact, DateTimeOffset.UnixEpoch, ResolvedAt: null, fact.Action, When: null));
+        return Task.FromResult(new PlanAndDrift(plan with { Skipped = Skipped(manifest) }, [.. drifts]));
     }
-
-    public Task<ImmutableArray<DriftFact>> FindDriftAsync(
-        ClusterManifest manifest,
-        ManifestRevision source,
-        CancellationToken cancellationToken
-    ) => Task.FromResult(Drift);
 
     /// <summary>The clusters that belong to another repository, each with the message that explains the conflict.</summary>
     public Dictionary<ClusterKey, string> Others { get; } = [];

@@ -1,7 +1,6 @@
 using GitOpsOperator.Cli;
 using GitOpsOperator.Operator.PullRequests;
 using GitOpsOperator.Reconcile.Commands;
-using GitOpsOperator.Reconcile.Modules;
 using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Reconcile.Reviews;
 using GitOpsOperator.Reconcile.Steps;
@@ -65,7 +64,7 @@ public sealed class VerdictAgreementTests
         {
             var reviewed = new ClusterReview(plan.Cluster, ManifestChangeKind.Changed, [], plan).Verdict.ToCommandVerdict();
             var direct = new CommandResult();
-            direct.Add(PlanView.Create(plan, new("", plan.Commit)));
+            direct.Add(plan);
 
             Assert.Equal((plan.Verdict, plan.Stop, ExitCodes.From(reviewed)), (plan.Verdict, plan.Stop, ExitCodes.From(direct.Verdict)));
             Assert.True(plan.Verdict != PlanVerdict.Suspended || direct.Verdict == Verdict.Done);

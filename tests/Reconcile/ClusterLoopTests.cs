@@ -79,7 +79,7 @@ public sealed class ClusterLoopTests
         await loop.ReconcileNowAsync().WaitAsync(Token);
 
         Assert.Equal(-3, await decidedOn.Task);
-        Assert.Equal(PlanVerdict.NothingToDo, (await loop.PlanAsync("3")).Forecast.Verdict);
+        Assert.Equal(PlanVerdict.NothingToDo, (await loop.PlanAsync("3")).Plan.Verdict);
     }
 
     [Fact]
@@ -565,7 +565,7 @@ public sealed class ClusterLoopTests
         await Eventually.TrueAsync(() => loop.Plan() is not null, "the cluster was looked at", Token);
 
         Assert.Equal(verdict, loop.Plan()!.Verdict);
-        Assert.Contains(text, loop.Plan()!.Text, StringComparison.Ordinal);
+        Assert.Contains(text, PlanText.Write(loop.Plan()!), StringComparison.Ordinal);
     }
 
     /// <summary>After an operator restart, the last accepted state is available only from the record in Kubernetes.</summary>
@@ -834,13 +834,13 @@ public sealed class ClusterLoopTests
 
         public Task ReconcileNowAsync() => _control.ReconcileNowAsync();
 
-        public PlanView? Plan() => _domain.Plan(World);
+        public PlanForecast? Plan() => _domain.Plan(World);
 
-        public Task<PlanView> PlanAsync(string desired) => _domain.PlanAsync(NumberDomain.Document(desired), new("", "c0ffee"), Token);
+        public Task<PlanAndDrift> PlanAsync(string desired) => _domain.PlanAsync(NumberDomain.Document(desired), new("", "c0ffee"), Token);
 
-        /// <summary>Compares a manifest with the cluster, as the <c>diff</c> command does.</summary>
+        /// <summary>Observes the cluster again and compares it with a manifest, as the <c>explain</c> command does.</summary>
         public async Task CompareAsync(string desired) =>
-            await _domain.FindDriftsAsync(NumberDomain.Document(desired), new("", "c0ffee"), Token);
+            await _domain.ExplainAsync(NumberDomain.Document(desired), new("", "c0ffee"), Token);
 
         /// <summary>Simulates a watch event for the cluster.</summary>
         public void Change() => _domain.Change();

@@ -94,13 +94,14 @@ public sealed class FailureTests : IAsyncDisposable
         await UntilAsync(report => report.Phase == ClusterPhase.Converged);
         _planThrows = true;
 
-        PlanView[] views = [await _domain.PlanAsync(NumberDomain.Document("3"), Source, Token), _domain.Plan(NumberDomain.Cluster)!];
+        var (proposedPlan, _) = await _domain.PlanAsync(NumberDomain.Document("3"), Source, Token);
+        PlanForecast[] plans = [proposedPlan, _domain.Plan(NumberDomain.Cluster)!];
 
-        foreach (var view in views)
+        foreach (var plan in plans)
         {
-            Assert.Equal((PlanVerdict.Unknown, ReconcileBlockers.PlanFailed), (view.Verdict, view.Forecast.Stop?.Kind));
-            VerdictAgreement.Check(view.Forecast);
-            Assert.DoesNotContain(Secret, view.Text + view.Markdown + view.Json, StringComparison.Ordinal);
+            Assert.Equal((PlanVerdict.Unknown, ReconcileBlockers.PlanFailed), (plan.Verdict, plan.Stop?.Kind));
+            VerdictAgreement.Check(plan);
+            Assert.DoesNotContain(Secret, PlanText.Write(plan) + PlanMarkdown.Write(plan) + PlanJson.Write(plan), StringComparison.Ordinal);
         }
 
         Assert.Contains("[plan-failed]", _domain.Explain(NumberDomain.Cluster, _ => false), StringComparison.Ordinal);
@@ -113,7 +114,7 @@ public sealed class FailureTests : IAsyncDisposable
         _control.SetDesired(NumberDomain.Document("0"), Source);
         await UntilAsync(report => report.Phase == ClusterPhase.Converged);
         _analysisThrows = true;
-        var warning = Assert.Single(_domain.Plan(NumberDomain.Cluster)!.Forecast.Warnings);
+        var warning = Assert.Single(_domain.Plan(NumberDomain.Cluster)!.Warnings);
 
         Assert.Contains(warning, _domain.Explain(NumberDomain.Cluster, _ => false), StringComparison.Ordinal);
         Assert.DoesNotContain(warning, _domain.Explain(NumberDomain.Cluster, text => text == warning), StringComparison.Ordinal);
@@ -124,7 +125,7 @@ public sealed class FailureTests : IAsyncDisposable
     {
         _analysisThrows = true;
 
-        var plan = (await _domain.PlanAsync(NumberDomain.Document("3"), Source, Token)).Forecast;
+        var plan = (await _domain.PlanAsync(NumberDomain.Document("3"), Source, Token)).Plan;
 
         Assert.Equal((PlanVerdict.Changes, null), (plan.Verdict, plan.Faults));
         Assert.Contains(nameof(InvalidOperationException), Assert.Single(plan.Warnings), StringComparison.Ordinal);

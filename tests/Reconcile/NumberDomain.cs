@@ -80,7 +80,7 @@ internal sealed class NumberDomain(DomainServices services)
     protected internal override NumberLive WithPolicyViolations(ManifestPolicy policy, NumberDesired accepted, NumberLive live) =>
         new(Mark(live.Number));
 
-    protected override async Task<NumberLive> ObserveForPlanAsync(
+    protected internal override async Task<NumberLive> ObserveForPlanAsync(
         NumberDesired desired,
         NumberLive? lastObserved,
         CancellationToken cancellationToken
@@ -136,7 +136,7 @@ internal sealed class NumberDomain(DomainServices services)
         entries;
 
     /// <summary>The plan repeats the last decision, because tests count the calls to <see cref="Next"/>.</summary>
-    protected override PlanForecast Plan(NumberDesired desired, NumberLive live)
+    protected internal override PlanForecast Plan(NumberDesired desired, NumberLive live)
     {
         BeforePlan();
         ImmutableArray<PlannedStep> steps = _decided is Decision<NumberStep>.Act(var step) ? [PlannedStep.FromStep(step, live, [])] : [];
@@ -144,7 +144,7 @@ internal sealed class NumberDomain(DomainServices services)
         return new(Cluster, "", "", [], steps, default, [], verdict, null) { Noun = "number" };
     }
 
-    protected override PlanForecast AddDetails(NumberDesired desired, NumberLive live, PlanForecast plan) => Analyze(plan);
+    protected internal override PlanForecast AddDetails(NumberDesired desired, NumberLive live, PlanForecast plan) => Analyze(plan);
 
     protected internal override object GetDecisionFacts(NumberDesired desired, NumberLive live, Decision<NumberStep> decision) => live;
 

@@ -2,7 +2,6 @@ using System.Text.Json;
 using GitOpsOperator.Operator.Outputs.Answers;
 using GitOpsOperator.Preview;
 using GitOpsOperator.Reconcile.Commands;
-using GitOpsOperator.Reconcile.Modules;
 using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Reconcile.Reviews;
 
@@ -65,8 +64,8 @@ internal sealed class CommandResult
         }
     }
 
-    public void Add(PlanView plan, Verdict? reviewVerdict = null) =>
-        Add(plan.Forecast.Cluster, CommandResponse.FromPlan(plan, IsVerbose), reviewVerdict);
+    public void Add(PlanForecast plan, Verdict? reviewVerdict = null) =>
+        Add(plan.Cluster, CommandResponse.FromPlan(plan, IsVerbose), reviewVerdict);
 
     /// <summary>Adds a cluster whose manifest was removed, unless the result already lists that cluster.</summary>
     public void AddUnmanaged(ClusterKey cluster)
@@ -103,7 +102,7 @@ internal sealed class CommandResult
                     AddUnmanaged(cluster.Cluster);
                     break;
                 case { Plan: { } plan }:
-                    Add(PlanView.Create(plan, new("", plan.Commit)), cluster.Verdict.ToCommandVerdict());
+                    Add(plan, cluster.Verdict.ToCommandVerdict());
                     break;
                 default:
                     AddChangedFields(cluster);

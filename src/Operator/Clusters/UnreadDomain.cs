@@ -1,6 +1,5 @@
 using System.Collections.Frozen;
 using GitOpsOperator.Drift.Cache;
-using GitOpsOperator.Drift.Ledger;
 using GitOpsOperator.Reconcile.Commands;
 using GitOpsOperator.Reconcile.Modules;
 
@@ -23,13 +22,7 @@ internal sealed class UnreadDomain(string domain, string reason) : IClusterDomai
 
     public Task WaitSyncedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
-    public Task<ImmutableArray<DriftEntry>> FindDriftsAsync(
-        ClusterManifest manifest,
-        ManifestRevision source,
-        CancellationToken cancellationToken
-    ) => throw CreateException(manifest.Key);
-
-    public Task<PlanView> PlanAsync(ClusterManifest manifest, ManifestRevision source, CancellationToken cancellationToken) =>
+    public Task<PlanAndDrift> PlanAsync(ClusterManifest manifest, ManifestRevision source, CancellationToken cancellationToken) =>
         throw CreateException(manifest.Key);
 
     public IClusterControl CreateControl(ClusterKey cluster, Action onChanged) => throw CreateException(cluster);

@@ -1,4 +1,3 @@
-using GitOpsOperator.Drift.Comparison;
 using GitOpsOperator.Reconcile.Modules;
 using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Reconcile.Reporting;
@@ -7,13 +6,7 @@ namespace GitOpsOperator.Operator.PullRequests;
 
 internal interface ILiveClusters
 {
-    Task<PlanForecast> PlanAsync(ClusterManifest manifest, ManifestRevision source, CancellationToken cancellationToken);
-
-    /// <summary>
-    /// Returns the differences between the live cluster and its accepted manifest. Changes that the proposed manifest would make are
-    /// excluded.
-    /// </summary>
-    Task<ImmutableArray<DriftFact>> FindDriftAsync(ClusterManifest manifest, ManifestRevision source, CancellationToken cancellationToken);
+    Task<PlanAndDrift> PlanAsync(ClusterManifest manifest, ManifestRevision source, CancellationToken cancellationToken);
 
     /// <summary>
     /// Returns the subset of the given clusters that belong to another repository. Each cluster has a message that explains how to resolve

@@ -1,4 +1,3 @@
-using GitOpsOperator.Drift.Comparison;
 using GitOpsOperator.Operator.ChangeControl;
 using GitOpsOperator.Operator.Clusters;
 using GitOpsOperator.Operator.Records;
@@ -38,26 +37,13 @@ internal sealed class LiveClusters(
             : null;
     }
 
-    public async Task<PlanForecast> PlanAsync(ClusterManifest manifest, ManifestRevision source, CancellationToken cancellationToken) =>
-        (await Impersonation.RunAsync(account, () => GetDomain(manifest.Key).PlanAsync(manifest, source, cancellationToken))).Forecast;
-
-    public async Task<ImmutableArray<DriftFact>> FindDriftAsync(
-        ClusterManifest manifest,
-        ManifestRevision source,
-        CancellationToken cancellationToken
-    )
-    {
-        var drifts = await Impersonation.RunAsync(
-            account,
-            () => GetDomain(manifest.Key).FindDriftsAsync(manifest, source, cancellationToken)
-        );
-        return [.. drifts.Select(entry => entry.Fact).Where(fact => fact.IsDrift)];
-    }
+    public Task<PlanAndDrift> PlanAsync(ClusterManifest manifest, ManifestRevision source, CancellationToken cancellationToken) =>
+        Impersonation.RunAsync(account, () => GetDomain(manifest.Key).PlanAsync(manifest, source, cancellationToken));
 
     public ClusterReport? FindReport(ClusterKey cluster) =>
         state.Clusters.IsPending(cluster) ? null : state.Clusters.Find(repository, cluster);
 
-    public PlanForecast? FindCurrentPlan(ClusterKey cluster) => GetDomain(cluster).Plan(cluster)?.Forecast;
+    public PlanForecast? FindCurrentPlan(ClusterKey cluster) => GetDomain(cluster).Plan(cluster);
 
     private IClusterDomain GetDomain(ClusterKey cluster) => domains.Single(domain => domain.Domain == cluster.Domain);
 }

@@ -124,15 +124,16 @@ internal sealed partial class Reviewer(
                 IsProposal = true,
                 Note = windows.FindDenial(change.Cluster)?.Reason,
             };
-            var plan = await clusters.PlanAsync(manifest, source, cancellationToken);
+            var (plan, drifts) = await clusters.PlanAsync(manifest, source, cancellationToken);
             var reviewWithSkipped = await AddSkippedAsync(review, change, plan, source, cancellationToken);
             return reviewWithSkipped with
             {
                 Plan = plan,
                 Approved = plan.Stop?.Approval is { } approval
-                    ? await clusters.PlanAsync(WithApproval(manifest, approval), source, cancellationToken)
+                    ? (await clusters.PlanAsync(WithApproval(manifest, approval), source, cancellationToken)).Plan
                     : null,
-                Drift = await clusters.FindDriftAsync(manifest, source, cancellationToken),
+                // The differences that the pull request itself introduces are not drift.
+                Drift = [.. drifts.Select(entry => entry.Fact).Where(fact => fact.IsDrift)],
             };
         }
         catch (Exception error) when (error is SecretsDeniedException or not CommandException && !cancellationToken.IsCancellationRequested)
@@ -167,7 +168,7 @@ internal sealed partial class Reviewer(
             return review with { Skipped = plan.Skipped };
         }
 
-        var baseline = await clusters.PlanAsync(oldManifest, source, cancellationToken);
+        var baseline = (await clusters.PlanAsync(oldManifest, source, cancellationToken)).Plan;
         if (baseline is { Verdict: PlanVerdict.Unknown, Stop: { } failure })
         {
             return review with { Error = failure.Reason };

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Drift.Comparison;
 using GitOpsOperator.Drift.Ledger;
@@ -73,15 +74,12 @@ namespace GitOpsOperator.Reconcile.Modules;
 /// <typeparam name="TDesired">The desired state of a cluster, built from its manifest.</typeparam>
 /// <typeparam name="TLive">The observed state of a cluster.</typeparam>
 /// <typeparam name="TStep">The steps that the domain can execute.</typeparam>
-public abstract partial class ClusterDomain<TDesired, TLive, TStep>(DomainServices services, KubernetesView view)
-    : IClusterDomain,
-        IAsyncDisposable
+public abstract class ClusterDomain<TDesired, TLive, TStep>(DomainServices services, KubernetesView view) : IClusterDomain, IAsyncDisposable
     where TDesired : class, IDesired
     where TLive : class
     where TStep : class, IStep<TLive>
 {
-    private readonly Lock _gate = new();
-    private readonly Dictionary<ClusterKey, ClusterLoop<TDesired, TLive, TStep>> _controls = [];
+    private readonly ConcurrentDictionary<ClusterKey, ClusterLoop<TDesired, TLive, TStep>> _loopsByCluster = new();
 
     public abstract string Domain { get; }
 
@@ -157,8 +155,11 @@ public abstract partial class ClusterDomain<TDesired, TLive, TStep>(DomainServic
     /// The last observation that the cluster's reconcile loop made, which is at most one resync interval old. Null if the loop has no
     /// observation.
     /// </param>
-    protected virtual Task<TLive> ObserveForPlanAsync(TDesired desired, TLive? lastObserved, CancellationToken cancellationToken) =>
-        ObserveAsync(desired, cancellationToken);
+    protected internal virtual Task<TLive> ObserveForPlanAsync(
+        TDesired desired,
+        TLive? lastObserved,
+        CancellationToken cancellationToken
+    ) => ObserveAsync(desired, cancellationToken);
 
     protected internal abstract ImmutableArray<DriftFact> GetDrifts(TLive live);
 
@@ -223,13 +224,40 @@ public abstract partial class ClusterDomain<TDesired, TLive, TStep>(DomainServic
     /// Simulates the steps that remain. The engine calls this method in every reconcile pass of a change. If the method throws, the plan is
     /// unknown and the pass continues.
     /// </summary>
-    protected abstract PlanForecast Plan(TDesired desired, TLive live);
+    protected internal abstract PlanForecast Plan(TDesired desired, TLive live);
 
     /// <summary>
     /// Adds the expensive parts of a plan that a user requested, such as <see cref="PlanForecast.Faults"/> and text diffs. If this method
     /// throws, the plan is kept.
     /// </summary>
-    protected virtual PlanForecast AddDetails(TDesired desired, TLive live, PlanForecast plan) => plan;
+    protected internal virtual PlanForecast AddDetails(TDesired desired, TLive live, PlanForecast plan) => plan;
+
+    /// <summary>
+    /// Returns one recovery plan for each member, node or zone that the cluster could lose. The result is empty if this workload type does
+    /// not support recovery plans.
+    /// </summary>
+    protected internal virtual Task<ImmutableArray<PlanForecast>> PlanAfterLossAsync(
+        Loss loss,
+        TDesired desired,
+        TLive live,
+        CancellationToken cancellationToken
+    ) => Task.FromResult(ImmutableArray<PlanForecast>.Empty);
+
+    /// <summary>Lists the objects that the cluster should have now. The list is empty if the cluster cannot be compared.</summary>
+    protected internal virtual ExpectedObjects ListExpectedObjects(TDesired desired, TLive live) => new(desired.Cluster, []);
+
+    /// <summary>Explains the cluster's observed state. The default implementation returns the plan as text.</summary>
+    protected internal virtual string Explain(TDesired desired, TLive live, Predicate<string> omitsWarning)
+    {
+        var plan = Forecaster.ComputeDetailedPlan(desired, live);
+        return PlanText.Write(plan with { Warnings = plan.Warnings.RemoveAll(omitsWarning) });
+    }
+
+    /// <summary>
+    /// Marks the live state as stable. A CLI command observes the cluster only once, so it cannot measure how long the cluster has been
+    /// unchanged. The command therefore assumes that the cluster is stable.
+    /// </summary>
+    protected internal virtual TLive AssumeStable(TLive live) => live;
 
     /// <summary>Returns the names of members that are running but unresponsive.</summary>
     protected virtual IEnumerable<string> ListUnresponsive(TLive live) => [];
@@ -254,8 +282,9 @@ public abstract partial class ClusterDomain<TDesired, TLive, TStep>(DomainServic
 
     internal PlanGuard Guard { get; } = new(services.Loggers.CreateLogger<PlanGuard>());
 
-    /// <summary>Calls <see cref="Plan(TDesired, TLive)"/>. If that method throws, the result is an unknown plan.</summary>
-    internal PlanForecast PlanSafely(TDesired desired, TLive live) => Guard.Compute(desired, () => Plan(desired, live));
+    internal ClusterForecaster<TDesired, TLive, TStep> Forecaster => field ??= new(this);
+
+    private ClusterQueries<TDesired, TLive, TStep> Queries => field ??= new(this);
 
     /// <exception cref="UnreadableObjectException">One of the cluster's objects cannot be deserialized.</exception>
     internal void EnsureReadable(ClusterKey cluster) => View.EnsureReadable(cluster.Namespace, cluster.Name, Application);
@@ -281,14 +310,33 @@ public abstract partial class ClusterDomain<TDesired, TLive, TStep>(DomainServic
 
     public IClusterControl CreateControl(ClusterKey cluster, Action onChanged)
     {
-        var control = new ClusterLoop<TDesired, TLive, TStep>(this, cluster, onChanged);
-        lock (_gate)
-        {
-            _controls[cluster] = control;
-        }
-
-        return control;
+        var loop = new ClusterLoop<TDesired, TLive, TStep>(this, cluster, onChanged);
+        _loopsByCluster[cluster] = loop;
+        return loop;
     }
+
+    public Task<PlanAndDrift> PlanAsync(ClusterManifest manifest, ManifestRevision source, CancellationToken cancellationToken) =>
+        Queries.PlanAsync(manifest, source, cancellationToken);
+
+    public Task<ImmutableArray<PlanForecast>> PlanAfterLossAsync(
+        Loss loss,
+        ClusterManifest manifest,
+        ManifestRevision source,
+        CancellationToken cancellationToken
+    ) => Queries.PlanAfterLossAsync(loss, manifest, source, cancellationToken);
+
+    public Task<string> ExplainAsync(ClusterManifest manifest, ManifestRevision source, CancellationToken cancellationToken) =>
+        Queries.ExplainAsync(manifest, source, cancellationToken);
+
+    public string? Explain(ClusterKey cluster, Predicate<string> omitsWarning) => FindLoop(cluster)?.Explain(omitsWarning);
+
+    public PlanForecast? Plan(ClusterKey cluster) => FindLoop(cluster)?.Plan();
+
+    /// <summary>Observes the cluster for a manifest that may not be merged yet, without computing a plan.</summary>
+    protected Task<(TDesired Desired, TLive Live)> ObserveProposalAsync(ClusterManifest manifest, CancellationToken cancellationToken) =>
+        Queries.ObserveProposalAsync(manifest, new("", "") { IsProposal = true }, cancellationToken);
+
+    protected internal string? DescribeUnresponsive(TLive live) => Services.Connections?.DescribeUnresponsive([.. ListUnresponsive(live)]);
 
     /// <summary>Releases this instance's resources. Called once, after the last reconcile loop has ended.</summary>
     public virtual ValueTask DisposeAsync()
@@ -300,19 +348,12 @@ public abstract partial class ClusterDomain<TDesired, TLive, TStep>(DomainServic
     /// <summary>
     /// Discards the state of a reconcile loop that has ended. Has no effect if a new loop has already started for the same cluster.
     /// </summary>
-    internal void RemoveLoop(ClusterKey cluster, ClusterLoop<TDesired, TLive, TStep> control)
+    internal void RemoveLoop(ClusterKey cluster, ClusterLoop<TDesired, TLive, TStep> loop)
     {
-        lock (_gate)
+        if (_loopsByCluster.TryRemove(KeyValuePair.Create(cluster, loop)))
         {
-            if (_controls.GetValueOrDefault(cluster) != control)
-            {
-                return;
-            }
-
-            _controls.Remove(cluster);
+            ResetCluster(cluster);
         }
-
-        ResetCluster(cluster);
     }
 
     /// <summary>
@@ -321,11 +362,5 @@ public abstract partial class ClusterDomain<TDesired, TLive, TStep>(DomainServic
     /// </summary>
     protected virtual void ResetCluster(ClusterKey cluster) { }
 
-    private ClusterLoop<TDesired, TLive, TStep>? FindControl(ClusterKey cluster)
-    {
-        lock (_gate)
-        {
-            return _controls.GetValueOrDefault(cluster);
-        }
-    }
+    internal ClusterLoop<TDesired, TLive, TStep>? FindLoop(ClusterKey cluster) => _loopsByCluster.GetValueOrDefault(cluster);
 }

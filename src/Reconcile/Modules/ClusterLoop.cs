@@ -2,6 +2,7 @@ using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Drift.Ledger;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Loop;
+using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Reconcile.Reporting;
 using GitOpsOperator.Reconcile.Steps;
 using Microsoft.Extensions.Logging;
@@ -9,10 +10,10 @@ using Microsoft.Extensions.Logging;
 namespace GitOpsOperator.Reconcile.Modules;
 
 /// <summary>
-/// The reconcile loop of one cluster. <see cref="RunPassAsync"/> shows all phases of a pass in order.
+/// The reconcile loop of one cluster. It schedules the passes that <see cref="PassRunner{TDesired, TLive, TStep}"/> runs, and reports them.
 /// <see cref="ClusterDomain{TDesired, TLive, TStep}"/> documents how the loop handles each decision.
 /// </summary>
-internal sealed partial class ClusterLoop<TDesired, TLive, TStep> : IClusterControl
+internal sealed class ClusterLoop<TDesired, TLive, TStep> : IClusterControl
     where TDesired : class, IDesired
     where TLive : class
     where TStep : class, IStep<TLive>
@@ -21,16 +22,12 @@ internal sealed partial class ClusterLoop<TDesired, TLive, TStep> : IClusterCont
     private readonly DomainServices _services;
     private readonly ClusterKey _cluster;
     private readonly ClusterStatus _status;
-    private readonly DriftLedger _drifts;
-    private readonly RestartGate _restartGate;
-    private readonly StepClearance<TDesired, TLive, TStep> _clearance;
-    private readonly StepRunner<TDesired, TLive, TStep> _runner;
+    private readonly TargetSelector<TDesired, TLive, TStep> _targets;
+    private readonly PassRunner<TDesired, TLive, TStep> _runner;
     private readonly PassReporter<TDesired, TLive, TStep> _reporter;
     private readonly PassExplainer<TDesired, TLive, TStep> _explainer;
-    private readonly ExternalChanges<TDesired, TLive, TStep> _externalChanges;
     private readonly ChangeSignal _requests = new();
     private readonly PassSchedule _schedule;
-    private volatile PassTarget<TDesired>? _target;
     private volatile PassTarget<TDesired>? _reportedTarget;
 
     /// <summary>The last reconcile pass. Null before the first pass, after a failed pass and after the loop has ended.</summary>
@@ -43,13 +40,11 @@ internal sealed partial class ClusterLoop<TDesired, TLive, TStep> : IClusterCont
         _services = domain.Services;
         _cluster = cluster;
         _status = new(cluster, _services.Notify, onChanged, _services.Time);
-        _drifts = new(new(), _services.Time);
-        _restartGate = new(_services, domain.View, domain.Preflight, _status.AddEvent);
-        _clearance = new(domain, cluster, _drifts, _restartGate, RecordDecision);
-        _runner = new(domain, cluster, _drifts);
-        _reporter = new(domain, cluster, _status, _drifts, _services.Loggers.CreateLogger(domain.GetType()));
+        var drifts = new DriftLedger(new(), _services.Time);
+        _targets = new(domain, cluster, _status, _requests.Notify);
+        _reporter = new(domain, cluster, _status, drifts, _services.Loggers.CreateLogger(domain.GetType()));
+        _runner = new(domain, cluster, _status, drifts, _targets, _reporter);
         _explainer = new(domain);
-        _externalChanges = new(domain, cluster, _status.AddEvent);
         _schedule = new(
             _services.Timing,
             _services.Time,
@@ -61,10 +56,10 @@ internal sealed partial class ClusterLoop<TDesired, TLive, TStep> : IClusterCont
 
     public ClusterReport? Report => _status.Report;
 
-    public bool IsCurrent => _reportedTarget is { } reported && reported == _target;
+    public bool IsCurrent => _reportedTarget is { } reported && reported == _targets.Target;
 
     /// <summary>The active desired state, or null if it has not been set yet.</summary>
-    public TDesired? Desired => _target?.Desired;
+    public TDesired? Desired => _targets.Target?.Desired;
 
     /// <summary>
     /// The last observation of the cluster. The operator reuses this observation to compute plans for pull requests. Null if there is no
@@ -72,10 +67,25 @@ internal sealed partial class ClusterLoop<TDesired, TLive, TStep> : IClusterCont
     /// </summary>
     public TLive? Observed => _lastPass?.Observed;
 
+    public bool SetDesired(ClusterManifest manifest, ManifestRevision source)
+    {
+        // Skip the reconcile pass if the commit does not affect this cluster, which is the usual case. After a failed pass, run a pass
+        // anyway, because the cause of the failure may have been fixed.
+        if (IsCurrent && _lastPass is not null && _targets.HasSameInputs(manifest, source))
+        {
+            return false;
+        }
+
+        _targets.SetDesired(manifest, source);
+        return true;
+    }
+
+    public bool KeepAccepted(ManifestRevision source) => _targets.KeepAccepted(source);
+
     public Task ReconcileNowAsync()
     {
         _domain.ExpireReferences();
-        _restartGate.RequestRetry();
+        _runner.RetryRestartChecks();
         var newRequest = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         var requestedPass = Interlocked.CompareExchange(ref _requestedPass, newRequest, null) ?? newRequest;
         _requests.Notify();
@@ -84,14 +94,14 @@ internal sealed partial class ClusterLoop<TDesired, TLive, TStep> : IClusterCont
 
     /// <summary>Explains the cluster's state as of the last reconcile pass. Returns null if no pass is available.</summary>
     public string? Explain(Predicate<string> omitsWarning) =>
-        _target is { } target && _lastPass is { } lastPass
+        _targets.Target is { } target && _lastPass is { } lastPass
             ? _explainer.Explain(target.ChoosePlannableTarget(lastPass.Target), lastPass, omitsWarning)
             : null;
 
     /// <summary>Plans the remaining steps as of the last reconcile pass. Returns null if no pass is available.</summary>
-    public PlanView? Plan() =>
-        _target is { } target && _lastPass is { } lastPass
-            ? _explainer.Plan(target.ChoosePlannableTarget(lastPass.Target), lastPass, _applied?.Source ?? new ManifestRevision("", ""))
+    public PlanForecast? Plan() =>
+        _targets.Target is { } target && _lastPass is { } lastPass
+            ? _explainer.Plan(target.ChoosePlannableTarget(lastPass.Target), lastPass, _targets.Note)
             : null;
 
     public async Task RunAsync(CancellationToken cancellationToken)
@@ -104,7 +114,7 @@ internal sealed partial class ClusterLoop<TDesired, TLive, TStep> : IClusterCont
         {
             _services.ChangeControl.ReleaseSlot(_cluster);
             _lastPass = null;
-            WatchReferences(null);
+            _targets.StopWatching();
             Interlocked.Exchange(ref _requestedPass, null)?.TrySetResult();
             _domain.RemoveLoop(_cluster, this);
         }
@@ -116,7 +126,7 @@ internal sealed partial class ClusterLoop<TDesired, TLive, TStep> : IClusterCont
         {
             await _domain.Pacer.WaitAsync(cancellationToken);
             _schedule.BeginPass();
-            if (_target is not { } target)
+            if (_targets.Target is not { } target)
             {
                 await _schedule.WaitForRequestAsync(cancellationToken);
                 continue;
@@ -125,7 +135,9 @@ internal sealed partial class ClusterLoop<TDesired, TLive, TStep> : IClusterCont
             var requestedPass = Interlocked.Exchange(ref _requestedPass, null);
             try
             {
-                ScheduleNextPass(await RunPassAsync(target, cancellationToken));
+                var pass = await _runner.RunAsync(target, cancellationToken);
+                ReportPass(pass);
+                ScheduleNextPass(pass);
             }
             catch (Exception error) when (!cancellationToken.IsCancellationRequested)
             {
@@ -150,79 +162,6 @@ internal sealed partial class ClusterLoop<TDesired, TLive, TStep> : IClusterCont
             await _schedule.WaitAsync(cancellationToken);
         }
     }
-
-    private async Task<Pass<TDesired, TLive, TStep>> RunPassAsync(PassTarget<TDesired> target, CancellationToken cancellationToken)
-    {
-        var decidedPass = await ObserveAndDecideAsync(target, cancellationToken);
-        Pass<TDesired, TLive, TStep> executedPass;
-        using (var permit = await AcquireStepPermitAsync(decidedPass, cancellationToken))
-        {
-            if (permit is { HasWaited: true })
-            {
-                // The cluster or its manifest may have changed while the pass waited for the concurrency limiter.
-                var latestTarget = _target ?? target;
-                decidedPass = await ObserveAndDecideAsync(latestTarget, cancellationToken);
-            }
-
-            var clearedPass = await _clearance.ClearAsync(decidedPass, cancellationToken);
-            await _externalChanges.HandleAsync(clearedPass, cancellationToken);
-            try
-            {
-                executedPass = await _runner.ExecuteAsync(clearedPass, cancellationToken);
-            }
-            catch (Exception) when (!cancellationToken.IsCancellationRequested)
-            {
-                _reporter.ReportHealthChange(clearedPass);
-                throw;
-            }
-
-            _clearance.UpdateSlot(executedPass);
-        }
-
-        ReportPass(executedPass);
-        return executedPass;
-    }
-
-    private async Task<Pass<TDesired, TLive, TStep>> ObserveAndDecideAsync(PassTarget<TDesired> target, CancellationToken cancellationToken)
-    {
-        var desired = await _domain.CompleteDesiredAsync(target.Desired, cancellationToken);
-        target = target.WithResolvedSpec(desired, desired.SpecRejection);
-        var observedAt = _services.Time.GetTimestamp();
-        _domain.EnsureReadable(_cluster);
-        var observed = await _domain.ObserveAsync(desired, cancellationToken);
-        _services.Connections?.EnsurePortForwardingWorks(_cluster.Namespace);
-        var live = target.Policy is { } policy ? _domain.WithPolicyViolations(policy, desired, observed) : observed;
-
-        // Add the detected drift to the live state, because the planner reads all observations from the live state.
-        live = _domain.WithDrifts(live, _drifts.RecordObservation(_domain.GetDrifts(live)));
-        var (decision, rule) = _domain.Decide(desired, live);
-        var pass = new Pass<TDesired, TLive, TStep>(target, observedAt, live, decision) { Observed = observed };
-        RecordDecision(pass, rule);
-        return pass;
-    }
-
-    private void RecordDecision(Pass<TDesired, TLive, TStep> pass, string rule)
-    {
-        _reporter.LogDecision(pass, rule);
-        if (_services.Recorder is not { } recorder)
-        {
-            return;
-        }
-
-        // The facts can include a plan. If that plan cannot be computed, the recording omits the pass.
-        var desired = pass.Target.Desired;
-        var facts = _domain.Guard.Run<object?>(desired, () => _domain.GetDecisionFacts(desired, pass.Live, pass.Decision), _ => null);
-        if (facts is not null)
-        {
-            recorder.Record(_cluster, DecisionText.Format(pass.Decision, rule, step => step.Describe(pass.Live).Sentence), facts);
-        }
-    }
-
-    /// <summary>Waits until the concurrency limiter allows a step. Returns null if the pass has no step.</summary>
-    private async Task<StepConcurrencyLimiter.Permit?> AcquireStepPermitAsync(
-        Pass<TDesired, TLive, TStep> pass,
-        CancellationToken cancellationToken
-    ) => pass.Decision is Decision<TStep>.Act ? await _services.StepLimiter.AcquireAsync(cancellationToken) : null;
 
     private void ReportPass(Pass<TDesired, TLive, TStep> pass)
     {

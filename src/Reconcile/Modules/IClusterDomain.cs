@@ -1,5 +1,4 @@
 using GitOpsOperator.Drift.Cache;
-using GitOpsOperator.Drift.Ledger;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Reconcile.Reporting;
@@ -56,29 +55,22 @@ public interface IClusterDomain
     /// </summary>
     bool IsChange(ClusterManifest manifest) => false;
 
-    /// <summary>Returns the differences between the live cluster and a manifest, without changing the cluster.</summary>
-    Task<ImmutableArray<DriftEntry>> FindDriftsAsync(
-        ClusterManifest manifest,
-        ManifestRevision source,
-        CancellationToken cancellationToken
-    );
-
-    /// <summary>Plans the steps that would make the live cluster match a manifest, without changing the cluster.</summary>
-    Task<PlanView> PlanAsync(ClusterManifest manifest, ManifestRevision source, CancellationToken cancellationToken);
+    /// <summary>Observes the cluster once, without changing it, and returns its drift and the plan for applying a manifest.</summary>
+    Task<PlanAndDrift> PlanAsync(ClusterManifest manifest, ManifestRevision source, CancellationToken cancellationToken);
 
     /// <summary>
     /// Returns one recovery plan for each member, node or zone that the live cluster could lose. The result is empty if this workload type
     /// does not support recovery plans.
     /// </summary>
-    Task<ImmutableArray<PlanView>> PlanAfterLossAsync(
+    Task<ImmutableArray<PlanForecast>> PlanAfterLossAsync(
         Loss loss,
         ClusterManifest manifest,
         ManifestRevision source,
         CancellationToken cancellationToken
-    ) => Task.FromResult(ImmutableArray<PlanView>.Empty);
+    ) => Task.FromResult(ImmutableArray<PlanForecast>.Empty);
 
     async Task<string> ExplainAsync(ClusterManifest manifest, ManifestRevision source, CancellationToken cancellationToken) =>
-        (await PlanAsync(manifest, source, cancellationToken)).Text;
+        PlanText.Write((await PlanAsync(manifest, source, cancellationToken)).Plan);
 
     /// <summary>
     /// Returns the same explanation as <see cref="ExplainAsync"/>, based on the cluster's last reconcile pass. Returns null if no pass is
@@ -87,7 +79,7 @@ public interface IClusterDomain
     string? Explain(ClusterKey cluster, Predicate<string> omitsWarning) => null;
 
     /// <summary>Plans the remaining steps based on the cluster's last reconcile pass. Returns null if no pass is available.</summary>
-    PlanView? Plan(ClusterKey cluster) => null;
+    PlanForecast? Plan(ClusterKey cluster) => null;
 }
 
 /// <summary>Reconciles one cluster continuously with its desired state.</summary>
@@ -213,34 +205,4 @@ public sealed record RecordedClusterStatus(string Uid, string? NextMember)
 
     /// <summary>True if the manifest had suspended all changes to the cluster when the status was written.</summary>
     public bool IsSuspended { get; init; }
-}
-
-public sealed record PlanView(PlanForecast Forecast, string Text, string Markdown, string Json)
-{
-    /// <summary>Renders a plan. If the source has a note and the plan has steps, the note is added to the plan's assumptions.</summary>
-    public static PlanView Create(PlanForecast plan, ManifestRevision source)
-    {
-        var annotatedPlan = source.Note is { } note && !plan.Steps.IsEmpty ? plan with { Assumptions = plan.Assumptions.Add(note) } : plan;
-        return new(annotatedPlan, PlanText.Write(annotatedPlan), PlanMarkdown.Write(annotatedPlan), PlanJson.Write(annotatedPlan));
-    }
-
-    /// <summary>
-    /// Replaces the plan's steps with the blocker that the running operator reports. The operator has observed the cluster over time, so
-    /// its decision is more reliable than a plan from a single observation.
-    /// </summary>
-    public PlanView WithBlocker(Blocker blocker, PlanVerdict verdict)
-    {
-        var isStopped = Verdict is PlanVerdict.Waits or PlanVerdict.Refused;
-        if (blocker.Kind == ReconcileBlockers.ReportOnly && !isStopped)
-        {
-            verdict = PlanVerdict.ReportOnly;
-        }
-
-        var blockedPlan = Forecast with { Steps = [], Summary = default, Assumptions = [], Verdict = verdict, Stop = blocker };
-        return new(blockedPlan, PlanText.Write(blockedPlan), PlanMarkdown.Write(blockedPlan), PlanJson.Write(blockedPlan));
-    }
-
-    public ClusterKey Cluster => Forecast.Cluster;
-
-    public PlanVerdict Verdict => Forecast.Verdict;
 }

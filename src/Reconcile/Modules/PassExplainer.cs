@@ -18,20 +18,19 @@ internal sealed class PassExplainer<TDesired, TLive, TStep>(ClusterDomain<TDesir
         return postponedNote.Length + pendingNote.Length > 0 ? $"{text.TrimEnd('\n')}{postponedNote}{pendingNote}\n" : text;
     }
 
-    public PlanView Plan(PassTarget<TDesired> target, Pass<TDesired, TLive, TStep> lastPass, ManifestRevision source)
+    public PlanForecast Plan(PassTarget<TDesired> target, Pass<TDesired, TLive, TStep> lastPass, string? note)
     {
-        var plan = domain.PlanWithNote(target.Desired, lastPass.Live);
+        var plan = domain.Forecaster.ComputeDetailedPlan(target.Desired, lastPass.Live);
         if (target.HoldReason is { } hold)
         {
             plan = (lastPass.WaitsForNewer ? plan.WithoutChanges() : plan).WithPendingCommit(hold);
         }
 
-        var view = PlanView.Create(plan, source);
         return
             lastPass.Decision.Blocker is { } blocker
             && (blocker.Kind == ReconcileBlockers.AcceptedNotAllowed || lastPass.RestartBlocker is not null)
-            ? view.WithBlocker(blocker, PlanVerdict.Waits)
-            : view;
+            ? plan.WithBlocker(blocker, PlanVerdict.Waits)
+            : plan.WithNote(note);
     }
 
     private static string DescribePostponed(Pass<TDesired, TLive, TStep> pass)

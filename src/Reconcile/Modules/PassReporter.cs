@@ -106,7 +106,7 @@ internal sealed class PassReporter<TDesired, TLive, TStep>(
             return report with { Remaining = steps };
         }
 
-        var plan = domain.PlanSafely(pass.Target.Desired, pass.Live);
+        var plan = domain.Forecaster.ComputePlan(pass.Target.Desired, pass.Live);
         var failure = plan.Verdict == PlanVerdict.Unknown ? plan.Stop : null;
         if (failure is null)
         {

@@ -74,6 +74,32 @@ public sealed record PlanForecast(
         return isIdle || endsAtApproval ? this with { Verdict = PlanVerdict.Waits, Stop = hold } : WithWarning(warning);
     }
 
+    /// <summary>
+    /// Replaces the plan's steps with the blocker that the running operator reports. The operator has observed the cluster over time, so
+    /// its decision is more reliable than a plan from a single observation.
+    /// </summary>
+    public PlanForecast WithBlocker(Blocker blocker, PlanVerdict verdict)
+    {
+        var isStopped = Verdict is PlanVerdict.Waits or PlanVerdict.Refused;
+        if (blocker.Kind == ReconcileBlockers.ReportOnly && !isStopped)
+        {
+            verdict = PlanVerdict.ReportOnly;
+        }
+
+        return this with
+        {
+            Steps = [],
+            Summary = default,
+            Assumptions = [],
+            Verdict = verdict,
+            Stop = blocker,
+        };
+    }
+
+    /// <summary>Adds a note to the assumptions. A plan without steps needs no note.</summary>
+    internal PlanForecast WithNote(string? note) =>
+        note is null || Steps.IsEmpty ? this : this with { Assumptions = Assumptions.Add(note) };
+
     /// <summary>Returns the plan of a cluster that will not apply its current manifest.</summary>
     internal PlanForecast WithoutChanges() =>
         new(Cluster, Source, Commit, [], [], default, [], PlanVerdict.NothingToDo, null) { Noun = Noun, Skipped = Skipped };

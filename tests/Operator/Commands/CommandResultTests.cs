@@ -3,7 +3,6 @@ using GitOpsOperator.Cli;
 using GitOpsOperator.Operator.Outputs.Answers;
 using GitOpsOperator.Reconcile.Commands;
 using GitOpsOperator.Reconcile.Deciding;
-using GitOpsOperator.Reconcile.Modules;
 using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Reconcile.Reviews;
 using GitOpsOperator.Specs;
@@ -41,7 +40,7 @@ public sealed class CommandResultTests
             CommandResult[] results = [new(), new(), new()];
             results[0].Add(Orders, CommandResponse.FromPlan(plan));
             results[1].Add(plan);
-            results[2].Add(CreateReview(new ClusterReview(Orders, ManifestChangeKind.Changed, [], plan.Forecast)));
+            results[2].Add(CreateReview(new ClusterReview(Orders, ManifestChangeKind.Changed, [], plan)));
 
             var code = Assert.Single(results.Select(result => ExitCodes.From(result.Verdict)).Distinct());
             Assert.Equal(stop is null || verdict == PlanVerdict.Unknown ? Codes[verdict] : ExitCode.Blocked, code);
@@ -55,8 +54,8 @@ public sealed class CommandResultTests
         var removed = new ClusterReview(Orders with { Name = "stock" }, ManifestChangeKind.Removed, []);
         foreach (var other in Enum.GetValues<PlanVerdict>())
         {
-            List<PlanView> plans = [CreatePlan(verdict, null), CreatePlan(other, null)];
-            var changed = plans.ConvertAll(plan => new ClusterReview(Orders, ManifestChangeKind.Changed, [], plan.Forecast));
+            List<PlanForecast> plans = [CreatePlan(verdict, null), CreatePlan(other, null)];
+            var changed = plans.ConvertAll(plan => new ClusterReview(Orders, ManifestChangeKind.Changed, [], plan));
             var folder = new CommandResult();
             plans.ForEach(plan => folder.Add(plan));
             Assert.Equal(folder.Verdict, Evaluate(CreateReview([.. changed])));
@@ -154,8 +153,8 @@ public sealed class CommandResultTests
         return result.Verdict;
     }
 
-    private static PlanView CreatePlan(PlanVerdict verdict, Blocker? stop) =>
-        PlanView.Create(new(Orders, "", "c0ffee05", [], [], default, [], verdict, stop) { Noun = "member" }, new("", "c0ffee05"));
+    private static PlanForecast CreatePlan(PlanVerdict verdict, Blocker? stop) =>
+        new(Orders, "", "c0ffee05", [], [], default, [], verdict, stop) { Noun = "member" };
 
     private static Review CreateReview(params ClusterReview[] clusters) =>
         new()

@@ -198,8 +198,8 @@ public sealed class OperatorAnswersTests
     {
         const string Conclusion = "No single fault causes an outage";
         const string Detail = "12 of 12 states serve clients";
-        var plan = NothingToDo(First).Forecast with { Faults = new(Conclusion, [Detail], States: 12, Served: 12, Complete: true) };
-        var domain = new RecordingDomain { Plans = _ => PlanView.Create(plan, new("", Commit)) };
+        var plan = NothingToDo(First) with { Faults = new(Conclusion, [Detail], States: 12, Served: 12, Complete: true) };
+        var domain = new RecordingDomain { Plans = _ => plan };
         await using var page = await ServedPage.StartWithAsync(domain, _sample);
         using var running = new OperatorShards(new("default/default", page.Address, "", null, TimeProvider.System));
 
@@ -214,7 +214,7 @@ public sealed class OperatorAnswersTests
     [Fact]
     public async Task Plan_that_cannot_be_computed_is_listed_as_not_checked()
     {
-        var unknown = PlanView.Create(NothingToDo(First).Forecast with { Verdict = PlanVerdict.Unknown }, new("", Commit));
+        var unknown = NothingToDo(First) with { Verdict = PlanVerdict.Unknown };
         await using var page = await ServedPage.StartWithAsync(new RecordingDomain { Plans = _ => unknown }, _sample);
         using var running = new OperatorShards(new("default/default", page.Address, "", null, TimeProvider.System));
 
@@ -287,14 +287,13 @@ public sealed class OperatorAnswersTests
         Assert.False(plan is ExitCode.Error or ExitCode.Blocked && lastLine.StartsWith("No changes", StringComparison.Ordinal), lastLine);
     }
 
-    private PlanView NothingToDo(ClusterKey cluster)
+    private PlanForecast NothingToDo(ClusterKey cluster)
     {
         var verdict = _stop is null ? PlanVerdict.NothingToDo : PlanVerdict.Waits;
-        var plan = new PlanForecast(cluster, "", Commit, [], [], default, [], verdict, _stop)
+        return new(cluster, "", Commit, [], [], default, [], verdict, _stop)
         {
             Noun = "member",
             Skipped = [.. _skipped.Select(message => new SkippedResource(message))],
         };
-        return PlanView.Create(plan, new("", Commit));
     }
 }

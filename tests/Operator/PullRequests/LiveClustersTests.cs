@@ -4,7 +4,6 @@ using GitOpsOperator.Operator.Clusters;
 using GitOpsOperator.Operator.PullRequests;
 using GitOpsOperator.Operator.State;
 using GitOpsOperator.Operator.Tests.Repositories;
-using GitOpsOperator.Reconcile.Modules;
 using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Reconcile.Reporting;
 using GitOpsOperator.Reconcile.Reviews;
@@ -31,10 +30,7 @@ public sealed class LiveClustersTests
             Plans = cluster =>
             {
                 requested = Impersonation.Account;
-                return PlanView.Create(
-                    new(cluster, "", "c0ffee05", [], [], default, [], PlanVerdict.NothingToDo, null) { Noun = "member" },
-                    new("", "c0ffee05")
-                );
+                return new(cluster, "", "c0ffee05", [], [], default, [], PlanVerdict.NothingToDo, null) { Noun = "member" };
             },
         };
         await using var supervisor = new ClusterSupervisor([domain], new(), new(), Shard.Unsharded, _ => { });

@@ -4,6 +4,7 @@ using GitOpsOperator.Drift.Cache;
 using GitOpsOperator.Drift.Ledger;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Modules;
+using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Reconcile.Reporting;
 using GitOpsOperator.Specs;
 
@@ -75,22 +76,18 @@ internal sealed class RecordingDomain : IClusterDomain
     public IClusterControl CreateControl(ClusterKey cluster, Action onChanged) => new Recorded(this, cluster);
 
     /// <summary>Returns the plan for a cluster, or null if the cluster has not been observed.</summary>
-    public Func<ClusterKey, PlanView?> Plans { get; init; } = _ => null;
+    public Func<ClusterKey, PlanForecast?> Plans { get; init; } = _ => null;
 
     public string? Explain(ClusterKey cluster, Predicate<string> omitsWarning) => $"{cluster} is recorded";
 
-    public PlanView? Plan(ClusterKey cluster) => Plans(cluster);
+    public PlanForecast? Plan(ClusterKey cluster) => Plans(cluster);
 
     public Task WaitSyncedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
-    public Task<ImmutableArray<DriftEntry>> FindDriftsAsync(
-        ClusterManifest manifest,
-        ManifestRevision source,
-        CancellationToken cancellationToken
-    ) => throw new NotSupportedException("These tests only hand documents over");
-
-    public Task<PlanView> PlanAsync(ClusterManifest manifest, ManifestRevision source, CancellationToken cancellationToken) =>
-        Task.FromResult(Plans(manifest.Key) ?? throw new NotSupportedException("These tests only hand documents over"));
+    public Task<PlanAndDrift> PlanAsync(ClusterManifest manifest, ManifestRevision source, CancellationToken cancellationToken) =>
+        Task.FromResult(
+            new PlanAndDrift(Plans(manifest.Key) ?? throw new NotSupportedException("These tests only hand documents over"), [])
+        );
 
     private void Note(string description)
     {

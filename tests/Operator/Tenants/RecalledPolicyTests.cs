@@ -40,7 +40,7 @@ public sealed class RecalledPolicyTests
 
         var reason = await world.BlockedAsync("orders", "etcd", NotAllowed);
         Assert.Contains("registries: registry.example.com", reason.Reason, StringComparison.Ordinal);
-        Assert.Equal(NotAllowed, world.Plan("orders")?.Forecast.Stop?.Rule);
+        Assert.Equal(NotAllowed, world.Plan("orders")?.Stop?.Rule);
         Assert.Empty(await ListSetsAsync(world));
         var accepted = world.Report(TeamA, "orders")!.Conditions.Single(condition => condition.Type == "Accepted");
         Assert.Contains("cannot replace lost members", accepted.Message, StringComparison.Ordinal);

@@ -10,6 +10,7 @@ using GitOpsOperator.Operator.Tests.Toy;
 using GitOpsOperator.Reconcile.Connecting;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Modules;
+using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Reconcile.Reporting;
 using GitOpsOperator.Specs;
 using GitOpsOperator.TestKit;
@@ -179,7 +180,7 @@ internal sealed partial class TenantWorld : IAsyncDisposable
         OperatorWorld.State(_host).Clusters.Find(team, new ClusterKey(domain, team, name));
 
     /// <summary>Returns the running operator's plan for one of team A's etcd clusters.</summary>
-    public PlanView? Plan(string name) =>
+    public PlanForecast? Plan(string name) =>
         _host.Services.GetServices<IClusterDomain>().Single(domain => domain.Domain == "etcd").Plan(new("etcd", TeamA, name));
 
     /// <summary>Creates objects as the administrator.</summary>

@@ -4,6 +4,7 @@ using GitOpsOperator.Domains.Prometheus;
 using GitOpsOperator.Operator.Tests.Running;
 using GitOpsOperator.Reconcile.Commands;
 using GitOpsOperator.Reconcile.Modules;
+using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Reconcile.Reporting;
 using GitOpsOperator.Reconcile.Reviews;
 using GitOpsOperator.Specs;
@@ -63,15 +64,15 @@ public sealed partial class ToyDomainTests
 
         // The plan and the pull request comment list the domain's steps.
         var domain = host.Services.GetServices<IClusterDomain>().Single(domain => domain.Domain == "toy");
-        var plan = await domain.PlanAsync(Read(Document(3)), new("", "c0ffee05"), Token);
-        Assert.Contains("+  1. add a node", plan.Text, StringComparison.Ordinal);
-        Assert.EndsWith("Plan: 2 nodes to add, 0 to remove, 0 to replace.\n", plan.Text, StringComparison.Ordinal);
-        Assert.All(plan.Forecast.Steps, step => Assert.NotNull(step.Duration));
+        var (plan, _) = await domain.PlanAsync(Read(Document(3)), new("", "c0ffee05"), Token);
+        Assert.Contains("+  1. add a node", PlanText.Write(plan), StringComparison.Ordinal);
+        Assert.EndsWith("Plan: 2 nodes to add, 0 to remove, 0 to replace.\n", PlanText.Write(plan), StringComparison.Ordinal);
+        Assert.All(plan.Steps, step => Assert.NotNull(step.Duration));
         var review = new Review
         {
             Head = "c0ffee05",
             TotalClusters = 1,
-            Clusters = [new(Box, ManifestChangeKind.Changed, [], plan.Forecast)],
+            Clusters = [new(Box, ManifestChangeKind.Changed, [], plan)],
         };
         Assert.StartsWith("**Safe: 2 steps for 1 of 1 cluster**", ReviewMarkdown.Write(review, 10_000), StringComparison.Ordinal);
 

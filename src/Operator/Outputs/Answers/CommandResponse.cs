@@ -1,7 +1,6 @@
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using GitOpsOperator.Reconcile.Modules;
 using GitOpsOperator.Reconcile.Plans;
 
 namespace GitOpsOperator.Operator.Outputs.Answers;
@@ -33,12 +32,12 @@ internal sealed record CommandResponse(PlanVerdict Verdict, string Text, string 
     /// <summary>The text with the details of the fault analysis. Null unless the caller requested the details.</summary>
     public string? VerboseText { get; init; }
 
-    public static CommandResponse FromPlan(PlanView plan, bool isVerbose = false) =>
-        new(ToCompatibleVerdict(plan.Forecast), plan.Text, plan.Markdown, WriteJson(plan))
+    public static CommandResponse FromPlan(PlanForecast plan, bool isVerbose = false) =>
+        new(ToCompatibleVerdict(plan), PlanText.Write(plan), PlanMarkdown.Write(plan), WriteJson(plan))
         {
             ExactVerdict = plan.Verdict,
-            NeedsCommit = plan.Forecast.NeedsCommit,
-            VerboseText = isVerbose && plan.Forecast.Faults is not null ? PlanText.Write(plan.Forecast, verbose: true) : null,
+            NeedsCommit = plan.NeedsCommit,
+            VerboseText = isVerbose && plan.Faults is not null ? PlanText.Write(plan, verbose: true) : null,
         };
 
     private static PlanVerdict ToCompatibleVerdict(PlanForecast plan) =>
@@ -50,15 +49,15 @@ internal sealed record CommandResponse(PlanVerdict Verdict, string Text, string 
         };
 
     /// <summary>Limits <c>verdict</c> to the values that existing scripts know, and puts any other value in <c>verdictDetail</c>.</summary>
-    private static string WriteJson(PlanView plan)
+    private static string WriteJson(PlanForecast plan)
     {
-        var compatibleVerdict = ToCompatibleVerdict(plan.Forecast);
+        var compatibleVerdict = ToCompatibleVerdict(plan);
         if (compatibleVerdict == plan.Verdict)
         {
-            return plan.Json;
+            return PlanJson.Write(plan);
         }
 
-        var json = JsonNode.Parse(PlanJson.Write(plan.Forecast with { Verdict = compatibleVerdict }))!;
+        var json = JsonNode.Parse(PlanJson.Write(plan with { Verdict = compatibleVerdict }))!;
         json["verdictDetail"] = JsonNamingPolicy.KebabCaseLower.ConvertName(plan.Verdict.ToString());
         return json.ToJsonString(Indented) + "\n";
     }

@@ -86,7 +86,7 @@ public sealed class EtcdExecutorProcessTests
         Assert.Equal([true, true], world.Calls.Since(before).Select(call => call.Contains("dryRun=All", StringComparison.Ordinal)));
 
         Task LookAsync(bool suspend) =>
-            domain.FindDriftsAsync(
+            domain.ExplainAsync(
                 new EtcdClusterManifest(
                     OneMemberWorld.Cluster,
                     new("orders.yaml", 1, 1),

@@ -6,6 +6,7 @@ using System.Text.Json.Nodes;
 using GitOpsOperator.Domains.Etcd.Spec;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Modules;
+using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Reconcile.Reporting;
 using GitOpsOperator.Sandbox.Api;
 using GitOpsOperator.Specs;
@@ -215,7 +216,7 @@ internal sealed partial class SimulatedDay : SimulatedWorld
             Pump();
         }
 
-        return plan.GetAwaiter().GetResult() is { Forecast.Steps.IsEmpty: false } steps ? steps.Text : null;
+        return plan.GetAwaiter().GetResult() is { Plan: { Steps.IsEmpty: false } forecast } ? PlanText.Write(forecast) : null;
     }
 
     /// <summary>Simulates the removal of the manifest from Git. Afterward, the operator no longer reconciles the cluster.</summary>

@@ -1,13 +1,25 @@
+using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Reporting;
+using GitOpsOperator.Reconcile.Steps;
 
 namespace GitOpsOperator.Reconcile.Modules;
 
-// Chooses the desired state for the next pass, from Git or from the last accepted manifest.
-internal sealed partial class ClusterLoop<TDesired, TLive, TStep>
+/// <summary>Chooses the desired state for a cluster's next pass, from Git or from the last accepted manifest.</summary>
+/// <param name="requestPass">Called after the target has changed.</param>
+internal sealed class TargetSelector<TDesired, TLive, TStep>(
+    ClusterDomain<TDesired, TLive, TStep> domain,
+    ClusterKey cluster,
+    ClusterStatus status,
+    Action requestPass
+)
+    where TDesired : class, IDesired
+    where TLive : class
+    where TStep : class, IStep<TLive>
 {
     private readonly Lock _watchLock = new();
     private IDisposable? _watch;
     private bool _hasEnded;
+    private volatile PassTarget<TDesired>? _target;
 
     /// <summary>
     /// The manifest and source that <see cref="_target"/> was built from. Null if the target was rebuilt from the last accepted manifest
@@ -20,27 +32,26 @@ internal sealed partial class ClusterLoop<TDesired, TLive, TStep>
     /// </summary>
     private ManifestRevision? _acceptedSource;
 
-    public bool SetDesired(ClusterManifest manifest, ManifestRevision source)
-    {
-        // Skip the reconcile pass if the commit does not affect this cluster, which is the usual case. After a failed pass, run a pass
-        // anyway, because the cause of the failure may have been fixed.
-        if (IsCurrent && _lastPass is not null && HasSameInputs(manifest, source))
-        {
-            return false;
-        }
+    /// <summary>The target for the next pass, or null if the cluster has no desired state yet.</summary>
+    public PassTarget<TDesired>? Target => _target;
 
+    /// <inheritdoc cref="ManifestRevision.Note"/>
+    public string? Note => _applied?.Source.Note;
+
+    public void SetDesired(ClusterManifest manifest, ManifestRevision source)
+    {
         ResumeStatus(source);
-        SetTarget(new(_domain.BuildDesired(manifest, source, _target?.Desired), source.HoldReason));
+        SetTarget(new(domain.BuildDesired(manifest, source, _target?.Desired), source.HoldReason));
         _applied = (manifest, source.DecisionInputs);
-        return true;
     }
 
-    private bool HasSameInputs(ClusterManifest manifest, ManifestRevision source) =>
+    public bool HasSameInputs(ClusterManifest manifest, ManifestRevision source) =>
         _target?.HoldReason == source.HoldReason
         && _applied is var (appliedManifest, appliedSource)
         && appliedManifest.Equals(manifest)
         && appliedSource.LeadsToSameDecisions(source);
 
+    /// <inheritdoc cref="IClusterControl.KeepAccepted"/>
     public bool KeepAccepted(ManifestRevision source)
     {
         ResumeStatus(source);
@@ -51,7 +62,7 @@ internal sealed partial class ClusterLoop<TDesired, TLive, TStep>
         var isInMemory = _applied is not null || _acceptedSource?.LeadsToSameDecisions(source) == true;
         if (!isInMemory)
         {
-            desired = _domain.LoadAccepted(_cluster, source) ?? desired;
+            desired = domain.LoadAccepted(cluster, source) ?? desired;
             _acceptedSource = source.DecisionInputs;
         }
         else if (
@@ -66,7 +77,7 @@ internal sealed partial class ClusterLoop<TDesired, TLive, TStep>
                 ReadStoredReport = source.ReadStoredReport,
                 RecordedStatus = source.RecordedStatus,
             };
-            desired = _domain.BuildDesired(manifest, approvedSource, desired);
+            desired = domain.BuildDesired(manifest, approvedSource, desired);
             _applied = (manifest, approvedSource.DecisionInputs);
         }
 
@@ -74,7 +85,7 @@ internal sealed partial class ClusterLoop<TDesired, TLive, TStep>
         {
             if (source.HoldReason is { } blocker)
             {
-                _status.PublishMissingManifest(blocker);
+                status.PublishMissingManifest(blocker);
             }
 
             return false;
@@ -89,24 +100,35 @@ internal sealed partial class ClusterLoop<TDesired, TLive, TStep>
         return true;
     }
 
+    /// <summary>Permanently stops watching the objects that the desired state references.</summary>
+    public void StopWatching()
+    {
+        lock (_watchLock)
+        {
+            _hasEnded = true;
+            _watch?.Dispose();
+            _watch = null;
+        }
+    }
+
     /// <summary>
     /// Initializes the status from the last status in Git, so that the cluster's UID is preserved even if no reconcile pass succeeds.
     /// </summary>
     private void ResumeStatus(ManifestRevision source)
     {
-        if (_status.Report is not null)
+        if (status.Report is not null)
         {
             return;
         }
 
         if (source.ReadStoredReport() is { } storedReport)
         {
-            _status.Restore(storedReport);
+            status.Restore(storedReport);
         }
         else if (source.RecordedStatus is { } recordedStatus)
         {
-            _status.Restore(
-                ClusterReport.CreateUnobserved(_cluster, recordedStatus.Revision) with
+            status.Restore(
+                ClusterReport.CreateUnobserved(cluster, recordedStatus.Revision) with
                 {
                     Uid = recordedStatus.Uid,
                     NextMember = recordedStatus.NextMember,
@@ -119,18 +141,21 @@ internal sealed partial class ClusterLoop<TDesired, TLive, TStep>
     {
         _target = target;
         WatchReferences(target.Desired);
-        _requests.Notify();
+        requestPass();
     }
 
-    /// <summary>Watches the objects that the desired state references. Passing null stops watching permanently.</summary>
-    private void WatchReferences(TDesired? desired)
+    private void WatchReferences(TDesired desired)
     {
         lock (_watchLock)
         {
+            if (_hasEnded)
+            {
+                return;
+            }
+
             // Start the new watch before stopping the old watch, so that no change is missed in between.
             var previousWatch = _watch;
-            _hasEnded |= desired is null;
-            _watch = desired is null || _hasEnded ? null : _domain.WatchReferences(desired);
+            _watch = domain.WatchReferences(desired);
             previousWatch?.Dispose();
         }
     }

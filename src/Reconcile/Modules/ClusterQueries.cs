@@ -1,0 +1,93 @@
+using GitOpsOperator.Drift.Ledger;
+using GitOpsOperator.Reconcile.Deciding;
+using GitOpsOperator.Reconcile.Plans;
+using GitOpsOperator.Reconcile.Steps;
+
+namespace GitOpsOperator.Reconcile.Modules;
+
+/// <summary>Observes clusters for commands and pull requests, outside the reconcile loops. No query changes a cluster.</summary>
+internal sealed class ClusterQueries<TDesired, TLive, TStep>(ClusterDomain<TDesired, TLive, TStep> domain)
+    where TDesired : class, IDesired
+    where TLive : class
+    where TStep : class, IStep<TLive>
+{
+    public async Task<PlanAndDrift> PlanAsync(ClusterManifest manifest, ManifestRevision source, CancellationToken cancellationToken)
+    {
+        try
+        {
+            var (desired, live) = await ObserveProposalAsync(manifest, source, cancellationToken);
+            domain.Services.Connections?.EnsureReached();
+            var plan = await domain.Forecaster.ComputePlanWithPreflightAsync(desired, live, cancellationToken);
+            if (desired.SpecRejection is { } rejection)
+            {
+                plan = plan.WithPendingCommit(rejection);
+            }
+
+            return new(plan.WithNote(source.Note), ListDrifts(desired, live));
+        }
+        catch (MissingSpecException exception)
+        {
+            return new(PlanGuard.CreateUnknownPlan(manifest.Key, source.Commit, exception.Blocker), Drifts: []);
+        }
+    }
+
+    public async Task<ImmutableArray<PlanForecast>> PlanAfterLossAsync(
+        Loss loss,
+        ClusterManifest manifest,
+        ManifestRevision source,
+        CancellationToken cancellationToken
+    )
+    {
+        var (desired, live) = await ObserveProposalAsync(manifest, source, cancellationToken);
+        domain.Services.Connections?.EnsureReached();
+        try
+        {
+            var plans = await domain.PlanAfterLossAsync(loss, desired, live, cancellationToken);
+            return [.. plans.Select(plan => plan.WithNote(source.Note))];
+        }
+        catch (Exception error) when (error is not OperationCanceledException && !ExpectedErrors.Includes(error))
+        {
+            return [PlanGuard.CreateUnknownPlan(desired, domain.Guard.ReportFailure(desired, error))];
+        }
+    }
+
+    /// <exception cref="Commands.CommandException">
+    /// The command cannot connect to some members. The explanation would wrongly report them as unresponsive.
+    /// </exception>
+    public async Task<string> ExplainAsync(ClusterManifest manifest, ManifestRevision source, CancellationToken cancellationToken)
+    {
+        var desired = await BuildProposalAsync(manifest, source, cancellationToken);
+        var live = await domain.ObserveAsync(desired, cancellationToken);
+        domain.Services.Connections?.EnsureReached();
+        return domain.Explain(desired, domain.AssumeStable(live), omitsWarning: _ => false);
+    }
+
+    public async Task<(TDesired Desired, TLive Live)> ObserveProposalAsync(
+        ClusterManifest manifest,
+        ManifestRevision source,
+        CancellationToken cancellationToken
+    )
+    {
+        var desired = await BuildProposalAsync(manifest, source, cancellationToken);
+        var lastObservation = domain.FindLoop(manifest.Key)?.Observed;
+        return (desired, await domain.ObserveForPlanAsync(desired, lastObservation, cancellationToken));
+    }
+
+    /// <summary>
+    /// Returns the desired state that the cluster's reconcile loop would use if this manifest were in Git. If a selected resource, such as
+    /// a monitor, cannot be read, the result contains the last known good version of that resource.
+    /// </summary>
+    private Task<TDesired> BuildProposalAsync(ClusterManifest manifest, ManifestRevision source, CancellationToken cancellationToken)
+    {
+        // Results are cached on the manifest. With a copy, an open pull request does not keep its rendered files in memory.
+        var desired = domain.BuildDesired(manifest with { }, source, domain.FindLoop(manifest.Key)?.Desired);
+        return domain.CompleteDesiredAsync(desired, cancellationToken);
+    }
+
+    private ImmutableArray<DriftEntry> ListDrifts(TDesired desired, TLive live)
+    {
+        var ledger = new DriftLedger(new(), domain.Services.Time);
+        ledger.RecordObservation(domain.GetDrifts(live));
+        return domain.ExplainDrift(desired, ledger.Entries);
+    }
+}

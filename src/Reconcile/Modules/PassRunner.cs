@@ -1,0 +1,120 @@
+using GitOpsOperator.Drift.Ledger;
+using GitOpsOperator.Reconcile.Deciding;
+using GitOpsOperator.Reconcile.Loop;
+using GitOpsOperator.Reconcile.Reporting;
+using GitOpsOperator.Reconcile.Steps;
+
+namespace GitOpsOperator.Reconcile.Modules;
+
+/// <summary>Runs one reconcile pass of a cluster: observes it, decides, checks that the step may run, and executes the step.</summary>
+internal sealed class PassRunner<TDesired, TLive, TStep>
+    where TDesired : class, IDesired
+    where TLive : class
+    where TStep : class, IStep<TLive>
+{
+    private readonly ClusterDomain<TDesired, TLive, TStep> _domain;
+    private readonly DomainServices _services;
+    private readonly ClusterKey _cluster;
+    private readonly DriftLedger _drifts;
+    private readonly TargetSelector<TDesired, TLive, TStep> _targets;
+    private readonly PassReporter<TDesired, TLive, TStep> _reporter;
+    private readonly RestartGate _restartGate;
+    private readonly StepClearance<TDesired, TLive, TStep> _clearance;
+    private readonly StepRunner<TDesired, TLive, TStep> _stepRunner;
+    private readonly ExternalChanges<TDesired, TLive, TStep> _externalChanges;
+
+    public PassRunner(
+        ClusterDomain<TDesired, TLive, TStep> domain,
+        ClusterKey cluster,
+        ClusterStatus status,
+        DriftLedger drifts,
+        TargetSelector<TDesired, TLive, TStep> targets,
+        PassReporter<TDesired, TLive, TStep> reporter
+    )
+    {
+        _domain = domain;
+        _services = domain.Services;
+        _cluster = cluster;
+        _drifts = drifts;
+        _targets = targets;
+        _reporter = reporter;
+        _restartGate = new(_services, domain.View, domain.Preflight, status.AddEvent);
+        _clearance = new(domain, cluster, drifts, _restartGate, RecordDecision);
+        _stepRunner = new(domain, cluster, drifts);
+        _externalChanges = new(domain, cluster, status.AddEvent);
+    }
+
+    public void RetryRestartChecks() => _restartGate.RequestRetry();
+
+    public async Task<Pass<TDesired, TLive, TStep>> RunAsync(PassTarget<TDesired> target, CancellationToken cancellationToken)
+    {
+        var decidedPass = await ObserveAndDecideAsync(target, cancellationToken);
+        Pass<TDesired, TLive, TStep> executedPass;
+        using (var permit = await AcquireStepPermitAsync(decidedPass, cancellationToken))
+        {
+            if (permit is { HasWaited: true })
+            {
+                // The cluster or its manifest may have changed while the pass waited for the concurrency limiter.
+                var latestTarget = _targets.Target ?? target;
+                decidedPass = await ObserveAndDecideAsync(latestTarget, cancellationToken);
+            }
+
+            var clearedPass = await _clearance.ClearAsync(decidedPass, cancellationToken);
+            await _externalChanges.HandleAsync(clearedPass, cancellationToken);
+            try
+            {
+                executedPass = await _stepRunner.ExecuteAsync(clearedPass, cancellationToken);
+            }
+            catch (Exception) when (!cancellationToken.IsCancellationRequested)
+            {
+                _reporter.ReportHealthChange(clearedPass);
+                throw;
+            }
+
+            _clearance.UpdateSlot(executedPass);
+        }
+
+        return executedPass;
+    }
+
+    private async Task<Pass<TDesired, TLive, TStep>> ObserveAndDecideAsync(PassTarget<TDesired> target, CancellationToken cancellationToken)
+    {
+        var desired = await _domain.CompleteDesiredAsync(target.Desired, cancellationToken);
+        target = target.WithResolvedSpec(desired, desired.SpecRejection);
+        var observedAt = _services.Time.GetTimestamp();
+        _domain.EnsureReadable(_cluster);
+        var observed = await _domain.ObserveAsync(desired, cancellationToken);
+        _services.Connections?.EnsurePortForwardingWorks(_cluster.Namespace);
+        var live = target.Policy is { } policy ? _domain.WithPolicyViolations(policy, desired, observed) : observed;
+
+        // Add the detected drift to the live state, because the planner reads all observations from the live state.
+        live = _domain.WithDrifts(live, _drifts.RecordObservation(_domain.GetDrifts(live)));
+        var (decision, rule) = _domain.Decide(desired, live);
+        var pass = new Pass<TDesired, TLive, TStep>(target, observedAt, live, decision) { Observed = observed };
+        RecordDecision(pass, rule);
+        return pass;
+    }
+
+    private void RecordDecision(Pass<TDesired, TLive, TStep> pass, string rule)
+    {
+        _reporter.LogDecision(pass, rule);
+        if (_services.Recorder is not { } recorder)
+        {
+            return;
+        }
+
+        // The facts can include a plan. If that plan cannot be computed, the recording omits the pass.
+        var desired = pass.Target.Desired;
+        var facts = _domain.Guard.Run<object?>(desired, () => _domain.GetDecisionFacts(desired, pass.Live, pass.Decision), _ => null);
+        if (facts is not null)
+        {
+            recorder.Record(_cluster, DecisionText.Format(pass.Decision, rule, step => step.Describe(pass.Live).Sentence), facts);
+        }
+    }
+
+    /// <summary>Waits until the concurrency limiter allows a step. Returns null if the pass has no step.</summary>
+    private async Task<StepConcurrencyLimiter.Permit?> AcquireStepPermitAsync(
+        Pass<TDesired, TLive, TStep> pass,
+        CancellationToken cancellationToken
+    ) => pass.Decision is Decision<TStep>.Act ? await _services.StepLimiter.AcquireAsync(cancellationToken) : null;
+}
