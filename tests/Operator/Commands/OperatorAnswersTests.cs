@@ -8,7 +8,6 @@ using GitOpsOperator.Operator.Tests.Outputs.Page;
 using GitOpsOperator.Operator.Tests.Repositories;
 using GitOpsOperator.Reconcile.Commands;
 using GitOpsOperator.Reconcile.Deciding;
-using GitOpsOperator.Reconcile.Modules;
 using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Reconcile.Reporting;
 using GitOpsOperator.Specs;
