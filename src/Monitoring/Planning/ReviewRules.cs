@@ -19,15 +19,14 @@ internal static class ReviewRules
         var commit = context.Desired.Commit;
         var isAlreadyHeld = context.Live.HeldChange?.MatchesManifest(context.Pods.DesiredHash, commit) == true;
         var heldChange = isAlreadyHeld ? context.Live.HeldChange : null;
-        var reviewedPlan = heldChange?.Reviewed ?? context.Desired.Reviewed;
-        if (reviewedPlan is null || PlanReview.FindRegression(reviewedPlan, computePlan) is not { } regression)
+        if (ReviewHold.Decide(heldChange?.Reviewed ?? context.Desired.Reviewed, computePlan) is not { } hold)
         {
             return null;
         }
 
         return heldChange?.Commit is null
-            ? new Act(new ServerStep.HoldBack(new(context.Pods.DesiredHash, reviewedPlan) { Commit = commit }))
-            : new Blocked(PlanReview.CreateBlocker(reviewedPlan, regression));
+            ? new Act(new ServerStep.HoldBack(new(context.Pods.DesiredHash, hold.Reviewed) { Commit = commit }))
+            : new Blocked(hold.Blocker);
     }
 
     /// <summary>Returns whether the change has already started, or is the first deployment. Such a change is never put on hold.</summary>

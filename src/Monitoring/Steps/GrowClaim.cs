@@ -9,17 +9,7 @@ public abstract partial record ServerStep
     public sealed record GrowClaim(int Shard, int Ordinal, string ClaimUid, Quantity From, Quantity To) : ServerStep
     {
         public override StepDescription Describe(ServersLive before) =>
-            new()
-            {
-                Symbol = StepSymbol.Change,
-                Subject = before.Names.GetPodName(Shard, Ordinal),
-                Sentence = $"expand {before.Names.GetPodName(Shard, Ordinal)}'s volume from {From} to {To}",
-                ClientImpact = ClientImpact.NoneIf("the storage class supports online volume expansion"),
-                Risk = RiskClass.None,
-                Undo = null,
-                IsMinor = false,
-                IsDisruptive = false,
-            };
+            CommonSteps.DescribeExpansion(before.Names.GetPodName(Shard, Ordinal), From, To);
 
         public override async Task<StepOutcome> ExecuteAsync(ServerExecution execution, CancellationToken cancellationToken)
         {

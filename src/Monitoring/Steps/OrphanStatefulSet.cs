@@ -18,37 +18,17 @@ public abstract partial record ServerStep
         public bool ChangesTemplate { get; init; }
 
         public override StepDescription Describe(ServersLive before) =>
-            new()
+            CommonSteps.DescribeOrphaning(before.Names.GetShardName(Shard)) with
             {
-                Symbol = StepSymbol.Change,
-                Subject = before.Names.GetShardName(Shard),
-                Sentence =
-                    $"delete StatefulSet {before.Names.GetShardName(Shard)} so that it can be recreated (the pods and volumes are kept)",
                 ClientImpact = WithRepairNote(DescribeKeptPods(before, Shard)),
-                Risk = RiskClass.None,
-                Undo = "recreate the previous StatefulSet",
-                IsMinor = false,
                 IsDisruptive = ChangesTemplate,
             };
 
         public override async Task<StepOutcome> ExecuteAsync(ServerExecution execution, CancellationToken cancellationToken)
         {
             var replicas = execution.Live.FindShard(Shard)?.Set?.Replicas ?? 0;
-            await execution.Objects.DryRunReplacementAsync(execution.Rendering.RenderStatefulSet(Shard, replicas), cancellationToken);
-            for (var ordinal = 0; ordinal < replicas; ordinal++)
-            {
-                var pod = execution.GetKey(execution.Names.GetPodName(Shard, ordinal));
-                await execution.Objects.ProtectPodAsync(pod, execution.Desired.Owner, cancellationToken);
-            }
-
-            await execution.Objects.DeleteAsync(
-                execution.Objects.Kinds.StatefulSets,
-                execution.GetKey(execution.Names.GetShardName(Shard)),
-                execution.Desired.Owner,
-                Uid,
-                cancellationToken,
-                orphanDependents: true
-            );
+            var replacement = execution.Rendering.RenderStatefulSet(Shard, replicas);
+            await execution.Objects.OrphanStatefulSetAsync(replacement, Uid, execution.Desired.Owner, cancellationToken);
             return Done;
         }
 

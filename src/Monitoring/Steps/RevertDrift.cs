@@ -9,18 +9,7 @@ public abstract partial record ServerStep
     /// <param name="Target">The object's kind and name, such as <c>StatefulSet/prometheus-main</c>.</param>
     public sealed record RevertDrift(string Target) : ServerStep, IRevertStep
     {
-        public override StepDescription Describe(ServersLive before) =>
-            new()
-            {
-                Symbol = StepSymbol.Change,
-                Subject = Target,
-                Sentence = $"revert {Target} to match Git",
-                ClientImpact = ClientImpact.None,
-                Risk = RiskClass.None,
-                Undo = "repeat the manual change",
-                IsMinor = false,
-                IsDisruptive = false,
-            };
+        public override StepDescription Describe(ServersLive before) => CommonSteps.DescribeRevert(Target);
 
         public override async Task<StepOutcome> ExecuteAsync(ServerExecution execution, CancellationToken cancellationToken)
         {

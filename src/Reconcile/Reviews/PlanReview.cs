@@ -1,4 +1,3 @@
-using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Plans;
 using GitOpsOperator.Reconcile.Steps;
 
@@ -93,14 +92,6 @@ public static class PlanReview
         var regressions = differences.Where(difference => difference.IsWorse).Select(difference => difference.Text).ToArray();
         return regressions.Length == 0 ? null : string.Join("; ", regressions);
     }
-
-    public static Blocker CreateBlocker(ReviewedPlan reviewed, string regressions) =>
-        new(
-            ReconcileBlockers.WorseThanReviewed,
-            $"the change is on hold, because the current plan is riskier than the plan reviewed in {reviewed.ReviewedIn}: {regressions}",
-            "The operator resumes automatically when these additional risks no longer apply. To proceed sooner, "
-                + "commit another change to the manifest. The earlier review does not apply to the new commit"
-        );
 
     private static bool ReachesDesiredState(PlanForecast plan) =>
         plan.Verdict is PlanVerdict.NothingToDo or PlanVerdict.Changes or PlanVerdict.ReportOnly;

@@ -8,6 +8,26 @@ namespace GitOpsOperator.Reconcile.Writing;
 public sealed partial class OwnedObjects
 {
     /// <summary>
+    /// Deletes a StatefulSet but keeps its pods and PVCs, so that a replacement with different immutable fields can adopt them. A later
+    /// step creates the replacement.
+    /// </summary>
+    /// <param name="uid">The UID of the current StatefulSet.</param>
+    /// <exception cref="KubernetesCallException">
+    /// The API server would reject the replacement. The StatefulSet is kept, because its pods would otherwise have no controller.
+    /// </exception>
+    public async Task OrphanStatefulSetAsync(V1StatefulSet replacement, string uid, OwnerId owner, CancellationToken cancellationToken)
+    {
+        var key = ObjectKey.From(replacement);
+        await DryRunReplacementAsync(replacement, cancellationToken);
+        for (var ordinal = 0; ordinal < replacement.Spec.Replicas; ordinal++)
+        {
+            await ProtectPodAsync(new(key.Namespace, $"{key.Name}-{ordinal}"), owner, cancellationToken);
+        }
+
+        await DeleteAsync(Kinds.StatefulSets, key, owner, uid, cancellationToken, orphanDependents: true);
+    }
+
+    /// <summary>
     /// Validates a replacement StatefulSet with a server-side dry run. The dry run uses a different name, because the current StatefulSet
     /// still exists.
     /// </summary>

@@ -4,6 +4,7 @@ using GitOpsOperator.Domains.Valkey.Planning;
 using GitOpsOperator.Domains.Valkey.Steps;
 using GitOpsOperator.Reconcile.Deciding;
 using GitOpsOperator.Reconcile.Plans;
+using GitOpsOperator.Reconcile.Steps;
 using static GitOpsOperator.Domains.Valkey.Tests.Scene;
 
 namespace GitOpsOperator.Domains.Valkey.Tests;
@@ -26,6 +27,24 @@ public sealed class PlanTests
 
         Assert.Null(plan.Stop);
         Assert.Equal(steps, string.Join(' ', plan.MajorSteps.Select(step => step.Kind)));
+    }
+
+    [Fact]
+    public void Volume_expansion_has_a_conditional_impact_and_cannot_be_undone()
+    {
+        var expansion = ValkeyForecast.ComputePlan(Scene.Desire("storage: {size: 3Gi}"), Healthy).MajorSteps.First();
+
+        Assert.Equal(ImpactLevel.Conditional, expansion.ImpactLevel);
+        Assert.False(expansion.Reversible);
+        Assert.Equal($"expand {expansion.Subject}'s volume from 2Gi to 3Gi", expansion.Sentence);
+    }
+
+    [Fact]
+    public void Revert_of_drift_is_undone_by_repeating_the_manual_change()
+    {
+        var description = new RevertDrift("Service/valkey-carts").Describe(Healthy);
+
+        Assert.Equal(("Service/valkey-carts", "repeat the manual change"), (description.Subject, description.Undo));
     }
 
     [Theory]

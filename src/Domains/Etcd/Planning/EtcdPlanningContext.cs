@@ -2,6 +2,7 @@ using GitOpsOperator.Domains.Etcd.Live;
 using GitOpsOperator.Domains.Etcd.Rendering;
 using GitOpsOperator.Domains.Etcd.Spec;
 using GitOpsOperator.Reconcile.Deciding;
+using GitOpsOperator.Reconcile.Reviews;
 
 namespace GitOpsOperator.Domains.Etcd.Planning;
 
@@ -16,22 +17,22 @@ internal sealed record EtcdPlanningContext(EtcdDesired Desired, EtcdLive Live, E
     /// </summary>
     private const ulong MaxCaughtUpLag = 1000;
 
-    private (bool IsComputed, string? Description) _cachedRisk;
+    private (bool IsComputed, ReviewHold? Hold) _cachedHold;
 
     /// <summary>
-    /// A description of how the current plan is riskier than the plan that reviewers saw. Null if the plan is not riskier or the change was
-    /// not reviewed. The value is cached, because several rules read it and computing it requires simulating the whole plan.
+    /// Null unless the current plan is riskier than the plan that reviewers saw. The value is cached, because several rules read it and
+    /// computing it requires simulating the whole plan.
     /// </summary>
-    public string? AddedRisk
+    public ReviewHold? ReviewHold
     {
         get
         {
-            if (!_cachedRisk.IsComputed)
+            if (!_cachedHold.IsComputed)
             {
-                _cachedRisk = (true, ReviewRules.DescribeAddedRisk(this));
+                _cachedHold = (true, ReviewRules.DecideHold(this));
             }
 
-            return _cachedRisk.Description;
+            return _cachedHold.Hold;
         }
     }
 

@@ -176,19 +176,16 @@ internal static class AcceptanceRules
 
     private static Decision<ValkeyStep>? HoldIfWorseThanReviewed(PlanningContext context)
     {
-        var held = context.Record.Held?.Commit == context.Desired.Commit ? context.Record.Held : null;
-        var reviewed = held?.Reviewed ?? context.Desired.Source.Reviewed;
-        if (
-            reviewed is null
-            || context.ComputePlan is null
-            || PlanReview.FindRegression(reviewed, context.ComputePlan) is not { } regression
-        )
+        var heldCommit = context.Record.Held?.Commit == context.Desired.Commit ? context.Record.Held : null;
+        var reviewedPlan = heldCommit?.Reviewed ?? context.Desired.Source.Reviewed;
+        var hold = context.ComputePlan is null ? null : ReviewHold.Decide(reviewedPlan, context.ComputePlan);
+        if (hold is null)
         {
             return null;
         }
 
-        return held is null
-            ? new Act(new WriteRecord(context.Record with { Held = new(context.Desired.Commit, reviewed) }, "the change is on hold"))
-            : new Blocked(PlanReview.CreateBlocker(reviewed, regression));
+        return heldCommit is null
+            ? new Act(new WriteRecord(context.Record with { Held = new(context.Desired.Commit, hold.Reviewed) }, "the change is on hold"))
+            : new Blocked(hold.Blocker);
     }
 }

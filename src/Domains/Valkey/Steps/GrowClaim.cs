@@ -6,10 +6,7 @@ namespace GitOpsOperator.Domains.Valkey.Steps;
 internal sealed record GrowClaim(int Index, Quantity Size) : ValkeyStep
 {
     public override StepDescription Describe(ValkeyLive before) =>
-        DescribeHarmless(before, Index, $"expand PVC {before.Names.GetClaim(Index)} to {Size}") with
-        {
-            Undo = null,
-        };
+        CommonSteps.DescribeExpansion(before.Names.GetMember(Index), before.Slots[Index].Claim!.Capacity!.Value, Size);
 
     public override ImmutableArray<Write> ListWrites(ValkeyLive live) => [new Write.ExpandClaim(Index, Size)];
 }

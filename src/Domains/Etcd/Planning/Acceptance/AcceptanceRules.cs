@@ -40,8 +40,8 @@ internal static class AcceptanceRules
         }
 
         var acceptableDesired = context.Desired with { Source = acceptable };
-        return context.AddedRisk is { } addedRisk
-            ? ReviewRules.PostponeChange(context, addedRisk)
+        return context.ReviewHold is { } hold
+            ? ReviewRules.PostponeChange(context, hold)
             : AcceptManifest(context with { Desired = acceptableDesired }, isComplete);
     }
 

@@ -14,34 +14,22 @@ namespace GitOpsOperator.Domains.Etcd.Planning;
 /// </summary>
 internal static class ReviewRules
 {
-    public static Blocked? BlockIfRiskier(EtcdPlanningContext context) =>
-        FindReviewedPlan(context) is { } reviewedPlan && context.AddedRisk is { } addedRisk
-            ? new(PlanReview.CreateBlocker(reviewedPlan, addedRisk))
-            : null;
+    public static Blocked? BlockIfRiskier(EtcdPlanningContext context) => context.ReviewHold is { } hold ? new(hold.Blocker) : null;
 
-    /// <summary>
-    /// Describes how the current plan is riskier than the plan that reviewers saw. Returns null if the current plan is not riskier. The
-    /// review is ignored when the current plan is computed.
-    /// </summary>
-    public static string? DescribeAddedRisk(EtcdPlanningContext context)
+    public static ReviewHold? DecideHold(EtcdPlanningContext context) =>
+        ReviewHold.Decide(FindReviewedPlan(context), () => ComputePlanWithoutReview(context));
+
+    private static PlanForecast ComputePlanWithoutReview(EtcdPlanningContext context)
     {
-        if (FindReviewedPlan(context) is not { } reviewedPlan)
-        {
-            return null;
-        }
-
         var withoutHold = context.Live with { Record = context.Record with { Held = null } };
-        return PlanReview.FindRegression(
-            reviewedPlan,
-            () => EtcdForecast.ComputePlan(context.Desired with { Reviewed = null }, withoutHold, context.Hashes)
-        );
+        return EtcdForecast.ComputePlan(context.Desired with { Reviewed = null }, withoutHold, context.Hashes);
     }
 
     /// <summary>
     /// Returns the plan that reviewers saw for the pending change. Returns null if the change was not reviewed or the spec in Git equals
     /// the accepted spec.
     /// </summary>
-    public static ReviewedPlan? FindReviewedPlan(EtcdPlanningContext context)
+    private static ReviewedPlan? FindReviewedPlan(EtcdPlanningContext context)
     {
         if (context.Live.Record is not { Accepted: { } accepted } record || accepted.Spec == context.Desired.Spec)
         {
@@ -67,7 +55,7 @@ internal static class ReviewRules
     /// Stores the postponed change in the cluster record before any other step runs, so that the change is still postponed after an
     /// operator restart.
     /// </summary>
-    public static Decision<EtcdStep>? PostponeChange(EtcdPlanningContext context, string addedRisk)
+    public static Decision<EtcdStep>? PostponeChange(EtcdPlanningContext context, ReviewHold hold)
     {
         if (context.Record.Held is { } heldChange && heldChange.Spec == context.Desired.Spec && HasSameCommit(heldChange, context.Desired))
         {
@@ -76,8 +64,9 @@ internal static class ReviewRules
 
         var commit = context.Desired.Source.Commit;
         var reason =
-            $"postponing commit {PlanText.ShortenCommit(commit)} because its current plan is riskier than the reviewed plan: {addedRisk}";
-        var record = context.Record with { Held = new(context.Desired.Spec, FindReviewedPlan(context)!) { Commit = commit } };
+            $"postponing commit {PlanText.ShortenCommit(commit)} because its current plan is riskier than the reviewed plan: "
+            + hold.Regressions;
+        var record = context.Record with { Held = new(context.Desired.Spec, hold.Reviewed) { Commit = commit } };
         return WriteRecord(context, record, reason);
     }
 }

@@ -9,17 +9,7 @@ public abstract partial record EtcdStep
     public sealed record GrowClaim(int Index, string ClaimUid, Quantity From, Quantity To) : EtcdStep
     {
         public override StepDescription Describe(EtcdLive before) =>
-            new()
-            {
-                Symbol = StepSymbol.Change,
-                Subject = GetNames(before).GetMemberName(Index),
-                Sentence = $"expand {GetNames(before).GetMemberName(Index)}'s volume from {From} to {To}",
-                ClientImpact = ClientImpact.NoneIf("the storage class supports online expansion"),
-                Risk = RiskClass.None,
-                Undo = null,
-                IsMinor = false,
-                IsDisruptive = false,
-            };
+            CommonSteps.DescribeExpansion(GetNames(before).GetMemberName(Index), From, To);
 
         internal override async Task<StepOutcome> ExecuteAsync(EtcdExecution execution, CancellationToken cancellationToken)
         {

@@ -1,5 +1,8 @@
 using GitOpsOperator.Domains.Etcd.Live;
+using GitOpsOperator.Domains.Etcd.Rendering;
 using GitOpsOperator.Reconcile.Steps;
+using GitOpsOperator.Reconcile.Writing;
+using k8s.Models;
 
 namespace GitOpsOperator.Domains.Etcd.Steps;
 
@@ -12,33 +15,40 @@ public abstract partial record EtcdStep
     public sealed record OrphanStatefulSet(int Index, string Uid) : EtcdStep
     {
         public override StepDescription Describe(EtcdLive before) =>
-            new()
+            CommonSteps.DescribeOrphaning(GetNames(before).GetMemberName(Index)) with
             {
-                Symbol = StepSymbol.Change,
-                Subject = GetNames(before).GetMemberName(Index),
-                Sentence =
-                    $"delete StatefulSet {GetNames(before).GetMemberName(Index)} in order to recreate it, keeping its pod and volume",
-                ClientImpact = "",
-                Risk = RiskClass.None,
-                Undo = "reapply the previous Kubernetes object",
                 IsMinor = true,
-                IsDisruptive = false,
             };
 
         internal override async Task<StepOutcome> ExecuteAsync(EtcdExecution execution, CancellationToken cancellationToken)
         {
-            var podKey = execution.GetKey(execution.Names.GetPodName(Index));
-            await execution.Objects.ProtectPodAsync(podKey, execution.Owner, cancellationToken);
-            var setKey = execution.GetKey(execution.Names.GetMemberName(Index));
-            await execution.Objects.DeleteAsync(
-                execution.Objects.Kinds.StatefulSets,
-                setKey,
-                execution.Owner,
-                Uid,
-                cancellationToken,
-                orphanDependents: true
-            );
+            try
+            {
+                var replacement = RenderReplacement(execution, isSetRefused: false);
+                await execution.Objects.OrphanStatefulSetAsync(replacement, Uid, execution.Owner, cancellationToken);
+            }
+            catch (KubernetesCallException error) when (RefusedWrite.FindBlocker(error, execution.Live.Cluster.Namespace) is not null)
+            {
+                // If Kubernetes rejects the member's previous settings, RestoreMember falls back to the accepted settings. Without this
+                // second attempt, no commit could fix the rejection.
+                var fallback = RenderReplacement(execution, isSetRefused: true);
+                await execution.Objects.OrphanStatefulSetAsync(fallback, Uid, execution.Owner, cancellationToken);
+            }
+
             return Done;
+        }
+
+        /// <summary>Renders the StatefulSet that <see cref="RestoreMember"/> will create after this step.</summary>
+        private V1StatefulSet RenderReplacement(EtcdExecution execution, bool isSetRefused)
+        {
+            var orphanedState = EtcdModel.ChangeMember(
+                execution.Live,
+                Index,
+                member => member with { StatefulSet = null, IsSetRefused = isSetRefused }
+            );
+            var target = new MemberTarget(execution.Accepted, orphanedState, Index, EtcdHashes.Rendered);
+            var isVoter = execution.FindMember(Index)?.Entry is not { IsLearner: true };
+            return EtcdRendering.RenderStatefulSet(target.OnCreation, Index, isVoter);
         }
 
         internal override EtcdLive ApplyTo(EtcdLive live, EtcdModel model) =>
