@@ -27,9 +27,9 @@ public sealed class BackoffTable<TKey, TReason>(Backoff backoff, TimeProvider ti
     /// <summary>Forgets a key's failures, so that its next failure starts with the shortest delay.</summary>
     public void Reset(TKey key) => _entries.TryRemove(key, out _);
 
-    public void KeepOnly(Func<TKey, bool> isKept)
+    public void KeepOnly(Func<TKey, bool> shouldKeep)
     {
-        foreach (var (key, _) in _entries.Where(entry => !isKept(entry.Key)))
+        foreach (var (key, _) in _entries.Where(entry => !shouldKeep(entry.Key)))
         {
             Reset(key);
         }

@@ -10,14 +10,22 @@ public readonly record struct ClusterKey(string Domain, string Namespace, string
     /// <param name="namespace">A separately specified namespace, or null. If the text also names a namespace, the two must match.</param>
     public static bool TryParse(string? text, out ClusterKey key, string? @namespace = null)
     {
-        key = text?.Split('/') switch
+        key = default;
+        var segments = text?.Split('/') ?? [];
+        if (segments.Length is not (2 or 3) || segments.Contains(""))
         {
-            [{ Length: > 0 } domain, { Length: > 0 } name] => new(domain, @namespace ?? "default", name),
-            [{ Length: > 0 } domain, { Length: > 0 } namespaceName, { Length: > 0 } name]
-                when @namespace is null || @namespace == namespaceName => new(domain, namespaceName, name),
-            _ => default,
-        };
-        return key != default;
+            return false;
+        }
+
+        var namespaceInText = segments.Length == 3 ? segments[1] : null;
+        var hasConflictingNamespaces = namespaceInText is not null && @namespace is not null && namespaceInText != @namespace;
+        if (hasConflictingNamespaces)
+        {
+            return false;
+        }
+
+        key = new(Domain: segments[0], Namespace: namespaceInText ?? @namespace ?? "default", Name: segments[^1]);
+        return true;
     }
 
     public int CompareTo(ClusterKey other)

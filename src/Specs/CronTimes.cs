@@ -27,11 +27,15 @@ public sealed class CronTimes
     {
         var fields = SplitFields(cron);
         var restrictsBothDays = fields.Length > DayOfWeek && IsRestricted(fields[DayOfMonth]) && IsRestricted(fields[DayOfWeek]);
-        var schedule = IsEverySecond(cron) ? EveryMinute : cron;
-        _alternatives = restrictsBothDays ? [ParseWithout(DayOfWeek), ParseWithout(DayOfMonth)] : [CronExpression.Parse(schedule)];
-
-        CronExpression ParseWithout(int field) =>
-            CronExpression.Parse(string.Join(' ', fields.Select((text, index) => index == field ? "*" : text)));
+        if (restrictsBothDays)
+        {
+            _alternatives = [ParseIgnoringField(fields, DayOfWeek), ParseIgnoringField(fields, DayOfMonth)];
+        }
+        else
+        {
+            var schedule = IsEverySecond(cron) ? EveryMinute : cron;
+            _alternatives = [CronExpression.Parse(schedule)];
+        }
     }
 
     /// <summary>Returns the cron expression with exactly one space between its fields.</summary>
@@ -52,4 +56,11 @@ public sealed class CronTimes
     private static bool IsEverySecond(string cron) => cron.Equals("@every_second", StringComparison.OrdinalIgnoreCase);
 
     private static bool IsRestricted(string field) => !field.Split(',').Any(part => part is "*" or "?" or "*/1" or "?/1");
+
+    private static CronExpression ParseIgnoringField(string[] fields, int ignoredIndex)
+    {
+        string[] relaxedFields = [.. fields];
+        relaxedFields[ignoredIndex] = "*";
+        return CronExpression.Parse(string.Join(' ', relaxedFields));
+    }
 }

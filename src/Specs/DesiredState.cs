@@ -20,7 +20,14 @@ public sealed record DesiredState(ImmutableArray<ClusterManifest> Manifests, Imm
     /// manifest might define the cluster. For example, a manifest cannot be identified if a syntax error precedes its name, or if its file
     /// exceeds a limit.
     /// </summary>
-    public bool IsRemovedFromGit(ClusterKey cluster) =>
-        !Manifests.Any(manifest => manifest.Key == cluster)
-        && !Findings.Any(finding => finding.Severity == FindingSeverity.Error && (finding.Subject is null || finding.Subject == cluster));
+    public bool IsRemovedFromGit(ClusterKey cluster)
+    {
+        if (Manifests.Any(manifest => manifest.Key == cluster))
+        {
+            return false;
+        }
+
+        var errors = Findings.Where(finding => finding.Severity == FindingSeverity.Error);
+        return !errors.Any(error => error.Subject is null || error.Subject == cluster);
+    }
 }

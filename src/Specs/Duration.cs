@@ -13,10 +13,18 @@ public static partial class Duration
     }
 
     /// <summary>Each program has its own grammar for durations, so the caller must validate the text first.</summary>
-    public static decimal SumMilliseconds(string text) =>
-        TermRegex()
-            .Matches(text)
-            .Sum(term => decimal.Parse(term.Groups[1].ValueSpan, CultureInfo.InvariantCulture) * ToMilliseconds(term.Groups[2].Value));
+    public static decimal SumMilliseconds(string text)
+    {
+        var totalMilliseconds = 0m;
+        foreach (Match term in TermRegex().Matches(text))
+        {
+            var amount = decimal.Parse(term.Groups[1].ValueSpan, CultureInfo.InvariantCulture);
+            var unit = term.Groups[2].Value;
+            totalMilliseconds += amount * GetMillisecondsPerUnit(unit);
+        }
+
+        return totalMilliseconds;
+    }
 
     /// <summary>
     /// Formats a duration in the largest unit that produces a whole number, such as <c>90m</c> for 1.5 hours. The smallest unit is
@@ -39,7 +47,7 @@ public static partial class Duration
             : string.Create(CultureInfo.InvariantCulture, $"{duration.TotalHours:0}h");
     }
 
-    private static long ToMilliseconds(string unit) =>
+    private static long GetMillisecondsPerUnit(string unit) =>
         unit switch
         {
             "ms" => 1,

@@ -11,7 +11,7 @@ namespace GitOpsOperator.Specs;
 public sealed record ManifestPolicy
 {
     private const string Option = "repositories.allow";
-    private const string ChooseNamespace =
+    private const string NamespaceRemediation =
         "Choose an allowed namespace (new clusters only, because an existing cluster's data does not move with it)";
 
     public static readonly ManifestPolicy Everything = new();
@@ -57,9 +57,9 @@ public sealed record ManifestPolicy
     /// <summary>True if manifests may request the deletion of volumes. The default is true.</summary>
     public bool VolumeDeletion { get; init; } = true;
 
-    public bool Allows(string kind, string @namespace) => Matches(Kinds, kind) && AllowsNamespace(@namespace);
+    public bool Allows(string kind, string @namespace) => MatchesAnyPattern(Kinds, kind) && AllowsNamespace(@namespace);
 
-    public bool AllowsNamespace(string @namespace) => Matches(Namespaces, @namespace) && IsWatched(@namespace);
+    public bool AllowsNamespace(string @namespace) => MatchesAnyPattern(Namespaces, @namespace) && IsWatched(@namespace);
 
     /// <summary>
     /// Returns true if the operator may contact a URL to import data. The URL comes from the <c>importFrom</c> field, or is reported by the
@@ -76,8 +76,12 @@ public sealed record ManifestPolicy
             return isMerged;
         }
 
-        bool IsListed(Uri uri) => Matches(patterns, uri.IdnHost) || Matches(patterns, $"{uri.IdnHost}:{uri.Port}");
-        return Uri.TryCreate(url, UriKind.Absolute, out var server) && IsListed(server);
+        if (!Uri.TryCreate(url, UriKind.Absolute, out var server))
+        {
+            return false;
+        }
+
+        return MatchesAnyPattern(patterns, server.IdnHost) || MatchesAnyPattern(patterns, $"{server.IdnHost}:{server.Port}");
     }
 
     internal IEnumerable<Finding> FindViolations(ClusterManifest manifest, string kind)
@@ -89,9 +93,9 @@ public sealed record ManifestPolicy
 
     private IEnumerable<Finding> FindScopeViolations(ClusterManifest manifest, string kind)
     {
-        if (!Matches(Kinds, kind))
+        if (!MatchesAnyPattern(Kinds, kind))
         {
-            yield return CreateFinding(
+            yield return CreateViolation(
                 manifest,
                 "kind",
                 $"this repository is not allowed to define {kind} resources (allowed: {FormatList(Kinds)})",
@@ -99,25 +103,25 @@ public sealed record ManifestPolicy
             );
         }
 
-        if (!Matches(Namespaces, manifest.Key.Namespace))
+        if (!MatchesAnyPattern(Namespaces, manifest.Key.Namespace))
         {
-            yield return CreateFinding(
+            yield return CreateViolation(
                 manifest,
                 "metadata.namespace",
                 $"this repository is not allowed to use {DescribeNamespace(manifest)} (allowed: {FormatList(Namespaces)})",
                 ManifestRules.NamespaceNotAllowed,
-                ChooseNamespace
+                NamespaceRemediation
             );
         }
 
         if (!IsWatched(manifest.Key.Namespace))
         {
-            yield return CreateFinding(
+            yield return CreateViolation(
                 manifest,
                 "metadata.namespace",
                 $"the operator does not watch {DescribeNamespace(manifest)} (allowed: {FormatList(VisibleNamespaces)})",
                 ManifestRules.NamespaceNotAllowed,
-                ChooseNamespace,
+                NamespaceRemediation,
                 option: "namespaces"
             );
         }
@@ -127,7 +131,7 @@ public sealed record ManifestPolicy
     {
         if (manifest.DeletesVolumes && !VolumeDeletion)
         {
-            yield return CreateFinding(
+            yield return CreateViolation(
                 manifest,
                 "spec.deleteVolumes",
                 "this repository is not allowed to delete volumes",
@@ -136,14 +140,14 @@ public sealed record ManifestPolicy
             );
         }
 
-        foreach (var privilege in manifest.Privileges.Where(request => !Matches(Privileges ?? [], request.Name)))
+        foreach (var privilege in manifest.Privileges.Where(request => !MatchesAnyPattern(Privileges ?? [], request.Name)))
         {
             yield return CreatePrivilegeFinding(manifest, privilege);
         }
 
-        if (manifest.ServiceAccount is var (accountField, account) && !Matches(ServiceAccounts, account))
+        if (manifest.ServiceAccount is var (accountField, account) && !MatchesAnyPattern(ServiceAccounts, account))
         {
-            yield return CreateFinding(
+            yield return CreateViolation(
                 manifest,
                 accountField,
                 $"this repository is not allowed to run pods as service account {DisplayText.Quote(account)} (allowed: "
@@ -154,32 +158,32 @@ public sealed record ManifestPolicy
 
         if (manifest.ImportedServer is var (importField, url) && !AllowsImport(url, isMerged: true))
         {
-            yield return CreateFinding(
+            var allowedServersHint = ImportFrom is { IsEmpty: false } servers ? $"(allowed: {FormatList(servers)})" : "or any other server";
+            yield return CreateViolation(
                 manifest,
                 importField,
-                $"this repository is not allowed to import data from {DisplayText.Quote(url)} "
-                    + (ImportFrom is { IsEmpty: false } servers ? $"(allowed: {FormatList(servers)})" : "or any other server"),
+                $"this repository is not allowed to import data from {DisplayText.Quote(url)} {allowedServersHint}",
                 ManifestRules.ImportNotAllowed,
                 "Remove the field",
                 $"{Option}.importFrom"
             );
         }
 
-        if (manifest.OpenService is var (serviceField, type) && !Matches(OpenServices, type))
+        if (manifest.OpenService is var (serviceField, serviceType) && !MatchesAnyPattern(OpenServices, serviceType))
         {
-            yield return CreateFinding(
+            yield return CreateViolation(
                 manifest,
                 serviceField,
-                $"this repository is not allowed to expose clusters with a Service of type {type}",
+                $"this repository is not allowed to expose clusters with a Service of type {serviceType}",
                 ManifestRules.ServiceNotAllowed,
                 "Remove the field",
-                $"{Option}.openServices: {type}"
+                $"{Option}.openServices: {serviceType}"
             );
         }
 
         foreach (var (field, image) in manifest.Images.Where(entry => !AllowsImage(entry.Image)))
         {
-            yield return CreateFinding(
+            yield return CreateViolation(
                 manifest,
                 field,
                 $"this repository is not allowed to run image {DisplayText.Quote(image)} (allowed registries: {FormatList(Images)})",
@@ -187,7 +191,7 @@ public sealed record ManifestPolicy
             );
         }
 
-        foreach (var warning in FindOtherNamespaces(manifest))
+        foreach (var warning in FindDisallowedNamespaceWarnings(manifest))
         {
             yield return warning;
         }
@@ -195,51 +199,61 @@ public sealed record ManifestPolicy
 
     private Finding CreatePrivilegeFinding(ClusterManifest manifest, PodPrivilege privilege)
     {
-        var request = $"{DisplayText.Quote(privilege.Value)} requests {PodPrivileges.Names[privilege.Name]}";
+        var requestDescription = $"{DisplayText.Quote(privilege.Value)} requests {PodPrivileges.Names[privilege.Name]}";
         var option = $"{Option}.privileges: {privilege.Name}";
         var rule = ManifestRules.PrivilegeNotAllowed;
         if (Privileges is null)
         {
-            var warning = $"{request}. The manifest is applied only if the operator's configuration allows this privilege ({option})";
+            var warning =
+                $"{requestDescription}. The manifest is applied only if the operator's configuration allows this privilege ({option})";
             return new(FindingSeverity.Warning, manifest.Location, privilege.Field, warning, rule.Id, manifest.Key);
         }
 
-        var error = $"{request}. This repository is not allowed to use this privilege";
-        return CreateFinding(manifest, privilege.Field, error, rule, "Remove the field", option);
+        var error = $"{requestDescription}. This repository is not allowed to use this privilege";
+        return CreateViolation(manifest, privilege.Field, error, rule, "Remove the field", option);
     }
 
     /// <summary>Returns one warning for each field that refers to a namespace that the policy does not allow.</summary>
-    private IEnumerable<Finding> FindOtherNamespaces(ClusterManifest manifest)
+    private IEnumerable<Finding> FindDisallowedNamespaceWarnings(ClusterManifest manifest)
     {
-        var selected = manifest
-            .SelectedNamespaces.Where(entry => !AllowsNamespace(entry.Namespace))
-            .Select(entry => (entry.Field, entry.Namespace, Effect: "Resources in that namespace are ignored"));
-        var scraped = manifest
-            .ScrapedNamespaces.Where(entry => !Matches(Namespaces, entry.Namespace))
-            .Select(entry => (entry.Field, entry.Namespace, Effect: "However, targets in that namespace can still be scraped"));
-        return selected
-            .Concat(scraped)
-            .DistinctBy(entry => entry.Field)
-            .Select(entry => new Finding(
-                FindingSeverity.Warning,
-                manifest.Location,
-                entry.Field,
-                $"this repository is not allowed to use namespace {DisplayText.Quote(entry.Namespace)}. {entry.Effect}",
-                ManifestRules.NamespaceNotAllowed.Id,
-                manifest.Key
-            ));
+        var warnings = new List<Finding>();
+        foreach (var (field, namespaceName) in manifest.SelectedNamespaces)
+        {
+            if (!AllowsNamespace(namespaceName))
+            {
+                warnings.Add(CreateNamespaceWarning(manifest, field, namespaceName, "Resources in that namespace are ignored"));
+            }
+        }
+
+        foreach (var (field, namespaceName) in manifest.ScrapedNamespaces)
+        {
+            if (!MatchesAnyPattern(Namespaces, namespaceName))
+            {
+                warnings.Add(
+                    CreateNamespaceWarning(manifest, field, namespaceName, "However, targets in that namespace can still be scraped")
+                );
+            }
+        }
+
+        return warnings.DistinctBy(warning => warning.Field);
+    }
+
+    private static Finding CreateNamespaceWarning(ClusterManifest manifest, string field, string namespaceName, string consequence)
+    {
+        var message = $"this repository is not allowed to use namespace {DisplayText.Quote(namespaceName)}. {consequence}";
+        return new(FindingSeverity.Warning, manifest.Location, field, message, ManifestRules.NamespaceNotAllowed.Id, manifest.Key);
     }
 
     private static string DescribeNamespace(ClusterManifest manifest)
     {
-        var name = DisplayText.Quote(manifest.Key.Namespace);
+        var quotedName = DisplayText.Quote(manifest.Key.Namespace);
 
         // If the manifest was restored from the operator's state in Kubernetes, Fields is empty.
-        var isMissing = manifest.Fields.ContainsKey("metadata.name") && !manifest.Fields.ContainsKey("metadata.namespace");
-        return isMissing ? $"namespace {name}, the default when metadata.namespace is not set" : $"namespace {name}";
+        var isDefaulted = manifest.Fields.ContainsKey("metadata.name") && !manifest.Fields.ContainsKey("metadata.namespace");
+        return isDefaulted ? $"namespace {quotedName}, the default when metadata.namespace is not set" : $"namespace {quotedName}";
     }
 
-    private static Finding CreateFinding(
+    private static Finding CreateViolation(
         ClusterManifest manifest,
         string field,
         string message,
@@ -260,40 +274,40 @@ public sealed record ManifestPolicy
 
     private bool IsWatched(string @namespace) => VisibleNamespaces.IsEmpty || VisibleNamespaces.Contains(@namespace);
 
-    private static bool Matches(ImmutableArray<string> patterns, string name) =>
+    private static bool MatchesAnyPattern(ImmutableArray<string> patterns, string name) =>
         patterns.Any(pattern => FileSystemName.MatchesSimpleExpression(pattern, name, ignoreCase: false));
 
     private bool AllowsImage(string image)
     {
-        var name = WithRegistry(image);
-        return Images.Select(registry => registry.TrimEnd('/')).Any(registry => registry == "*" || IsInRegistry(name, registry));
+        var qualifiedImage = AddDefaultRegistry(image);
+        return Images.Select(registry => registry.TrimEnd('/')).Any(registry => registry == "*" || IsInRegistry(qualifiedImage, registry));
     }
 
     private static bool IsInRegistry(string image, string registry) =>
         image.StartsWith(registry, StringComparison.Ordinal)
         && image.AsSpan(registry.Length) is [] or ['/' or ':' or '@', ..]
-        && !IsPort(image, registry);
+        && !IsFollowedByPort(image, registry);
 
     /// <summary>
     /// Returns true if the allowed host is followed by a port in the image name. Allowing <c>HOST</c> must not allow <c>HOST:PORT</c>.
     /// </summary>
-    private static bool IsPort(string image, string registry) =>
+    private static bool IsFollowedByPort(string image, string registry) =>
         !registry.Contains('/', StringComparison.Ordinal) && image.AsSpan(registry.Length) is [':', ..];
 
     /// <summary>
     /// Adds <c>docker.io</c> to an image name that has no registry. The first component of an image name is a registry only if it is
     /// <c>localhost</c>, or if it contains a dot, a port or an uppercase letter.
     /// </summary>
-    private static string WithRegistry(string image)
+    private static string AddDefaultRegistry(string image)
     {
-        var slash = image.IndexOf('/', StringComparison.Ordinal);
-        var host = slash < 0 ? "" : image[..slash];
+        var slashIndex = image.IndexOf('/', StringComparison.Ordinal);
+        var host = slashIndex < 0 ? "" : image[..slashIndex];
         var hasRegistry = host.Any(letter => letter is '.' or ':' || char.IsAsciiLetterUpper(letter)) || host == "localhost";
         if (hasRegistry)
         {
             return image;
         }
 
-        return slash < 0 ? $"docker.io/library/{image}" : $"docker.io/{image}";
+        return slashIndex < 0 ? $"docker.io/library/{image}" : $"docker.io/{image}";
     }
 }

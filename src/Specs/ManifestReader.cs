@@ -11,10 +11,10 @@ public sealed class ManifestReader
     private readonly ReadingLimits _limits;
     private readonly ImmutableArray<ManifestKind> _kinds;
     private readonly ManifestPolicy _policy;
-    private readonly FileReader _files;
+    private readonly FileReader _fileReader;
 
     // The cache holds only the files of the last read, so it does not grow with the repository's history.
-    private ImmutableDictionary<(string Path, string BlobId), FileContent> _lastRead = ImmutableDictionary<
+    private ImmutableDictionary<(string Path, string BlobId), FileContent> _cachedContents = ImmutableDictionary<
         (string Path, string BlobId),
         FileContent
     >.Empty;
@@ -25,7 +25,7 @@ public sealed class ManifestReader
         _limits = limits ?? new();
         _kinds = [.. kinds];
         _policy = policy ?? ManifestPolicy.Everything;
-        _files = new(_kinds, _limits);
+        _fileReader = new(_kinds, _limits);
     }
 
     public ManifestPolicy Policy => _policy;
@@ -35,13 +35,13 @@ public sealed class ManifestReader
         && _policy.Allows(clusterKind.Name, cluster.Namespace);
 
     /// <summary>Returns the clusters that are defined in one file, including clusters whose manifests have errors.</summary>
-    public IEnumerable<ClusterKey> ListClusters(SourceFile file) =>
-        _files
-            .Read(file)
-            .Manifests.Where(manifest => !manifest.IsRequest)
-            .Select(manifest => manifest.Key)
-            .OfType<ClusterKey>()
-            .Where(key => _kinds.Any(kind => kind.DefinesCluster && kind.Domain == key.Domain));
+    public IEnumerable<ClusterKey> ListClusters(SourceFile file)
+    {
+        var definitions = _fileReader.Read(file).Manifests.Where(manifest => !manifest.IsRequest);
+        return definitions.Select(manifest => manifest.Key).OfType<ClusterKey>().Where(key => IsClusterDomain(key.Domain));
+    }
+
+    private bool IsClusterDomain(string domain) => _kinds.Any(kind => kind.DefinesCluster && kind.Domain == domain);
 
     public static bool IsDocumentFile(string path) =>
         path.EndsWith(".yaml", StringComparison.OrdinalIgnoreCase) || path.EndsWith(".yml", StringComparison.OrdinalIgnoreCase);
@@ -58,7 +58,7 @@ public sealed class ManifestReader
         IReadOnlyCollection<string>? refusedPaths = null,
         IReadOnlyCollection<string>? skippedPaths = null,
         IReadingMeter? meter = null
-    ) => Read(files, refusedPaths ?? [], skippedPaths ?? [], meter, updatesCache: true);
+    ) => Read(files, refusedPaths ?? [], skippedPaths ?? [], meter, shouldUpdateCache: true);
 
     /// <summary>Uses the file cache without updating it, for a revision such as a pull request.</summary>
     /// <returns>The desired state. Its memory estimate covers only the files that were not cached.</returns>
@@ -67,48 +67,65 @@ public sealed class ManifestReader
         IReadOnlyCollection<string> refusedPaths,
         IReadOnlyCollection<string> skippedPaths,
         IReadingMeter? meter
-    ) => Read(files, refusedPaths, skippedPaths, meter, updatesCache: false);
+    ) => Read(files, refusedPaths, skippedPaths, meter, shouldUpdateCache: false);
 
     private DesiredState Read(
         IReadOnlyCollection<SourceFile> files,
         IReadOnlyCollection<string> refusedPaths,
         IReadOnlyCollection<string> skippedPaths,
         IReadingMeter? meter,
-        bool updatesCache
+        bool shouldUpdateCache
     )
     {
-        var yamlFiles = files
-            .Where(file => file.IsExplicit || file.Rendering is not null || IsDocumentFile(file.Path) || IsJsonFile(file.Path))
-            .OrderBy(file => file.Path, StringComparer.Ordinal)
-            .ToArray();
-        if (CheckSizeLimits(yamlFiles) is { } refusal)
+        var yamlFiles = files.Where(MayContainManifests).OrderBy(file => file.Path, StringComparer.Ordinal).ToArray();
+        if (FindSizeLimitError(yamlFiles) is { } sizeError)
         {
-            return new([], [refusal]);
+            return new(Manifests: [], Findings: [sizeError]);
         }
 
-        var cache = _lastRead;
-        Action<long>? trackMemory = meter is null ? null : meter.TrackMemory;
-        FileContent ReadFile(SourceFile file) =>
-            cache.GetValueOrDefault((file.Path, file.BlobId)) ?? AddPolicyFindings(_files.Read(file, trackMemory));
-        var contents = yamlFiles.Select(file => KeyValuePair.Create((file.Path, file.BlobId), ReadFile(file))).ToArray();
+        var cache = _cachedContents;
+        var parsedFiles = yamlFiles.Select(file => GetOrParseFile(file, cache, meter)).ToArray();
 
         // If the last manifest in a file is invalid, the file may be truncated. Keep the resources that the file previously defined.
-        string[] truncatedPaths = [.. contents.Where(content => EndsInInvalidManifest(content.Value)).Select(content => content.Key.Path)];
-        var state = CombineFiles(
-            DeliverySemantics.RemoveOverridden(yamlFiles, [.. contents.Select(content => content.Value)]),
+        string[] truncatedPaths = [.. parsedFiles.Where(file => EndsInInvalidManifest(file.Content)).Select(file => file.CacheKey.Path)];
+        var effectiveContents = DeliverySemantics.RemoveOverridden(yamlFiles, [.. parsedFiles.Select(file => file.Content)]);
+        var desiredState = CombineFiles(
+            effectiveContents,
             findings => FindUnreadFiles(findings, refusedPaths, skippedPaths, truncatedPaths, yamlFiles),
             meter
         );
-        var countedFiles = contents.Where(content => updatesCache || !cache.ContainsKey(content.Key));
-        var fileBytes = countedFiles.Sum(content => content.Value.Bytes);
-        state = state with { Bytes = updatesCache ? state.Bytes + fileBytes : fileBytes };
-        meter?.Finish(state);
-        if (updatesCache)
+
+        var estimatedBytes = shouldUpdateCache
+            ? desiredState.Bytes + parsedFiles.Sum(file => file.Content.Bytes)
+            : parsedFiles.Where(file => !cache.ContainsKey(file.CacheKey)).Sum(file => file.Content.Bytes);
+        desiredState = desiredState with { Bytes = estimatedBytes };
+        meter?.Finish(desiredState);
+        if (shouldUpdateCache)
         {
-            _lastRead = contents.Where(content => content.Key.BlobId.Length > 0).DistinctBy(content => content.Key).ToImmutableDictionary();
+            var cacheableFiles = parsedFiles.Where(file => file.CacheKey.BlobId.Length > 0).DistinctBy(file => file.CacheKey);
+            _cachedContents = cacheableFiles.ToImmutableDictionary(file => file.CacheKey, file => file.Content);
         }
 
-        return state;
+        return desiredState;
+    }
+
+    private static bool MayContainManifests(SourceFile file) =>
+        file.IsExplicit || file.Rendering is not null || IsDocumentFile(file.Path) || IsJsonFile(file.Path);
+
+    private ParsedFile GetOrParseFile(
+        SourceFile file,
+        ImmutableDictionary<(string Path, string BlobId), FileContent> cache,
+        IReadingMeter? meter
+    )
+    {
+        var cacheKey = (file.Path, file.BlobId);
+        if (cache.TryGetValue(cacheKey, out var cachedContent))
+        {
+            return new(cacheKey, cachedContent);
+        }
+
+        Action<long>? trackMemory = meter is null ? null : meter.TrackMemory;
+        return new(cacheKey, AddPolicyFindings(_fileReader.Read(file, trackMemory)));
     }
 
     private static bool EndsInInvalidManifest(FileContent content) => content.Manifests is [.., { Key: not null, Manifest: null }];
@@ -121,102 +138,117 @@ public sealed class ManifestReader
         IEnumerable<SourceFile> files
     )
     {
-        ImmutableSortedSet<string> unread =
+        ImmutableSortedSet<string> unreadPaths =
         [
             .. findings.Where(finding => finding.IsOfUnknownManifest).Select(finding => finding.Location.Path),
             .. refusedPaths,
         ];
-        return unread.IsEmpty && truncatedPaths.Length == 0
-            ? UnreadFiles.None
-            : new(unread.Union(truncatedPaths), [.. files.Select(file => file.Path)], [.. skippedPaths, .. truncatedPaths.Except(unread)]);
+        if (unreadPaths.IsEmpty && truncatedPaths.Length == 0)
+        {
+            return UnreadFiles.None;
+        }
+
+        ImmutableHashSet<string> presentPaths = [.. files.Select(file => file.Path)];
+        ImmutableHashSet<string> unlikelyMoveTargets = [.. skippedPaths, .. truncatedPaths.Except(unreadPaths)];
+        return new(unreadPaths.Union(truncatedPaths), presentPaths, unlikelyMoveTargets);
     }
 
     /// <summary>Adds policy violations to a file's findings. The result is cached until the file changes.</summary>
     private FileContent AddPolicyFindings(FileContent content)
     {
-        var manifests = content.Manifests.Select(manifest => manifest.Manifest).OfType<ClusterManifest>();
-        var policyFindings = manifests.SelectMany(manifest =>
-            _policy.FindViolations(manifest, GetKind(manifest).Name).Concat(DeliverySemantics.WarnOfSkipAnnotations(manifest))
-        );
-        return content with { Findings = [.. content.Findings, .. policyFindings] };
+        var findings = content.Findings.ToList();
+        foreach (var manifest in content.Manifests.Select(parsedManifest => parsedManifest.Manifest).OfType<ClusterManifest>())
+        {
+            findings.AddRange(_policy.FindViolations(manifest, GetKind(manifest).Name));
+            findings.AddRange(DeliverySemantics.WarnOfSkipAnnotations(manifest));
+        }
+
+        return content with
+        {
+            Findings = [.. findings],
+        };
     }
 
-    private DesiredState CombineFiles(FileContent[] contents, Func<IEnumerable<Finding>, UnreadFiles> findUnread, IReadingMeter? meter)
+    private DesiredState CombineFiles(FileContent[] contents, Func<IEnumerable<Finding>, UnreadFiles> findUnreadFiles, IReadingMeter? meter)
     {
-        var manifests = contents.SelectMany(content => content.Manifests).ToArray();
+        var parsedManifests = contents.SelectMany(content => content.Manifests).ToArray();
         var findings = contents.SelectMany(content => content.Findings).ToList();
-        findings.AddRange(FindDuplicates(manifests));
+        findings.AddRange(FindDuplicateDefinitionErrors(parsedManifests));
         var rejectedKeys = ListRejectedKeys(findings).ToHashSet();
-        var valid = manifests
-            .Select(manifest => manifest.Manifest)
+        var individuallyValidManifests = parsedManifests
+            .Select(parsedManifest => parsedManifest.Manifest)
             .OfType<ClusterManifest>()
             .Where(manifest => !rejectedKeys.Contains(manifest.Key))
             .OrderBy(manifest => manifest.Key)
             .ToArray();
-        var bytes = 0L;
-        var crossFindings = valid.SelectMany(FindConflicts).Concat(SharedNames.FindConflicts(valid)).ToArray();
-        findings.AddRange(crossFindings);
-        rejectedKeys.UnionWith(ListRejectedKeys(crossFindings));
-        valid = [.. valid.Where(manifest => !rejectedKeys.Contains(manifest.Key))];
+
+        // Validation across manifests and assembly compare each manifest with every other manifest, so they can use much more memory than
+        // parsing does.
+        var memory = new MemoryTally(meter);
+        var conflicts = FindConflicts(individuallyValidManifests, memory);
+        findings.AddRange(conflicts);
+        rejectedKeys.UnionWith(ListRejectedKeys(conflicts));
+
+        var validManifests = individuallyValidManifests.Where(manifest => !rejectedKeys.Contains(manifest.Key)).ToArray();
         var invalidKeys = rejectedKeys.OfType<ClusterKey>().ToHashSet();
-        var unread = findUnread(findings);
+        var unreadFiles = findUnreadFiles(findings);
         var resourceDomains = _kinds.Where(kind => !kind.DefinesCluster).Select(kind => kind.Domain).ToHashSet();
-        return new([.. valid.Where(manifest => !resourceDomains.Contains(manifest.Key.Domain)).Select(Assemble)], GroupAndSort(findings))
+        var clusters = new List<ClusterManifest>();
+        foreach (var manifest in validManifests.Where(manifest => !resourceDomains.Contains(manifest.Key.Domain)))
         {
-            Resources = [.. valid.Where(manifest => resourceDomains.Contains(manifest.Key.Domain))],
-            Bytes = bytes,
-        };
-
-        // These two functions compare each manifest with every other manifest, so they can use much more memory than parsing does.
-        Finding[] FindConflicts(ClusterManifest manifest)
-        {
-            Finding[] conflicts = [.. GetKind(manifest).ValidateAcrossManifests(manifest, valid)];
-            TrackMemory(conflicts.Sum(MemoryEstimate.MeasureFinding));
-            return conflicts;
-        }
-
-        ClusterManifest Assemble(ClusterManifest manifest)
-        {
-            var assembled = GetKind(manifest).Assemble(manifest, valid, invalidKeys, unread) with
+            var cluster = GetKind(manifest).Assemble(manifest, validManifests, invalidKeys, unreadFiles) with
             {
                 Policy = _policy,
                 Origin = manifest.Origin,
             };
-            var fileCount = meter is null ? 0 : assembled.ResourceFiles.Count();
-            if (fileCount > 0)
-            {
-                TrackMemory((fileCount * (long)IntPtr.Size) + MemoryEstimate.MeasurePaths(assembled.Fields.Keys));
-            }
-
-            return assembled;
+            memory.AddAssembledCluster(cluster);
+            clusters.Add(cluster);
         }
 
-        void TrackMemory(long extraBytes)
+        return new([.. clusters], GroupAndSort(findings))
         {
-            meter?.TrackMemory(extraBytes);
-            bytes += extraBytes;
+            Resources = [.. validManifests.Where(manifest => resourceDomains.Contains(manifest.Key.Domain))],
+            Bytes = memory.TotalBytes,
+        };
+    }
+
+    private List<Finding> FindConflicts(ClusterManifest[] manifests, MemoryTally memory)
+    {
+        var conflicts = new List<Finding>();
+        foreach (var manifest in manifests)
+        {
+            Finding[] manifestConflicts = [.. GetKind(manifest).ValidateAcrossManifests(manifest, manifests)];
+            memory.AddBytes(manifestConflicts.Sum(MemoryEstimate.MeasureFinding));
+            conflicts.AddRange(manifestConflicts);
         }
+
+        conflicts.AddRange(SharedNames.FindConflicts(manifests));
+        return conflicts;
     }
 
     /// <summary>An invalid manifest also counts, because the author may have intended it to replace the valid manifest.</summary>
-    private static IEnumerable<Finding> FindDuplicates(ParsedManifest[] manifests)
+    private static IEnumerable<Finding> FindDuplicateDefinitionErrors(ParsedManifest[] manifests)
     {
+        const int MaxListedLocations = 3;
         var definitions = manifests.Where(manifest => manifest is { Key: not null, IsRequest: false });
-        foreach (var group in definitions.GroupBy(manifest => manifest.Key!.Value).Where(group => group.Count() > 1))
+        foreach (var duplicates in definitions.GroupBy(manifest => manifest.Key!.Value).Where(group => group.Count() > 1))
         {
-            var descriptions = group.Select(DescribeLocation).ToArray();
-            var ellipsis = descriptions.Length > 4 ? ", …" : "";
-            foreach (var (position, duplicate) in group.Index())
+            var clusterKey = duplicates.Key;
+            var locations = duplicates.Select(DescribeLocation).ToArray();
+            var ellipsis = locations.Length - 1 > MaxListedLocations ? ", …" : "";
+            foreach (var (duplicateIndex, duplicate) in duplicates.Index())
             {
-                var others = string.Join(", ", descriptions.Where((_, index) => index != position).Take(3)) + ellipsis;
-                var message = $"{group.Key} is also defined at {others}. All definitions are rejected until you remove the duplicates";
+                var otherLocations = locations.Where((_, index) => index != duplicateIndex).Take(MaxListedLocations);
+                var locationList = string.Join(", ", otherLocations) + ellipsis;
+                var message =
+                    $"{clusterKey} is also defined at {locationList}. All definitions are rejected until you remove the duplicates";
                 yield return new(
                     FindingSeverity.Error,
                     duplicate.Location,
                     "metadata.name",
                     message,
                     ManifestRules.DefinedTwice.Id,
-                    group.Key
+                    clusterKey
                 );
             }
         }
@@ -241,24 +273,52 @@ public sealed class ManifestReader
 
     private ManifestKind GetKind(ClusterManifest manifest) => _kinds.First(kind => kind.Domain == manifest.Key.Domain);
 
-    private Finding? CheckSizeLimits(SourceFile[] files)
+    private Finding? FindSizeLimitError(SourceFile[] files)
     {
         if (files.Length > _limits.Files)
         {
-            return CreateError(
+            return CreateFolderError(
                 $"too many YAML files: found {files.Length}, but the limit is {_limits.Files}. Point the operator to a smaller folder",
                 ManifestRules.TooManyFiles
             );
         }
 
-        var bytes = files.Sum(file => (long)file.Content.Length);
-        return bytes > _limits.TotalBytes
-            ? CreateError(
-                $"the YAML files add up to {bytes} bytes, but the limit is {_limits.TotalBytes}. Point the operator to a smaller folder",
+        var totalBytes = files.Sum(file => (long)file.Content.Length);
+        if (totalBytes > _limits.TotalBytes)
+        {
+            return CreateFolderError(
+                $"the YAML files add up to {totalBytes} bytes, but the limit is {_limits.TotalBytes}. "
+                    + "Point the operator to a smaller folder",
                 ManifestRules.TooManyBytes
-            )
-            : null;
+            );
+        }
 
-        static Finding CreateError(string message, Rule rule) => new(FindingSeverity.Error, new(".", 1, 1), "", message, rule.Id);
+        return null;
+    }
+
+    private static Finding CreateFolderError(string message, Rule rule) =>
+        new(FindingSeverity.Error, new(Path: ".", Line: 1, Column: 1), Field: "", message, rule.Id);
+
+    private readonly record struct ParsedFile((string Path, string BlobId) CacheKey, FileContent Content);
+
+    /// <summary>Adds up the estimated memory use, and reports each addition to the meter, which can abort the read.</summary>
+    private sealed class MemoryTally(IReadingMeter? meter)
+    {
+        public long TotalBytes { get; private set; }
+
+        public void AddBytes(long bytes)
+        {
+            meter?.TrackMemory(bytes);
+            TotalBytes += bytes;
+        }
+
+        public void AddAssembledCluster(ClusterManifest cluster)
+        {
+            var resourceFileCount = meter is null ? 0 : cluster.ResourceFiles.Count();
+            if (resourceFileCount > 0)
+            {
+                AddBytes((resourceFileCount * (long)IntPtr.Size) + MemoryEstimate.MeasurePaths(cluster.Fields.Keys));
+            }
+        }
     }
 }

@@ -14,10 +14,7 @@ public static partial class MarkdownText
     /// <summary>Escapes text for a paragraph, a list item or a table cell.</summary>
     public static string Escape(string text)
     {
-        var escaped = EscapeRunes(
-            text,
-            rune => rune.Value is '`' or '|' or '*' or '_' or '[' or ']' or '\\' or '#' or '~' or '$' ? $"\\{rune}" : null
-        );
+        var escaped = EscapeRunes(text, FindMarkupEscape);
 
         // Git providers turn bare URLs into links. An HTML entity inside the URL prevents this.
         return escaped.Replace("://", "&#58;//").Replace("www.", "www&#46;").ToString();
@@ -30,8 +27,8 @@ public static partial class MarkdownText
             return Escape(text);
         }
 
-        var length = char.IsHighSurrogate(text[maxLength - 1]) ? maxLength - 1 : maxLength;
-        return Escape(text[..length]) + "…";
+        var cutIndex = char.IsHighSurrogate(text[maxLength - 1]) ? maxLength - 1 : maxLength;
+        return Escape(text[..cutIndex]) + "…";
     }
 
     /// <summary>Escapes text for an HTML element, in which Markdown is not interpreted.</summary>
@@ -40,6 +37,9 @@ public static partial class MarkdownText
     /// <summary>Removes control characters, so that text cannot control a terminal.</summary>
     public static string ToPrintable(string text) =>
         LogLine.Sanitize(string.Concat(text.EnumerateRunes().Select(rune => DisplayText.IsVisible(rune) ? rune.ToString() : "·")));
+
+    private static string? FindMarkupEscape(Rune rune) =>
+        rune.Value is '`' or '|' or '*' or '_' or '[' or ']' or '\\' or '#' or '~' or '$' ? $"\\{rune}" : null;
 
     /// <param name="findReplacement">Returns the replacement for a character, or null to keep the character.</param>
     private static StringBuilder EscapeRunes(string input, Func<Rune, string?> findReplacement)

@@ -15,16 +15,17 @@ public sealed class PolicyViolations(ManifestPolicy policy, string kind, Cluster
     /// <summary>
     /// The violation that prevents the repository from defining the cluster. Null if the cluster's kind and namespace are allowed.
     /// </summary>
-    public Finding? Cluster => Find(ManifestRules.KindNotAllowed, ManifestRules.NamespaceNotAllowed);
+    public Finding? Cluster => FindFirstViolation(ManifestRules.KindNotAllowed, ManifestRules.NamespaceNotAllowed);
 
     /// <summary>The violation that forbids creating pods from the manifest. Null if the pods are allowed.</summary>
-    public Finding? Pods => Find(ManifestRules.PrivilegeNotAllowed, ManifestRules.ServiceAccountNotAllowed, ManifestRules.ImageNotAllowed);
+    public Finding? Pods =>
+        FindFirstViolation(ManifestRules.PrivilegeNotAllowed, ManifestRules.ServiceAccountNotAllowed, ManifestRules.ImageNotAllowed);
 
     /// <summary>The violation that forbids exposing the cluster outside Kubernetes. Null if exposure is allowed or not requested.</summary>
-    public Finding? OpenService => Find(ManifestRules.ServiceNotAllowed);
+    public Finding? OpenService => FindFirstViolation(ManifestRules.ServiceNotAllowed);
 
     /// <summary>The violation that forbids deleting volumes. Null if deletion is allowed or not requested.</summary>
-    public Finding? VolumeDeletion => Find(ManifestRules.DeletionNotAllowed);
+    public Finding? VolumeDeletion => FindFirstViolation(ManifestRules.DeletionNotAllowed);
 
-    private Finding? Find(params Rule[] rules) => _errors.FirstOrDefault(error => rules.Any(rule => rule.Id == error.Rule));
+    private Finding? FindFirstViolation(params Rule[] rules) => _errors.FirstOrDefault(error => rules.Any(rule => rule.Id == error.Rule));
 }

@@ -37,24 +37,28 @@ public readonly partial record struct Quantity : IComparable<Quantity>
 
     public static bool TryParse([NotNullWhen(true)] string? text, out Quantity quantity)
     {
+        const int MaxTextLength = 32;
         quantity = default;
-        if (text is null || text.Length > 32 || QuantityRegex().Match(text) is not { Success: true } match)
+        if (text is null || text.Length > MaxTextLength)
         {
             return false;
         }
 
-        var (factor, divisor) = GetScale(match.Groups["suffix"].Value);
-        var integerPart = match.Groups["whole"].Value;
-        var fraction = match.Groups["fraction"].Value;
-        if (integerPart.Length + fraction.Length == 0)
+        var match = QuantityRegex().Match(text);
+        var integerDigits = match.Groups["whole"].Value;
+        var fractionDigits = match.Groups["fraction"].Value;
+        var hasDigits = integerDigits.Length + fractionDigits.Length > 0;
+        if (!match.Success || !hasDigits)
         {
             return false;
         }
 
-        var scaled = BigInteger.Parse("0" + integerPart + fraction, CultureInfo.InvariantCulture) * factor * NanosPerUnit;
-        divisor *= BigInteger.Pow(10, fraction.Length);
-        var nanos = BigInteger.DivRem(scaled, divisor, out var remainder) + (remainder.IsZero ? 0 : 1);
-        quantity = new(text, match.Groups["sign"].Value == "-" ? -nanos : nanos);
+        var (suffixFactor, suffixDivisor) = GetScale(match.Groups["suffix"].Value);
+        var significand = BigInteger.Parse(integerDigits + fractionDigits, CultureInfo.InvariantCulture);
+        var divisor = suffixDivisor * BigInteger.Pow(10, fractionDigits.Length);
+        var nanos = DivideRoundingUp(significand * suffixFactor * NanosPerUnit, divisor);
+        var isNegative = match.Groups["sign"].Value == "-";
+        quantity = new(text, isNegative ? -nanos : nanos);
         return true;
     }
 
@@ -91,6 +95,12 @@ public readonly partial record struct Quantity : IComparable<Quantity>
 
     private static (BigInteger Factor, BigInteger Divisor) GetExponentScale(int exponent) =>
         exponent >= 0 ? (BigInteger.Pow(10, exponent), 1) : (1, BigInteger.Pow(10, -exponent));
+
+    private static BigInteger DivideRoundingUp(BigInteger dividend, BigInteger divisor)
+    {
+        var quotient = BigInteger.DivRem(dividend, divisor, out var remainder);
+        return remainder.IsZero ? quotient : quotient + 1;
+    }
 
     [GeneratedRegex(
         @"\A(?<sign>[+-]?)(?<whole>[0-9]*)(?:\.(?<fraction>[0-9]*))?(?<suffix>[numkMGTPE]|[KMGTPE]i|[eE][+-]?[0-9]{1,2})?\z",

@@ -19,34 +19,63 @@ internal static class SharedNames
 {
     public static IEnumerable<Finding> FindConflicts(IReadOnlyCollection<ClusterManifest> manifests)
     {
-        var owners = manifests.ToLookup(manifest => (manifest.Key.Namespace, manifest.ObjectName));
-        return from manifest in manifests
-            from name in manifest.SetNames
-            from hyphen in FindHyphens(name)
-            from owner in owners[(manifest.Key.Namespace, name[..hyphen])]
-            where owner.Key != manifest.Key
-            let sharedObject = owner.FindObject(name[(hyphen + 1)..])
-            where sharedObject is not null
-            from finding in ReportConflict(manifest, owner, name, sharedObject)
-            select finding;
+        var manifestsByPrefix = manifests.ToLookup(manifest => (manifest.Key.Namespace, manifest.ObjectName));
+        var conflicts = new List<Finding>();
+        foreach (var manifest in manifests)
+        {
+            foreach (var statefulSetName in manifest.SetNames)
+            {
+                conflicts.AddRange(FindStatefulSetConflicts(manifest, statefulSetName, manifestsByPrefix));
+            }
+        }
+
+        return conflicts;
+    }
+
+    private static List<Finding> FindStatefulSetConflicts(
+        ClusterManifest manifest,
+        string statefulSetName,
+        ILookup<(string Namespace, string ObjectName), ClusterManifest> manifestsByPrefix
+    )
+    {
+        var conflicts = new List<Finding>();
+        foreach (var hyphenIndex in FindHyphens(statefulSetName))
+        {
+            var prefix = statefulSetName[..hyphenIndex];
+            var suffix = statefulSetName[(hyphenIndex + 1)..];
+            foreach (var prefixOwner in manifestsByPrefix[(manifest.Key.Namespace, prefix)])
+            {
+                if (prefixOwner.Key != manifest.Key && prefixOwner.FindObject(suffix) is { } sharedObject)
+                {
+                    conflicts.AddRange(CreateConflictFindings(manifest, prefixOwner, statefulSetName, sharedObject));
+                }
+            }
+        }
+
+        return conflicts;
     }
 
     private static IEnumerable<int> FindHyphens(string name) => Enumerable.Range(0, name.Length).Where(index => name[index] == '-');
 
-    private static IEnumerable<Finding> ReportConflict(ClusterManifest manifest, ClusterManifest owner, string name, OwnObject sharedObject)
+    private static IEnumerable<Finding> CreateConflictFindings(
+        ClusterManifest manifest,
+        ClusterManifest prefixOwner,
+        string name,
+        OwnObject sharedObject
+    )
     {
-        if (manifest.Key.Domain != owner.Key.Domain)
+        if (manifest.Key.Domain != prefixOwner.Key.Domain)
         {
             // The manifests do not show which cluster existed first, so both are reported.
             const string Advice = "Rename one of the two clusters";
-            yield return CreateFinding(sharedObject.Severity, manifest, owner, name, "metadata.name", Advice);
-            yield return CreateFinding(sharedObject.Severity, owner, manifest, name, "metadata.name", Advice);
+            yield return CreateFinding(sharedObject.Severity, manifest, prefixOwner, name, "metadata.name", Advice);
+            yield return CreateFinding(sharedObject.Severity, prefixOwner, manifest, name, "metadata.name", Advice);
         }
         else if (sharedObject.SourceField is { } field)
         {
             yield return CreateFinding(
                 sharedObject.Severity,
-                owner,
+                prefixOwner,
                 manifest,
                 name,
                 field,
@@ -55,7 +84,7 @@ internal static class SharedNames
         }
         else
         {
-            yield return CreateFinding(sharedObject.Severity, manifest, owner, name, "metadata.name", "Rename this cluster");
+            yield return CreateFinding(sharedObject.Severity, manifest, prefixOwner, name, "metadata.name", "Rename this cluster");
         }
     }
 
@@ -63,8 +92,8 @@ internal static class SharedNames
     private static Finding CreateFinding(
         FindingSeverity severity,
         ClusterManifest manifest,
-        ClusterManifest other,
-        string name,
+        ClusterManifest otherManifest,
+        string objectName,
         string field,
         string advice
     ) =>
@@ -72,7 +101,8 @@ internal static class SharedNames
             severity,
             manifest.Location,
             field,
-            $"name conflict: this cluster and {other.Key} ({other.Location}) would both create an object named {name}. {advice}",
+            $"name conflict: this cluster and {otherManifest.Key} ({otherManifest.Location}) "
+                + $"would both create an object named {objectName}. {advice}",
             ManifestRules.Name.Id,
             manifest.Key
         );

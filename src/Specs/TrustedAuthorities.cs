@@ -8,18 +8,23 @@ namespace GitOpsOperator.Specs;
 public sealed class TrustedAuthorities(X509Certificate2Collection authorities)
 {
     /// <summary>Implements <see cref="RemoteCertificateValidationCallback"/>.</summary>
-    public bool Accepts(object sender, X509Certificate? certificate, X509Chain? presented, SslPolicyErrors errors)
+    public bool Accepts(object sender, X509Certificate? certificate, X509Chain? presentedChain, SslPolicyErrors errors)
     {
         // Reject a host name mismatch regardless of the issuer.
         var hasNonChainErrors = (errors & ~SslPolicyErrors.RemoteCertificateChainErrors) != 0;
-        if (certificate is not X509Certificate2 server || hasNonChainErrors)
+        if (hasNonChainErrors)
+        {
+            return false;
+        }
+
+        if (certificate is not X509Certificate2 serverCertificate)
         {
             return false;
         }
 
         using var chain = new X509Chain { ChainPolicy = CreatePolicy() };
-        chain.ChainPolicy.ExtraStore.AddRange(presented?.ChainPolicy.ExtraStore ?? []);
-        return chain.Build(server) || IsValidUpToTrustedCertificate(chain);
+        chain.ChainPolicy.ExtraStore.AddRange(presentedChain?.ChainPolicy.ExtraStore ?? []);
+        return chain.Build(serverCertificate) || IsValidUpToTrustedCertificate(chain);
     }
 
     /// <summary>Makes a TLS client trust only these CAs.</summary>
@@ -53,21 +58,24 @@ public sealed class TrustedAuthorities(X509Certificate2Collection authorities)
         foreach (var element in chain.ChainElements)
         {
             var certificate = element.Certificate;
-            var isTrusted = chain.ChainPolicy.CustomTrustStore.Any(trusted =>
-                trusted.RawDataMemory.Span.SequenceEqual(certificate.RawDataMemory.Span)
-            );
-            if (element.ChainElementStatus.Any(error => !isTrusted || error.Status != X509ChainStatusFlags.PartialChain))
-            {
-                return false;
-            }
-
+            var isTrusted = chain.ChainPolicy.CustomTrustStore.Any(authority => IsSameCertificate(authority, certificate));
             if (isTrusted)
             {
+                var hasOtherErrors = element.ChainElementStatus.Any(error => error.Status != X509ChainStatusFlags.PartialChain);
+
                 // OpenSSL does not check the validity period of the last certificate in a partial chain.
-                return certificate.NotBefore <= now && now <= certificate.NotAfter;
+                return !hasOtherErrors && certificate.NotBefore <= now && now <= certificate.NotAfter;
+            }
+
+            if (element.ChainElementStatus.Length > 0)
+            {
+                return false;
             }
         }
 
         return false;
     }
+
+    private static bool IsSameCertificate(X509Certificate2 left, X509Certificate2 right) =>
+        left.RawDataMemory.Span.SequenceEqual(right.RawDataMemory.Span);
 }

@@ -53,10 +53,12 @@ public sealed class UnreadFiles(ImmutableSortedSet<string> unread, ImmutableHash
         }
 
         var currentKeys = current.Select(manifest => manifest.Key).ToHashSet();
-        var files = before.Select(manifest => manifest.Location.Path).ToHashSet();
-        var missing = before.Where(manifest => !currentKeys.Contains(manifest.Key));
-        var retained = missing.Where(manifest => invalidKeys.Contains(manifest.Key) || MayContain(manifest.Location.Path, files));
-        return [.. current.Concat(retained).OrderBy(manifest => manifest.Key)];
+        var previousPaths = before.Select(manifest => manifest.Location.Path).ToHashSet();
+        var missingManifests = before.Where(manifest => !currentKeys.Contains(manifest.Key));
+        var retainedManifests = missingManifests.Where(manifest =>
+            invalidKeys.Contains(manifest.Key) || MayContain(manifest.Location.Path, previousPaths)
+        );
+        return [.. current.Concat(retainedManifests).OrderBy(manifest => manifest.Key)];
     }
 
     public static ImmutableArray<ClusterKey> ListInvalidOrRetainedKeys<T>(
@@ -82,5 +84,7 @@ public sealed class UnreadFiles(ImmutableSortedSet<string> unread, ImmutableHash
     private ImmutableHashSet<string> Present => present;
 
     private bool IsUnread(string path) =>
-        unread.Any(entry => entry.Length == 0 || path == entry || path.StartsWith($"{entry}/", StringComparison.Ordinal));
+        unread.Any(unreadPath =>
+            unreadPath.Length == 0 || path == unreadPath || path.StartsWith($"{unreadPath}/", StringComparison.Ordinal)
+        );
 }

@@ -14,15 +14,16 @@ public static class WarningGroups
     private static (int Index, string Rule, string Cause) GetGroupKey(Finding finding, int index) =>
         finding is { Severity: FindingSeverity.Warning, Cause: { } cause } ? (-1, finding.Rule, cause) : (index, "", "");
 
-    private static Finding Summarize(List<Finding> members)
+    private static Finding Summarize(List<Finding> warnings)
     {
-        if (members is [var finding])
+        if (warnings is [var finding])
         {
             return finding;
         }
 
-        var locations = members.Skip(1).Select(member => $"{member.Location.Path}:{member.Location.Line}").Distinct().ToList();
-        var locationList = string.Join(", ", locations.Take(MaxLocations)) + (locations.Count > MaxLocations ? ", …" : "");
-        return members[0] with { Message = $"{members[0].Message} (and {members.Count - 1} more: {locationList})", Members = members };
+        var locations = warnings.Skip(1).Select(member => $"{member.Location.Path}:{member.Location.Line}").Distinct().ToList();
+        var ellipsis = locations.Count > MaxLocations ? ", …" : "";
+        var locationList = string.Join(", ", locations.Take(MaxLocations)) + ellipsis;
+        return warnings[0] with { Message = $"{warnings[0].Message} (and {warnings.Count - 1} more: {locationList})", Members = warnings };
     }
 }

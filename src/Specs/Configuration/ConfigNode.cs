@@ -71,7 +71,11 @@ public sealed class ConfigMapping : ConfigNode, IEnumerable<KeyValuePair<string,
     public ConfigMapping With(string key, ConfigNode value)
     {
         var copy = new ConfigMapping();
-        copy._entries.AddRange(_entries.Select(entry => entry.Key == key ? new(key, value) : entry));
+        foreach (var (existingKey, existingValue) in _entries)
+        {
+            copy.Add(existingKey, existingKey == key ? value : existingValue);
+        }
+
         if (this[key] is null)
         {
             copy.Add(key, value);

@@ -17,17 +17,18 @@ public static class ConfigParser
     /// </exception>
     public static ConfigNode? Parse(string text)
     {
-        var document = YamlDocument.ReadConfiguration("", text, Limits);
+        var document = YamlDocument.ReadConfiguration(path: "", text, Limits);
         if (document.Findings.HasErrors)
         {
-            throw new InvalidDataException(Describe(document.Findings.ListFindings(null, limit: 1).First()));
+            var firstError = document.Findings.ListFindings(subject: null, limit: 1).First();
+            throw new InvalidDataException(DescribeParseError(firstError));
         }
 
         return document.Root is { } root ? Convert(root) : null;
     }
 
     /// <summary>The finding's own message is not used, because it can quote a password.</summary>
-    private static string Describe(Finding error) =>
+    private static string DescribeParseError(Finding error) =>
         error.Rule switch
         {
             var rule when rule == ManifestRules.TooManyNodes.Id => $"has more than {Limits.NodesPerDocument} keys and values",
@@ -39,10 +40,10 @@ public static class ConfigParser
     public static ConfigNode Convert(YamlNode node)
     {
         // Unquoted scalars remain unquoted in the output, so that Prometheus or Alertmanager infers the type that the author intended.
-        if (node is YamlScalar { Text: var text } scalar)
+        if (node is YamlScalar scalar)
         {
-            var staysUnquoted = scalar.Plain && (text.Length == 0 || IsOneToken(text));
-            return new ConfigScalar(text, isText: !staysUnquoted);
+            var shouldStayUnquoted = scalar.Plain && IsEmptyOrSimpleToken(scalar.Text);
+            return new ConfigScalar(scalar.Text, isText: !shouldStayUnquoted);
         }
 
         if (node is YamlSequence sequence)
@@ -60,12 +61,15 @@ public static class ConfigParser
     }
 
     /// <summary>
-    /// Returns whether the text is a short, simple token, such as a number, a boolean, null or a word. These tokens have the same meaning
-    /// in any YAML context.
+    /// Returns whether the text is empty or a short, simple token, such as a number, a boolean, null or a word. These tokens have the same
+    /// meaning in any YAML context.
     /// </summary>
-    private static bool IsOneToken(string text) =>
-        text.Length < 32
-        && text.All(character => char.IsAsciiLetterOrDigit(character) || character is '.' or '-' or '+' or '~' or '_' or ':')
-        && text[^1] != ':'
-        && text is not "-";
+    private static bool IsEmptyOrSimpleToken(string text)
+    {
+        const int MaxTokenLength = 31;
+        return text.Length <= MaxTokenLength && text.All(IsTokenCharacter) && !text.EndsWith(':') && text != "-";
+    }
+
+    private static bool IsTokenCharacter(char character) =>
+        char.IsAsciiLetterOrDigit(character) || character is '.' or '-' or '+' or '~' or '_' or ':';
 }

@@ -14,18 +14,23 @@ public static partial class ConfigWriter
 
     public static string Write(ConfigMapping configuration)
     {
-        var text = new StringBuilder();
-        WriteMapping(text, configuration, 0, startsInLine: false);
-        return text.ToString();
+        var output = new StringBuilder();
+        WriteMapping(output, configuration, indent: 0, startsInLine: false);
+        return output.ToString();
     }
 
-    private static void WriteMapping(StringBuilder text, ConfigMapping mapping, int indent, bool startsInLine)
+    private static void WriteMapping(StringBuilder output, ConfigMapping mapping, int indent, bool startsInLine)
     {
-        foreach (var (key, value) in mapping)
+        foreach (var (index, (key, value)) in mapping.Index())
         {
-            text.Append(' ', startsInLine ? 0 : indent).Append(FormatKey(key, indent)).Append(':');
-            startsInLine = false;
-            WriteValue(text, value, indent);
+            var continuesLine = startsInLine && index == 0;
+            if (!continuesLine)
+            {
+                output.Append(' ', indent);
+            }
+
+            output.Append(FormatKey(key, indent)).Append(':');
+            WriteValue(output, value, indent);
         }
     }
 
@@ -36,40 +41,45 @@ public static partial class ConfigWriter
     }
 
     /// <summary>Writes the value that follows <c>key:</c>. List items have the same indentation as their key.</summary>
-    private static void WriteValue(StringBuilder text, ConfigNode value, int indent)
+    private static void WriteValue(StringBuilder output, ConfigNode value, int indent)
     {
         switch (value)
         {
             case ConfigMapping { Count: > 0 } mapping:
-                text.Append('\n');
-                WriteMapping(text, mapping, indent + 2, startsInLine: false);
+                output.Append('\n');
+                WriteMapping(output, mapping, indent + 2, startsInLine: false);
                 break;
             case ConfigSequence { Count: > 0 } sequence:
-                text.Append('\n');
-                WriteSequence(text, sequence, indent, startsInLine: false);
+                output.Append('\n');
+                WriteSequence(output, sequence, indent, startsInLine: false);
                 break;
             default:
-                text.Append(' ').Append(FormatInline(value)).Append('\n');
+                output.Append(' ').Append(FormatInline(value)).Append('\n');
                 break;
         }
     }
 
-    private static void WriteSequence(StringBuilder text, ConfigSequence sequence, int indent, bool startsInLine)
+    private static void WriteSequence(StringBuilder output, ConfigSequence sequence, int indent, bool startsInLine)
     {
-        foreach (var item in sequence)
+        foreach (var (index, item) in sequence.Index())
         {
-            text.Append(' ', startsInLine ? 0 : indent).Append("- ");
-            startsInLine = false;
+            var continuesLine = startsInLine && index == 0;
+            if (!continuesLine)
+            {
+                output.Append(' ', indent);
+            }
+
+            output.Append("- ");
             switch (item)
             {
                 case ConfigMapping { Count: > 0 } mapping:
-                    WriteMapping(text, mapping, indent + 2, startsInLine: true);
+                    WriteMapping(output, mapping, indent + 2, startsInLine: true);
                     break;
-                case ConfigSequence { Count: > 0 } nested:
-                    WriteSequence(text, nested, indent + 2, startsInLine: true);
+                case ConfigSequence { Count: > 0 } nestedSequence:
+                    WriteSequence(output, nestedSequence, indent + 2, startsInLine: true);
                     break;
                 default:
-                    text.Append(FormatInline(item)).Append('\n');
+                    output.Append(FormatInline(item)).Append('\n');
                     break;
             }
         }
@@ -84,9 +94,9 @@ public static partial class ConfigWriter
             _ => "[]",
         };
 
-    private static string FormatScalar(string text) => IsPlain(text) ? text : Quote(text);
+    private static string FormatScalar(string text) => CanOmitQuotes(text) ? text : Quote(text);
 
-    private static bool IsPlain(string text) =>
+    private static bool CanOmitQuotes(string text) =>
         PlainRegex().IsMatch(text)
         && !text.Contains(": ", StringComparison.Ordinal)
         && !text.Contains(" #", StringComparison.Ordinal)

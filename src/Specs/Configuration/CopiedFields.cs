@@ -49,9 +49,16 @@ public static class CopiedFields
     }
 
     /// <summary>Returns false for an absent value, an empty string, zero, false, and an empty list or map.</summary>
-    public static bool HasNonEmptyValue(SpecNode value) =>
-        value.Exists
-        && (value.IsMapping || value.IsList ? value.Count > 0 : value.Text != "" && value.WholeNumber != 0 && value.Boolean != false);
+    public static bool HasNonEmptyValue(SpecNode value)
+    {
+        if (value.IsMapping || value.IsList)
+        {
+            return value.Count > 0;
+        }
+
+        var isEmptyScalar = value.Text is "" || value.WholeNumber is 0 || value.Boolean is false;
+        return value.Exists && !isEmptyScalar;
+    }
 
 #pragma warning disable CA1308 // Configuration files use lowercase values.
     public static string ToLower(string text) => text.ToLowerInvariant();

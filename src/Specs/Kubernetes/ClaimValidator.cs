@@ -18,7 +18,8 @@ internal static class ClaimValidator
     /// <summary>Validates the PVC template in <c>spec.storage</c> of a prometheus-operator kind.</summary>
     public static IEnumerable<StructureError> ValidateStorage(YamlMapping storage)
     {
-        if (storage["volumeClaimTemplate"] is not YamlMapping template || template["spec"] is not YamlMapping spec)
+        var template = storage["volumeClaimTemplate"] as YamlMapping;
+        if (template?["spec"] is not YamlMapping spec)
         {
             return [];
         }
@@ -135,14 +136,15 @@ internal static class ClaimValidator
     private static bool IsSameSource(YamlMapping source, YamlMapping reference) =>
         ((string[])["apiGroup", "kind", "name"]).All(field => source[field].GetText() == reference[field].GetText());
 
-    public static IEnumerable<StructureError> ValidateDataSource(YamlMapping source) =>
-        source["apiGroup"].GetText() is null or ""
-            ? ValidateText(
-                source,
-                "kind",
-                kind => kind == "PersistentVolumeClaim",
-                "kind",
-                "use PersistentVolumeClaim, or set apiGroup if you need a different kind"
-            )
-            : ValidateText(source, "apiGroup", KubernetesText.IsHost, "API group", NameFix);
+    public static IEnumerable<StructureError> ValidateDataSource(YamlMapping source)
+    {
+        var hasApiGroup = !string.IsNullOrEmpty(source["apiGroup"].GetText());
+        if (hasApiGroup)
+        {
+            return ValidateText(source, "apiGroup", KubernetesText.IsHost, noun: "API group", NameFix);
+        }
+
+        const string KindFix = "use PersistentVolumeClaim, or set apiGroup if you need a different kind";
+        return ValidateText(source, "kind", kind => kind == "PersistentVolumeClaim", noun: "kind", KindFix);
+    }
 }

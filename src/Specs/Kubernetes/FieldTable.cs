@@ -10,63 +10,72 @@ public sealed class FieldTable
 
     private static readonly Lazy<FieldTable> KubernetesTable = new(() => LoadEmbedded(typeof(FieldTable), "fields.txt"));
 
-    private readonly ImmutableDictionary<string, ImmutableArray<FieldDefinition>> _types;
+    private readonly ImmutableDictionary<string, ImmutableArray<FieldDefinition>> _fieldsByType;
 
-    private FieldTable(ImmutableDictionary<string, ImmutableArray<FieldDefinition>> types) => _types = types;
+    private FieldTable(ImmutableDictionary<string, ImmutableArray<FieldDefinition>> types) => _fieldsByType = types;
 
     public static FieldTable Kubernetes => KubernetesTable.Value;
 
-    public ImmutableArray<FieldDefinition> GetFields(string type) => _types[type];
+    public ImmutableArray<FieldDefinition> GetFields(string type) => _fieldsByType[type];
 
-    public bool HasType(string type) => _types.ContainsKey(type);
+    public bool HasType(string type) => _fieldsByType.ContainsKey(type);
 
-    public IEnumerable<string> Names => _types.Keys;
+    public IEnumerable<string> Names => _fieldsByType.Keys;
 
     /// <param name="baseTable">The base table to extend, or null for a standalone table.</param>
     /// <param name="formats">The string formats that the table can use in addition to the Kubernetes formats.</param>
     public static FieldTable LoadEmbedded(
-        Type owner,
-        string resource,
+        Type typeInAssembly,
+        string resourceName,
         FieldTable? baseTable = null,
         params ReadOnlySpan<TextFormat> formats
     )
     {
         using var stream =
-            owner.Assembly.GetManifestResourceStream(resource)
-            ?? throw new InvalidOperationException($"{owner.Assembly.GetName().Name} was built without {resource}");
+            typeInAssembly.Assembly.GetManifestResourceStream(resourceName)
+            ?? throw new InvalidOperationException($"{typeInAssembly.Assembly.GetName().Name} was built without {resourceName}");
         using var reader = new StreamReader(stream);
-        return Read(reader, baseTable, [.. formats, .. KubernetesText.Formats]);
+        return ParseTable(reader, baseTable, [.. formats, .. KubernetesText.Formats]);
     }
 
-    private static FieldTable Read(StreamReader reader, FieldTable? baseTable, ImmutableArray<TextFormat> formats)
+    private static FieldTable ParseTable(StreamReader reader, FieldTable? baseTable, ImmutableArray<TextFormat> formats)
     {
-        var types = ImmutableDictionary.CreateBuilder<string, ImmutableArray<FieldDefinition>>(StringComparer.Ordinal);
-        types.AddRange(baseTable?._types ?? ImmutableDictionary<string, ImmutableArray<FieldDefinition>>.Empty);
-        var name = "";
+        var fieldsByType = ImmutableDictionary.CreateBuilder<string, ImmutableArray<FieldDefinition>>(StringComparer.Ordinal);
+        if (baseTable is not null)
+        {
+            fieldsByType.AddRange(baseTable._fieldsByType);
+        }
+
+        var typeName = "";
         var fields = ImmutableArray.CreateBuilder<FieldDefinition>();
         foreach (var line in SplitLogicalLines(reader.ReadToEnd()))
         {
-            if (line.StartsWith(DetailIndent, StringComparison.Ordinal))
+            var isFieldDetail = line.StartsWith(DetailIndent, StringComparison.Ordinal);
+            var isField = line.StartsWith(' ');
+            var isEndOfType = line.Length == 0 && typeName.Length > 0;
+            var isTypeName = line.Length > 0 && line[0] != '#';
+            if (isFieldDetail)
             {
-                fields[^1] = fields[^1] with { Details = fields[^1].Details.WithSetting(line.Trim()) };
+                var lastField = fields[^1];
+                fields[^1] = lastField with { Details = lastField.Details.WithSetting(line.Trim()) };
             }
-            else if (line.StartsWith(' '))
+            else if (isField)
             {
                 fields.Add(ParseField(line.Trim(), formats));
             }
-            else if (line.Length == 0 && name.Length > 0)
+            else if (isEndOfType)
             {
-                types.Add(name, fields.DrainToImmutable());
-                name = "";
+                fieldsByType.Add(typeName, fields.DrainToImmutable());
+                typeName = "";
             }
-            else if (line.Length > 0 && line[0] != '#')
+            else if (isTypeName)
             {
-                name = line;
+                typeName = line;
             }
         }
 
-        types.Add(name, fields.DrainToImmutable());
-        return new(types.ToImmutable());
+        fieldsByType.Add(typeName, fields.DrainToImmutable());
+        return new(fieldsByType.ToImmutable());
     }
 
     /// <summary>Splits a table into logical lines. A line that is indented by six or more spaces continues the previous line.</summary>
@@ -75,19 +84,18 @@ public sealed class FieldTable
 
     private static FieldDefinition ParseField(string line, ImmutableArray<TextFormat> formats)
     {
-        var afterName = line.IndexOf(' ', StringComparison.Ordinal);
-        var name = line[..afterName];
-        var declaration = line[(afterName + 1)..];
-        var equalsIndex = declaration.IndexOf(" = ", StringComparison.Ordinal);
-        var type = ParseType(equalsIndex < 0 ? declaration : declaration[..equalsIndex], formats);
-        return new(name.TrimEnd('!'), type, name.EndsWith('!'), equalsIndex < 0 ? null : declaration[(equalsIndex + 3)..]);
+        var nameEnd = line.IndexOf(' ', StringComparison.Ordinal);
+        var markedName = line[..nameEnd];
+        var typeAndDefault = line[(nameEnd + 1)..].Split(" = ", count: 2);
+        var type = ParseType(typeAndDefault[0], formats);
+        return new(markedName.TrimEnd('!'), type, IsRequired: markedName.EndsWith('!'), Default: typeAndDefault.ElementAtOrDefault(1));
     }
 
     private static FieldType ParseType(string text, ImmutableArray<TextFormat> formats) =>
         text switch
         {
-            ['[', ']', .. var item] => new FieldType.ListType(ParseType(item, formats)),
-            ['{', '}', .. var value] => new FieldType.MapType(ParseType(value, formats)),
+            ['[', ']', .. var itemType] => new FieldType.ListType(ParseType(itemType, formats)),
+            ['{', '}', .. var valueType] => new FieldType.MapType(ParseType(valueType, formats)),
             "text" => new FieldType.Text([]),
             _ when text.StartsWith("text ", StringComparison.Ordinal) => new FieldType.Text([.. text[5..].Split('|')]),
             _ when char.IsAsciiLetterUpper(text[0]) => new FieldType.Structure(text),

@@ -12,7 +12,7 @@ internal static class KeyedLists
     /// The key fields of each list. The lists of containers and environment variables are omitted, because their entries are merged by
     /// name. The list of volumes is omitted, because volumes are validated together with their mounts.
     /// </summary>
-    private static readonly Dictionary<string, string[]> Keys = new(StringComparer.Ordinal)
+    private static readonly Dictionary<string, string[]> KeyFieldsByList = new(StringComparer.Ordinal)
     {
         ["hostAliases"] = ["ip"],
         ["imagePullSecrets"] = ["name"],
@@ -21,10 +21,10 @@ internal static class KeyedLists
     };
 
     /// <summary>Returns each entry that repeats the key of an earlier entry, together with the names of the key fields.</summary>
-    public static IEnumerable<(int Index, YamlNode Entry, string Key)> FindDuplicates(YamlSequence list, string path)
+    public static IEnumerable<Duplicate> FindDuplicates(YamlSequence list, string path)
     {
         var listName = path[(path.LastIndexOf('.') + 1)..];
-        if (!Keys.TryGetValue(listName, out var fields))
+        if (!KeyFieldsByList.TryGetValue(listName, out var keyFields))
         {
             yield break;
         }
@@ -32,11 +32,19 @@ internal static class KeyedLists
         var seenKeys = new HashSet<string>(StringComparer.Ordinal);
         foreach (var (index, entry) in list.Items.Index())
         {
-            var key = entry is YamlMapping mapping ? string.Join('\n', fields.Select(field => mapping[field].GetText())) : null;
-            if (key is not null && !seenKeys.Add(key))
+            if (entry is not YamlMapping mapping)
             {
-                yield return (index, entry, string.Join(" and ", fields));
+                continue;
+            }
+
+            var key = string.Join('\n', keyFields.Select(field => mapping[field].GetText()));
+            var isNewKey = seenKeys.Add(key);
+            if (!isNewKey)
+            {
+                yield return new(index, entry, string.Join(" and ", keyFields));
             }
         }
     }
+
+    public readonly record struct Duplicate(int Index, YamlNode Entry, string KeyFieldNames);
 }

@@ -18,7 +18,7 @@ internal static partial class KubernetesText
 
     public static readonly ImmutableArray<TextFormat> Formats =
     [
-        new("address", IsAddress, "specify an IP address such as 10.0.0.1 or 2001:db8::1") { AllowsEmpty = false },
+        new("address", IsIpAddress, "specify an IP address such as 10.0.0.1 or 2001:db8::1") { AllowsEmpty = false },
         new("image", text => !text.Any(char.IsWhiteSpace), "specify an image name without spaces"),
         new("range", text => TryParseCidr(text, out _, out _), "specify a CIDR range such as 10.0.0.0/8 or 2001:db8::/32")
         {
@@ -37,19 +37,20 @@ internal static partial class KubernetesText
     ];
 
     /// <summary>Parses a CIDR range (<c>ADDRESS/BITS</c>). The address may have bits set beyond the prefix.</summary>
-    public static bool TryParseCidr(string text, out IPAddress address, out int bits)
+    public static bool TryParseCidr(string text, out IPAddress address, out int prefixLength)
     {
         address = IPAddress.None;
-        bits = 0;
-        var slash = text.IndexOf('/', StringComparison.Ordinal);
-        if (slash < 0 || !IsAddress(text[..slash]))
+        prefixLength = 0;
+        var slashIndex = text.IndexOf('/', StringComparison.Ordinal);
+        if (slashIndex < 0 || !IsIpAddress(text[..slashIndex]))
         {
             return false;
         }
 
-        address = IPAddress.Parse(text[..slash]);
-        var maxBits = address.AddressFamily == AddressFamily.InterNetwork ? 32 : 128;
-        return int.TryParse(text[(slash + 1)..], NumberStyles.None, CultureInfo.InvariantCulture, out bits) && bits <= maxBits;
+        address = IPAddress.Parse(text[..slashIndex]);
+        var maxPrefixLength = address.AddressFamily == AddressFamily.InterNetwork ? 32 : 128;
+        return int.TryParse(text[(slashIndex + 1)..], NumberStyles.None, CultureInfo.InvariantCulture, out prefixLength)
+            && prefixLength <= maxPrefixLength;
     }
 
     public static bool IsDnsLabel(string text) => text.Length <= 63 && IsHost(text) && !text.Contains('.', StringComparison.Ordinal);
@@ -58,9 +59,9 @@ internal static partial class KubernetesText
 
     public static bool IsLabelKey(string text)
     {
-        var slash = text.IndexOf('/', StringComparison.Ordinal);
-        var name = text[(slash + 1)..];
-        var hasValidPrefix = slash < 0 || IsHost(text[..slash]);
+        var slashIndex = text.IndexOf('/', StringComparison.Ordinal);
+        var name = text[(slashIndex + 1)..];
+        var hasValidPrefix = slashIndex < 0 || IsHost(text[..slashIndex]);
         return hasValidPrefix && name.Length <= 63 && LabelNameRegex().IsMatch(name);
     }
 
@@ -68,10 +69,16 @@ internal static partial class KubernetesText
     public static bool IsDescendingPath(string path) => !path.StartsWith('/') && !path.Split('/').Contains("..");
 
     /// <summary>.NET accepts abbreviated addresses such as <c>10.1</c>, but Kubernetes rejects them.</summary>
-    private static bool IsAddress(string text) =>
-        IPAddress.TryParse(text, out var address)
-        && !text.Contains('%', StringComparison.Ordinal)
-        && (address.AddressFamily == AddressFamily.InterNetworkV6 || Ipv4Regex().IsMatch(text));
+    private static bool IsIpAddress(string text)
+    {
+        var hasZone = text.Contains('%', StringComparison.Ordinal);
+        if (hasZone || !IPAddress.TryParse(text, out var address))
+        {
+            return false;
+        }
+
+        return address.AddressFamily == AddressFamily.InterNetworkV6 || Ipv4Regex().IsMatch(text);
+    }
 
     public static bool IsHost(string text) => text.Length <= 253 && HostRegex().IsMatch(text);
 

@@ -11,35 +11,42 @@ public readonly record struct LabelSelector(SpecNode Selector)
     /// <summary>Describes the first unsatisfied condition, or returns null if the labels match.</summary>
     public string? FindMismatch(IReadOnlyDictionary<string, string> labels)
     {
-        foreach (var (label, desired) in Selector["matchLabels"].SortedFields)
+        foreach (var (labelKey, requiredValue) in Selector["matchLabels"].SortedFields)
         {
-            if (labels.GetValueOrDefault(label) != desired.Text)
+            if (labels.GetValueOrDefault(labelKey) != requiredValue.Text)
             {
-                return $"{label}={desired.Text}";
+                return $"{labelKey}={requiredValue.Text}";
             }
         }
 
         foreach (var expression in Selector["matchExpressions"].Items)
         {
-            var label = expression["key"].Text ?? "";
-            var operation = expression["operator"].Text;
-            var values = expression["values"].Texts.ToImmutableArray();
-            var value = labels.GetValueOrDefault(label);
-            var (matches, condition) = operation switch
+            if (FindExpressionMismatch(expression, labels) is { } mismatch)
             {
-                "In" => (value is not null && values.Contains(value), $"{label} in ({string.Join(", ", values)})"),
-                "NotIn" => (value is null || !values.Contains(value), $"{label} not in ({string.Join(", ", values)})"),
-                "Exists" => (value is not null, $"{label} is set"),
-                "DoesNotExist" => (value is null, $"{label} is not set"),
-                // Kubernetes rejects unknown selector operators, so treat such a condition as not satisfied.
-                _ => (false, $"{label} {operation} (unknown selector operator)"),
-            };
-            if (!matches)
-            {
-                return condition;
+                return mismatch;
             }
         }
 
         return null;
+    }
+
+    private static string? FindExpressionMismatch(SpecNode expression, IReadOnlyDictionary<string, string> labels)
+    {
+        var labelKey = expression["key"].Text ?? "";
+        var operatorName = expression["operator"].Text;
+        var listedValues = expression["values"].Texts.ToImmutableArray();
+        var labelValue = labels.GetValueOrDefault(labelKey);
+        var isSet = labelValue is not null;
+        var isListed = labelValue is not null && listedValues.Contains(labelValue);
+        var (isSatisfied, description) = operatorName switch
+        {
+            "In" => (isListed, $"{labelKey} in ({string.Join(", ", listedValues)})"),
+            "NotIn" => (!isListed, $"{labelKey} not in ({string.Join(", ", listedValues)})"),
+            "Exists" => (isSet, $"{labelKey} is set"),
+            "DoesNotExist" => (!isSet, $"{labelKey} is not set"),
+            // Kubernetes rejects unknown selector operators, so treat such a condition as not satisfied.
+            _ => (false, $"{labelKey} {operatorName} (unknown selector operator)"),
+        };
+        return isSatisfied ? null : description;
     }
 }

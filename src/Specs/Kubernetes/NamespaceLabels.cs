@@ -13,10 +13,18 @@ public static class NamespaceLabels
 
     public static bool UsesOnlyName(LabelSelector selector) => selector.Labels.All(label => label == Name);
 
-    public static IEnumerable<string> ListNamed(SpecNode selector) =>
-        selector["matchExpressions"]
-            .Items.Where(expression => expression["key"].Text == Name && expression["operator"].Text == "In")
-            .SelectMany(expression => expression["values"].Texts)
-            .Prepend(selector["matchLabels"][Name].Text)
-            .OfType<string>();
+    public static IEnumerable<string> ListNamed(SpecNode selector)
+    {
+        if (selector["matchLabels"][Name].Text is { } matchedNamespace)
+        {
+            yield return matchedNamespace;
+        }
+
+        var nameExpressions = selector["matchExpressions"]
+            .Items.Where(expression => expression["key"].Text == Name && expression["operator"].Text == "In");
+        foreach (var listedNamespace in nameExpressions.SelectMany(expression => expression["values"].Texts))
+        {
+            yield return listedNamespace;
+        }
+    }
 }

@@ -18,7 +18,7 @@ public static class PodPrivileges
 
     private const string AppArmorAnnotation = "container.apparmor.security.beta.kubernetes.io/";
 
-    private static readonly ImmutableHashSet<string> Capabilities =
+    private static readonly ImmutableHashSet<string> SafeCapabilities =
     [
         "AUDIT_WRITE",
         "CHOWN",
@@ -35,7 +35,7 @@ public static class PodPrivileges
         "SYS_CHROOT",
     ];
 
-    private static readonly ImmutableHashSet<string> SeLinuxTypes =
+    private static readonly ImmutableHashSet<string> SafeSeLinuxTypes =
     [
         "container_t",
         "container_init_t",
@@ -43,9 +43,9 @@ public static class PodPrivileges
         "container_engine_t",
     ];
 
-    private static readonly ImmutableHashSet<string> Profiles = ["RuntimeDefault", "Localhost"];
+    private static readonly ImmutableHashSet<string> SafeProfileTypes = ["RuntimeDefault", "Localhost"];
 
-    private static readonly ImmutableHashSet<string> Sysctls =
+    private static readonly ImmutableHashSet<string> SafeSysctls =
     [
         "kernel.shm_rmid_forced",
         "net.ipv4.ip_local_port_range",
@@ -102,15 +102,20 @@ public static class PodPrivileges
         ];
 
     /// <summary>Before Kubernetes 1.30, AppArmor was configured with annotations.</summary>
-    public static IEnumerable<PodPrivilege> FindInAnnotations(SpecNode annotations, string path) =>
-        annotations
-            .Fields.Where(annotation =>
-                annotation.Key.StartsWith(AppArmorAnnotation, StringComparison.Ordinal)
-                && annotation.Value.Text is { } profile
-                && profile != "runtime/default"
-                && !profile.StartsWith("localhost/", StringComparison.Ordinal)
-            )
-            .Select(annotation => new PodPrivilege("appArmor", $"{path}.{annotation.Key}", annotation.Value.Text!));
+    public static IEnumerable<PodPrivilege> FindInAnnotations(SpecNode annotations, string path)
+    {
+        foreach (var (key, value) in annotations.Fields)
+        {
+            var isAppArmorAnnotation = key.StartsWith(AppArmorAnnotation, StringComparison.Ordinal);
+            if (isAppArmorAnnotation && value.Text is { } profile && !IsBaselineAppArmorProfile(profile))
+            {
+                yield return new("appArmor", $"{path}.{key}", profile);
+            }
+        }
+    }
+
+    private static bool IsBaselineAppArmorProfile(string profile) =>
+        profile == "runtime/default" || profile.StartsWith("localhost/", StringComparison.Ordinal);
 
     private static IEnumerable<PodPrivilege> FindInContainer(SpecNode container, string path)
     {
@@ -120,7 +125,7 @@ public static class PodPrivileges
             .. FindInSecurityContext(context, $"{path}.securityContext"),
             .. FindIfTrue("privileged", context["privileged"], $"{path}.securityContext.privileged"),
             .. FindInItems(context["capabilities"]["add"], $"{path}.securityContext.capabilities.add", FindUnsafeCapability),
-            .. FindUnsafe("procMount", context["procMount"], ["Default"], $"{path}.securityContext.procMount"),
+            .. FindIfUnsafeValue("procMount", context["procMount"], ["Default"], $"{path}.securityContext.procMount"),
             .. FindInItems(container["ports"], $"{path}.ports", FindHostPort),
             .. Hooks.SelectMany(hook => FindHostProbes(container, hook, path)),
         ];
@@ -139,10 +144,10 @@ public static class PodPrivileges
     ) => list.Items.SelectMany((item, index) => find(item, $"{path}[{index}]"));
 
     private static IEnumerable<PodPrivilege> FindUnsafeSysctl(SpecNode sysctl, string path) =>
-        FindUnsafe("sysctls", sysctl["name"], Sysctls, $"{path}.name");
+        FindIfUnsafeValue("sysctls", sysctl["name"], SafeSysctls, $"{path}.name");
 
     private static IEnumerable<PodPrivilege> FindUnsafeCapability(SpecNode capability, string path) =>
-        FindUnsafe("capabilities", capability, Capabilities, path);
+        FindIfUnsafeValue("capabilities", capability, SafeCapabilities, path);
 
     private static IEnumerable<PodPrivilege> FindHostPath(SpecNode volume, string path) =>
         FindIfSet("hostPath", volume["hostPath"]["path"], $"{path}.hostPath");
@@ -157,9 +162,9 @@ public static class PodPrivileges
     private static IEnumerable<PodPrivilege> FindInSecurityContext(SpecNode context, string path) =>
         [
             .. FindIfTrue("privileged", context["windowsOptions"]["hostProcess"], $"{path}.windowsOptions.hostProcess"),
-            .. FindUnsafe("appArmor", context["appArmorProfile"]["type"], Profiles, $"{path}.appArmorProfile.type"),
-            .. FindUnsafe("seccomp", context["seccompProfile"]["type"], Profiles, $"{path}.seccompProfile.type"),
-            .. FindUnsafe("seLinux", context["seLinuxOptions"]["type"], SeLinuxTypes, $"{path}.seLinuxOptions.type"),
+            .. FindIfUnsafeValue("appArmor", context["appArmorProfile"]["type"], SafeProfileTypes, $"{path}.appArmorProfile.type"),
+            .. FindIfUnsafeValue("seccomp", context["seccompProfile"]["type"], SafeProfileTypes, $"{path}.seccompProfile.type"),
+            .. FindIfUnsafeValue("seLinux", context["seLinuxOptions"]["type"], SafeSeLinuxTypes, $"{path}.seLinuxOptions.type"),
             .. FindIfSet("seLinux", context["seLinuxOptions"]["user"], $"{path}.seLinuxOptions.user"),
             .. FindIfSet("seLinux", context["seLinuxOptions"]["role"], $"{path}.seLinuxOptions.role"),
         ];
@@ -171,6 +176,10 @@ public static class PodPrivileges
     private static IEnumerable<PodPrivilege> FindIfSet(string name, SpecNode node, string path) =>
         node.ScalarText is { Length: > 0 } text ? [new(name, path, text)] : [];
 
-    private static IEnumerable<PodPrivilege> FindUnsafe(string name, SpecNode node, ImmutableHashSet<string> safeValues, string path) =>
-        node.ScalarText is { Length: > 0 } text && !safeValues.Contains(text) ? [new(name, path, text)] : [];
+    private static IEnumerable<PodPrivilege> FindIfUnsafeValue(
+        string name,
+        SpecNode node,
+        ImmutableHashSet<string> safeValues,
+        string path
+    ) => node.ScalarText is { Length: > 0 } text && !safeValues.Contains(text) ? [new(name, path, text)] : [];
 }

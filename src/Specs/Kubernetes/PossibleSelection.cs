@@ -7,20 +7,22 @@ namespace GitOpsOperator.Specs.Kubernetes;
 public static class PossibleSelection
 {
     /// <param name="selector">The label selector for resources. An absent selector matches no resources.</param>
-    /// <param name="namespaces">The label selector for namespaces. An absent selector matches only <paramref name="ownNamespace"/>.</param>
-    public static bool Includes(SpecNode selector, SpecNode namespaces, string ownNamespace, ClusterManifest manifest)
+    /// <param name="namespaceSelectorNode">
+    /// The label selector for namespaces. An absent selector matches only <paramref name="clusterNamespace"/>.
+    /// </param>
+    public static bool Includes(SpecNode selector, SpecNode namespaceSelectorNode, string clusterNamespace, ClusterManifest manifest)
     {
         if (!selector.Exists || new LabelSelector(selector).FindMismatch(manifest.Labels) is not null)
         {
             return false;
         }
 
-        if (!namespaces.Exists)
+        if (!namespaceSelectorNode.Exists)
         {
-            return manifest.Key.Namespace == ownNamespace;
+            return manifest.Key.Namespace == clusterNamespace;
         }
 
-        var namespaceSelector = new LabelSelector(namespaces);
+        var namespaceSelector = new LabelSelector(namespaceSelectorNode);
         return !NamespaceLabels.UsesOnlyName(namespaceSelector)
             || namespaceSelector.FindMismatch(NamespaceLabels.GetBuiltIn(manifest.Key.Namespace)) is null;
     }
@@ -31,14 +33,19 @@ public static class PossibleSelection
     /// </summary>
     /// <param name="resources">The selected resources, keyed by kind and name, such as <c>PrometheusRule monitoring/main</c>.</param>
     public static ImmutableSortedDictionary<string, string> MergeFields(
-        ImmutableSortedDictionary<string, string> ownFields,
+        ImmutableSortedDictionary<string, string> clusterFields,
         IEnumerable<KeyValuePair<string, ClusterManifest>> resources
     )
     {
-        var resourceFields =
-            from resource in resources
-            from entry in resource.Value.DesiredFields
-            select KeyValuePair.Create($"{resource.Key} {entry.Key}", entry.Value);
-        return ownFields.Concat(resourceFields).ToImmutableSortedDictionary(StringComparer.Ordinal);
+        var allFields = clusterFields.ToList();
+        foreach (var (kindAndName, resource) in resources)
+        {
+            foreach (var (path, value) in resource.DesiredFields)
+            {
+                allFields.Add(new($"{kindAndName} {path}", value));
+            }
+        }
+
+        return allFields.ToImmutableSortedDictionary(StringComparer.Ordinal);
     }
 }

@@ -49,27 +49,38 @@ public static class ResourcesReader
 
     private static ImmutableSortedDictionary<string, Quantity> ReadQuantities(SpecSection resources, string field)
     {
-        var quantities = ImmutableSortedDictionary.CreateBuilder<string, Quantity>(StringComparer.Ordinal);
-        if (resources.GetEntries(field) is { } list)
+        var quantitiesByResource = ImmutableSortedDictionary.CreateBuilder<string, Quantity>(StringComparer.Ordinal);
+        if (resources.GetEntries(field) is not { } resourceMap)
         {
-            foreach (var name in list.Mapping.Entries.Select(entry => entry.Key.Text))
+            return quantitiesByResource.ToImmutable();
+        }
+
+        foreach (var resourceName in resourceMap.Mapping.Entries.Select(entry => entry.Key.Text))
+        {
+            if (!IsValidResourceName(resourceName))
             {
-                if (!IsResource(name))
-                {
-                    var message = $"unknown container resource. {DisplayText.AsSentence(NearestName.FormatHint(name, StandardResources))}";
-                    list.Findings.AddError(list.GetLocation(name), list.GetPath(name), message, ManifestRules.ResourceName);
-                }
-                else if (ReadQuantity(list, name, isBytes: name is "memory" or "ephemeral-storage", zeroAllowed: true) is { } quantity)
-                {
-                    quantities[name] = quantity;
-                }
+                var hint = NearestName.FormatHint(resourceName, StandardResources);
+                var message = $"unknown container resource. {DisplayText.AsSentence(hint)}";
+                resourceMap.Findings.AddError(
+                    resourceMap.GetLocation(resourceName),
+                    resourceMap.GetPath(resourceName),
+                    message,
+                    ManifestRules.ResourceName
+                );
+                continue;
+            }
+
+            var isBytes = resourceName is "memory" or "ephemeral-storage";
+            if (ReadQuantity(resourceMap, resourceName, isBytes, zeroAllowed: true) is { } quantity)
+            {
+                quantitiesByResource[resourceName] = quantity;
             }
         }
 
-        return quantities.ToImmutable();
+        return quantitiesByResource.ToImmutable();
     }
 
-    private static bool IsResource(string name) =>
+    private static bool IsValidResourceName(string name) =>
         StandardResources.Contains(name)
         || name.Contains('/', StringComparison.Ordinal)
         || name.StartsWith("hugepages-", StringComparison.Ordinal);

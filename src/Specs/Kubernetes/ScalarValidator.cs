@@ -16,14 +16,13 @@ internal static class ScalarValidator
         switch (field.Type)
         {
             case FieldType.Simple { Type: SimpleType.Boolean }:
-                json.WriteRawValue(
-                    fields.ReadBoolean(field.Name) switch
-                    {
-                        true => "true",
-                        false => "false",
-                        null => "null",
-                    }
-                );
+                var booleanJson = fields.ReadBoolean(field.Name) switch
+                {
+                    true => "true",
+                    false => "false",
+                    null => "null",
+                };
+                json.WriteRawValue(booleanJson);
                 break;
             case FieldType.Simple { Type: SimpleType.Integer }:
                 json.WriteRawValue(ReadInteger(fields, field, rule) ?? "null");
@@ -56,7 +55,8 @@ internal static class ScalarValidator
         }
 
         var advice = field.Details.ShowsRange ? $"{field.Advice}, from {min} to {max}" : field.Advice;
-        var message = FindRefusal(field, text) ?? $"{DisplayText.Shorten(text)} is out of range. {DisplayText.AsSentence(advice)}";
+        var message =
+            FindRefusedValueError(field, text) ?? $"{DisplayText.Shorten(text)} is out of range. {DisplayText.AsSentence(advice)}";
         fields.AddError(field.Name, message, rule);
         return null;
     }
@@ -83,7 +83,12 @@ internal static class ScalarValidator
         var allowsNumbers =
             field.Type is FieldType.Simple { Type: SimpleType.Scalar } or FieldType.Formatted { Format.AllowsNumbers: true };
         var text = allowsNumbers ? fields.ReadNumberOrText(field.Name, field.Advice) : fields.ReadText(field.Name, field.Advice);
-        var message = text is null ? null : FindRefusal(field, text) ?? FindError(field, text);
+        if (text is null)
+        {
+            return null;
+        }
+
+        var message = FindRefusedValueError(field, text) ?? FindTextError(field, text);
         if (message is not null)
         {
             fields.AddError(field.Name, message, rule);
@@ -92,21 +97,22 @@ internal static class ScalarValidator
         return text;
     }
 
-    private static string? FindRefusal(FieldDefinition field, string text) =>
+    private static string? FindRefusedValueError(FieldDefinition field, string text) =>
         field.Details.Refused is var (value, message) && value == text ? message : null;
 
-    private static string? FindError(FieldDefinition field, string text)
+    private static string? FindTextError(FieldDefinition field, string text)
     {
-        return field.Type switch
+        if (field.Type is FieldType.Formatted { Format: var format } && !format.IsValid(text))
         {
-            FieldType.Formatted { Format: var format } when !format.IsValid(text) => format.Explain?.Invoke(text, field.Advice)
-                ?? Describe(),
-            FieldType.Text { Allowed: var allowed } when field.Details.ErrorText is not null && !allowed.Contains(text) => Describe(),
-            _ => null,
-        };
+            return format.Explain?.Invoke(text, field.Advice) ?? FormatInvalidTextError(field, text);
+        }
 
-        string Describe() => $"{DisplayText.Quote(text)} {field.Details.ErrorText}. {DisplayText.AsSentence(field.Advice)}";
+        var isUnlistedChoice = field.Type is FieldType.Text choice && !choice.Allowed.Contains(text);
+        return isUnlistedChoice && field.Details.ErrorText is not null ? FormatInvalidTextError(field, text) : null;
     }
+
+    private static string FormatInvalidTextError(FieldDefinition field, string text) =>
+        $"{DisplayText.Quote(text)} {field.Details.ErrorText}. {DisplayText.AsSentence(field.Advice)}";
 
     private static (string Min, string Max) GetRange(FieldDefinition field) =>
         field.Details.Range ?? throw new InvalidOperationException($"missing range for {field.Name} in the field table");

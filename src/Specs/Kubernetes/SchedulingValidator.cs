@@ -14,14 +14,14 @@ internal static class SchedulingValidator
             "LabelSelector" when IsKubernetesSelector(path) => ValidateSelector(structure),
             "NetworkPolicyPeer" => ValidatePeer(structure),
             "IPBlock" => ValidateExceptRanges(structure),
-            "PodAffinityTerm" => ValidateLabelKeys(structure).Concat(StructureValidator.ValidateFieldsNotEmpty(type, structure)),
+            "PodAffinityTerm" => ValidateMatchLabelKeys(structure).Concat(StructureValidator.ValidateFieldsNotEmpty(type, structure)),
             "RequiredDuringSchedulingIgnoredDuringExecution" => StructureValidator.ValidateFieldsNotEmpty(type, structure),
             "PreferredDuringSchedulingIgnoredDuringExecution" or "PreferredDuringSchedulingIgnoredDuringExecution2" =>
-                StructureValidator.ValidateNumbers(structure, 1, 100, "weight"),
+                StructureValidator.ValidateNumbers(structure, min: 1, max: 100, "weight"),
             "Toleration" => ValidateToleration(structure),
-            "TopologySpreadConstraint" => ValidateLabelKeys(structure)
+            "TopologySpreadConstraint" => ValidateMatchLabelKeys(structure)
                 .Concat(StructureValidator.ValidateFieldsNotEmpty(type, structure))
-                .Concat(StructureValidator.ValidateNumbers(structure, 1, int.MaxValue, "maxSkew", "minDomains")),
+                .Concat(StructureValidator.ValidateNumbers(structure, min: 1, max: int.MaxValue, "maxSkew", "minDomains")),
             _ => null,
         };
 
@@ -37,7 +37,7 @@ internal static class SchedulingValidator
 
     private static IEnumerable<StructureError> ValidateRequirement(YamlMapping condition, string path)
     {
-        if (condition["operator"].GetText() is not { } comparison)
+        if (condition["operator"].GetText() is not { } operatorName)
         {
             yield break;
         }
@@ -46,50 +46,50 @@ internal static class SchedulingValidator
         var values = GetItems(condition["values"]);
         var isFieldSelector = path.Contains("matchFields", StringComparison.Ordinal);
         var operatorError = isFieldSelector
-            ? FindFieldSelectorError(condition, comparison, values.Count)
-            : FindOperatorError(condition, comparison, values.Count, isNodeAffinity);
+            ? FindFieldSelectorError(condition, operatorName, values.Count)
+            : FindOperatorError(condition, operatorName, values.Count, isNodeAffinity);
         if (operatorError is { } failure)
         {
             yield return failure;
         }
 
-        var keyErrors = IsKubernetesSelector(path) && condition["key"] is { } key ? ValidateKeys("key", [key]) : [];
-        var valueErrors = isNodeAffinity ? ValidateValues("values", values) : [];
+        var keyErrors = IsKubernetesSelector(path) && condition["key"] is { } key ? ValidateLabelKeys("key", [key]) : [];
+        var valueErrors = isNodeAffinity ? ValidateLabelValues("values", values) : [];
         foreach (var error in keyErrors.Concat(valueErrors))
         {
             yield return error;
         }
     }
 
-    private static StructureError? FindFieldSelectorError(YamlMapping condition, string comparison, int valueCount)
+    private static StructureError? FindFieldSelectorError(YamlMapping condition, string operatorName, int valueCount)
     {
         const string Message = "matchFields supports only the key metadata.name, with the operator In or NotIn and exactly one value";
-        var isSupported = comparison is "In" or "NotIn" && valueCount == 1 && condition["key"].GetText() == "metadata.name";
+        var isSupported = operatorName is "In" or "NotIn" && valueCount == 1 && condition["key"].GetText() == "metadata.name";
         return isSupported ? null : StructureError.ForValue(condition, "key", Message);
     }
 
-    private static StructureError? FindOperatorError(YamlMapping condition, string comparison, int valueCount, bool isNodeAffinity) =>
-        comparison switch
+    private static StructureError? FindOperatorError(YamlMapping condition, string operatorName, int valueCount, bool isNodeAffinity) =>
+        operatorName switch
         {
             "In" or "NotIn" when valueCount == 0 => StructureError.ForValue(
                 condition,
                 "values",
-                $"operator {comparison} requires at least one value. To check only whether the label is set, use Exists or DoesNotExist"
+                $"operator {operatorName} requires at least one value. To check only whether the label is set, use Exists or DoesNotExist"
             ),
             "Exists" or "DoesNotExist" when valueCount > 0 => StructureError.ForValue(
                 condition,
                 "values",
-                $"must be empty if operator is {comparison}. To match specific values, use In or NotIn"
+                $"must be empty if operator is {operatorName}. To match specific values, use In or NotIn"
             ),
             "Gt" or "Lt" when !isNodeAffinity => StructureError.ForValue(
                 condition,
                 "operator",
-                $"{comparison} is valid only for node labels. Use one of In, NotIn, Exists, DoesNotExist"
+                $"{operatorName} is valid only for node labels. Use one of In, NotIn, Exists, DoesNotExist"
             ),
             "Gt" or "Lt" when valueCount != 1 => StructureError.ForValue(
                 condition,
                 "values",
-                $"operator {comparison} requires a list with exactly one number, such as [\"4\"]"
+                $"operator {operatorName} requires a list with exactly one number, such as [\"4\"]"
             ),
             _ => null,
         };
@@ -97,34 +97,41 @@ internal static class SchedulingValidator
     private static IEnumerable<StructureError> ValidateSelector(YamlMapping selector)
     {
         var values = GetItems(selector["matchExpressions"]).OfType<YamlMapping>().SelectMany(condition => GetItems(condition["values"]));
-        return ValidateLabels("matchLabels", selector["matchLabels"]).Concat(ValidateValues("matchExpressions", values));
+        return ValidateLabels("matchLabels", selector["matchLabels"]).Concat(ValidateLabelValues("matchExpressions", values));
     }
 
     public static IEnumerable<StructureError> ValidateLabels(string field, YamlNode? map)
     {
         var labels = map.GetSetEntries().ToList();
-        return ValidateKeys(field, labels.Select(label => label.Key)).Concat(ValidateValues(field, labels.Select(label => label.Value)));
+        return ValidateLabelKeys(field, labels.Select(label => label.Key))
+            .Concat(ValidateLabelValues(field, labels.Select(label => label.Value)));
     }
 
-    private static IEnumerable<StructureError> ValidateKeys(string field, IEnumerable<YamlNode> keys) =>
-        keys.Where(key => key.GetText() is { } text && !KubernetesText.IsLabelKey(text))
-            .Select(key => new StructureError(
-                field,
-                key,
-                $"invalid label key {DisplayText.Quote(key.GetText()!)}. Use a key such as disk or example.com/disk",
-                ManifestRules.FieldValue
-            ));
+    private static IEnumerable<StructureError> ValidateLabelKeys(string field, IEnumerable<YamlNode> keys)
+    {
+        foreach (var keyNode in keys)
+        {
+            if (keyNode.GetText() is { } labelKey && !KubernetesText.IsLabelKey(labelKey))
+            {
+                var message = $"invalid label key {DisplayText.Quote(labelKey)}. Use a key such as disk or example.com/disk";
+                yield return new(field, keyNode, message, ManifestRules.FieldValue);
+            }
+        }
+    }
 
-    private static IEnumerable<StructureError> ValidateValues(string field, IEnumerable<YamlNode> values) =>
-        values
-            .Where(value => value.GetText() is { } text && !KubernetesText.IsLabelValue(text))
-            .Select(value => new StructureError(
-                field,
-                value,
-                $"invalid label value {DisplayText.Quote(value.GetText()!)}. Use at most 63 letters, digits, '-', '_' and '.', "
-                    + "starting and ending with a letter or digit",
-                ManifestRules.FieldValue
-            ));
+    private static IEnumerable<StructureError> ValidateLabelValues(string field, IEnumerable<YamlNode> values)
+    {
+        foreach (var valueNode in values)
+        {
+            if (valueNode.GetText() is { } labelValue && !KubernetesText.IsLabelValue(labelValue))
+            {
+                var message =
+                    $"invalid label value {DisplayText.Quote(labelValue)}. Use at most 63 letters, digits, '-', '_' and '.', "
+                    + "starting and ending with a letter or digit";
+                yield return new(field, valueNode, message, ManifestRules.FieldValue);
+            }
+        }
+    }
 
     private static List<YamlNode> GetItems(YamlNode? list) => (list as YamlSequence)?.Items ?? [];
 
@@ -144,61 +151,77 @@ internal static class SchedulingValidator
             : [];
     }
 
-    private static IEnumerable<StructureError> ValidateExceptRanges(YamlMapping block)
+    private static IEnumerable<StructureError> ValidateExceptRanges(YamlMapping ipBlock)
     {
-        if (block["cidr"].GetText() is not { } cidr || !KubernetesText.TryParseCidr(cidr, out var address, out var bits))
+        var cidr = ipBlock["cidr"].GetText() ?? "";
+        if (!KubernetesText.TryParseCidr(cidr, out var network, out var prefixLength))
         {
-            return [];
+            yield break;
         }
 
-        bool IsStrictSubset(IPAddress subnet, int subnetBits) => subnetBits > bits && IsWithin(subnet, address, bits);
-        return GetItems(block["except"])
-            .Where(item =>
-                item.GetText() is { } text
-                && KubernetesText.TryParseCidr(text, out var except, out var exceptBits)
-                && !IsStrictSubset(except, exceptBits)
-            )
-            .Select(item => new StructureError(
-                "except",
-                item,
-                $"{DisplayText.Quote(item.GetText()!)} must be a strict subset of {cidr}",
-                ManifestRules.FieldValue
-            ));
+        foreach (var exceptNode in GetItems(ipBlock["except"]))
+        {
+            var exceptCidr = exceptNode.GetText() ?? "";
+            if (!KubernetesText.TryParseCidr(exceptCidr, out var exceptNetwork, out var exceptPrefixLength))
+            {
+                continue;
+            }
+
+            var isStrictSubset = exceptPrefixLength > prefixLength && IsInNetwork(exceptNetwork, network, prefixLength);
+            if (!isStrictSubset)
+            {
+                var message = $"{DisplayText.Quote(exceptCidr)} must be a strict subset of {cidr}";
+                yield return new("except", exceptNode, message, ManifestRules.FieldValue);
+            }
+        }
     }
 
-    private static bool IsWithin(IPAddress address, IPAddress network, int bits)
+    private static bool IsInNetwork(IPAddress address, IPAddress network, int prefixLength)
     {
         var addressBytes = address.GetAddressBytes();
         var networkBytes = network.GetAddressBytes();
-        bool IsSameBit(int bit) => ((addressBytes[bit / 8] ^ networkBytes[bit / 8]) & (0x80 >> (bit % 8))) == 0;
-        return addressBytes.Length == networkBytes.Length && Enumerable.Range(0, bits).All(IsSameBit);
-    }
-
-    private static IEnumerable<StructureError> ValidateLabelKeys(YamlMapping term)
-    {
-        var fields = ((string[])["matchLabelKeys", "mismatchLabelKeys"]).Where(field => term[field].HasItems());
-        if (term["labelSelector"] is not YamlMapping)
+        if (addressBytes.Length != networkBytes.Length)
         {
-            return fields.Select(field => StructureError.ForValue(term, field, "requires labelSelector, which is not set"));
+            return false;
         }
 
+        return Enumerable.Range(0, prefixLength).All(bitIndex => IsBitSet(addressBytes, bitIndex) == IsBitSet(networkBytes, bitIndex));
+    }
+
+    private static bool IsBitSet(byte[] bytes, int bitIndex) => (bytes[bitIndex / 8] & (0x80 >> (bitIndex % 8))) != 0;
+
+    private static IEnumerable<StructureError> ValidateMatchLabelKeys(YamlMapping term)
+    {
+        string[] keyListFields = ["matchLabelKeys", "mismatchLabelKeys"];
+        var usedFields = keyListFields.Where(field => term[field].HasItems());
+        if (term["labelSelector"] is not YamlMapping)
+        {
+            return usedFields.Select(field => StructureError.ForValue(term, field, "requires labelSelector, which is not set"));
+        }
+
+        var syntaxErrors = usedFields.SelectMany(field => ValidateLabelKeys(field, GetItems(term[field])));
+        return syntaxErrors.Concat(FindContradictoryLabelKeys(term));
+    }
+
+    private static IEnumerable<StructureError> FindContradictoryLabelKeys(YamlMapping term)
+    {
         var matchKeys = GetItems(term["matchLabelKeys"]).Select(key => key.GetText());
-        var contradictions = GetItems(term["mismatchLabelKeys"])
-            .Where(key => key.GetText() is { } text && matchKeys.Contains(text))
-            .Select(key => new StructureError(
-                "mismatchLabelKeys",
-                key,
-                $"{DisplayText.Quote(key.GetText()!)} is also in matchLabelKeys. Remove the key from one of the two lists",
-                ManifestRules.FieldValue
-            ));
-        return fields.SelectMany(field => ValidateKeys(field, GetItems(term[field]))).Concat(contradictions);
+        foreach (var keyNode in GetItems(term["mismatchLabelKeys"]))
+        {
+            if (keyNode.GetText() is { } mismatchKey && matchKeys.Contains(mismatchKey))
+            {
+                var message = $"{DisplayText.Quote(mismatchKey)} is also in matchLabelKeys. Remove the key from one of the two lists";
+                yield return new("mismatchLabelKeys", keyNode, message, ManifestRules.FieldValue);
+            }
+        }
     }
 
     private static IEnumerable<StructureError> ValidateToleration(YamlMapping toleration)
     {
-        var comparison = toleration["operator"].GetText();
-        var value = toleration["value"].GetText() ?? "";
-        if (toleration["key"].GetText() is null or "" && comparison != "Exists")
+        var operatorName = toleration["operator"].GetText();
+        var taintValue = toleration["value"].GetText() ?? "";
+        var hasKey = !string.IsNullOrEmpty(toleration["key"].GetText());
+        if (!hasKey && operatorName != "Exists")
         {
             yield return StructureError.ForValue(
                 toleration,
@@ -207,7 +230,7 @@ internal static class SchedulingValidator
             );
         }
 
-        if (comparison == "Exists" && value.Length > 0)
+        if (operatorName == "Exists" && taintValue.Length > 0)
         {
             yield return StructureError.ForValue(
                 toleration,
@@ -216,9 +239,9 @@ internal static class SchedulingValidator
             );
         }
 
-        if (!KubernetesText.IsLabelValue(value))
+        if (!KubernetesText.IsLabelValue(taintValue))
         {
-            yield return StructureError.ForValue(toleration, "value", $"invalid taint value {DisplayText.Quote(value)}");
+            yield return StructureError.ForValue(toleration, "value", $"invalid taint value {DisplayText.Quote(taintValue)}");
         }
 
         if (toleration["tolerationSeconds"].GetText() is not null && toleration["effect"].GetText() != "NoExecute")

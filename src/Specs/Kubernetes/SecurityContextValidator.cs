@@ -13,8 +13,8 @@ internal static partial class SecurityContextValidator
 
     public static IEnumerable<StructureError> ValidateContext(YamlMapping context) =>
         [
-            .. ValidateNumbers(context, 0, int.MaxValue, "runAsUser", "runAsGroup", "fsGroup"),
-            .. ValidateGroups(context),
+            .. ValidateNumbers(context, min: 0, max: int.MaxValue, "runAsUser", "runAsGroup", "fsGroup"),
+            .. ValidateSupplementalGroups(context),
             .. ValidateSysctls(context),
         ];
 
@@ -72,19 +72,19 @@ internal static partial class SecurityContextValidator
             );
     }
 
-    private static IEnumerable<StructureError> ValidateGroups(YamlMapping context) =>
-        ((context["supplementalGroups"] as YamlSequence)?.Items ?? [])
-            .Where(group => IsOutOfRange(group, 0, int.MaxValue))
-            .Select(group => new StructureError(
-                "supplementalGroups",
-                group,
-                $"invalid group ID {group.GetText()}. Use a value from 0 to {int.MaxValue}",
-                ManifestRules.FieldValue
-            ));
+    private static IEnumerable<StructureError> ValidateSupplementalGroups(YamlMapping context)
+    {
+        var groupIds = (context["supplementalGroups"] as YamlSequence)?.Items ?? [];
+        foreach (var groupId in groupIds.Where(groupId => IsOutOfRange(groupId, min: 0, max: int.MaxValue)))
+        {
+            var message = $"invalid group ID {groupId.GetText()}. Use a value from 0 to {int.MaxValue}";
+            yield return new("supplementalGroups", groupId, message, ManifestRules.FieldValue);
+        }
+    }
 
     private static IEnumerable<StructureError> ValidateSysctls(YamlMapping context)
     {
-        var names = new HashSet<string>(StringComparer.Ordinal);
+        var seenNames = new HashSet<string>(StringComparer.Ordinal);
         var sysctls = (context["sysctls"] as YamlSequence)?.Items ?? [];
         foreach (var sysctl in sysctls.OfType<YamlMapping>())
         {
@@ -98,7 +98,7 @@ internal static partial class SecurityContextValidator
                 var message = $"invalid sysctl name {DisplayText.Quote(name)}. Use a name such as net.core.somaxconn";
                 yield return new("sysctls", sysctl, message, ManifestRules.FieldValue);
             }
-            else if (!names.Add(name))
+            else if (!seenNames.Add(name))
             {
                 var message = $"duplicate sysctl {DisplayText.Quote(name)}. Remove one of the entries";
                 yield return new("sysctls", sysctl, message, ManifestRules.FieldValue);

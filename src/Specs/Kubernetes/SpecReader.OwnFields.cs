@@ -20,24 +20,25 @@ public sealed partial class SpecReader
     /// </summary>
     public SpecSection OpenSection(Fields spec, string type)
     {
-        var values = new Dictionary<string, SpecNode>(StringComparer.Ordinal);
-        return new(spec, table, type, ReadOnce);
+        var cachedValuesByName = new Dictionary<string, SpecNode>(StringComparer.Ordinal);
+        return new(spec, table, type, field => GetOrReadField(spec, field, cachedValuesByName));
+    }
 
-        SpecNode ReadOnce(FieldDefinition field)
+    private SpecNode GetOrReadField(Fields spec, FieldDefinition field, Dictionary<string, SpecNode> cachedValuesByName)
+    {
+        if (spec.Mapping[field.Name] is null && !field.IsRequired)
         {
-            if (spec.Mapping[field.Name] is null && !field.IsRequired)
-            {
-                return default;
-            }
-
-            if (!values.TryGetValue(field.Name, out var value))
-            {
-                value = BuildNode(json => WriteOwnField(json, spec, field, ManifestRules.FieldValue));
-                values.Add(field.Name, value);
-            }
-
-            return value;
+            return default;
         }
+
+        if (cachedValuesByName.TryGetValue(field.Name, out var cachedValue))
+        {
+            return cachedValue;
+        }
+
+        var fieldValue = BuildNode(json => WriteOwnField(json, spec, field, ManifestRules.FieldValue));
+        cachedValuesByName.Add(field.Name, fieldValue);
+        return fieldValue;
     }
 
     /// <summary>Reads the fields that were not accessed, and reports unknown fields.</summary>
@@ -74,12 +75,29 @@ public sealed partial class SpecReader
     private void WriteOwnField(Utf8JsonWriter json, Fields fields, FieldDefinition field, Rule parentRule)
     {
         var rule = field.Details.RuleId is { } id ? Rules.Single(candidate => candidate.Id == id) : parentRule;
+        if (!field.Details.IsKubernetes)
+        {
+            WriteOwnValue(json, fields, field, rule);
+        }
+        else if (fields.Has(field.Name))
+        {
+            WriteValue(json, fields.Mapping[field.Name]!, field.Type, fields.GetPath(field.Name));
+        }
+        else
+        {
+            json.WriteNullValue();
+        }
+
+        if (field.IsRequired && IsMissing(fields, field))
+        {
+            fields.ReportMissing(field.Name, field.Advice);
+        }
+    }
+
+    private void WriteOwnValue(Utf8JsonWriter json, Fields fields, FieldDefinition field, Rule rule)
+    {
         switch (field.Type)
         {
-            case var type when field.Details.IsKubernetes && fields.Has(field.Name):
-                WriteValue(json, fields.Mapping[field.Name]!, type, fields.GetPath(field.Name));
-                break;
-            case var _ when field.Details.IsKubernetes:
             case FieldType.Simple { Type: SimpleType.Any }:
                 json.WriteNullValue();
                 break;
@@ -87,7 +105,8 @@ public sealed partial class SpecReader
                 WriteOwnMapping(json, fields, field, rule);
                 break;
             case FieldType.ListType { Item: FieldType.Simple { Type: SimpleType.Any } }:
-                json.WriteRawValue(fields.ReadList(field.Name, field.Advice) is null ? "null" : "[]");
+                var untypedList = fields.ReadList(field.Name, field.Advice);
+                json.WriteRawValue(untypedList is null ? "null" : "[]");
                 break;
             case FieldType.ListType list:
                 WriteOwnList(json, fields, field, list.Item, rule);
@@ -95,11 +114,6 @@ public sealed partial class SpecReader
             default:
                 ScalarValidator.Write(json, fields, field, rule);
                 break;
-        }
-
-        if (field.IsRequired && IsMissing(fields, field))
-        {
-            fields.ReportMissing(field.Name, field.Advice);
         }
     }
 
@@ -119,17 +133,17 @@ public sealed partial class SpecReader
             fields.AddError(field.Name, $"missing value. {DisplayText.AsSentence(field.Advice)}", rule);
         }
 
-        if (fields.ReadMapping(field.Name, field.Advice) is not { } nested)
+        if (fields.ReadMapping(field.Name, field.Advice) is not { } nestedFields)
         {
             json.WriteNullValue();
         }
         else if (field.Details.IsPatch)
         {
-            new SpecReader(findings, table, isPatch: true).WriteValue(json, nested.Mapping, field.Type, nested.Path);
+            new SpecReader(findings, table, isPatch: true).WriteValue(json, nestedFields.Mapping, field.Type, nestedFields.Path);
         }
         else if (field.Type is FieldType.Structure structure)
         {
-            WriteOwnStructure(json, nested, structure.Name, rule);
+            WriteOwnStructure(json, nestedFields, structure.Name, rule);
         }
         else
         {
@@ -142,7 +156,8 @@ public sealed partial class SpecReader
     {
         var path = fields.GetPath(field.Name);
         json.WriteStartArray();
-        foreach (var (index, item) in ReadListItems(fields, field, itemType is FieldType.Structure, rule).Index())
+        var items = ReadListItems(fields, field, expectsMappings: itemType is FieldType.Structure, rule);
+        foreach (var (index, item) in items.Index())
         {
             if (itemType is FieldType.Structure structure && item is YamlMapping mapping)
             {
@@ -168,30 +183,43 @@ public sealed partial class SpecReader
         }
 
         var maxItems = field.Details.MaxItems;
-        if (node is YamlSequence { Items: var items } && items.Count <= maxItems && items.TrueForAll(HasExpectedType))
+        if (node is YamlSequence { Items: var items } && items.Count <= maxItems)
         {
-            return items;
+            var hasExpectedItemTypes = !expectsMappings || items.TrueForAll(item => item is YamlMapping or YamlRefused);
+            if (hasExpectedItemTypes)
+            {
+                return items;
+            }
         }
 
         var noun = expectsMappings ? "mappings" : "names";
         fields.AddError(field.Name, $"must be a list of at most {maxItems} {noun}. {DisplayText.AsSentence(field.Advice)}", rule);
         return [];
-
-        bool HasExpectedType(YamlNode item) => !expectsMappings || item is YamlMapping or YamlRefused;
     }
 
-    private static bool IsOverruled(Fields fields, FieldDefinition field) =>
-        field.Details.Unless is var (otherField, exceptions)
-        && fields.Mapping[otherField] is YamlScalar { Type: ScalarType.Text } text
-        && !exceptions.Contains(text.Text)
-        && !(text.Plain && CoreSchema.IsAmbiguous(text.Text));
+    private static bool IsOverruled(Fields fields, FieldDefinition field)
+    {
+        if (field.Details.Unless is not { } condition)
+        {
+            return false;
+        }
+
+        if (fields.Mapping[condition.Field] is not YamlScalar { Type: ScalarType.Text } otherValue)
+        {
+            return false;
+        }
+
+        var isAmbiguous = otherValue.Plain && CoreSchema.IsAmbiguous(otherValue.Text);
+        return !isAmbiguous && !condition.Excepted.Contains(otherValue.Text);
+    }
 
     /// <summary>
     /// Returns true if a required field must be reported as missing. A string or mapping that is set to null counts as missing. A numeric
     /// field that is set to null does not count as missing, because it is already reported as invalid.
     /// </summary>
-    private static bool IsMissing(Fields fields, FieldDefinition field) =>
-        field.Type is FieldType.Simple or FieldType.Formatted { Format.AllowsNumbers: true }
-            ? fields.Mapping[field.Name] is null
-            : !fields.Has(field.Name);
+    private static bool IsMissing(Fields fields, FieldDefinition field)
+    {
+        var isNullReportedAsInvalid = field.Type is FieldType.Simple or FieldType.Formatted { Format.AllowsNumbers: true };
+        return isNullReportedAsInvalid ? fields.Mapping[field.Name] is null : !fields.Has(field.Name);
+    }
 }

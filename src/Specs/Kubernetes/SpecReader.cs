@@ -52,9 +52,10 @@ public sealed partial class SpecReader(
         foreach (var (key, value) in mapping.Entries)
         {
             var fieldPath = FindingList.JoinPath(path, key.Text);
-            if (fields.FirstOrDefault(field => field.Name == key.Text) is not { } field)
+            var field = fields.FirstOrDefault(knownField => knownField.Name == key.Text);
+            if (field is null)
             {
-                var hint = FindFieldHint?.Invoke(fieldPath) ?? SuggestField(key.Text, [.. fields.Select(other => other.Name)]);
+                var hint = FindFieldHint?.Invoke(fieldPath) ?? SuggestField(key.Text, fields);
                 findings.ReportUnknown(unknownSeverity, new(key, value), fieldPath, hint);
             }
             else if (isPatch && value is YamlScalar { Type: ScalarType.Null })
@@ -73,19 +74,24 @@ public sealed partial class SpecReader(
             }
         }
 
-        CompleteAbsentFields(json, mapping, fields, path);
+        WriteDefaultsAndReportMissingFields(json, mapping, fields, path);
         ReportStructureErrors(mapping, type, path);
         json.WriteEndObject();
     }
 
-    private void CompleteAbsentFields(Utf8JsonWriter json, YamlMapping mapping, ImmutableArray<FieldDefinition> fields, string path)
+    private void WriteDefaultsAndReportMissingFields(
+        Utf8JsonWriter json,
+        YamlMapping mapping,
+        ImmutableArray<FieldDefinition> fields,
+        string path
+    )
     {
         foreach (var field in fields.Where(field => IsAbsent(mapping[field.Name])))
         {
-            if (field.Default is { } value && !isPatch)
+            if (field.Default is { } defaultJson && !isPatch)
             {
                 json.WritePropertyName(field.Name);
-                json.WriteRawValue(value);
+                json.WriteRawValue(defaultJson);
             }
             else if (field is { IsRequired: true, Default: null } && mapping[field.Name] is not YamlRefused)
             {
@@ -99,8 +105,8 @@ public sealed partial class SpecReader(
     {
         foreach (var error in StructureValidator.Validate(type, mapping, path))
         {
-            var parent = error.Parent is null ? path : $"{path}.{error.Parent}";
-            var errorPath = FindingList.JoinPath(parent, error.Field);
+            var parentPath = error.Parent is null ? path : $"{path}.{error.Parent}";
+            var errorPath = FindingList.JoinPath(parentPath, error.Field);
             findings.AddRejection(new(ClaimValidator.GetSeverity(errorPath), error.Node.Location, errorPath, error.Message, error.Rule.Id));
         }
     }
@@ -126,16 +132,17 @@ public sealed partial class SpecReader(
                 UntypedValue.Write(json, node);
                 break;
             case (FieldType.Text or FieldType.Formatted or FieldType.Simple, YamlScalar scalar):
-                WriteScalar(json, ValidateScalar(scalar, type, path) ? scalar : null, type);
+                var isValid = ValidateScalar(scalar, type, path);
+                WriteScalar(json, isValid ? scalar : null, type);
                 break;
             default:
-                var expected = type switch
+                var typeAdvice = type switch
                 {
                     FieldType.Structure or FieldType.MapType => "specify a mapping",
                     FieldType.ListType => "specify a list",
                     _ => "specify a single value",
                 };
-                findings.ReportWrongType(node, path, expected);
+                findings.ReportWrongType(node, path, typeAdvice);
                 json.WriteNullValue();
                 break;
         }
@@ -191,9 +198,9 @@ public sealed partial class SpecReader(
 
     private void ReportDuplicates(YamlSequence list, string path)
     {
-        foreach (var (index, entry, key) in KeyedLists.FindDuplicates(list, path))
+        foreach (var (index, entry, keyFieldNames) in KeyedLists.FindDuplicates(list, path))
         {
-            var message = $"an earlier entry has the same {key}. Remove one of the two entries";
+            var message = $"an earlier entry has the same {keyFieldNames}. Remove one of the two entries";
             findings.AddError(entry.Location, $"{path}[{index}]", message, ManifestRules.FieldValue);
         }
     }
@@ -201,8 +208,8 @@ public sealed partial class SpecReader(
     private static void WriteScalar(Utf8JsonWriter json, YamlScalar? scalar, FieldType type)
     {
         // A quantity such as 0.5 remains a string, so that it keeps its exact digits.
-        var keepsDigits = scalar?.Type == ScalarType.Number && type is not FieldType.Simple { Type: SimpleType.Number };
-        if (scalar is null || keepsDigits)
+        var shouldWriteAsString = scalar?.Type == ScalarType.Number && type is not FieldType.Simple { Type: SimpleType.Number };
+        if (scalar is null || shouldWriteAsString)
         {
             json.WriteStringValue(scalar?.Text);
         }
@@ -213,41 +220,66 @@ public sealed partial class SpecReader(
     }
 
     /// <summary>Returns whether a scalar has the given type, and reports an error if it does not.</summary>
-    private bool ValidateScalar(YamlScalar scalar, FieldType type, string path)
-    {
-        switch (type)
+    private bool ValidateScalar(YamlScalar scalar, FieldType type, string path) =>
+        type switch
         {
-            case FieldType.Formatted { Format: var format }:
-                return ValidateText(scalar, path, text => (text.Length == 0 && format.AllowsEmpty) || format.IsValid(text), format.Advice);
-            case FieldType.Text { Allowed: var allowed }:
-                var choices = $"use one of {string.Join(", ", allowed.Where(choice => choice.Length > 0))}";
-                return ValidateText(scalar, path, text => allowed.IsEmpty || allowed.Contains(text), choices);
-            case FieldType.Simple { Type: SimpleType.Boolean }:
-                return findings.ReadBoolean(scalar, path) is not null;
-            case FieldType.Simple { Type: SimpleType.Integer }:
-                return findings.ExpectType(IsInteger(scalar), scalar, path, "specify an integer");
-            case FieldType.Simple { Type: SimpleType.Count }:
-                var isCount = IsInteger(scalar) && CoreSchema.ParseInteger(scalar.Text) >= 0;
-                return findings.ExpectType(isCount, scalar, path, "specify a non-negative integer");
-            case FieldType.Simple { Type: SimpleType.Number }:
-                return findings.ExpectType(scalar.Type is ScalarType.Integer or ScalarType.Number, scalar, path, "specify a number");
-            case FieldType.Simple { Type: SimpleType.Quantity }
-                when scalar.Type is ScalarType.Text or ScalarType.Integer or ScalarType.Number
-                    && QuantityValidator.FindError(scalar.Text, IsByteQuantity(path), zeroAllowed: true, out _) is var (message, rule):
-                findings.AddValueError(scalar, scalar.Location, path, message, rule);
-                return false;
-            default:
-                var isTextOrNumber = IsInteger(scalar) || scalar.Type is ScalarType.Text or ScalarType.Number;
-                return findings.ExpectType(isTextOrNumber, scalar, path, "specify a string or an integer");
+            FieldType.Formatted formatted => ValidateFormattedText(scalar, formatted.Format, path),
+            FieldType.Text text => ValidateChoice(scalar, text.Allowed, path),
+            FieldType.Simple { Type: SimpleType.Boolean } => findings.ReadBoolean(scalar, path) is not null,
+            FieldType.Simple { Type: SimpleType.Integer } => findings.ExpectType(IsInteger(scalar), scalar, path, "specify an integer"),
+            FieldType.Simple { Type: SimpleType.Count } => findings.ExpectType(
+                IsNonNegativeInteger(scalar),
+                scalar,
+                path,
+                "specify a non-negative integer"
+            ),
+            FieldType.Simple { Type: SimpleType.Number } => findings.ExpectType(IsNumber(scalar), scalar, path, "specify a number"),
+            FieldType.Simple { Type: SimpleType.Quantity } => ValidateQuantity(scalar, path),
+            _ => ValidateTextOrNumber(scalar, path),
+        };
+
+    private bool ValidateFormattedText(YamlScalar scalar, TextFormat format, string path)
+    {
+        bool IsAllowedEmpty(string text) => text.Length == 0 && format.AllowsEmpty;
+        return ValidateText(scalar, path, text => IsAllowedEmpty(text) || format.IsValid(text), format.Advice);
+    }
+
+    private bool ValidateChoice(YamlScalar scalar, ImmutableArray<string> choices, string path)
+    {
+        var advice = $"use one of {string.Join(", ", choices.Where(choice => choice.Length > 0))}";
+        return ValidateText(scalar, path, text => choices.IsEmpty || choices.Contains(text), advice);
+    }
+
+    private bool ValidateQuantity(YamlScalar scalar, string path)
+    {
+        var isTextOrNumber = scalar.Type == ScalarType.Text || IsNumber(scalar);
+        if (isTextOrNumber && QuantityValidator.FindError(scalar.Text, IsByteQuantity(path), zeroAllowed: true, out _) is { } error)
+        {
+            findings.AddValueError(scalar, scalar.Location, path, error.Message, error.Rule);
+            return false;
         }
+
+        return ValidateTextOrNumber(scalar, path);
+    }
+
+    private bool ValidateTextOrNumber(YamlScalar scalar, string path)
+    {
+        var isTextOrNumber = IsInteger(scalar) || scalar.Type is ScalarType.Text or ScalarType.Number;
+        return findings.ExpectType(isTextOrNumber, scalar, path, "specify a string or an integer");
     }
 
     private bool ValidateText(YamlScalar scalar, string path, Func<string, bool> isAllowed, string advice)
     {
-        var text = findings.ReadText(scalar, path, FindTextHint?.Invoke(path) ?? "to specify a string, put the value in quotes");
-        if (text is null || isAllowed(text))
+        var wrongTypeAdvice = FindTextHint?.Invoke(path) ?? "to specify a string, put the value in quotes";
+        var text = findings.ReadText(scalar, path, wrongTypeAdvice);
+        if (text is null)
         {
-            return text is not null;
+            return false;
+        }
+
+        if (isAllowed(text))
+        {
+            return true;
         }
 
         var message = $"invalid value {DisplayText.Quote(text)}. {DisplayText.AsSentence(advice)}";
@@ -266,16 +298,28 @@ public sealed partial class SpecReader(
     private static bool IsAbsent(YamlNode? node) => node is null or YamlScalar { Type: ScalarType.Null };
 
     /// <summary>Returns true for a 64-bit integer. The Kubernetes and prometheus-operator types have no wider integers.</summary>
-    private static bool IsInteger(YamlScalar scalar) =>
-        scalar.Type == ScalarType.Integer
-        && !CoreSchema.IsAmbiguous(scalar.Text)
-        && CoreSchema.ParseInteger(scalar.Text) is var value
-        && value >= long.MinValue
-        && value <= long.MaxValue;
+    private static bool IsInteger(YamlScalar scalar)
+    {
+        if (scalar.Type != ScalarType.Integer || CoreSchema.IsAmbiguous(scalar.Text))
+        {
+            return false;
+        }
+
+        var number = CoreSchema.ParseInteger(scalar.Text);
+        return number >= long.MinValue && number <= long.MaxValue;
+    }
+
+    private static bool IsNonNegativeInteger(YamlScalar scalar) => IsInteger(scalar) && CoreSchema.ParseInteger(scalar.Text) >= 0;
+
+    private static bool IsNumber(YamlScalar scalar) => scalar.Type is ScalarType.Integer or ScalarType.Number;
 
     /// <summary>A server's spec has too many fields to list them.</summary>
-    private string SuggestField(string name, string[] fieldNames) =>
-        Schema is not null && fieldNames.Length > 30 && NearestName.Find(name, fieldNames) is null
-            ? $"the operator knows the fields of {Schema}"
-            : NearestName.FormatHint(name, fieldNames);
+    private string SuggestField(string unknownName, ImmutableArray<FieldDefinition> knownFields)
+    {
+        const int MaxListedFields = 30;
+        string[] knownNames = [.. knownFields.Select(field => field.Name)];
+        var shouldReferToSchema =
+            Schema is not null && knownNames.Length > MaxListedFields && NearestName.Find(unknownName, knownNames) is null;
+        return shouldReferToSchema ? $"the operator knows the fields of {Schema}" : NearestName.FormatHint(unknownName, knownNames);
+    }
 }

@@ -44,10 +44,14 @@ public sealed class SpecSection : Fields
 
     public IEnumerable<SpecSection> GetSections(string name)
     {
-        var type = ((FieldType.ListType)GetDefinition(name).Type).Item;
-        foreach (var (index, value) in this[name].Items.Index().Where(entry => entry.Item.IsMapping))
+        var itemType = ((FieldType.ListType)GetDefinition(name).Type).Item;
+        foreach (var (index, item) in this[name].Items.Index())
         {
-            yield return CreateSection(((YamlSequence)Mapping[name]!).Items[index], $"{GetPath(name)}[{index}]", type, value);
+            if (item.IsMapping)
+            {
+                var yamlList = (YamlSequence)Mapping[name]!;
+                yield return CreateSection(yamlList.Items[index], $"{GetPath(name)}[{index}]", itemType, item);
+            }
         }
     }
 
@@ -58,8 +62,12 @@ public sealed class SpecSection : Fields
     public IEnumerable<(YamlNode Item, string Path)> GetItems(string name) =>
         this[name].IsList ? ((YamlSequence)Mapping[name]!).Items.Select((item, index) => (item, $"{GetPath(name)}[{index}]")) : [];
 
-    private SpecSection CreateSection(YamlNode mapping, string path, FieldType type, SpecNode value) =>
-        new(new((YamlMapping)mapping, path, Findings), _table, ((FieldType.Structure)type).Name, field => value[field.Name]);
+    private SpecSection CreateSection(YamlNode mapping, string path, FieldType type, SpecNode validatedValue)
+    {
+        var fields = new Fields((YamlMapping)mapping, path, Findings);
+        var typeName = ((FieldType.Structure)type).Name;
+        return new(fields, _table, typeName, readField: field => validatedValue[field.Name]);
+    }
 
     private FieldDefinition GetDefinition(string name) =>
         _table.GetFields(Type).FirstOrDefault(field => field.Name == name)

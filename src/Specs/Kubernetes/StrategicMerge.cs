@@ -34,24 +34,25 @@ public static class StrategicMerge
     /// <summary>Modifies <paramref name="target"/> in place and returns it.</summary>
     public static JsonObject Apply(JsonObject target, JsonObject patch)
     {
-        foreach (var (field, value) in patch)
+        foreach (var (field, patchValue) in patch)
         {
-            switch (target[field], value)
+            var targetValue = target[field];
+            switch (patchValue)
             {
-                case (_, null):
+                case null:
                     target.Remove(field);
                     break;
-                case (JsonObject existing, JsonObject change):
-                    Apply(existing, change);
+                case JsonObject patchObject when targetValue is JsonObject targetObject:
+                    Apply(targetObject, patchObject);
                     break;
-                case (JsonArray existing, JsonArray change) when MergeKeys.TryGetValue(field, out var key):
-                    ApplyByKey(existing, change, key);
+                case JsonObject patchObject:
+                    target[field] = Apply(target: [], patchObject);
                     break;
-                case (_, JsonObject change):
-                    target[field] = Apply([], change);
+                case JsonArray patchList when targetValue is JsonArray targetList && MergeKeys.TryGetValue(field, out var mergeKey):
+                    MergeListByKey(targetList, patchList, mergeKey);
                     break;
                 default:
-                    target[field] = CopyWithoutDuplicates(field, value);
+                    target[field] = CopyWithoutDuplicates(field, patchValue);
                     break;
             }
         }
@@ -62,22 +63,29 @@ public static class StrategicMerge
     /// <summary>Copies a field's value, and merges only those list entries that server-side apply would reject as duplicates.</summary>
     private static JsonNode? CopyWithoutDuplicates(string field, JsonNode? value)
     {
-        if (value is not JsonArray list || !MergeKeys.TryGetValue(field, out var mergeKey))
+        if (value is JsonArray list && MergeKeys.TryGetValue(field, out var mergeKey))
         {
-            return value?.DeepClone();
+            string[] keys = SecondKeys.TryGetValue(field, out var secondKey) ? [mergeKey, secondKey] : [mergeKey];
+            return CopyListWithoutDuplicates(list, keys);
         }
 
-        string[] keys = SecondKeys.TryGetValue(field, out var secondKey) ? [mergeKey, secondKey] : [mergeKey];
+        return value?.DeepClone();
+    }
+
+    private static JsonArray CopyListWithoutDuplicates(JsonArray list, string[] keys)
+    {
         var copy = new JsonArray();
         foreach (var entry in list.OfType<JsonObject>())
         {
-            if (FindByKeys(copy, entry, keys) is { } existing)
+            if (FindEntryWithSameKeys(copy, entry, keys) is { } existingEntry)
             {
-                Apply(existing, entry);
+                Apply(existingEntry, entry);
             }
             else
             {
-                var fields = entry.Select(pair => KeyValuePair.Create(pair.Key, CopyWithoutDuplicates(pair.Key, pair.Value)));
+                var fields = entry.Select(property =>
+                    KeyValuePair.Create(property.Key, CopyWithoutDuplicates(property.Key, property.Value))
+                );
                 copy.Add((JsonNode)new JsonObject(fields));
             }
         }
@@ -85,16 +93,16 @@ public static class StrategicMerge
         return copy;
     }
 
-    private static JsonObject? FindByKeys(JsonArray list, JsonObject entry, params string[] keys) =>
-        list.OfType<JsonObject>().FirstOrDefault(existing => keys.All(key => JsonNode.DeepEquals(existing[key], entry[key])));
+    private static JsonObject? FindEntryWithSameKeys(JsonArray list, JsonObject entry, params string[] keys) =>
+        list.OfType<JsonObject>().FirstOrDefault(existingEntry => keys.All(key => JsonNode.DeepEquals(existingEntry[key], entry[key])));
 
-    private static void ApplyByKey(JsonArray target, JsonArray patch, string key)
+    private static void MergeListByKey(JsonArray target, JsonArray patch, string key)
     {
         foreach (var entry in patch.OfType<JsonObject>())
         {
-            if (FindByKeys(target, entry, key) is { } existing)
+            if (FindEntryWithSameKeys(target, entry, key) is { } existingEntry)
             {
-                Apply(existing, entry);
+                Apply(existingEntry, entry);
             }
             else
             {

@@ -39,12 +39,14 @@ internal static class StructureValidator
 
     public static bool HasItems(this YamlNode? node) => node is YamlSequence { Items.Count: > 0 };
 
-    public static IEnumerable<StructureError> ValidateNumbers(YamlMapping structure, long min, long max, params string[] fields) =>
-        fields
-            .Where(field => IsOutOfRange(structure[field], min, max))
-            .Select(field =>
-                StructureError.ForValue(structure, field, $"{structure[field].GetText()} is out of range. Use a value from {min} to {max}")
-            );
+    public static IEnumerable<StructureError> ValidateNumbers(YamlMapping structure, long min, long max, params string[] fields)
+    {
+        foreach (var field in fields.Where(field => IsOutOfRange(structure[field], min, max)))
+        {
+            var message = $"{structure[field].GetText()} is out of range. Use a value from {min} to {max}";
+            yield return StructureError.ForValue(structure, field, message);
+        }
+    }
 
     /// <summary>Reports a field whose text is invalid. Absent and empty fields are not reported.</summary>
     /// <param name="noun">The noun for the field's content in the message, such as <c>path</c>.</param>
@@ -59,11 +61,16 @@ internal static class StructureValidator
             ? [StructureError.ForValue(structure, field, $"invalid {noun} {DisplayText.Quote(text)}. {DisplayText.AsSentence(fix)}")]
             : [];
 
-    public static bool IsOutOfRange(YamlNode? node, long min, long max) =>
-        node is YamlScalar { Type: ScalarType.Integer, Text: var text }
-        && !CoreSchema.IsAmbiguous(text)
-        && CoreSchema.ParseInteger(text) is var number
-        && (number < min || number > max);
+    public static bool IsOutOfRange(YamlNode? node, long min, long max)
+    {
+        if (node is YamlScalar { Type: ScalarType.Integer } scalar && !CoreSchema.IsAmbiguous(scalar.Text))
+        {
+            var number = CoreSchema.ParseInteger(scalar.Text);
+            return number < min || number > max;
+        }
+
+        return false;
+    }
 
     /// <summary>For optional fields in which Kubernetes does not treat an empty string as absent.</summary>
     public static IEnumerable<StructureError> ValidateOptionsNotEmpty(YamlMapping source, params string[] fields) =>
@@ -72,13 +79,16 @@ internal static class StructureValidator
             .Select(field => StructureError.ForValue(source, field, "cannot be empty. Set a value, or remove the field"));
 
     /// <summary>Use only for types in which Kubernetes treats an empty string or list as missing.</summary>
-    public static IEnumerable<StructureError> ValidateFieldsNotEmpty(string type, YamlMapping source) =>
-        FieldTable
+    public static IEnumerable<StructureError> ValidateFieldsNotEmpty(string type, YamlMapping source)
+    {
+        const string Advice = "set a non-empty value, because Kubernetes treats an empty value as missing";
+        return FieldTable
             .Kubernetes.GetFields(type)
-            .Where(field => field.IsRequired && (source[field.Name].GetText() is "" || source[field.Name] is YamlSequence { Items: [] }))
-            .Select(field =>
-                StructureError.ForMissing(source, field.Name, "set a non-empty value, because Kubernetes treats an empty value as missing")
-            );
+            .Where(field => field.IsRequired && IsEmptyTextOrList(source[field.Name]))
+            .Select(field => StructureError.ForMissing(source, field.Name, Advice));
+    }
+
+    private static bool IsEmptyTextOrList(YamlNode? node) => node.GetText() is "" || node is YamlSequence { Items: [] };
 
     private static bool IsUnnamedEnvSource(YamlMapping source, string path) =>
         path.Contains(".envFrom[", StringComparison.Ordinal) && string.IsNullOrEmpty(source["name"].GetText());
@@ -96,20 +106,26 @@ internal static class StructureValidator
             );
         }
 
-        if (resources["requests"] is not YamlMapping requests || resources["limits"] is not YamlMapping limits)
+        if (resources["requests"] is YamlMapping requests && resources["limits"] is YamlMapping limits)
         {
-            yield break;
+            foreach (var error in FindRequestsAboveLimits(requests, limits))
+            {
+                yield return error;
+            }
         }
+    }
 
-        foreach (var (name, value) in requests.Entries)
+    private static IEnumerable<StructureError> FindRequestsAboveLimits(YamlMapping requests, YamlMapping limits)
+    {
+        foreach (var (resourceKey, requestNode) in requests.Entries)
         {
             if (
-                Quantity.TryParse(value.GetText(), out var request)
-                && Quantity.TryParse(limits[name.Text].GetText(), out var limit)
-                && QuantityValidator.ValidateRequest(name.Text, request, limit) is var (message, rule)
+                Quantity.TryParse(requestNode.GetText(), out var request)
+                && Quantity.TryParse(limits[resourceKey.Text].GetText(), out var limit)
+                && QuantityValidator.ValidateRequest(resourceKey.Text, request, limit) is var (message, rule)
             )
             {
-                yield return new("requests", value, message, rule);
+                yield return new("requests", requestNode, message, rule);
             }
         }
     }
@@ -125,13 +141,13 @@ internal static class StructureValidator
             );
         }
 
-        foreach (var probe in (string[])["livenessProbe", "readinessProbe", "startupProbe", "lifecycle"])
+        foreach (var sidecarOnlyField in (string[])["livenessProbe", "readinessProbe", "startupProbe", "lifecycle"])
         {
-            if (container[probe] is YamlMapping && container["restartPolicy"].GetText() != "Always")
+            if (container[sidecarOnlyField] is YamlMapping && container["restartPolicy"].GetText() != "Always")
             {
                 yield return StructureError.ForValue(
                     container,
-                    probe,
+                    sidecarOnlyField,
                     "an init container can use this field only if it runs as a sidecar. Set restartPolicy: Always"
                 );
             }

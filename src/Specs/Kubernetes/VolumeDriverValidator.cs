@@ -12,7 +12,7 @@ internal static partial class VolumeDriverValidator
     public static IEnumerable<StructureError> Validate(string type, YamlMapping source) =>
         type switch
         {
-            "AwsElasticBlockStore" or "GcePersistentDisk" => ValidateNumbers(source, 0, 255, "partition"),
+            "AwsElasticBlockStore" or "GcePersistentDisk" => ValidateNumbers(source, min: 0, max: 255, "partition"),
             "AzureDisk" => ValidateAzureDisk(source),
             "Cinder" => ValidateSecretReference(source, "secretRef"),
             "Csi" => ValidateCsi(source),
@@ -73,20 +73,20 @@ internal static partial class VolumeDriverValidator
 
         return volume["lun"].GetText() is null
             ? [StructureError.ForMissing(volume, "lun", "set lun when you use targetWWNs")]
-            : ValidateNumbers(volume, 0, 255, "lun");
+            : ValidateNumbers(volume, min: 0, max: 255, "lun");
     }
 
-    private static IEnumerable<StructureError> ValidateFlexOptions(YamlMapping volume) =>
-        volume["options"]
-            .GetSetEntries()
-            .Where(option => ReservedOptionRegex().IsMatch(option.Key.Text))
-            .Select(option => new StructureError(
-                "options",
-                option.Key,
-                $"invalid option "
-                    + $"{DisplayText.Quote(option.Key.Text)}: the prefixes kubernetes.io and k8s.io are reserved. Remove the option",
-                ManifestRules.FieldValue
-            ));
+    private static IEnumerable<StructureError> ValidateFlexOptions(YamlMapping volume)
+    {
+        var optionKeys = volume["options"].GetSetEntries().Select(option => option.Key);
+        foreach (var reservedKey in optionKeys.Where(key => ReservedOptionRegex().IsMatch(key.Text)))
+        {
+            var message =
+                $"invalid option {DisplayText.Quote(reservedKey.Text)}: the prefixes kubernetes.io and k8s.io are reserved. "
+                + "Remove the option";
+            yield return new("options", reservedKey, message, ManifestRules.FieldValue);
+        }
+    }
 
     private static IEnumerable<StructureError> ValidateFlocker(YamlMapping volume)
     {
@@ -106,7 +106,7 @@ internal static partial class VolumeDriverValidator
             .. ValidateText(iscsi, "iqn", IscsiNameRegex().IsMatch, "iSCSI name", IscsiNameFix),
             .. ValidateText(iscsi, "initiatorName", IscsiNameRegex().IsMatch, "iSCSI name", IscsiNameFix),
             .. ValidateOptionsNotEmpty(iscsi, "initiatorName"),
-            .. ValidateNumbers(iscsi, 0, 255, "lun"),
+            .. ValidateNumbers(iscsi, min: 0, max: 255, "lun"),
         ];
         var usesChap = IsTrue(iscsi["chapAuthDiscovery"]) || IsTrue(iscsi["chapAuthSession"]);
         if (usesChap && iscsi["secretRef"] is not YamlMapping)

@@ -49,15 +49,21 @@ internal static partial class VolumeFileValidator
 
     private static bool HasParentStep(string path) => path.Split('/').Contains("..");
 
-    private static IEnumerable<StructureError> ValidateUniquePaths(YamlMapping projected)
+    private static IEnumerable<StructureError> ValidateUniquePaths(YamlMapping projectedVolume)
     {
-        var paths = new HashSet<string>(StringComparer.Ordinal);
-        var files = GetItems(projected["sources"])
+        var seenPaths = new HashSet<string>(StringComparer.Ordinal);
+        var files = GetItems(projectedVolume["sources"])
             .SelectMany(source => (YamlNode?[])[source["secret"], source["configMap"], source["downwardAPI"]])
             .SelectMany(source => GetItems((source as YamlMapping)?["items"]));
         foreach (var file in files)
         {
-            if (file["path"].GetText() is { Length: > 0 } path && !paths.Add(path))
+            if (file["path"].GetText() is not { Length: > 0 } path)
+            {
+                continue;
+            }
+
+            var isNewPath = seenPaths.Add(path);
+            if (!isNewPath)
             {
                 var message = $"duplicate file path {DisplayText.Quote(path)}. Use a different path for each item";
                 yield return new("sources", file, message, ManifestRules.FieldValue);
@@ -106,11 +112,11 @@ internal static partial class VolumeFileValidator
 
         var isCpu = reference["resource"].GetText() is "limits.cpu" or "requests.cpu";
         var fix = isCpu ? "use 1 or 1m" : "use 1 or a single unit such as 1k, 1M, 1Ki or 1Mi";
-        errors.AddRange(ValidateText(reference, "divisor", divisor => IsDivisor(divisor, isCpu), "divisor", fix));
+        errors.AddRange(ValidateText(reference, "divisor", divisor => IsAllowedDivisor(divisor, isCpu), "divisor", fix));
         return errors;
     }
 
-    private static bool IsDivisor(string text, bool isCpu)
+    private static bool IsAllowedDivisor(string text, bool isCpu)
     {
         // Skip invalid quantities, which SpecReader reports. Also skip zero, which Kubernetes treats as absent.
         if (!Quantity.TryParse(text, out var divisor) || divisor.Approximate == 0)
@@ -118,10 +124,19 @@ internal static partial class VolumeFileValidator
             return true;
         }
 
-        IEnumerable<double> units = isCpu
-            ? [0.001, 1]
-            : Enumerable.Range(0, 7).SelectMany(power => (double[])[Math.Pow(1000, power), Math.Pow(1024, power)]);
-        return units.Any(unit => Math.Abs((divisor.Approximate / unit) - 1) < 1e-12);
+        const double RelativeTolerance = 1e-12;
+        IEnumerable<double> units = isCpu ? [0.001, 1] : ListByteUnits();
+        return units.Any(unit => Math.Abs((divisor.Approximate / unit) - 1) < RelativeTolerance);
+    }
+
+    private static IEnumerable<double> ListByteUnits()
+    {
+        const int ExabytePower = 6;
+        for (var power = 0; power <= ExabytePower; power++)
+        {
+            yield return Math.Pow(1000, power);
+            yield return Math.Pow(1024, power);
+        }
     }
 
     [GeneratedRegex(@"\Ametadata\.(name|namespace|uid|(labels|annotations)(\['.+'\])?)\z")]

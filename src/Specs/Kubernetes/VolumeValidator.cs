@@ -64,11 +64,7 @@ internal static class VolumeValidator
             );
         }
 
-        if (
-            volume["iscsi"] is YamlMapping iscsi
-            && iscsi["initiatorName"].GetText() is not null
-            && Encoding.UTF8.GetByteCount($"{name}:{iscsi["targetPortal"].GetText()}") > MaxIscsiInterfaceLength
-        )
+        if (volume["iscsi"] is YamlMapping iscsi && IsIscsiInterfaceNameTooLong(name, iscsi))
         {
             yield return StructureError.ForValue(
                 volume,
@@ -79,24 +75,29 @@ internal static class VolumeValidator
         }
     }
 
+    private static bool IsIscsiInterfaceNameTooLong(string? volumeName, YamlMapping iscsi)
+    {
+        if (iscsi["initiatorName"].GetText() is null)
+        {
+            return false;
+        }
+
+        var interfaceName = $"{volumeName}:{iscsi["targetPortal"].GetText()}";
+        return Encoding.UTF8.GetByteCount(interfaceName) > MaxIscsiInterfaceLength;
+    }
+
     /// <summary>A volume without a source is valid, because it defaults to emptyDir.</summary>
     private static IEnumerable<StructureError> ValidateSingleSource(YamlMapping parent)
     {
-        var fieldNames = FieldTable
-            .Kubernetes.GetFields("Volume")
-            .Concat(FieldTable.Kubernetes.GetFields("Source"))
-            .Select(field => field.Name);
-        var sources = parent
-            .Entries.Where(entry => entry.Value is YamlMapping)
-            .Select(entry => entry.Key.Text)
-            .Intersect(fieldNames)
-            .Except(GatedSources)
-            .ToList();
-        return sources
-            .Skip(1)
-            .Select(source =>
-                StructureError.ForValue(parent, source, $"cannot be combined with {sources[0]}. Move each source into its own list item")
-            );
+        var sourceFields = FieldTable.Kubernetes.GetFields("Volume").Concat(FieldTable.Kubernetes.GetFields("Source"));
+        var knownSourceNames = sourceFields.Select(field => field.Name);
+        var mappingNames = parent.Entries.Where(entry => entry.Value is YamlMapping).Select(entry => entry.Key.Text);
+        var sourceNames = mappingNames.Intersect(knownSourceNames).Except(GatedSources).ToList();
+        foreach (var extraSourceName in sourceNames.Skip(1))
+        {
+            var message = $"cannot be combined with {sourceNames[0]}. Move each source into its own list item";
+            yield return StructureError.ForValue(parent, extraSourceName, message);
+        }
     }
 
     private static IEnumerable<StructureError> ValidateName(YamlMapping reference) =>

@@ -12,53 +12,53 @@ internal static class DeliverySemantics
         ("kustomize.toolkit.fluxcd.io/reconcile", "disabled", "Flux"),
     ];
 
-    public static IEnumerable<Finding> WarnOfSkipAnnotations(ClusterManifest manifest) =>
-        from annotation in SkipAnnotations
-        where annotation.Value.Equals(manifest.Annotations.GetValueOrDefault(annotation.Name), StringComparison.OrdinalIgnoreCase)
-        let message = $"{annotation.Name}: {annotation.Value} stops {annotation.Tool}, but the operator still applies the manifest. "
-            + "If that is not intended, remove the manifest"
-        select new Finding(
-            FindingSeverity.Warning,
-            manifest.Location,
-            "metadata.annotations",
-            message,
-            ManifestRules.Annotation.Id,
-            manifest.Key
-        )
+    public static IEnumerable<Finding> WarnOfSkipAnnotations(ClusterManifest manifest)
+    {
+        foreach (var (annotationName, skipValue, toolName) in SkipAnnotations)
         {
-            Cause = annotation.Name,
-        };
+            if (skipValue.Equals(manifest.Annotations.GetValueOrDefault(annotationName), StringComparison.OrdinalIgnoreCase))
+            {
+                var message =
+                    $"{annotationName}: {skipValue} stops {toolName}, but the operator still applies the manifest. "
+                    + "If that is not intended, remove the manifest";
+                yield return new(
+                    FindingSeverity.Warning,
+                    manifest.Location,
+                    "metadata.annotations",
+                    message,
+                    ManifestRules.Annotation.Id,
+                    manifest.Key
+                )
+                {
+                    Cause = annotationName,
+                };
+            }
+        }
+    }
 
     /// <summary>Keeps only the last definition of each resource within an Application.</summary>
     /// <param name="contents">The content of each file. The method replaces entries of this array.</param>
     public static FileContent[] RemoveOverridden(SourceFile[] files, FileContent[] contents)
     {
-        var applications = files
-            .Index()
-            .Where(file => file.Item.Rendering?.ArgoSource is not null)
-            .Select(file => (file.Index, file.Item.Path, Source: file.Item.Rendering!.ArgoSource!.Value))
-            .OrderByDescending(file => file.Source.Index)
-            .ThenByDescending(file => file.Path.Replace('/', '\0'), StringComparer.Ordinal)
-            .GroupBy(file => file.Source.Application);
-        foreach (var application in applications)
+        var argoFilesLastFirst = ListArgoFiles(files)
+            .OrderByDescending(argoFile => argoFile.SourceIndex)
+            .ThenByDescending(argoFile => argoFile.File.Path.Replace('/', '\0'), StringComparer.Ordinal);
+        foreach (var applicationFiles in argoFilesLastFirst.GroupBy(argoFile => argoFile.ApplicationNumber))
         {
-            var lastDefinitions = new Dictionary<ClusterKey, SourceLocation>();
-            var laterUnreadable = new List<(SourceFile File, int Source)>();
-            foreach (var (index, _, source) in application)
+            var lastLocationsByKey = new Dictionary<ClusterKey, SourceLocation>();
+            var laterUnreadableFiles = new List<ArgoFile>();
+            foreach (var argoFile in applicationFiles)
             {
-                contents[index] = RemoveOverridden(contents[index], lastDefinitions, FindUnreadableOverride);
-                if (contents[index].Findings.Any(finding => finding.IsOfUnknownManifest))
+                var remainingContent = RemoveOverriddenInFile(
+                    contents[argoFile.FileIndex],
+                    lastLocationsByKey,
+                    key => FindUnreadableOverride(key, argoFile.SourceIndex, laterUnreadableFiles)
+                );
+                contents[argoFile.FileIndex] = remainingContent;
+                if (remainingContent.Findings.Any(finding => finding.IsOfUnknownManifest))
                 {
-                    laterUnreadable.Add((files[index], source.Index));
+                    laterUnreadableFiles.Add(argoFile);
                 }
-
-                // Overrides within one source are rare, so a broken file there holds only the resources that it names.
-                string? FindUnreadableOverride(ClusterKey key) =>
-                    laterUnreadable
-                        .Find(later =>
-                            later.Source > source.Index || later.File.Content.Span.IndexOf(Encoding.UTF8.GetBytes($"name: {key.Name}")) >= 0
-                        )
-                        .File?.Path;
             }
         }
 
@@ -66,36 +66,72 @@ internal static class DeliverySemantics
     }
 
     /// <param name="findUnreadableOverride">Returns a later file that is unreadable and may override a resource.</param>
-    private static FileContent RemoveOverridden(
+    private static FileContent RemoveOverriddenInFile(
         FileContent content,
-        Dictionary<ClusterKey, SourceLocation> lastDefinitions,
+        Dictionary<ClusterKey, SourceLocation> lastLocationsByKey,
         Func<ClusterKey, string?> findUnreadableOverride
     )
     {
-        var findings = content.Findings.RemoveAll(finding => finding.Subject is { } key && lastDefinitions.ContainsKey(key));
-        var manifests = content.Manifests;
-        foreach (var manifest in content.Manifests.Where(manifest => manifest is { Key: not null, IsRequest: false }).Reverse())
+        var findings = content.Findings.RemoveAll(finding => finding.Subject is { } key && lastLocationsByKey.ContainsKey(key));
+        var remainingManifests = content.Manifests;
+        var definitions = content.Manifests.Where(manifest => manifest is { Key: not null, IsRequest: false });
+        foreach (var manifest in definitions.Reverse())
         {
             var key = manifest.Key!.Value;
-            if (!lastDefinitions.TryAdd(key, manifest.Location))
+            if (lastLocationsByKey.TryGetValue(key, out var lastLocation))
             {
-                var message = $"{key} is overridden by {lastDefinitions[key]}, because Argo CD uses an Application's last definition";
-                manifests = manifests.Remove(manifest);
+                var message = $"{key} is overridden by {lastLocation}, because Argo CD uses an Application's last definition";
+                remainingManifests = remainingManifests.Remove(manifest);
                 findings = findings.Add(
-                    new(FindingSeverity.Warning, manifest.Location, "", message, ManifestRules.DefinedTwice.Id, key) { Cause = "" }
+                    new(FindingSeverity.Warning, manifest.Location, Field: "", message, ManifestRules.DefinedTwice.Id, key) { Cause = "" }
                 );
+                continue;
             }
-            else if (findUnreadableOverride(key) is { } unreadablePath)
+
+            lastLocationsByKey.Add(key, manifest.Location);
+            if (findUnreadableOverride(key) is { } unreadablePath)
             {
                 var message = $"cannot check whether {unreadablePath} overrides {key}. Correct that file";
-                findings = findings.Add(new(FindingSeverity.Error, manifest.Location, "", message, ManifestRules.DefinedTwice.Id, key));
+                findings = findings.Add(
+                    new(FindingSeverity.Error, manifest.Location, Field: "", message, ManifestRules.DefinedTwice.Id, key)
+                );
             }
         }
 
         return content with
         {
-            Manifests = manifests,
+            Manifests = remainingManifests,
             Findings = findings,
         };
     }
+
+    private static string? FindUnreadableOverride(ClusterKey key, int sourceIndex, List<ArgoFile> laterUnreadableFiles)
+    {
+        foreach (var laterFile in laterUnreadableFiles)
+        {
+            // Overrides within one source are rare, so a broken file there holds only the resources that it names.
+            if (laterFile.SourceIndex > sourceIndex || MentionsName(laterFile.File, key.Name))
+            {
+                return laterFile.File.Path;
+            }
+        }
+
+        return null;
+    }
+
+    private static bool MentionsName(SourceFile file, string name) =>
+        file.Content.Span.IndexOf(Encoding.UTF8.GetBytes($"name: {name}")) >= 0;
+
+    private static IEnumerable<ArgoFile> ListArgoFiles(SourceFile[] files)
+    {
+        foreach (var (fileIndex, file) in files.Index())
+        {
+            if (file.Rendering?.ArgoSource is { } source)
+            {
+                yield return new(file, fileIndex, source.Application, source.Index);
+            }
+        }
+    }
+
+    private sealed record ArgoFile(SourceFile File, int FileIndex, int ApplicationNumber, int SourceIndex);
 }

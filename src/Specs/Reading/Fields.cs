@@ -57,17 +57,23 @@ public class Fields(YamlMapping mapping, string path, FindingList findings)
         ReadScalar(name, advice) is { } scalar ? ReadNodeText(scalar, GetPath(name), advice) : null;
 
     /// <summary>Returns a number or string as written. Used for versions and quantities, which have their own syntax checks.</summary>
-    public string? ReadNumberOrText(string name, string advice) =>
-        ReadScalar(name, advice) is { } scalar && findings.ExpectType(scalar.Type != ScalarType.Boolean, scalar, GetPath(name), advice)
-            ? scalar.Text
-            : null;
+    public string? ReadNumberOrText(string name, string advice)
+    {
+        if (ReadScalar(name, advice) is not { } scalar)
+        {
+            return null;
+        }
+
+        var isNumberOrText = findings.ExpectType(scalar.Type != ScalarType.Boolean, scalar, GetPath(name), advice);
+        return isNumberOrText ? scalar.Text : null;
+    }
 
     /// <summary>Returns null if the field is absent, null or of another type. Another type is reported as an error.</summary>
     public Fields? ReadMapping(string name, string advice) =>
-        Read<YamlMapping>(name, advice) is { } nested ? new(nested, GetPath(name), findings) : null;
+        ReadNodeOfType<YamlMapping>(name, advice) is { } nested ? new(nested, GetPath(name), findings) : null;
 
     /// <summary>Returns null if the field is absent, null or of another type. Another type is reported as an error.</summary>
-    public YamlSequence? ReadList(string name, string advice) => Read<YamlSequence>(name, advice);
+    public YamlSequence? ReadList(string name, string advice) => ReadNodeOfType<YamlSequence>(name, advice);
 
     public string? ReadNodeText(YamlNode node, string field, string advice)
     {
@@ -110,13 +116,25 @@ public class Fields(YamlMapping mapping, string path, FindingList findings)
             findings.AddError(GetLocation(name), GetPath(name), message, ManifestRules.WrongType);
         }
 
-        return Read<YamlScalar>(name, advice);
+        return ReadNodeOfType<YamlScalar>(name, advice);
     }
 
-    private T? Read<T>(string name, string advice)
+    private T? ReadNodeOfType<T>(string name, string advice)
         where T : YamlNode
     {
         _knownNames.Add(name);
-        return Has(name) && mapping[name] is { } node && findings.ExpectType(node is T, node, GetPath(name), advice) ? (T)node : null;
+        if (!Has(name))
+        {
+            return null;
+        }
+
+        var node = mapping[name]!;
+        if (node is T typedNode)
+        {
+            return typedNode;
+        }
+
+        findings.ReportWrongType(node, GetPath(name), advice);
+        return null;
     }
 }

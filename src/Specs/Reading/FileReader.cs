@@ -38,25 +38,26 @@ public sealed class FileReader(ImmutableArray<ManifestKind> kinds, ReadingLimits
     /// A callback that receives the estimated memory use of each parsed document in bytes. The callback can throw an exception to abort the
     /// read.
     /// </param>
-    public FileContent Read(SourceFile file, Action<long>? trackMemory = null) => CheckFile(file) ?? DecodeAndRead(file, trackMemory);
+    public FileContent Read(SourceFile file, Action<long>? trackMemory = null) =>
+        FindRejectionBeforeDecoding(file) ?? DecodeAndRead(file, trackMemory);
 
     /// <summary>Returns the rejection, or null if the file may be decoded.</summary>
-    private FileContent? CheckFile(SourceFile file)
+    private FileContent? FindRejectionBeforeDecoding(SourceFile file)
     {
         if (file.Path.EnumerateRunes().Any(rune => !DisplayText.IsVisible(rune)))
         {
-            return RejectFile(
-                new(DisplayText.Shorten(file.Path), 1, 1),
+            return CreateRejection(
+                new(DisplayText.Shorten(file.Path), Line: 1, Column: 1),
                 "the file path contains invisible characters. Rename the file",
                 ManifestRules.FileName
             );
         }
 
-        var start = new SourceLocation(file.Path, 1, 1);
+        var fileStart = new SourceLocation(file.Path, Line: 1, Column: 1);
         if (file.Content.Length > limits.FileBytes)
         {
-            return RejectFile(
-                start,
+            return CreateRejection(
+                fileStart,
                 $"the file size is {file.Content.Length} bytes, but the limit is {limits.FileBytes}. Split the file, "
                     + "or move it out of the watched folder",
                 ManifestRules.FileSize
@@ -65,8 +66,8 @@ public sealed class FileReader(ImmutableArray<ManifestKind> kinds, ReadingLimits
 
         if (file.Content.Span.StartsWith(GitCryptHeader))
         {
-            return RejectFile(
-                start,
+            return CreateRejection(
+                fileStart,
                 "the file is encrypted with git-crypt, and the operator cannot decrypt it. Store manifests unencrypted, "
                     + "or add the file to .gitopsignore",
                 ManifestRules.Encrypted
@@ -78,11 +79,11 @@ public sealed class FileReader(ImmutableArray<ManifestKind> kinds, ReadingLimits
 
     private FileContent DecodeAndRead(SourceFile file, Action<long>? trackMemory)
     {
-        var start = new SourceLocation(file.Path, 1, 1);
+        var fileStart = new SourceLocation(file.Path, Line: 1, Column: 1);
         if (YamlText.Decode(file.Content.Span, out var badOffset) is not { } text)
         {
             var position = badOffset < file.Content.Length ? $"byte 0x{file.Content.Span[badOffset]:X2}" : "the end of the file";
-            return RejectFile(
+            return CreateRejection(
                 YamlText.GetLocation(file.Path, file.Content.Span, badOffset),
                 $"invalid UTF-8 at {position}. Save the file as UTF-8",
                 ManifestRules.NotUtf8
@@ -91,25 +92,26 @@ public sealed class FileReader(ImmutableArray<ManifestKind> kinds, ReadingLimits
 
         if (text.StartsWith(LargeFilePointer, StringComparison.Ordinal))
         {
-            return RejectFile(
-                start,
+            return CreateRejection(
+                fileStart,
                 "the file is a Git LFS pointer, and the operator does not download LFS objects. "
                     + "Store manifests directly in Git (run git lfs untrack, then commit the file again)",
                 ManifestRules.LargeFilePointer
             );
         }
 
-        var count = DocumentSplitter.Count(text);
-        bool IsLargeForeignFile() => count > limits.DocumentsPerFile && !_filter.ContainsOwnManifest(text);
-        if (_filter.IsForeignHelmTemplate(file.Path, text) || IsLargeForeignFile())
+        if (_filter.IsForeignHelmTemplate(file.Path, text))
         {
-            return new([], []);
+            return CreateEmptyContent();
         }
 
-        if (count > limits.DocumentsPerFile)
+        var documentCount = DocumentSplitter.Count(text);
+        if (documentCount > limits.DocumentsPerFile)
         {
-            var message = $"the file contains {count} manifests, but the limit is {limits.DocumentsPerFile}. Split the file";
-            return RejectFile(start, message, ManifestRules.TooManyDocuments);
+            var message = $"the file contains {documentCount} manifests, but the limit is {limits.DocumentsPerFile}. Split the file";
+            return _filter.ContainsOwnManifest(text)
+                ? CreateRejection(fileStart, message, ManifestRules.TooManyDocuments)
+                : CreateEmptyContent();
         }
 
         return ReadManifests(file, text, trackMemory);
@@ -117,65 +119,85 @@ public sealed class FileReader(ImmutableArray<ManifestKind> kinds, ReadingLimits
 
     private FileContent ReadManifests(SourceFile file, string text, Action<long>? trackMemory)
     {
-        var documents = ImmutableArray.CreateBuilder<ParsedManifest>();
+        var manifests = ImmutableArray.CreateBuilder<ParsedManifest>();
         var findings = ImmutableArray.CreateBuilder<Finding>();
         var interpreter = new ManifestInterpreter(kinds, _recognizer, limits.DocumentsPerFile, file.Rendering);
-        var bytes = 0L;
+        var totalBytes = 0L;
         foreach (var part in DocumentSplitter.Split(text))
         {
-            var firstDocument = documents.Count;
-            var firstFinding = findings.Count;
-            var needsKind = _recognizer.NeedsKind(part.Text);
-            var yaml = YamlDocument.Read(file.Path, part, limits, root => _recognizer.IsForeign(root, needsKind));
-            file.Rendering?.ApplyTo(yaml);
-            var size = MemoryEstimate.MeasureDocument(yaml.Root);
-            var isEmpty = yaml.Root is null or YamlScalar { Type: ScalarType.Null };
-            if (yaml.IsForeign)
-            {
-                findings.AddRange(ListWarnings(yaml));
-            }
-            else if (!yaml.IsComplete && _recognizer.IsForeign(part.Text))
-            {
-                var syntaxErrors = yaml.Findings.ListFindings(null, 1).Where(finding => !LimitRuleIds.Contains(finding.Rule));
-                findings.AddRange(syntaxErrors.Select(ToWarning));
-            }
-            else if (size > limits.MemoryPerDocument)
-            {
-                findings.Add(CreateSizeError(yaml.Root!.Location, size));
-            }
-            else if (!isEmpty || yaml.Findings.HasErrors)
-            {
-                foreach (var (manifest, documentFindings) in interpreter.Read(yaml, new(file.Path, part.FirstLine, 1), file.BlobId))
-                {
-                    documents.Add(manifest);
-                    findings.AddRange(documentFindings.ListFindings(manifest.Key, limits.FindingsPerDocument));
-                }
-            }
-
-            // An invalid manifest is discarded, so only its findings use memory.
-            var hasValidManifest = documents.Skip(firstDocument).Any(manifest => manifest.Manifest is not null);
-            var retainedBytes = (hasValidManifest ? size : 0) + findings.Skip(firstFinding).Sum(MemoryEstimate.MeasureFinding);
-            trackMemory?.Invoke(retainedBytes);
-            bytes += retainedBytes;
+            var documentContent = ReadDocument(file, part, interpreter);
+            manifests.AddRange(documentContent.Manifests);
+            findings.AddRange(documentContent.Findings);
+            trackMemory?.Invoke(documentContent.Bytes);
+            totalBytes += documentContent.Bytes;
         }
 
-        return new(documents.ToImmutable(), findings.ToImmutable()) { Bytes = bytes };
+        return new(manifests.ToImmutable(), findings.ToImmutable()) { Bytes = totalBytes };
     }
 
-    private Finding CreateSizeError(SourceLocation location, long size) =>
+    private FileContent ReadDocument(SourceFile file, DocumentSplitter.Part part, ManifestInterpreter interpreter)
+    {
+        var needsKind = _recognizer.NeedsKind(part.Text);
+        var document = YamlDocument.Read(file.Path, part, limits, root => _recognizer.IsForeign(root, needsKind));
+        file.Rendering?.ApplyTo(document);
+
+        var manifests = new List<ParsedManifest>();
+        var findings = new List<Finding>();
+        var documentBytes = MemoryEstimate.MeasureDocument(document.Root);
+        var isEmpty = document.Root is null or YamlScalar { Type: ScalarType.Null };
+        if (document.IsForeign)
+        {
+            findings.AddRange(ListForeignManifestWarnings(document));
+        }
+        else if (!document.IsComplete && _recognizer.IsForeign(part.Text))
+        {
+            var syntaxErrors = document
+                .Findings.ListFindings(subject: null, limit: 1)
+                .Where(finding => !LimitRuleIds.Contains(finding.Rule));
+            findings.AddRange(syntaxErrors.Select(ToWarning));
+        }
+        else if (documentBytes > limits.MemoryPerDocument)
+        {
+            findings.Add(CreateSizeError(document.Root!.Location, documentBytes));
+        }
+        else if (!isEmpty || document.Findings.HasErrors)
+        {
+            var documentStart = new SourceLocation(file.Path, part.FirstLine, Column: 1);
+            foreach (var (manifest, manifestFindings) in interpreter.Read(document, documentStart, file.BlobId))
+            {
+                manifests.Add(manifest);
+                findings.AddRange(manifestFindings.ListFindings(manifest.Key, limits.FindingsPerDocument));
+            }
+        }
+
+        // An invalid manifest is discarded, so only its findings use memory.
+        var hasValidManifest = manifests.Exists(parsedManifest => parsedManifest.Manifest is not null);
+        var manifestBytes = hasValidManifest ? documentBytes : 0;
+        return new([.. manifests], [.. findings]) { Bytes = manifestBytes + findings.Sum(MemoryEstimate.MeasureFinding) };
+    }
+
+    private static FileContent CreateEmptyContent() => new(Manifests: [], Findings: []);
+
+    private Finding CreateSizeError(SourceLocation location, long documentBytes) =>
         new(
             FindingSeverity.Error,
             location,
             "",
-            $"the manifest needs {size >> 20} MiB after its YAML aliases are expanded, "
+            $"the manifest needs {documentBytes >> 20} MiB after its YAML aliases are expanded, "
                 + $"but the limit is {limits.MemoryPerDocument >> 20} MiB. Split the manifest",
             ManifestRules.TooManyNodes.Id
         );
 
-    private IEnumerable<Finding> ListWarnings(YamlDocument document) =>
-        document.Root is YamlMapping root && _recognizer.FindWarning(root) is { } notice
-            ? [new(FindingSeverity.Warning, (root["kind"] ?? root).Location, "kind", notice.Message, notice.Rule.Id)]
-            : [];
+    private IEnumerable<Finding> ListForeignManifestWarnings(YamlDocument document)
+    {
+        if (document.Root is YamlMapping root && _recognizer.FindWarning(root) is { } warning)
+        {
+            var kindNode = root["kind"] ?? root;
+            return [new(FindingSeverity.Warning, kindNode.Location, "kind", warning.Message, warning.Rule.Id)];
+        }
+
+        return [];
+    }
 
     /// <summary>Downgrades a syntax error in another tool's document to a warning, so that it does not block any cluster.</summary>
     private static Finding ToWarning(Finding error) =>
@@ -185,6 +207,6 @@ public sealed class FileReader(ImmutableArray<ManifestKind> kinds, ReadingLimits
             Message = $"{error.Message}. This is only a warning, because the operator ignores manifests of this kind",
         };
 
-    private static FileContent RejectFile(SourceLocation location, string message, Rule rule) =>
+    private static FileContent CreateRejection(SourceLocation location, string message, Rule rule) =>
         new([], [new(FindingSeverity.Error, location, "", message, rule.Id)]);
 }

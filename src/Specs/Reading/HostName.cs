@@ -28,10 +28,16 @@ public static partial class HostName
             : null;
 
     /// <summary>Rejects a name whose last label is numeric, because the name would be mistaken for an IP address.</summary>
-    private static string? ParseDnsName(string text) =>
-        text.Length <= MaxLength && DnsNameRegex().IsMatch(text) && !text[(text.LastIndexOf('.') + 1)..].All(char.IsAsciiDigit)
-            ? text
-            : null;
+    private static string? ParseDnsName(string text)
+    {
+        if (text.Length > MaxLength || !DnsNameRegex().IsMatch(text))
+        {
+            return null;
+        }
+
+        var lastLabel = text[(text.LastIndexOf('.') + 1)..];
+        return lastLabel.All(char.IsAsciiDigit) ? null : text;
+    }
 
     [GeneratedRegex(
         @"\A(?:\*\.)?[a-z0-9](?:[-a-z0-9]*[a-z0-9])?(?:\.[a-z0-9](?:[-a-z0-9]*[a-z0-9])?)*\z",

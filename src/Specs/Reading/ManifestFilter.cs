@@ -13,7 +13,7 @@ public sealed partial class ManifestFilter
 
     private readonly ManifestRecognizer _recognizer;
     private readonly ImmutableArray<string> _groups;
-    private readonly ImmutableHashSet<string> _kinds;
+    private readonly ImmutableHashSet<string> _kindNames;
     private readonly ImmutableHashSet<string> _clusterKinds;
     private readonly ImmutableArray<string> _markers;
 
@@ -21,18 +21,16 @@ public sealed partial class ManifestFilter
     {
         _recognizer = new(kinds);
         MigratableCharts = [.. kinds.SelectMany(kind => kind.HelmCharts).Distinct()];
-        _groups =
-        [
-            .. kinds.Select(kind => kind.ApiGroup).Concat(kinds.SelectMany(kind => kind.Related, (_, other) => other.Group)).Distinct(),
-        ];
-        _kinds = [.. kinds.Select(kind => kind.Name)];
+        var relatedGroups = kinds.SelectMany(kind => kind.Related).Select(relatedKind => relatedKind.Group);
+        _groups = [.. kinds.Select(kind => kind.ApiGroup).Union(relatedGroups)];
+        _kindNames = [.. kinds.Select(kind => kind.Name)];
         _clusterKinds = [.. kinds.Where(kind => kind.DefinesCluster).Select(kind => kind.Name)];
         _markers = [.. _groups, .. kinds.Where(kind => kind.ApiGroup == ManifestKind.Group).Select(kind => kind.Name)];
     }
 
     public ImmutableArray<string> MigratableCharts { get; }
 
-    public bool IsOwnKind(string kind) => _kinds.Contains(kind);
+    public bool IsOwnKind(string kind) => _kindNames.Contains(kind);
 
     public bool IsClusterKind(string kind) => _clusterKinds.Contains(kind);
 
@@ -41,10 +39,16 @@ public sealed partial class ManifestFilter
     /// <summary>Also counts malformed manifests, and manifests that the operator only warns about.</summary>
     public bool ContainsOwnManifest(string text) => MentionsOwnKind(text) && DocumentSplitter.Split(text).Exists(IsOwnManifest);
 
-    public bool IsForeignHelmTemplate(string path, string text) =>
-        text.Contains("{{", StringComparison.Ordinal)
-        && ($"/{path}".Contains("/templates/", StringComparison.Ordinal) || HelmExpressionRegex().IsMatch(text))
-        && !DeclaresOwnKind(text);
+    public bool IsForeignHelmTemplate(string path, string text)
+    {
+        if (!text.Contains("{{", StringComparison.Ordinal))
+        {
+            return false;
+        }
+
+        var isHelmTemplate = $"/{path}".Contains("/templates/", StringComparison.Ordinal) || HelmExpressionRegex().IsMatch(text);
+        return isHelmTemplate && !DeclaresOwnKind(text);
+    }
 
     private bool IsOwnManifest(DocumentSplitter.Part part)
     {
@@ -54,33 +58,38 @@ public sealed partial class ManifestFilter
         }
 
         // The search for apiVersion and kind can also match text that is nested in a CRD or a JSON schema, so check the top-level fields.
-        var manifest = YamlDocument.Read("", part, Limits, IsIdentified);
-        if (manifest.Root is not YamlMapping root)
-        {
-            return manifest.Root is null;
-        }
+        var document = YamlDocument.Read(path: "", part, Limits, IsIdentifiedAsSingleManifest);
+        return document.Root is YamlMapping root ? IsOwnManifestRoot(root, document.IsComplete) : document.Root is null;
+    }
 
+    private bool IsOwnManifestRoot(YamlMapping root, bool isDocumentComplete)
+    {
         if (_recognizer.IsForeign(root, needsKind: true))
         {
             return _recognizer.FindWarning(root) is not null;
         }
 
-        if (_recognizer.IsList(root) && root["items"] is YamlSequence list && manifest.IsComplete)
+        if (_recognizer.IsList(root) && root["items"] is YamlSequence list && isDocumentComplete)
         {
             return list.Items.OfType<YamlMapping>().Any(item => !_recognizer.IsForeign(item, needsKind: false));
         }
 
-        return root["apiVersion"] is not null || root["kind"] is not null || !manifest.IsComplete;
+        return root["apiVersion"] is not null || root["kind"] is not null || !isDocumentComplete;
     }
 
-    private bool IsIdentified(YamlMapping root) => root["apiVersion"] is not null && root["kind"] is not null && !_recognizer.IsList(root);
+    private bool IsIdentifiedAsSingleManifest(YamlMapping root) =>
+        root["apiVersion"] is not null && root["kind"] is not null && !_recognizer.IsList(root);
 
-    private bool DeclaresOwnKind(string text) =>
-        MentionsOwnKind(text)
-        && DeclarationRegex()
-            .Matches(text)
-            .Select(match => match.Groups["value"].Value)
-            .Any(value => _kinds.Contains(value) || _groups.Contains(value) || ManifestRecognizer.IsMisspelledGroup(value));
+    private bool DeclaresOwnKind(string text)
+    {
+        if (!MentionsOwnKind(text))
+        {
+            return false;
+        }
+
+        var declaredNames = DeclarationRegex().Matches(text).Select(match => match.Groups["value"].Value);
+        return declaredNames.Any(name => _kindNames.Contains(name) || _groups.Contains(name) || ManifestRecognizer.IsMisspelledGroup(name));
+    }
 
     [GeneratedRegex("""\b(?:apiVersion|kind)["']?[ \t]*:[ \t]*["']?(?<value>[A-Za-z0-9.-]+)""", RegexOptions.CultureInvariant)]
     private static partial Regex DeclarationRegex();

@@ -14,41 +14,45 @@ public sealed class ManifestInterpreter(
 {
     private const int MaxErrorLength = 200;
 
-    public IEnumerable<(ParsedManifest Document, FindingList Findings)> Read(YamlDocument yaml, SourceLocation partStart, string blobId)
+    public IEnumerable<(ParsedManifest Document, FindingList Findings)> Read(
+        YamlDocument document,
+        SourceLocation documentStart,
+        string blobId
+    )
     {
-        if (yaml.Root is not YamlMapping root)
+        if (document.Root is not YamlMapping root)
         {
-            if (yaml.IsComplete)
+            if (document.IsComplete)
             {
                 // A document that is not a mapping cannot be a manifest, so the operator's validation rules do not apply.
-                yaml.Findings.Clear();
-                yaml.Findings.Warn(
-                    yaml.Root!.Location,
+                document.Findings.Clear();
+                document.Findings.Warn(
+                    document.Root!.Location,
                     "",
-                    $"this YAML document is ignored, because it contains {yaml.Root.Description} instead of a Kubernetes manifest",
+                    $"this YAML document is ignored, because it contains {document.Root.Description} instead of a Kubernetes manifest",
                     ManifestRules.NotADocument
                 );
             }
 
-            return [(new(null, yaml.Root?.Location ?? partStart, null), yaml.Findings)];
+            return [(CreateUnidentifiedManifest(document.Root?.Location ?? documentStart), document.Findings)];
         }
 
         if (!recognizer.IsList(root))
         {
-            return [(Read(root, yaml.Findings, blobId), yaml.Findings)];
+            return [(ParseManifest(root, document.Findings, blobId), document.Findings)];
         }
 
         if (!root.IsComplete)
         {
-            return [(new(null, root.Location, null), yaml.Findings)];
+            return [(CreateUnidentifiedManifest(root.Location), document.Findings)];
         }
 
-        return ReadItems(root, yaml.Findings, blobId);
+        return ReadListItems(root, document.Findings, blobId);
     }
 
-    private List<(ParsedManifest, FindingList)> ReadItems(YamlMapping list, FindingList findings, string blobId)
+    private List<(ParsedManifest, FindingList)> ReadListItems(YamlMapping list, FindingList findings, string blobId)
     {
-        var manifests = new List<(ParsedManifest, FindingList)> { (new(null, list.Location, null), findings) };
+        var manifests = new List<(ParsedManifest, FindingList)> { (CreateUnidentifiedManifest(list.Location), findings) };
         var items = (list["items"] as YamlSequence)?.Items ?? [];
         if (items.Count > documentLimit)
         {
@@ -61,29 +65,29 @@ public sealed class ManifestInterpreter(
         {
             var nextItem = items.ElementAtOrDefault(index + 1);
             var itemFindings = findings.Extract(item.Location, nextItem?.Location);
-            if (item is YamlMapping document && !recognizer.IsForeign(document, needsKind: false))
+            if (item is YamlMapping itemRoot && !recognizer.IsForeign(itemRoot, needsKind: false))
             {
-                manifests.Add((Read(document, itemFindings, blobId), itemFindings));
+                manifests.Add((ParseManifest(itemRoot, itemFindings, blobId), itemFindings));
             }
         }
 
         return manifests;
     }
 
-    private ParsedManifest Read(YamlMapping root, FindingList findings, string blobId)
+    private ParsedManifest ParseManifest(YamlMapping root, FindingList findings, string blobId)
     {
-        var document = new Fields(root, "", findings);
-        var kind = FindKind(document, findings);
+        var rootFields = new Fields(root, path: "", findings);
+        var kind = ReadKindOrWarnIfNotManifest(rootFields, findings);
         if (kind is null)
         {
-            return new(null, root.Location, null);
+            return CreateUnidentifiedManifest(root.Location);
         }
 
         var key = MetadataReader.IdentifyCluster(root, kind);
-        var manifest = root.IsComplete ? ReadManifest(document, kind, blobId) : null;
+        var manifest = root.IsComplete ? ReadManifest(rootFields, kind, blobId) : null;
         if (manifest is null || findings.HasErrors)
         {
-            return new(key, root.Location, null) { IsRequest = kind.IsRequest };
+            return new(key, root.Location, Manifest: null) { IsRequest = kind.IsRequest };
         }
 
         if (rendering is not { IsSubstituted: true })
@@ -94,40 +98,45 @@ public sealed class ManifestInterpreter(
         return new(key, root.Location, manifest with { Origin = rendering?.Origin }) { IsRequest = kind.IsRequest };
     }
 
-    private static ClusterManifest? ReadManifest(Fields document, ManifestKind kind, string blobId)
+    private static ParsedManifest CreateUnidentifiedManifest(SourceLocation location) => new(Key: null, location, Manifest: null);
+
+    private static ClusterManifest? ReadManifest(Fields rootFields, ManifestKind kind, string blobId)
     {
-        var metadata = MetadataReader.Read(document, kind, blobId);
+        var metadata = MetadataReader.Read(rootFields, kind, blobId);
         var awaitsSpec = metadata?.Annotations.GetValueOrDefault(ClusterManifest.SpecFromAnnotation) == "Cluster";
-        var spec = document.ReadMapping("spec", "specify a mapping that describes the desired state");
+        var spec = rootFields.ReadMapping("spec", "specify a mapping that describes the desired state");
         if (awaitsSpec)
         {
-            spec ??= new(new(document.Location), "spec", document.Findings);
-            RejectIgnoredFields(spec);
+            spec ??= new Fields(new YamlMapping(rootFields.Location), "spec", rootFields.Findings);
+            RejectFieldsOfExternalSpec(spec);
         }
 
         ClusterManifest? manifest = null;
         if (spec is not null)
         {
-            manifest = ReadSpec(document, kind, metadata, spec);
+            manifest = ReadSpec(rootFields, kind, metadata, spec);
         }
-        else if (!document.Has("spec"))
+        else if (!rootFields.Has("spec"))
         {
-            document.ReportMissing("spec", $"add a spec that describes the desired state of the {kind.MetadataStyle.Noun}");
+            rootFields.ReportMissing("spec", $"add a spec that describes the desired state of the {kind.MetadataStyle.Noun}");
         }
 
-        document.Ignore(kind.MetadataStyle.IgnoredRootFields);
-        document.ReportUnknownFields();
-        return manifest is null
-            ? null
-            : manifest with
-            {
-                Fields = ManifestFields.Flatten(document.Mapping),
-                AwaitsSpec = awaitsSpec,
-                UnknownFields = [.. document.Findings.UnknownFields.Where(ClusterManifest.IsDesiredField)],
-            };
+        rootFields.Ignore(kind.MetadataStyle.IgnoredRootFields);
+        rootFields.ReportUnknownFields();
+        if (manifest is null)
+        {
+            return null;
+        }
+
+        return manifest with
+        {
+            Fields = ManifestFields.Flatten(rootFields.Mapping),
+            AwaitsSpec = awaitsSpec,
+            UnknownFields = [.. rootFields.Findings.UnknownFields.Where(ClusterManifest.IsDesiredField)],
+        };
     }
 
-    private static void RejectIgnoredFields(Fields spec)
+    private static void RejectFieldsOfExternalSpec(Fields spec)
     {
         foreach (var name in spec.Mapping.Entries.Select(entry => entry.Key.Text).Where(name => name != "paused"))
         {
@@ -163,12 +172,12 @@ public sealed class ManifestInterpreter(
         }
     }
 
-    private ManifestKind? FindKind(Fields manifest, FindingList findings)
+    private ManifestKind? ReadKindOrWarnIfNotManifest(Fields manifest, FindingList findings)
     {
-        var isComplete = manifest.Mapping.IsComplete;
+        var lacksApiVersion = manifest.Mapping.IsComplete && manifest.Mapping["apiVersion"] is null;
         var allKindNames = kinds.Select(kind => kind.Name).Distinct().ToArray();
         var rawKindName = (manifest.Mapping["kind"] as YamlScalar)?.Text;
-        if (manifest.Mapping["apiVersion"] is null && isComplete && !TargetsOperator(manifest.Mapping, allKindNames, rawKindName))
+        if (lacksApiVersion && !TargetsOperator(manifest.Mapping, allKindNames, rawKindName))
         {
             findings.Clear();
             findings.Warn(
@@ -189,8 +198,9 @@ public sealed class ManifestInterpreter(
         var apiVersion = manifest.ReadText("apiVersion", versionAdvice);
         var group = apiVersion is null ? null : ManifestRecognizer.GetGroup(apiVersion);
         var groupKindNames = kinds.Where(kind => kind.ApiGroup == group).Select(kind => kind.Name).ToArray();
-        var kindNames = groupKindNames.Length == 0 ? allKindNames : groupKindNames;
-        var kindName = manifest.ReadText("kind", $"Use one of {string.Join(", ", kindNames)}");
+        var suggestedKindNames = groupKindNames.Length == 0 ? allKindNames : groupKindNames;
+        var kindAdvice = $"Use one of {string.Join(", ", suggestedKindNames)}";
+        var kindName = manifest.ReadText("kind", kindAdvice);
         if (!manifest.Mapping.IsComplete)
         {
             return kinds.FirstOrDefault(kind => kind.ApiVersion == apiVersion && kind.Name == kindName);
@@ -211,10 +221,10 @@ public sealed class ManifestInterpreter(
 
         if (kindName is null && !manifest.Has("kind"))
         {
-            manifest.ReportMissing("kind", $"Use one of {string.Join(", ", kindNames)}");
+            manifest.ReportMissing("kind", kindAdvice);
         }
 
-        return apiVersion is null || kindName is null ? null : ResolveKind(manifest, apiVersion, kindName, kindNames);
+        return apiVersion is null || kindName is null ? null : ResolveKind(manifest, apiVersion, kindName, suggestedKindNames);
     }
 
     private bool IsWrongGroup(string apiVersion, string? kindName) =>
@@ -237,8 +247,8 @@ public sealed class ManifestInterpreter(
     private ManifestKind? ResolveKind(Fields manifest, string apiVersion, string kindName, string[] kindNames)
     {
         var group = ManifestRecognizer.GetGroup(apiVersion);
-        var namedKinds = kinds.Where(kind => kind.ApiGroup == group && kind.Name == kindName).ToArray();
-        if (namedKinds.Length == 0)
+        var kindVersions = kinds.Where(kind => kind.ApiGroup == group && kind.Name == kindName).ToArray();
+        if (kindVersions.Length == 0)
         {
             manifest.AddError(
                 "kind",
@@ -249,17 +259,17 @@ public sealed class ManifestInterpreter(
             return null;
         }
 
-        var kind = namedKinds.FirstOrDefault(candidate => candidate.ApiVersion == apiVersion);
+        var kind = kindVersions.FirstOrDefault(candidate => candidate.ApiVersion == apiVersion);
         if (kind is null)
         {
             manifest.AddError(
                 "apiVersion",
                 $"unsupported API version {DisplayText.Quote(apiVersion)} for {kindName}. "
-                    + $"Use {string.Join(" or ", namedKinds.Select(other => other.ApiVersion))}",
+                    + $"Use {string.Join(" or ", kindVersions.Select(kindVersion => kindVersion.ApiVersion))}",
                 ManifestRules.UnknownVersion
             );
             // Only the API version is wrong. Continue reading, so that the cluster is identified and all errors are reported together.
-            return namedKinds[0];
+            return kindVersions[0];
         }
 
         return kind;

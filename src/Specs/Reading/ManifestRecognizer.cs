@@ -1,4 +1,3 @@
-using System.Text;
 using System.Text.RegularExpressions;
 using GitOpsOperator.Specs.Yaml;
 
@@ -13,12 +12,12 @@ public sealed partial class ManifestRecognizer(ImmutableArray<ManifestKind> kind
     /// <summary>The <c>apiVersion</c> of the Kubernetes core group, which includes the generic <c>List</c> kind.</summary>
     private const string CoreApiVersion = "v1";
 
-    private readonly ImmutableArray<string> _ownNames =
+    private readonly ImmutableArray<string> _ownKindNames =
     [
         .. kinds.Where(kind => kind.ApiGroup == ManifestKind.Group).Select(kind => kind.Name),
     ];
 
-    private readonly ImmutableArray<RelatedKind> _related = [.. kinds.SelectMany(kind => kind.Related)];
+    private readonly ImmutableArray<RelatedKind> _relatedKinds = [.. kinds.SelectMany(kind => kind.Related)];
 
     /// <summary>
     /// Returns true if the parser must read <c>kind</c> before it can skip a document with an unrelated <c>apiVersion</c>. The kind is
@@ -26,8 +25,8 @@ public sealed partial class ManifestRecognizer(ImmutableArray<ManifestKind> kind
     /// </summary>
     public bool NeedsKind(string text) =>
         text.Contains("List", StringComparison.Ordinal)
-        || _ownNames.Any(name => text.Contains(name, StringComparison.Ordinal))
-        || _related.Any(related => text.Contains(related.Group, StringComparison.Ordinal));
+        || _ownKindNames.Any(name => text.Contains(name, StringComparison.Ordinal))
+        || _relatedKinds.Any(related => text.Contains(related.Group, StringComparison.Ordinal));
 
     /// <summary>
     /// Returns whether a malformed document certainly belongs to another tool. The text must have an <c>apiVersion</c> and must not mention
@@ -36,7 +35,7 @@ public sealed partial class ManifestRecognizer(ImmutableArray<ManifestKind> kind
     public bool IsForeign(string text) =>
         ApiVersionRegex().IsMatch(text)
         && !text.Contains("gitops", StringComparison.OrdinalIgnoreCase)
-        && !_ownNames.Any(name => text.Contains(name, StringComparison.OrdinalIgnoreCase))
+        && !_ownKindNames.Any(name => text.Contains(name, StringComparison.OrdinalIgnoreCase))
         && !kinds.Any(kind => text.Contains(kind.ApiGroup, StringComparison.OrdinalIgnoreCase));
 
     /// <summary>
@@ -46,25 +45,28 @@ public sealed partial class ManifestRecognizer(ImmutableArray<ManifestKind> kind
     /// <param name="needsKind">The result of <see cref="NeedsKind"/> for the manifest's text.</param>
     public bool IsForeign(YamlMapping root, bool needsKind)
     {
-        if (root["apiVersion"] is not YamlScalar version || IsOwnGroup(version.Text))
+        var apiVersion = (root["apiVersion"] as YamlScalar)?.Text;
+        if (apiVersion is null || IsOwnGroup(apiVersion))
         {
             return false;
         }
 
-        var group = GetGroup(version.Text);
+        var group = GetGroup(apiVersion);
         var groupKinds = kinds.Where(kind => kind.ApiGroup == group);
-        if (!groupKinds.Any() && IsMisspelledGroup(version.Text))
+        var isKnownGroup = groupKinds.Any();
+        if (!isKnownGroup && IsMisspelledGroup(apiVersion))
         {
             return false;
         }
 
-        if ((root["kind"] as YamlScalar)?.Text is not { } name)
+        var kindName = (root["kind"] as YamlScalar)?.Text;
+        if (kindName is null)
         {
-            return !needsKind && !groupKinds.Any();
+            return !needsKind && !isKnownGroup;
         }
 
         var concernsOperator =
-            IsList(version.Text, name) || IsMisplaced(version.Text, name) || groupKinds.Any(kind => MatchesKind(kind, name));
+            IsList(apiVersion, kindName) || IsMisplaced(apiVersion, kindName) || groupKinds.Any(kind => IsKindNameOrTypo(kind, kindName));
         return !concernsOperator;
     }
 
@@ -72,12 +74,19 @@ public sealed partial class ManifestRecognizer(ImmutableArray<ManifestKind> kind
     /// Returns true if <c>name</c> is the name of <c>kind</c>, spelled correctly or with a likely typo. If misspelled kinds were ignored,
     /// the operator would silently treat the resource as removed from Git.
     /// </summary>
-    private bool MatchesKind(ManifestKind kind, string name)
+    private bool IsKindNameOrTypo(ManifestKind kind, string name)
     {
-        var isRelatedKind = _related.Any(related => related.Group == kind.ApiGroup && related.Kinds.Contains(name));
-        bool IsTypo() => !isRelatedKind && NearestName.Find(name, [kind.Name]) is not null;
-        return kind.Name == name || IsTypo();
+        if (kind.Name == name)
+        {
+            return true;
+        }
+
+        var isRelatedKind = FindRelatedKind(kind.ApiGroup, name) is not null;
+        return !isRelatedKind && NearestName.Find(name, [kind.Name]) is not null;
     }
+
+    private RelatedKind? FindRelatedKind(string group, string kindName) =>
+        _relatedKinds.FirstOrDefault(relatedKind => relatedKind.Group == group && relatedKind.Kinds.Contains(kindName));
 
     /// <summary>
     /// Returns a warning for a manifest that this operator ignores although users might expect it to be applied. Returns null for other
@@ -86,37 +95,36 @@ public sealed partial class ManifestRecognizer(ImmutableArray<ManifestKind> kind
     public (string Message, Rule Rule)? FindWarning(YamlMapping root)
     {
         var group = GetGroup(GetText(root, "apiVersion"));
-        var kind = GetText(root, "kind");
-        if (_related.FirstOrDefault(related => related.Group == group && related.Kinds.Contains(kind)) is { } related)
+        var kindName = GetText(root, "kind");
+        if (FindRelatedKind(group, kindName) is { } relatedKind)
         {
-            return (
-                $"this operator ignores {kind} resources, which belong to {related.Project}. "
-                    + $"{DisplayText.AsSentence(related.MigrationHint)}",
-                ManifestRules.OtherOperator
-            );
+            var migrationHint = DisplayText.AsSentence(relatedKind.MigrationHint);
+            var message = $"this operator ignores {kindName} resources, which belong to {relatedKind.Project}. {migrationHint}";
+            return (message, ManifestRules.OtherOperator);
         }
 
-        if (kinds.FirstOrDefault(other => other.ApiGroup == group && !other.KindsOfGroup.IsEmpty) is { } groupKind)
+        if (kinds.FirstOrDefault(kind => kind.ApiGroup == group && !kind.KindsOfGroup.IsEmpty) is { KindsOfGroup: var groupKindNames })
         {
-            if (groupKind.KindsOfGroup.Contains(kind))
+            if (groupKindNames.Contains(kindName))
             {
                 return null;
             }
 
-            return (
-                $"unknown kind {DisplayText.Quote(kind)} in API group {group}, so the manifest is ignored. Use one of "
-                    + string.Join(", ", groupKind.KindsOfGroup),
-                ManifestRules.UnknownKind
-            );
+            var message =
+                $"unknown kind {DisplayText.Quote(kindName)} in API group {group}, so the manifest is ignored. Use one of "
+                + string.Join(", ", groupKindNames);
+            return (message, ManifestRules.UnknownKind);
         }
 
-        return _ownNames.Contains(kind)
-            ? (
-                $"{kind} in API group {DisplayText.Shorten(group)} belongs to another operator and is ignored. "
-                    + $"This operator uses apiVersion {GetApiVersion(kind)}",
-                ManifestRules.OtherOperator
-            )
-            : null;
+        if (_ownKindNames.Contains(kindName))
+        {
+            var message =
+                $"{kindName} in API group {DisplayText.Shorten(group)} belongs to another operator and is ignored. "
+                + $"This operator uses apiVersion {GetApiVersion(kindName)}";
+            return (message, ManifestRules.OtherOperator);
+        }
+
+        return null;
     }
 
     /// <summary>Returns whether the document is a list of objects, such as the output of <c>kubectl get -o yaml</c>.</summary>
@@ -125,15 +133,17 @@ public sealed partial class ManifestRecognizer(ImmutableArray<ManifestKind> kind
     /// <summary>If such manifests were ignored, the operator would silently treat the cluster as removed from Git.</summary>
     public static bool IsMisspelledGroup(string apiVersion)
     {
+        const int MaxComparedLength = 59;
+        const int MaxTypoDistance = 2;
         var group = GetGroup(apiVersion);
-        if (group.Length >= 60 || group == ManifestKind.Group)
+        if (group.Length > MaxComparedLength || group == ManifestKind.Group)
         {
             return false;
         }
 
-        var productName = ExtractLetters(ManifestKind.Group.Split('.')[0]);
-        var isTypo = NearestName.ComputeDistance(group.ToLowerInvariant(), ManifestKind.Group) <= 2;
-        return isTypo || ExtractLetters(group).StartsWith(productName, StringComparison.Ordinal);
+        var productName = ExtractLowercaseLetters(ManifestKind.Group.Split('.')[0]);
+        var isTypo = NearestName.ComputeDistance(group.ToLowerInvariant(), ManifestKind.Group) <= MaxTypoDistance;
+        return isTypo || ExtractLowercaseLetters(group).StartsWith(productName, StringComparison.Ordinal);
     }
 
     public static bool IsOwnGroup(string apiVersion) => GetGroup(apiVersion) == ManifestKind.Group;
@@ -144,21 +154,21 @@ public sealed partial class ManifestRecognizer(ImmutableArray<ManifestKind> kind
     {
         var group = GetGroup(apiVersion);
         var isBuiltInGroup = !group.Contains('.', StringComparison.Ordinal) || group.EndsWith(".k8s.io", StringComparison.Ordinal);
-        return isBuiltInGroup && _ownNames.Contains(kind);
+        return isBuiltInGroup && _ownKindNames.Contains(kind);
     }
 
-    private bool IsList(string apiVersion, string kind) =>
-        (apiVersion == CoreApiVersion && kind == "List")
-        || kinds.Any(other => other.ApiGroup == GetGroup(apiVersion) && kind == $"{other.Name}List");
+    private bool IsList(string apiVersion, string kindName)
+    {
+        var isGenericList = apiVersion == CoreApiVersion && kindName == "List";
+        return isGenericList || kinds.Any(kind => kind.ApiGroup == GetGroup(apiVersion) && kindName == $"{kind.Name}List");
+    }
 
     private string GetApiVersion(string kind) => kinds.First(other => other.Name == kind).ApiVersion;
 
     private static string GetText(YamlMapping root, string name) => (root[name] as YamlScalar)?.Text ?? "";
 
-    private static string ExtractLetters(string text) =>
-        text.Where(char.IsAsciiLetter)
-            .Aggregate(new StringBuilder(), (builder, letter) => builder.Append(char.ToLowerInvariant(letter)))
-            .ToString();
+    private static string ExtractLowercaseLetters(string text) =>
+        string.Concat(text.Where(char.IsAsciiLetter).Select(char.ToLowerInvariant));
 
     [GeneratedRegex(@"^[ \t]*apiVersion:\s*[""']?[a-z]", RegexOptions.CultureInvariant | RegexOptions.Multiline)]
     private static partial Regex ApiVersionRegex();

@@ -20,28 +20,41 @@ public static partial class MetadataReader
     /// </summary>
     public static ClusterKey? IdentifyCluster(YamlMapping root, ManifestKind kind)
     {
+        if (root["metadata"] is not YamlMapping metadata)
+        {
+            return null;
+        }
+
+        var hasDuplicateIdentityKeys =
+            root.DuplicateKeys.Overlaps(["apiVersion", "kind", "metadata"]) || metadata.DuplicateKeys.Overlaps(["name", "namespace"]);
+        if (hasDuplicateIdentityKeys)
+        {
+            return null;
+        }
+
         if (
-            root["metadata"] is not YamlMapping metadata
-            || root.DuplicateKeys.Overlaps(["apiVersion", "kind", "metadata"])
-            || metadata.DuplicateKeys.Overlaps(["name", "namespace"])
+            IdentifyNamespace(metadata) is { } namespaceName
+            && metadata["name"] is YamlScalar name
+            && IsUnambiguousText(name)
+            && kind.MetadataStyle.IsValidName(name.Text)
         )
         {
-            return null;
+            return new(kind.Domain, namespaceName, name.Text);
         }
 
-        // If a syntax error interrupted the metadata, the unparsed part might contain a namespace.
-        var namespaceName = metadata["namespace"] switch
+        return null;
+    }
+
+    private static string? IdentifyNamespace(YamlMapping metadata)
+    {
+        var namespaceNode = metadata["namespace"];
+        if (namespaceNode is null or YamlScalar { Type: ScalarType.Null })
         {
-            null or YamlScalar { Type: ScalarType.Null } => metadata.IsComplete ? DefaultNamespace : null,
-            YamlScalar scalar when IsUnambiguousText(scalar) && IsNamespace(scalar.Text) => scalar.Text,
-            _ => null,
-        };
-        if (namespaceName is null || metadata["name"] is not YamlScalar name)
-        {
-            return null;
+            // If a syntax error interrupted the metadata, the unparsed part might contain a namespace.
+            return metadata.IsComplete ? DefaultNamespace : null;
         }
 
-        return IsUnambiguousText(name) && kind.MetadataStyle.IsValidName(name.Text) ? new(kind.Domain, namespaceName, name.Text) : null;
+        return namespaceNode is YamlScalar scalar && IsUnambiguousText(scalar) && IsNamespace(scalar.Text) ? scalar.Text : null;
     }
 
     public static Metadata? Read(Fields manifest, ManifestKind kind, string blobId)
@@ -59,13 +72,17 @@ public static partial class MetadataReader
 
         var name = ReadName(metadata, style);
         var namespaceName = ReadNamespace(metadata);
-        var labels = ReadPairs(metadata, "labels", CheckLabel);
+        var labels = ReadStringMap(metadata, "labels", ValidateLabel);
         var annotations = ReadAnnotations(metadata, style);
         metadata.Ignore(style.IgnoredFields);
         metadata.ReportUnknownFields();
-        return name is null || !style.IsValidName(name)
-            ? null
-            : new(new(kind.Domain, namespaceName, name), manifest.Location, blobId, labels, annotations);
+        if (name is null || !style.IsValidName(name))
+        {
+            return null;
+        }
+
+        var key = new ClusterKey(kind.Domain, namespaceName, name);
+        return new(key, manifest.Location, blobId, labels, annotations);
     }
 
     private static string? ReadName(Fields metadata, MetadataStyle style)
@@ -104,17 +121,19 @@ public static partial class MetadataReader
 
     private static ImmutableSortedDictionary<string, string> ReadAnnotations(Fields metadata, MetadataStyle style)
     {
-        var annotations = ReadPairs(
+        var annotations = ReadStringMap(
             metadata,
             "annotations",
-            (fields, key, value) => CheckAnnotation(fields, key, value, style.OwnAnnotations)
+            (fields, key, value) => ValidateAnnotation(fields, key, value, style.OwnAnnotations)
         );
-        var size = annotations.Sum(pair => Encoding.UTF8.GetByteCount(pair.Key) + Encoding.UTF8.GetByteCount(pair.Value));
-        if (size > MaxAnnotationBytes)
+        var totalBytes = annotations.Sum(annotation =>
+            Encoding.UTF8.GetByteCount(annotation.Key) + Encoding.UTF8.GetByteCount(annotation.Value)
+        );
+        if (totalBytes > MaxAnnotationBytes)
         {
             metadata.AddError(
                 "annotations",
-                $"the annotations add up to {size} bytes, but the limit is {MaxAnnotationBytes}",
+                $"the annotations add up to {totalBytes} bytes, but the limit is {MaxAnnotationBytes}",
                 ManifestRules.Annotation
             );
         }
@@ -122,43 +141,43 @@ public static partial class MetadataReader
         return annotations;
     }
 
-    private static ImmutableSortedDictionary<string, string> ReadPairs(
+    private static ImmutableSortedDictionary<string, string> ReadStringMap(
         Fields metadata,
         string field,
-        Action<Fields, YamlScalar, string> check
+        Action<Fields, YamlScalar, string> validateEntry
     )
     {
-        var pairs = ImmutableSortedDictionary.CreateBuilder<string, string>(StringComparer.Ordinal);
-        if (metadata.ReadMapping(field, "specify a mapping of keys to strings") is { } nested)
+        var valuesByKey = ImmutableSortedDictionary.CreateBuilder<string, string>(StringComparer.Ordinal);
+        if (metadata.ReadMapping(field, "specify a mapping of keys to strings") is { } mapFields)
         {
-            foreach (var (key, node) in nested.Mapping.Entries)
+            foreach (var (key, node) in mapFields.Mapping.Entries)
             {
-                if (nested.ReadNodeText(node, nested.GetPath(key.Text), "specify a string") is { } value)
+                if (mapFields.ReadNodeText(node, mapFields.GetPath(key.Text), "specify a string") is { } value)
                 {
-                    check(nested, key, value);
-                    pairs[key.Text] = value;
+                    validateEntry(mapFields, key, value);
+                    valuesByKey[key.Text] = value;
                 }
             }
         }
 
-        return pairs.ToImmutable();
+        return valuesByKey.ToImmutable();
     }
 
-    public static void CheckPair(Fields pairs, YamlScalar key, string value, bool isLabel)
+    public static void CheckPair(Fields mapFields, YamlScalar key, string value, bool isLabel)
     {
         if (isLabel)
         {
-            CheckLabel(pairs, key, value);
+            ValidateLabel(mapFields, key, value);
         }
         else
         {
-            CheckKey(pairs, key, ManifestRules.Annotation);
+            ValidateKey(mapFields, key, ManifestRules.Annotation);
         }
     }
 
-    private static void CheckLabel(Fields labels, YamlScalar key, string value)
+    private static void ValidateLabel(Fields labels, YamlScalar key, string value)
     {
-        CheckKey(labels, key, ManifestRules.Label);
+        ValidateKey(labels, key, ManifestRules.Label);
         if (!LabelValuePattern().IsMatch(value))
         {
             labels.AddError(
@@ -170,11 +189,11 @@ public static partial class MetadataReader
         }
     }
 
-    private static void CheckAnnotation(
+    private static void ValidateAnnotation(
         Fields annotations,
         YamlScalar key,
         string value,
-        ImmutableSortedDictionary<string, ImmutableArray<string>> kindAnnotations
+        ImmutableSortedDictionary<string, ImmutableArray<string>> allowedValuesByAnnotation
     )
     {
         switch (key.Text)
@@ -203,39 +222,40 @@ public static partial class MetadataReader
                 }
 
                 break;
-            case var name when kindAnnotations.TryGetValue(name, out var allowed):
-                if (!allowed.IsEmpty && !allowed.Contains(value))
+            case var name when allowedValuesByAnnotation.TryGetValue(name, out var allowedValues):
+                if (!allowedValues.IsEmpty && !allowedValues.Contains(value))
                 {
                     annotations.AddError(
                         key.Text,
-                        $"invalid value {DisplayText.Quote(value)}. Use {string.Join(" or ", allowed)}",
+                        $"invalid value {DisplayText.Quote(value)}. Use {string.Join(" or ", allowedValues)}",
                         ManifestRules.Annotation
                     );
                 }
 
                 break;
             default:
-                CheckKey(annotations, key, ManifestRules.Annotation);
+                ValidateKey(annotations, key, ManifestRules.Annotation);
                 break;
         }
     }
 
-    private static void CheckKey(Fields pairs, YamlScalar key, Rule rule)
+    private static void ValidateKey(Fields mapFields, YamlScalar key, Rule rule)
     {
+        var normalizedKey = rule == ManifestRules.Annotation ? ToLowerCase(key.Text) : key.Text;
         if (key.Text.StartsWith(ReservedPrefix, StringComparison.Ordinal))
         {
-            pairs.Findings.AddError(
+            mapFields.Findings.AddError(
                 key.Location,
-                pairs.GetPath(key.Text),
+                mapFields.GetPath(key.Text),
                 $"the prefix {ReservedPrefix} is reserved for the operator. Use a different prefix",
                 ManifestRules.ReservedKey
             );
         }
-        else if (!QualifiedNamePattern().IsMatch(rule == ManifestRules.Annotation ? ToLowerCase(key.Text) : key.Text))
+        else if (!QualifiedNamePattern().IsMatch(normalizedKey))
         {
-            pairs.Findings.AddError(
+            mapFields.Findings.AddError(
                 key.Location,
-                pairs.GetPath(key.Text),
+                mapFields.GetPath(key.Text),
                 "invalid key. Use at most 63 letters, digits, '-', '_' and '.', starting and ending with a letter or digit. "
                     + "The key can also have a domain prefix, such as example.com/",
                 rule

@@ -8,24 +8,26 @@ public static class NearestName
     /// <summary>Returns the closest known name, or null if no name is close enough. At most a third of the characters may differ.</summary>
     public static string? Find(string name, IReadOnlyCollection<string> validNames)
     {
-        if (name.Length > 60)
+        const int MaxNameLength = 60;
+        const int MinPrefixLength = 4;
+        if (name.Length > MaxNameLength || validNames.Count == 0)
         {
             return null;
         }
 
-        var (nearest, distance) = validNames
-            .Select(candidate => (candidate, Distance: ComputeDistance(name.ToLowerInvariant(), candidate.ToLowerInvariant())))
-            .OrderBy(pair => pair.Distance)
-            .ThenBy(pair => pair.candidate, StringComparer.Ordinal)
-            .FirstOrDefault(("", int.MaxValue));
-        var completions = validNames.Where(candidate => candidate.StartsWith(name, StringComparison.OrdinalIgnoreCase));
-        if (name.Length >= 4 && completions.ToArray() is [var completion])
+        var completions = validNames.Where(validName => validName.StartsWith(name, StringComparison.OrdinalIgnoreCase)).ToArray();
+        if (name.Length >= MinPrefixLength && completions is [var onlyCompletion])
         {
-            return completion;
+            return onlyCompletion;
         }
 
-        var maxDistance = Math.Max(1, Math.Min(name.Length, nearest.Length) / 3);
-        return distance <= maxDistance ? nearest : null;
+        var (nearestName, distance) = validNames
+            .Select(validName => (Name: validName, Distance: ComputeDistance(name.ToLowerInvariant(), validName.ToLowerInvariant())))
+            .OrderBy(candidate => candidate.Distance)
+            .ThenBy(candidate => candidate.Name, StringComparer.Ordinal)
+            .First();
+        var maxDistance = Math.Max(1, Math.Min(name.Length, nearestName.Length) / 3);
+        return distance <= maxDistance ? nearestName : null;
     }
 
     /// <summary>Returns a hint for the end of a message: either a suggestion for the intended name or the list of valid names.</summary>

@@ -32,13 +32,19 @@ internal static class QuantityValidator
             return ($"{text} is too large for Kubernetes. {DisplayText.AsSentence(Advice)}", ManifestRules.QuantityRange);
         }
 
-        if (isBytes && text[^1] is 'm' or 'u' or 'n')
+        return isBytes ? FindByteUnitError(text, quantity) : null;
+    }
+
+    private static (string Message, Rule Rule)? FindByteUnitError(string text, Quantity quantity)
+    {
+        if (text[^1] is 'm' or 'u' or 'n')
         {
-            var intended = text[..^1] + (text[^1] == 'm' ? "Mi" : "Ki");
-            return ($"{text} uses a suffix that means fractions of a byte. Did you mean {intended}?", ManifestRules.QuantityUnit);
+            var intendedSuffix = text[^1] == 'm' ? "Mi" : "Ki";
+            var intendedQuantity = text[..^1] + intendedSuffix;
+            return ($"{text} uses a suffix that means fractions of a byte. Did you mean {intendedQuantity}?", ManifestRules.QuantityUnit);
         }
 
-        if (isBytes && quantity.IsPositive && quantity < Kibibyte)
+        if (quantity.IsPositive && quantity < Kibibyte)
         {
             var suggestion = char.IsAsciiDigit(text[^1]) ? $". Did you mean {text}Gi?" : $". {DisplayText.AsSentence(Advice)}";
             return ($"{text} is probably a typo, because it is less than 1024 bytes{suggestion}", ManifestRules.QuantityUnit);
@@ -48,11 +54,14 @@ internal static class QuantityValidator
     }
 
     /// <returns>The validation error, or null if the request does not exceed the limit.</returns>
-    public static (string Message, Rule Rule)? ValidateRequest(string resource, Quantity request, Quantity limit) =>
-        request > limit
-            ? (
-                $"the {resource} request of {request} exceeds the limit of {limit}, " + "so Kubernetes would reject the pod",
-                ManifestRules.RequestAboveLimit
-            )
-            : null;
+    public static (string Message, Rule Rule)? ValidateRequest(string resource, Quantity request, Quantity limit)
+    {
+        if (request <= limit)
+        {
+            return null;
+        }
+
+        var message = $"the {resource} request of {request} exceeds the limit of {limit}, so Kubernetes would reject the pod";
+        return (message, ManifestRules.RequestAboveLimit);
+    }
 }

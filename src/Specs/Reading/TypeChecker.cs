@@ -28,12 +28,19 @@ internal static class TypeChecker
             ? $"Kustomize removes the quotes around variables. Write ${{quote}}{DisplayText.Shorten(expression)}${{quote}}, "
                 + "and add quote: '\"' to postBuild.substitute"
             : null;
-        if (findings.ReportIfAmbiguous(scalar, field, variableAdvice ?? "put the value in quotes"))
+        var isAmbiguous = findings.ReportIfAmbiguous(scalar, field, variableAdvice ?? "put the value in quotes");
+        if (isAmbiguous)
         {
             return null;
         }
 
-        return findings.ExpectType(scalar.Type == ScalarType.Text, scalar, field, variableAdvice ?? advice) ? scalar.Text : null;
+        if (scalar.Type != ScalarType.Text)
+        {
+            findings.ReportWrongType(scalar, field, variableAdvice ?? advice);
+            return null;
+        }
+
+        return scalar.Text;
     }
 
     /// <summary>Reports a wrong type unless the value fits. Returns <paramref name="isValid"/>.</summary>

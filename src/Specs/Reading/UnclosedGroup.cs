@@ -8,42 +8,59 @@ public static class UnclosedGroup
 {
     public static bool ExistsIn(string regex)
     {
-        var openGroups = 0;
-        var inClass = false;
+        var openGroupCount = 0;
+        var isInCharacterClass = false;
         for (var i = 0; i < regex.Length; i++)
         {
             switch (regex[i])
             {
-                case '\\' when IsFollowedBy(i, 'Q'):
+                case '\\' when IsFollowedBy(regex, i, 'Q'):
                     return false;
                 case '\\':
                     i++;
                     break;
-                case '[' when !inClass:
-                    // A closing bracket is a literal if it directly follows "[" or "[^".
-                    inClass = true;
-                    i += IsFollowedBy(i, '^') ? 1 : 0;
-                    i += IsFollowedBy(i, ']') ? 1 : 0;
+                case '[' when isInCharacterClass:
+                    i = SkipPosixClass(regex, i);
                     break;
-                case '[' when IsFollowedBy(i, ':') && regex.IndexOf(":]", i + 2, StringComparison.Ordinal) is > 0 and var end:
-                    i = end + 1;
+                case '[':
+                    isInCharacterClass = true;
+                    i = SkipCharacterClassPrefix(regex, i);
                     break;
-                case ']' when inClass:
-                    inClass = false;
+                case ']':
+                    isInCharacterClass = false;
                     break;
-                case '(' when !inClass:
-                    openGroups++;
+                case '(' when !isInCharacterClass:
+                    openGroupCount++;
                     break;
-                case ')' when !inClass && openGroups == 0:
+                case ')' when !isInCharacterClass && openGroupCount == 0:
                     return true;
-                case ')' when !inClass:
-                    openGroups--;
+                case ')' when !isInCharacterClass:
+                    openGroupCount--;
                     break;
             }
         }
 
-        return openGroups > 0 || inClass;
-
-        bool IsFollowedBy(int index, char next) => index + 1 < regex.Length && regex[index + 1] == next;
+        return openGroupCount > 0 || isInCharacterClass;
     }
+
+    /// <summary>A closing bracket is a literal if it directly follows "[" or "[^".</summary>
+    private static int SkipCharacterClassPrefix(string regex, int bracketIndex)
+    {
+        var prefixEnd = IsFollowedBy(regex, bracketIndex, '^') ? bracketIndex + 1 : bracketIndex;
+        return IsFollowedBy(regex, prefixEnd, ']') ? prefixEnd + 1 : prefixEnd;
+    }
+
+    /// <summary>Returns the last index of a class such as <c>[:alpha:]</c>, or the given index if no such class starts there.</summary>
+    private static int SkipPosixClass(string regex, int bracketIndex)
+    {
+        if (!IsFollowedBy(regex, bracketIndex, ':'))
+        {
+            return bracketIndex;
+        }
+
+        var terminatorIndex = regex.IndexOf(":]", bracketIndex + 2, StringComparison.Ordinal);
+        return terminatorIndex < 0 ? bracketIndex : terminatorIndex + 1;
+    }
+
+    private static bool IsFollowedBy(string regex, int index, char character) => index + 1 < regex.Length && regex[index + 1] == character;
 }

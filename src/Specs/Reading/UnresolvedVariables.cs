@@ -23,17 +23,17 @@ internal static partial class UnresolvedVariables
         var scalars = YamlScalars.Find(manifest["spec"], "spec", text => text.Contains("${", StringComparison.Ordinal), ContainerFields);
         foreach (var (field, scalar) in scalars.Take(MaxChecked))
         {
-            var variable = VariablePattern()
+            var unresolvedVariable = VariablePattern()
                 .Matches(scalar.Text)
                 .Take(MaxChecked)
                 .FirstOrDefault(match => !IsExpandedLater(manifest, field, match.Groups["name"].Value));
-            if (variable is not null)
+            if (unresolvedVariable is not null)
             {
                 findings.Warn(
                     scalar.Location,
                     field,
-                    $"unresolved variable {DisplayText.Shorten(variable.Value)} is treated as literal text, because no Flux Kustomization "
-                        + "defines it. Replace the variable with its value, "
+                    $"unresolved variable {DisplayText.Shorten(unresolvedVariable.Value)} is treated as literal text, "
+                        + "because no Flux Kustomization defines it. Replace the variable with its value, "
                         + "or point the operator to the folder that contains the Flux Kustomization",
                     ManifestRules.UnresolvedVariable
                 );
@@ -49,10 +49,21 @@ internal static partial class UnresolvedVariables
         return isPodNameLabel || isGrafanaVariable || IsCaptureGroupOrEnvironmentVariable(manifest, name);
     }
 
-    private static bool IsCaptureGroupOrEnvironmentVariable(YamlMapping manifest, string name) =>
-        YamlScalars
-            .Find(manifest["spec"], "spec", text => text == name || text.Contains($"<{name}>", StringComparison.Ordinal), [])
-            .Exists(match => match.Scalar.Text != name || match.Field.Contains(".env[", StringComparison.Ordinal));
+    private static bool IsCaptureGroupOrEnvironmentVariable(YamlMapping manifest, string name)
+    {
+        bool MentionsName(string text) => text == name || text.Contains($"<{name}>", StringComparison.Ordinal);
+        foreach (var (field, scalar) in YamlScalars.Find(manifest["spec"], "spec", MentionsName, skippedKeys: []))
+        {
+            var isCaptureGroup = scalar.Text != name;
+            var isEnvironmentVariable = field.Contains(".env[", StringComparison.Ordinal);
+            if (isCaptureGroup || isEnvironmentVariable)
+            {
+                return true;
+            }
+        }
+
+        return false;
+    }
 
     /// <summary>Matches <c>${NAME}</c>, <c>${NAME:=default}</c>, and Flux's escaped capture group <c>$${1}</c>.</summary>
     [GeneratedRegex(@"\$\{(?<name>[A-Za-z][A-Za-z0-9_]*)(?::?[=-][^{}]{0,200})?\}|\$\$\{[0-9]+\}", RegexOptions.CultureInvariant)]

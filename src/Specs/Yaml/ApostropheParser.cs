@@ -22,9 +22,9 @@ internal sealed class ApostropheParser : IParser
 
     public ApostropheParser(string text)
     {
-        _placeholder = text.Contains("\\'", StringComparison.Ordinal) ? FindPlaceholder(text) : null;
-        var masked = _placeholder is { } placeholder ? MaskApostropheEscapes(text, placeholder) : text;
-        _parser = new(new Scanner(new StringReader(masked), skipComments: true));
+        _placeholder = text.Contains("\\'", StringComparison.Ordinal) ? FindUnusedPlaceholder(text) : null;
+        var maskedText = _placeholder is { } placeholder ? MaskApostropheEscapes(text, placeholder) : text;
+        _parser = new(new Scanner(new StringReader(maskedText), skipComments: true));
     }
 
     public ParsingEvent? Current { get; private set; }
@@ -39,7 +39,7 @@ internal sealed class ApostropheParser : IParser
     /// <summary>
     /// Returns a placeholder that does not occur in the text, either literally or as an escape. Returns null if all candidates occur.
     /// </summary>
-    private static char? FindPlaceholder(string text)
+    private static char? FindUnusedPlaceholder(string text)
     {
         for (var candidate = FirstPlaceholder; candidate <= LastPlaceholder; candidate++)
         {
@@ -80,16 +80,18 @@ internal sealed class ApostropheParser : IParser
 
     private Scalar RemovePlaceholders(Scalar scalar)
     {
-        if (_placeholder is not { } placeholder || !scalar.Value.Contains(placeholder, StringComparison.Ordinal))
+        var hasPlaceholders = _placeholder is { } placeholder && scalar.Value.Contains(placeholder, StringComparison.Ordinal);
+        if (!hasPlaceholders)
         {
             return scalar;
         }
 
-        var value = scalar.Value.Replace($"{placeholder}", scalar.Style == ScalarStyle.DoubleQuoted ? "" : "\\", StringComparison.Ordinal);
+        var replacement = scalar.Style == ScalarStyle.DoubleQuoted ? "" : "\\";
+        var restoredText = scalar.Value.Replace($"{_placeholder}", replacement, StringComparison.Ordinal);
         return new(
             scalar.Anchor,
             scalar.Tag,
-            value,
+            restoredText,
             scalar.Style,
             scalar.IsPlainImplicit,
             scalar.IsQuotedImplicit,

@@ -26,63 +26,71 @@ public static class DocumentSplitter
 
     private static void VisitDocuments(string file, Action<int, int, int> onDocument)
     {
-        var start = 0;
-        var firstLine = 1;
+        var documentStart = 0;
+        var firstLineNumber = 1;
         var hasContent = false;
-        for (int position = 0, line = 1; position < file.Length; line++)
+        for (int lineStart = 0, lineNumber = 1; lineStart < file.Length; lineNumber++)
         {
-            var end = FindLineEnd(file, position);
-            var text = file.AsSpan(position, end - position);
-            if (IsMarker(text, "---"))
+            var lineEnd = FindLineEnd(file, lineStart);
+            var lineText = file.AsSpan(lineStart, lineEnd - lineStart);
+            if (IsMarker(lineText, "---"))
             {
                 if (hasContent)
                 {
-                    onDocument(start, position, firstLine);
-                    start = position;
-                    firstLine = line;
+                    onDocument(documentStart, lineStart, firstLineNumber);
+                    documentStart = lineStart;
+                    firstLineNumber = lineNumber;
                 }
 
                 hasContent = true;
             }
-            else if (IsMarker(text, "..."))
+            else if (IsMarker(lineText, "..."))
             {
                 if (hasContent)
                 {
-                    onDocument(start, end, firstLine);
+                    onDocument(documentStart, lineEnd, firstLineNumber);
                 }
 
-                start = end;
-                firstLine = line + 1;
+                documentStart = lineEnd;
+                firstLineNumber = lineNumber + 1;
                 hasContent = false;
             }
             else if (!hasContent)
             {
                 // Directives and comments before a marker belong to the document that follows the marker.
-                var trimmed = text.Trim();
-                hasContent = trimmed.Length > 0 && trimmed[0] is not ('#' or '%');
+                var trimmedLine = lineText.Trim();
+                hasContent = trimmedLine.Length > 0 && trimmedLine[0] is not ('#' or '%');
             }
 
-            position = end;
+            lineStart = lineEnd;
         }
 
         if (hasContent)
         {
-            onDocument(start, file.Length, firstLine);
+            onDocument(documentStart, file.Length, firstLineNumber);
         }
     }
 
-    internal static bool IsMarker(ReadOnlySpan<char> line, string marker) =>
-        line.StartsWith(marker, StringComparison.Ordinal) && (line.Length == 3 || line[3] is ' ' or '\t' or '\r' or '\n');
-
-    private static int FindLineEnd(string file, int position)
+    internal static bool IsMarker(ReadOnlySpan<char> line, string marker)
     {
-        var index = file.AsSpan(position).IndexOfAny('\r', '\n');
-        if (index < 0)
+        const int MarkerLength = 3;
+        if (!line.StartsWith(marker, StringComparison.Ordinal))
+        {
+            return false;
+        }
+
+        return line.Length == MarkerLength || line[MarkerLength] is ' ' or '\t' or '\r' or '\n';
+    }
+
+    private static int FindLineEnd(string file, int lineStart)
+    {
+        var lineBreakIndex = file.AsSpan(lineStart).IndexOfAny('\r', '\n');
+        if (lineBreakIndex < 0)
         {
             return file.Length;
         }
 
-        index += position;
-        return file.AsSpan(index).StartsWith("\r\n", StringComparison.Ordinal) ? index + 2 : index + 1;
+        lineBreakIndex += lineStart;
+        return file.AsSpan(lineBreakIndex).StartsWith("\r\n", StringComparison.Ordinal) ? lineBreakIndex + 2 : lineBreakIndex + 1;
     }
 }

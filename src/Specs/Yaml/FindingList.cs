@@ -36,13 +36,16 @@ public sealed class FindingList
                 ManifestRules.Encrypted
             );
         }
-        else if (Template.Explain(text) is { } template)
+        else if (Template.Explain(text) is { } templateError)
         {
             // Skip the template error if the value was already reported as an unresolved Flux variable, because that message has a more
             // specific fix.
-            if (!_findings.Exists(finding => finding.Rule == ManifestRules.UnresolvedVariable.Id && finding.Location == value!.Location))
+            var isReportedAsVariable = _findings.Exists(finding =>
+                finding.Rule == ManifestRules.UnresolvedVariable.Id && finding.Location == value!.Location
+            );
+            if (!isReportedAsVariable)
             {
-                AddError(location, field, template, ManifestRules.Template);
+                AddError(location, field, templateError, ManifestRules.Template);
             }
         }
         else
@@ -84,22 +87,27 @@ public sealed class FindingList
     /// <param name="end">The exclusive end of the range, or null for the end of the file.</param>
     public FindingList Extract(SourceLocation start, SourceLocation? end)
     {
-        var extracted = new FindingList();
-        extracted._findings.AddRange(_findings.Where(IsWithin));
-        _findings.RemoveAll(IsWithin);
-        return extracted;
-
-        bool IsWithin(Finding finding) =>
-            Compare(finding.Location, start) >= 0 && (end is not { } last || Compare(finding.Location, last) < 0);
-
-        static int Compare(SourceLocation left, SourceLocation right) => (left.Line, left.Column).CompareTo((right.Line, right.Column));
+        var extractedFindings = new FindingList();
+        extractedFindings._findings.AddRange(_findings.Where(finding => IsInRange(finding.Location, start, end)));
+        _findings.RemoveAll(finding => IsInRange(finding.Location, start, end));
+        return extractedFindings;
     }
+
+    private static bool IsInRange(SourceLocation location, SourceLocation start, SourceLocation? end)
+    {
+        var isBeforeEnd = end is null || IsBefore(location, end.Value);
+        return !IsBefore(location, start) && isBeforeEnd;
+    }
+
+    private static bool IsBefore(SourceLocation left, SourceLocation right) =>
+        (left.Line, left.Column).CompareTo((right.Line, right.Column)) < 0;
 
     public IEnumerable<Finding> ListFindings(ClusterKey? subject, int limit)
     {
         // If the list is truncated, errors take priority, so that warnings cannot hide the reason for a rejection.
-        var reported = _findings.Count <= limit ? _findings : [.. _findings.OrderByDescending(finding => finding.Severity).Take(limit)];
-        foreach (var finding in reported)
+        var shownFindings =
+            _findings.Count <= limit ? _findings : [.. _findings.OrderByDescending(finding => finding.Severity).Take(limit)];
+        foreach (var finding in shownFindings)
         {
             yield return finding with
             {

@@ -23,18 +23,12 @@ internal static class NoBreakSpace
     /// <param name="line">The line of the error. Lines and columns are counted from 1.</param>
     public static (int Line, int Column)? FindBefore(string text, int line)
     {
-        var lineNumber = 0;
-        foreach (var content in text.EnumerateLines())
+        foreach (var (lineNumber, lineText) in YamlText.ListLinesInRange(text, line - MaxLineDistance, line))
         {
-            lineNumber++;
-            if (lineNumber > line)
+            var spaceIndex = FindMisreadSpace(lineText);
+            if (spaceIndex >= 0)
             {
-                break;
-            }
-
-            if (lineNumber >= line - MaxLineDistance && FindMisreadSpace(content) is >= 0 and var index)
-            {
-                return (lineNumber, index + 1);
+                return (lineNumber, spaceIndex + 1);
             }
         }
 

@@ -24,10 +24,10 @@ public static partial class Template
     public static string? ExplainAt(string text, int start)
     {
         // This method runs for every mapping on a line, so the length limit avoids quadratic time on long lines.
-        var line = text.AsSpan(start, Math.Min(MaxLength, text.Length - start));
-        return line.StartsWith("{{", StringComparison.Ordinal) || line.StartsWith("{%", StringComparison.Ordinal)
-            ? Explain(GetFirstLine(line))
-            : null;
+        var remainingText = text.AsSpan(start, Math.Min(MaxLength, text.Length - start));
+        var startsWithExpression =
+            remainingText.StartsWith("{{", StringComparison.Ordinal) || remainingText.StartsWith("{%", StringComparison.Ordinal);
+        return startsWithExpression ? Explain(GetFirstLine(remainingText)) : null;
     }
 
     /// <summary>
@@ -39,16 +39,9 @@ public static partial class Template
     {
         const int MaxLineDistance = 2;
         (int, int, string)? lastMatch = null;
-        var lineNumber = 0;
-        foreach (var content in text.EnumerateLines())
+        foreach (var (lineNumber, lineText) in YamlText.ListLinesInRange(text, line - MaxLineDistance, line))
         {
-            lineNumber++;
-            if (lineNumber > line)
-            {
-                break;
-            }
-
-            if (lineNumber >= line - MaxLineDistance && UnquotedPattern().Match(content.ToString()) is { Success: true } match)
+            if (UnquotedPattern().Match(lineText) is { Success: true } match)
             {
                 var expression = match.Groups["template"];
                 var explanation = Explain(expression.Value) ?? $"{DisplayText.Shorten(expression.Value)} is {Explanation}";

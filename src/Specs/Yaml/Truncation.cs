@@ -17,10 +17,13 @@ public static class Truncation
             return false;
         }
 
-        var lastKept = SplitLines(file).LastOrDefault(HasContent) ?? "";
-        var firstRemoved = SplitLines(previous[file.Length..]).FirstOrDefault(HasContent);
+        var lastKeptLine = SplitLines(file).LastOrDefault(HasContent) ?? "";
+        var firstRemovedLine = SplitLines(previous[file.Length..]).FirstOrDefault(HasContent);
         var endsManifest =
-            firstRemoved is null || IsMarker(firstRemoved, "---") || IsMarker(firstRemoved, "...") || IsMarker(lastKept, "...");
+            firstRemovedLine is null
+            || IsMarker(firstRemovedLine, "---")
+            || IsMarker(firstRemovedLine, "...")
+            || IsMarker(lastKeptLine, "...");
         return !endsManifest || EndsAbruptly(file, previous);
     }
 

@@ -19,13 +19,13 @@ public sealed class YamlDocument
     private readonly bool _isManifest;
     private readonly YamlEvents _events;
     private readonly List<string> _fieldPath = [];
-    private readonly Dictionary<string, Anchored> _anchors = new(StringComparer.Ordinal);
-    private int _nodes;
-    private int _deepest;
+    private readonly Dictionary<string, Anchored> _anchorsByName = new(StringComparer.Ordinal);
+    private int _nodeCount;
+    private int _maxDepthReached;
     private int _templateLine;
     private bool _hasAliases;
     private bool _hasNoBreakSpace;
-    private bool _stopped;
+    private bool _isStopped;
 
     private YamlDocument(string path, DocumentSplitter.Part part, ReadingLimits limits, Func<YamlMapping, bool> isForeign, bool isManifest)
     {
@@ -61,7 +61,7 @@ public sealed class YamlDocument
         document.ReadRoot();
         if (!document.IsForeign)
         {
-            document.RefuseHiddenCharacter();
+            document.ReportHiddenCharacter();
         }
 
         return document;
@@ -83,11 +83,11 @@ public sealed class YamlDocument
     private void ReportSyntaxError(YamlException exception)
     {
         // YamlDotNet reports a tab error at the start of the enclosing mapping, so search for the tab's real position.
-        var tab = exception.Message.Contains("tab", StringComparison.Ordinal) ? YamlText.FindIndentingTab(_text) : null;
-        var position = tab ?? exception.Start;
-        if (MergeConflict.FindMarker(_text) is var (markerLine, conflict))
+        var tabPosition = exception.Message.Contains("tab", StringComparison.Ordinal) ? YamlText.FindIndentingTab(_text) : null;
+        var position = tabPosition ?? exception.Start;
+        if (MergeConflict.FindMarker(_text) is var (markerLine, conflictMessage))
         {
-            ReportError(ToLocation(markerLine, 1), conflict, ManifestRules.MergeConflict);
+            ReportError(ToLocation(markerLine, 1), conflictMessage, ManifestRules.MergeConflict);
             return;
         }
 
@@ -114,7 +114,7 @@ public sealed class YamlDocument
         );
     }
 
-    private void RefuseHiddenCharacter()
+    private void ReportHiddenCharacter()
     {
         var hiddenIndex = YamlText.FindHiddenCharacter(_text);
         if (hiddenIndex < 0)
@@ -122,10 +122,12 @@ public sealed class YamlDocument
             return;
         }
 
-        var before = _text.AsSpan(0, hiddenIndex);
+        var precedingText = _text.AsSpan(0, hiddenIndex);
+        var line = precedingText.Count('\n') + 1;
+        var column = hiddenIndex - precedingText.LastIndexOf('\n');
         var code = ((int)_text[hiddenIndex]).ToString("X4");
         Findings.AddError(
-            ToLocation(before.Count('\n') + 1, hiddenIndex - before.LastIndexOf('\n')),
+            ToLocation(line, column),
             "",
             $"the invisible character U+{code} affects parsing. Remove the character, or escape it as \"\\u{code}\"",
             ManifestRules.ControlCharacter
@@ -152,7 +154,7 @@ public sealed class YamlDocument
             }
 
             Root = ReadNode(depth: 0, node => Root = node);
-            if (!_stopped)
+            if (!_isStopped)
             {
                 _events.Finish();
                 IsComplete = true;
@@ -164,80 +166,86 @@ public sealed class YamlDocument
         }
     }
 
-    /// <param name="attach">Adds the node to its parent before the children are read, so that a syntax error leaves a partial tree.</param>
-    private YamlNode ReadNode(int depth, Action<YamlNode> attach)
+    /// <param name="attachToParent">
+    /// Adds the node to its parent before the children are read, so that a syntax error leaves a partial tree.
+    /// </param>
+    private YamlNode ReadNode(int depth, Action<YamlNode> attachToParent)
     {
-        var current = _events.Current;
-        var location = ToLocation(current.Start);
-        if (!TryAddNodes(1, depth, location))
+        var currentEvent = _events.Current;
+        var location = ToLocation(currentEvent.Start);
+        if (!TryCountNodesWithinLimits(nodeCount: 1, depth, location))
         {
             return new YamlRefused(location);
         }
 
-        if (current is AnchorAlias alias)
+        if (currentEvent is AnchorAlias alias)
         {
             _events.Advance();
             return ResolveAlias(alias.Value.Value, depth, location);
         }
 
-        if (current is not NodeEvent { Anchor.IsEmpty: false } anchored)
-        {
-            return ReadContent(current, depth, location, attach);
-        }
+        return currentEvent is NodeEvent { Anchor.IsEmpty: false } anchoredEvent
+            ? ReadAnchoredNode(anchoredEvent, depth, location, attachToParent)
+            : ReadContent(currentEvent, depth, location, attachToParent);
+    }
 
+    private YamlNode ReadAnchoredNode(NodeEvent anchoredEvent, int depth, SourceLocation location, Action<YamlNode> attachToParent)
+    {
         // Treat the anchor as undefined until its node is fully parsed. Otherwise, a node that refers to itself would expand without limit.
-        var name = anchored.Anchor.Value;
-        _anchors.Remove(name);
-        var nodesBefore = _nodes;
-        var deepestBefore = _deepest;
-        _deepest = depth;
-        var node = ReadContent(current, depth, location, attach);
-        _anchors[name] = new(node, _nodes - nodesBefore + 1, _deepest - depth);
-        _deepest = Math.Max(deepestBefore, _deepest);
+        var anchorName = anchoredEvent.Anchor.Value;
+        _anchorsByName.Remove(anchorName);
+        var previousNodeCount = _nodeCount;
+        var previousMaxDepth = _maxDepthReached;
+        _maxDepthReached = depth;
+        var node = ReadContent(anchoredEvent, depth, location, attachToParent);
+        _anchorsByName[anchorName] = new(node, Nodes: _nodeCount - previousNodeCount + 1, Height: _maxDepthReached - depth);
+        _maxDepthReached = Math.Max(previousMaxDepth, _maxDepthReached);
         return node;
     }
 
-    private YamlNode ReadContent(ParsingEvent current, int depth, SourceLocation location, Action<YamlNode> attach)
+    private YamlNode ReadContent(ParsingEvent currentEvent, int depth, SourceLocation location, Action<YamlNode> attachToParent)
     {
         var isRefused = false;
-        if (current is NodeEvent { Tag.IsEmpty: false } node && !IsMergeKey(node))
+        if (currentEvent is NodeEvent { Tag.IsEmpty: false } node && !IsMergeKey(node))
         {
             ReportUnsupportedTag(node, location);
             // The operator cannot determine the value of a tagged node in a manifest.
             isRefused = _isManifest;
         }
 
-        switch (current)
+        switch (currentEvent)
         {
             case Scalar scalar:
                 _events.Advance();
                 WarnOfNoBreakSpace(scalar, location);
-                return isRefused
-                    ? new YamlRefused(location)
-                    : new YamlScalar(location, scalar.Value, scalar.Style == ScalarStyle.Plain)
-                    {
-                        IsLiteralBlock = scalar.Style == ScalarStyle.Literal,
-                    };
+                return isRefused ? new YamlRefused(location) : CreateScalarNode(scalar, location);
             case SequenceStart:
-                return ReadSequence(depth, location, attach);
-            case MappingStart when Template.ExplainAt(_text, checked((int)current.Start.Index)) is { } explanation:
+                return ReadSequence(depth, location, attachToParent);
+            case MappingStart when Template.ExplainAt(_text, checked((int)currentEvent.Start.Index)) is { } explanation:
                 ReportTemplateError(location, explanation);
                 _events.SkipStructure();
                 return new YamlRefused(location);
             case MappingStart:
-                return ReadMapping(depth, location, attach);
+                return ReadMapping(depth, location, attachToParent);
             default:
                 // YamlDotNet accepts some invalid input, such as ": a: b" or "x"*y, and then pairs the following keys and values
                 // incorrectly.
-                throw new SyntaxErrorException(current.Start, current.End, "a key, value or separator is missing before this position");
+                throw new SyntaxErrorException(
+                    currentEvent.Start,
+                    currentEvent.End,
+                    "a key, value or separator is missing before this position"
+                );
         }
     }
+
+    private static YamlScalar CreateScalarNode(Scalar scalar, SourceLocation location) =>
+        new(location, scalar.Value, plain: scalar.Style == ScalarStyle.Plain) { IsLiteralBlock = scalar.Style == ScalarStyle.Literal };
 
     /// <summary>Counts the expanded size against the limits. Nine lines of aliases can expand to a billion values.</summary>
     private YamlNode ResolveAlias(string name, int depth, SourceLocation location)
     {
         _hasAliases = true;
-        if (!_anchors.TryGetValue(name, out var anchored))
+        if (!_anchorsByName.TryGetValue(name, out var anchor))
         {
             ReportError(
                 location,
@@ -248,14 +256,14 @@ public sealed class YamlDocument
             return new YamlRefused(location);
         }
 
-        return TryAddNodes(anchored.Nodes - 1, depth + anchored.Height, location) ? anchored.Node : new YamlRefused(location);
+        return TryCountNodesWithinLimits(anchor.Nodes - 1, depth + anchor.Height, location) ? anchor.Node : new YamlRefused(location);
     }
 
-    private bool TryAddNodes(int nodes, int depth, SourceLocation location)
+    private bool TryCountNodesWithinLimits(int nodeCount, int depth, SourceLocation location)
     {
-        _nodes += nodes;
-        _deepest = Math.Max(_deepest, depth);
-        if (_nodes > _limits.NodesPerDocument)
+        _nodeCount += nodeCount;
+        _maxDepthReached = Math.Max(_maxDepthReached, depth);
+        if (_nodeCount > _limits.NodesPerDocument)
         {
             StopWithError(
                 location,
@@ -268,7 +276,7 @@ public sealed class YamlDocument
             StopWithError(location, $"the {Noun} exceeds the nesting limit of {_limits.Depth} levels", ManifestRules.TooDeep);
         }
 
-        return !_stopped;
+        return !_isStopped;
     }
 
     /// <summary>Some tools write <c>!!merge &lt;&lt;</c>, which is equivalent to <c>&lt;&lt;</c>.</summary>
@@ -278,25 +286,26 @@ public sealed class YamlDocument
     private void ReportUnsupportedTag(NodeEvent node, SourceLocation location)
     {
         var tag = node.Tag.IsNonSpecific ? "!" : node.Tag.Value.Replace(StandardTags, "!!", StringComparison.Ordinal);
-        if (_isManifest || tag is not ("!" or "!!str" or "!!int" or "!!float" or "!!bool" or "!!map" or "!!seq"))
+        var isStandardTag = tag is "!" or "!!str" or "!!int" or "!!float" or "!!bool" or "!!map" or "!!seq";
+        if (_isManifest || !isStandardTag)
         {
-            Reject(location, $"unsupported YAML tag {DisplayText.Shorten(tag)}. Remove the tag", ManifestRules.YamlTag);
+            ReportErrorOrConfigWarning(location, $"unsupported YAML tag {DisplayText.Shorten(tag)}. Remove the tag", ManifestRules.YamlTag);
         }
     }
 
-    private YamlSequence ReadSequence(int depth, SourceLocation location, Action<YamlNode> attach)
+    private YamlSequence ReadSequence(int depth, SourceLocation location, Action<YamlNode> attachToParent)
     {
         var sequence = new YamlSequence(location);
-        attach(sequence);
+        attachToParent(sequence);
         _events.Advance();
-        while (!_stopped && _events.Current is not SequenceEnd)
+        while (!_isStopped && _events.Current is not SequenceEnd)
         {
             // The node limit applies separately to each item of a Kubernetes list. If the list uses aliases, all items share one limit, so
             // that the aliases cannot expand too far.
             var isKubernetesList = depth == 1 && _fieldPath is ["items"];
             if (isKubernetesList && !_hasAliases)
             {
-                _nodes = 0;
+                _nodeCount = 0;
             }
 
             _fieldPath.Add($"[{sequence.Items.Count}]");
@@ -304,7 +313,7 @@ public sealed class YamlDocument
             PopField();
         }
 
-        if (!_stopped)
+        if (!_isStopped)
         {
             _events.Advance();
         }
@@ -312,30 +321,30 @@ public sealed class YamlDocument
         return sequence;
     }
 
-    private YamlMapping ReadMapping(int depth, SourceLocation location, Action<YamlNode> attach)
+    private YamlMapping ReadMapping(int depth, SourceLocation location, Action<YamlNode> attachToParent)
     {
         var mapping = new YamlMapping(location);
-        var seenKeys = new Dictionary<string, SourceLocation>(StringComparer.Ordinal);
-        attach(mapping);
+        var locationsByKey = new Dictionary<string, SourceLocation>(StringComparer.Ordinal);
+        attachToParent(mapping);
         _events.Advance();
-        while (!_stopped && _events.Current is not MappingEnd)
+        while (!_isStopped && _events.Current is not MappingEnd)
         {
             var key = ReadNode(depth + 1, _ => { });
-            if (!_stopped)
+            if (!_isStopped)
             {
-                ReadEntry(mapping, seenKeys, key, depth);
+                ReadEntry(mapping, locationsByKey, key, depth);
             }
 
             if (depth == 0 && _isForeign(mapping))
             {
                 IsForeign = true;
-                _stopped = true;
+                _isStopped = true;
             }
         }
 
-        if (!_stopped)
+        if (!_isStopped)
         {
-            ExpandMergeKey(mapping, seenKeys);
+            ExpandMergeKey(mapping, locationsByKey);
             mapping.IsComplete = true;
             _events.Advance();
         }
@@ -347,25 +356,25 @@ public sealed class YamlDocument
     /// Expands the merge key <c>&lt;&lt;</c> as kubectl does (https://yaml.org/type/merge.html). The mapping's own keys override merged
     /// keys. If several mappings are merged, the first one in the list takes precedence.
     /// </summary>
-    private void ExpandMergeKey(YamlMapping mapping, Dictionary<string, SourceLocation> seenKeys)
+    private void ExpandMergeKey(YamlMapping mapping, Dictionary<string, SourceLocation> locationsByKey)
     {
-        if (mapping.Entries.Find(entry => entry.Key is { Text: "<<", Plain: true }) is not { } merge)
+        if (mapping.Entries.Find(entry => entry.Key is { Text: "<<", Plain: true }) is not { } mergeEntry)
         {
             return;
         }
 
-        mapping.Entries.Remove(merge);
-        var sources = merge.Value is YamlSequence sequence ? sequence.Items : [merge.Value];
+        mapping.Entries.Remove(mergeEntry);
+        var sources = mergeEntry.Value is YamlSequence sequence ? sequence.Items : [mergeEntry.Value];
         foreach (var source in sources)
         {
             if (source is YamlMapping sourceMapping)
             {
-                mapping.Entries.AddRange(sourceMapping.Entries.Where(entry => seenKeys.TryAdd(entry.Key.Text, entry.Key.Location)));
+                AddMissingEntries(mapping, sourceMapping, locationsByKey);
                 mapping.DuplicateKeys.UnionWith(sourceMapping.DuplicateKeys);
             }
             else if (source is not YamlRefused)
             {
-                Reject(
+                ReportErrorOrConfigWarning(
                     source.Location,
                     $"invalid value for the merge key <<: expected a mapping, but found {source.Description}",
                     ManifestRules.YamlAlias
@@ -374,53 +383,79 @@ public sealed class YamlDocument
         }
     }
 
-    private void ReadEntry(YamlMapping mapping, Dictionary<string, SourceLocation> seenKeys, YamlNode key, int depth)
+    private static void AddMissingEntries(YamlMapping target, YamlMapping source, Dictionary<string, SourceLocation> locationsByKey)
     {
-        if (key is not YamlRefused && AsKey(key) is null)
+        foreach (var entry in source.Entries)
         {
-            ReportError(key.Location, $"invalid key: expected a non-empty string, but found {key.Description}", ManifestRules.YamlKey);
-        }
-
-        var attached = false;
-        _fieldPath.Add(FindingList.JoinPath("", (key as YamlScalar)?.Text ?? "?"));
-        var value = ReadNode(depth + 1, Attach);
-        if (!attached)
-        {
-            Attach(value);
-        }
-
-        PopField();
-
-        void Attach(YamlNode node)
-        {
-            attached = true;
-            if (AsKey(key) is not { } name)
+            var isNewKey = locationsByKey.TryAdd(entry.Key.Text, entry.Key.Location);
+            if (isNewKey)
             {
-                return;
-            }
-
-            if (seenKeys.TryGetValue(name.Text, out var first))
-            {
-                mapping.DuplicateKeys.Add(name.Text);
-                ReportError(
-                    key.Location,
-                    $"duplicate key {DisplayText.Quote(name.Text)}, first defined on line {first.Line}. Remove one of the two entries",
-                    ManifestRules.DuplicateKey
-                );
-            }
-            else
-            {
-                seenKeys.Add(name.Text, name.Location);
-                mapping.Entries.Add(new(name, node));
+                target.Entries.Add(entry);
             }
         }
     }
 
-    private YamlScalar? AsKey(YamlNode key) => key is YamlScalar name && (name.Text.Length > 0 || !_isManifest) ? name : null;
+    private void ReadEntry(YamlMapping mapping, Dictionary<string, SourceLocation> locationsByKey, YamlNode key, int depth)
+    {
+        if (key is not YamlRefused && AsValidKey(key) is null)
+        {
+            ReportError(key.Location, $"invalid key: expected a non-empty string, but found {key.Description}", ManifestRules.YamlKey);
+        }
+
+        var isAttached = false;
+        void AttachValue(YamlNode valueNode)
+        {
+            isAttached = true;
+            AddEntryOrReportDuplicate(mapping, locationsByKey, key, valueNode);
+        }
+
+        var keyText = (key as YamlScalar)?.Text ?? "?";
+        _fieldPath.Add(FindingList.JoinPath(path: "", keyText));
+        var value = ReadNode(depth + 1, AttachValue);
+        if (!isAttached)
+        {
+            AttachValue(value);
+        }
+
+        PopField();
+    }
+
+    private void AddEntryOrReportDuplicate(
+        YamlMapping mapping,
+        Dictionary<string, SourceLocation> locationsByKey,
+        YamlNode keyNode,
+        YamlNode value
+    )
+    {
+        if (AsValidKey(keyNode) is not { } key)
+        {
+            return;
+        }
+
+        if (locationsByKey.TryGetValue(key.Text, out var firstLocation))
+        {
+            mapping.DuplicateKeys.Add(key.Text);
+            ReportError(
+                key.Location,
+                $"duplicate key {DisplayText.Quote(key.Text)}, first defined on line {firstLocation.Line}. Remove one of the two entries",
+                ManifestRules.DuplicateKey
+            );
+            return;
+        }
+
+        locationsByKey.Add(key.Text, key.Location);
+        mapping.Entries.Add(new(key, value));
+    }
+
+    private YamlScalar? AsValidKey(YamlNode key)
+    {
+        var isForbiddenEmptyKey = _isManifest && key is YamlScalar { Text: "" };
+        return isForbiddenEmptyKey ? null : key as YamlScalar;
+    }
 
     private void PopField()
     {
-        if (!_stopped)
+        if (!_isStopped)
         {
             _fieldPath.RemoveAt(_fieldPath.Count - 1);
         }
@@ -428,18 +463,18 @@ public sealed class YamlDocument
 
     private void StopWithError(SourceLocation location, string message, Rule rule)
     {
-        _stopped = true;
+        _isStopped = true;
         ReportError(location, message, rule);
     }
 
     private void ReportError(SourceLocation location, string message, Rule rule) =>
-        Findings.AddError(location, FormatField(), message, rule);
+        Findings.AddError(location, FormatFieldPath(), message, rule);
 
     /// <summary>Reports an error in a manifest, and a warning in a configuration file.</summary>
-    private void Reject(SourceLocation location, string message, Rule rule) =>
-        Findings.Add(_isManifest ? FindingSeverity.Error : FindingSeverity.Warning, location, FormatField(), message, rule);
+    private void ReportErrorOrConfigWarning(SourceLocation location, string message, Rule rule) =>
+        Findings.Add(_isManifest ? FindingSeverity.Error : FindingSeverity.Warning, location, FormatFieldPath(), message, rule);
 
-    private string FormatField() => string.Concat(_fieldPath.Select((name, index) => index == 0 || name[0] == '[' ? name : $".{name}"));
+    private string FormatFieldPath() => string.Concat(_fieldPath.Select((name, index) => index == 0 || name[0] == '[' ? name : $".{name}"));
 
     /// <summary>Reports at most one template error for a line, because a template expression can cause several parser errors.</summary>
     private void ReportTemplateError(SourceLocation location, string explanation)

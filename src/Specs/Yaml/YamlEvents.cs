@@ -13,7 +13,7 @@ public sealed class YamlEvents(string text)
     private const int MaxDepth = 128;
 
     private readonly ApostropheParser _parser = new(text);
-    private Mark _last = Mark.Empty;
+    private Mark _lastPosition = Mark.Empty;
     private int _depth;
 
     public ParsingEvent Current => _parser.Current ?? throw new UnreachableException("YamlDotNet has no current parsing event");
@@ -32,7 +32,12 @@ public sealed class YamlEvents(string text)
         {
             var hasMore = _parser.MoveNext();
             _depth += _parser.Current?.NestingIncrease ?? 0;
-            return _depth <= MaxDepth ? hasMore : throw new YamlException(Current.Start, Current.End, "the text is nested too deeply");
+            if (_depth > MaxDepth)
+            {
+                throw new YamlException(Current.Start, Current.End, "the text is nested too deeply");
+            }
+
+            return hasMore;
         }
         catch (Exception exception)
             when (exception is InvalidOperationException or ArgumentException or IndexOutOfRangeException or OverflowException)
@@ -40,15 +45,15 @@ public sealed class YamlEvents(string text)
             // For some invalid input, such as a block key inside an open bracket, YamlDotNet's scanner throws exceptions other than
             // YamlException. These exceptions also indicate a syntax error, but their messages are not useful.
             throw new YamlException(
-                _last,
-                _last,
+                _lastPosition,
+                _lastPosition,
                 "the text after this position has an invalid escape sequence or an unclosed bracket, brace or quote",
                 exception
             );
         }
         finally
         {
-            _last = _parser.Current?.End ?? _last;
+            _lastPosition = _parser.Current?.End ?? _lastPosition;
         }
     }
 

@@ -12,35 +12,41 @@ public static class YamlScalars
         IReadOnlyCollection<string> skippedKeys
     )
     {
-        var matches = new List<(string, YamlScalar)>();
-        var steps = new List<(string? Key, int Index)>();
-        Visit(node);
-        return matches;
+        var search = new ScalarSearch(field, isMatch, skippedKeys);
+        search.CollectMatches(node);
+        return search.Matches;
+    }
 
-        // Format the field path only for a match, because matches are rare.
-        void Visit(YamlNode? current)
+    private sealed class ScalarSearch(string rootPath, Func<string, bool> isMatch, IReadOnlyCollection<string> skippedKeys)
+    {
+        private readonly Stack<PathSegment> _currentPath = new();
+
+        public List<(string Field, YamlScalar Scalar)> Matches { get; } = [];
+
+        public void CollectMatches(YamlNode? node)
         {
-            switch (current)
+            switch (node)
             {
                 case YamlScalar scalar when isMatch(scalar.Text):
-                    matches.Add((steps.Aggregate(field, Append), scalar));
+                    // Format the field path only for a match, because matches are rare.
+                    Matches.Add((_currentPath.Reverse().Aggregate(rootPath, AppendSegment), scalar));
                     break;
                 case YamlMapping mapping:
-                    foreach (var entry in mapping.Entries.Where(entry => !skippedKeys.Contains(entry.Key.Text)))
+                    foreach (var (key, value) in mapping.Entries.Where(entry => !skippedKeys.Contains(entry.Key.Text)))
                     {
-                        steps.Add((entry.Key.Text, 0));
-                        Visit(entry.Key);
-                        Visit(entry.Value);
-                        steps.RemoveAt(steps.Count - 1);
+                        _currentPath.Push(new(key.Text, Index: 0));
+                        CollectMatches(key);
+                        CollectMatches(value);
+                        _currentPath.Pop();
                     }
 
                     break;
                 case YamlSequence sequence:
                     foreach (var (index, item) in sequence.Items.Index())
                     {
-                        steps.Add((null, index));
-                        Visit(item);
-                        steps.RemoveAt(steps.Count - 1);
+                        _currentPath.Push(new(Key: null, index));
+                        CollectMatches(item);
+                        _currentPath.Pop();
                     }
 
                     break;
@@ -48,8 +54,11 @@ public static class YamlScalars
                     break;
             }
         }
+
+        private static string AppendSegment(string path, PathSegment segment) =>
+            segment.Key is null ? $"{path}[{segment.Index}]" : FindingList.JoinPath(path, segment.Key);
     }
 
-    private static string Append(string path, (string? Key, int Index) step) =>
-        step.Key is null ? $"{path}[{step.Index}]" : FindingList.JoinPath(path, step.Key);
+    /// <param name="Key">The key of a mapping entry, or null for a list item.</param>
+    private readonly record struct PathSegment(string? Key, int Index);
 }

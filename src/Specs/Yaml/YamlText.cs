@@ -9,29 +9,28 @@ public static class YamlText
 {
     public static string? Decode(ReadOnlySpan<byte> bytes, out int badOffset)
     {
-        badOffset = 0;
-        if (bytes.StartsWith("\uFEFF"u8))
+        var byteOrderMark = "\uFEFF"u8;
+        var contentOffset = bytes.StartsWith(byteOrderMark) ? byteOrderMark.Length : 0;
+        var content = bytes[contentOffset..];
+        var characters = new char[content.Length];
+        var status = Utf8.ToUtf16(content, characters, out var bytesRead, out var charsWritten, replaceInvalidSequences: false);
+        if (status != OperationStatus.Done)
         {
-            bytes = bytes[3..];
-            badOffset = 3;
+            badOffset = contentOffset + bytesRead;
+            return null;
         }
 
-        var characters = new char[bytes.Length];
-        var status = Utf8.ToUtf16(bytes, characters, out var bytesRead, out var charsWritten, replaceInvalidSequences: false);
-        if (status == OperationStatus.Done)
-        {
-            return new(characters, 0, charsWritten);
-        }
-
-        badOffset += bytesRead;
-        return null;
+        badOffset = contentOffset;
+        return new(characters, startIndex: 0, charsWritten);
     }
 
     public static SourceLocation GetLocation(string path, ReadOnlySpan<byte> bytes, int offset)
     {
-        var before = bytes[..offset];
-        var line = before[(before.LastIndexOf((byte)'\n') + 1)..];
-        return new(path, before.Count((byte)'\n') + 1, Encoding.UTF8.GetCharCount(line) + 1);
+        var precedingBytes = bytes[..offset];
+        var lineStart = precedingBytes.LastIndexOf((byte)'\n') + 1;
+        var lineNumber = precedingBytes.Count((byte)'\n') + 1;
+        var column = Encoding.UTF8.GetCharCount(precedingBytes[lineStart..]) + 1;
+        return new(path, lineNumber, column);
     }
 
     /// <summary>
@@ -47,14 +46,39 @@ public static class YamlText
         foreach (var line in text.EnumerateLines())
         {
             lineNumber++;
-            if (line.IndexOfAnyExcept(' ') is >= 0 and var indent && line[indent] == '\t')
+            var indentLength = line.IndexOfAnyExcept(' ');
+            if (indentLength >= 0 && line[indentLength] == '\t')
             {
-                return new(0, lineNumber, indent + 1);
+                return new(index: 0, lineNumber, column: indentLength + 1);
             }
         }
 
         return null;
     }
+
+    /// <summary>Line numbers start at 1, and both ends of the range are inclusive.</summary>
+    internal static List<NumberedLine> ListLinesInRange(string text, int firstLineNumber, int lastLineNumber)
+    {
+        var lines = new List<NumberedLine>();
+        var lineNumber = 0;
+        foreach (var line in text.EnumerateLines())
+        {
+            lineNumber++;
+            if (lineNumber > lastLineNumber)
+            {
+                break;
+            }
+
+            if (lineNumber >= firstLineNumber)
+            {
+                lines.Add(new(lineNumber, line.ToString()));
+            }
+        }
+
+        return lines;
+    }
+
+    internal readonly record struct NumberedLine(int Number, string Text);
 
     private static readonly SearchValues<char> HiddenCharacters = SearchValues.Create([
         .. Enumerable.Range(0, 0x20).Select(code => (char)code).Except(['\t', '\n', '\r']),
