@@ -43,13 +43,14 @@ public sealed class QueryException(ReplayFailureKind kind, string reason) : Exce
             HttpStatusCode.TooManyRequests => ". Try again later, or raise the server's rate limit",
             _ => "",
         };
+        var isOverloaded = status == HttpStatusCode.ServiceUnavailable && !mayBeTimeout;
+        var isRateLimitOrGatewayError =
+            status is HttpStatusCode.TooManyRequests or HttpStatusCode.BadGateway or HttpStatusCode.GatewayTimeout;
         return new(ReplayFailureKind.ServerError, $"{server} returned HTTP status {(int)status}{hint}")
         {
             Status = status,
             RetryAfter = retryAfter,
-            IsTransient =
-                status is HttpStatusCode.TooManyRequests or HttpStatusCode.BadGateway or HttpStatusCode.GatewayTimeout
-                || (status == HttpStatusCode.ServiceUnavailable && !mayBeTimeout),
+            IsTransient = isRateLimitOrGatewayError || isOverloaded,
         };
     }
 }

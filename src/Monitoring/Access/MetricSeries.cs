@@ -18,13 +18,15 @@ public sealed partial record MetricSeries(IReadOnlyDictionary<string, string> La
         }
 
         var labels = new Dictionary<string, string>(StringComparer.Ordinal);
-        foreach (var (name, escaped) in match.Groups["name"].Captures.Zip(match.Groups["value"].Captures))
+        foreach (var (labelName, escapedValue) in match.Groups["name"].Captures.Zip(match.Groups["value"].Captures))
         {
-            labels[name.Value] = EscapeRegex().Replace(escaped.Value, escape => escape.Value[1] == 'n' ? "\n" : escape.Value[1..]);
+            labels[labelName.Value] = EscapeRegex().Replace(escapedValue.Value, DecodeEscapeSequence);
         }
 
         return new(labels, value);
     }
+
+    private static string DecodeEscapeSequence(Match escapeSequence) => escapeSequence.Value == @"\n" ? "\n" : escapeSequence.Value[1..];
 
     [GeneratedRegex("""^\{(?>(?<name>\w+)="(?<value>(?>[^"\\]|\\.)*)",?)*\} (?<number>\S+)""", RegexOptions.CultureInvariant)]
     private static partial Regex LabelsAndValueRegex();

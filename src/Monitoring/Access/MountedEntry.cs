@@ -26,10 +26,16 @@ public sealed partial record MountedEntry(bool IsSecret, string Name, string Key
     /// Returns the Secret or ConfigMap entry that provides the server certificate at the given path. Returns null if the path does not
     /// identify an entry.
     /// </summary>
-    public static MountedEntry? FindCertificateEntry(string path) =>
-        MountedPathRegex().Match(path) is { Success: true, Groups: var groups }
-            ? new(groups["kind"].Value == "secret", groups["name"].Value, groups["key"].Value)
-            : null;
+    public static MountedEntry? FindCertificateEntry(string path)
+    {
+        var match = MountedPathRegex().Match(path);
+        if (!match.Success)
+        {
+            return null;
+        }
+
+        return new(IsSecret: match.Groups["kind"].Value == "secret", match.Groups["name"].Value, match.Groups["key"].Value);
+    }
 
     /// <summary>Matches the files of <c>web.tlsConfig.cert</c>, <c>spec.secrets</c> and <c>spec.configMaps</c>.</summary>
     [GeneratedRegex(

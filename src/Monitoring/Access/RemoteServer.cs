@@ -48,7 +48,8 @@ public sealed class RemoteServer(HttpClient http, string prefix) : IQueryTranspo
         deadline.CancelAfter(timeout);
         try
         {
-            return [parse(await QueryRetry.RunAsync(_ => SendAsync(path, deadline.Token), timeout, TimeProvider.System, deadline.Token))];
+            var body = await QueryRetry.RunAsync(_ => SendAsync(path, deadline.Token), timeout, TimeProvider.System, deadline.Token);
+            return [parse(body)];
         }
         catch (QueryException error) when (error.IsTransient)
         {
@@ -82,20 +83,30 @@ public sealed class RemoteServer(HttpClient http, string prefix) : IQueryTranspo
 
     private async Task<byte[]> SendAsync(string path, CancellationToken cancellationToken)
     {
-        using var request =
-            path.Length > MaxGetLength && path.Split('?', 2) is [var endpoint and "api/v1/query_range", var form]
-                ? new HttpRequestMessage(HttpMethod.Post, endpoint)
-                {
-                    Content = new StringContent(form, null, "application/x-www-form-urlencoded"),
-                }
-                : new HttpRequestMessage(HttpMethod.Get, path);
+        using var request = CreateRequest(path);
         using var response = await http.SendAsync(request, cancellationToken);
         var body = await response.Content.ReadAsByteArrayAsync(cancellationToken);
         return response.IsSuccessStatusCode ? body : throw ClassifyFailure(response, Encoding.UTF8.GetString(body));
     }
 
+    private static HttpRequestMessage CreateRequest(string path)
+    {
+        const string RangeQueryPath = "api/v1/query_range";
+        if (path.Length > MaxGetLength && path.Split('?', 2) is [RangeQueryPath, var queryString])
+        {
+            return new(HttpMethod.Post, RangeQueryPath)
+            {
+                Content = new StringContent(queryString, encoding: null, "application/x-www-form-urlencoded"),
+            };
+        }
+
+        return new(HttpMethod.Get, path);
+    }
+
     private QueryException ClassifyFailure(HttpResponseMessage response, string body)
     {
+        bool Mentions(string phrase) => body.Contains(phrase, StringComparison.Ordinal);
+
         var retryAfter = response.Headers.RetryAfter;
         return response.StatusCode switch
         {
@@ -118,7 +129,5 @@ public sealed class RemoteServer(HttpClient http, string prefix) : IQueryTranspo
                 retryAfter?.Delta ?? (retryAfter?.Date - TimeProvider.System.GetUtcNow())
             ),
         };
-
-        bool Mentions(string phrase) => body.Contains(phrase, StringComparison.Ordinal);
     }
 }

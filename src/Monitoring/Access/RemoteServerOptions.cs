@@ -44,18 +44,13 @@ public sealed class RemoteServerOptions(string prefix, string description)
     /// <exception cref="CommandException">A flag is invalid.</exception>
     public RemoteServer? Connect(ParseResult parsed)
     {
-        if (parsed.GetValue(_url) is not { } text)
+        var urlText = parsed.GetValue(_url);
+        if (urlText is null)
         {
             return null;
         }
 
-        if (
-            !Uri.TryCreate($"{text.TrimEnd('/')}/", UriKind.Absolute, out var url)
-            || url is not { Scheme: "http" or "https", Query: "", Fragment: "" }
-        )
-        {
-            throw new CommandException($"{_url.Name}: invalid URL. Use http://HOST:PORT or https://HOST/PREFIX, without a query");
-        }
+        var url = ParseBaseUrl(urlText);
 
         // A redirect would forward the custom headers to another host.
         var handler = new SocketsHttpHandler { AllowAutoRedirect = false, AutomaticDecompression = DecompressionMethods.GZip };
@@ -66,14 +61,11 @@ public sealed class RemoteServerOptions(string prefix, string description)
             Timeout = Timeout.InfiniteTimeSpan,
             MaxResponseContentBufferSize = ServerSession.MaxBytes,
         };
-        foreach (var header in (parsed.GetValue(_headers) ?? []).Append(ReadAuthorization(parsed, url)).OfType<string>())
+        var customHeaders = parsed.GetValue(_headers) ?? [];
+        var authorizationHeader = ReadAuthorizationHeader(parsed, url);
+        foreach (var header in customHeaders.Append(authorizationHeader).OfType<string>())
         {
-            var isPrintable = header.All(letter => letter is >= ' ' and <= '~');
-            if (
-                !isPrintable
-                || header.Split([':', '='], 2, StringSplitOptions.TrimEntries) is not [var name, var value]
-                || !http.DefaultRequestHeaders.TryAddWithoutValidation(name, value)
-            )
+            if (!TryAddHeader(http, header))
             {
                 throw new CommandException($"invalid {_headers.Name} or token. Use one line of ASCII text, and NAME:VALUE for a header");
             }
@@ -96,19 +88,55 @@ public sealed class RemoteServerOptions(string prefix, string description)
         }
     }
 
-    private string? ReadAuthorization(ParseResult parsed, Uri url)
+    private Uri ParseBaseUrl(string urlText)
     {
-        return (ReadFile(parsed, _tokenFile), parsed.GetValue(_username), ReadFile(parsed, _passwordFile)) switch
+        if (
+            Uri.TryCreate($"{urlText.TrimEnd('/')}/", UriKind.Absolute, out var url)
+            && url is { Scheme: "http" or "https", Query: "", Fragment: "" }
+        )
         {
-            (null, null, null) => url.UserInfo.Length > 0 ? FormatBasic(Uri.UnescapeDataString(url.UserInfo)) : null,
-            ({ } token, null, null) => $"Authorization: Bearer {token.Trim()}",
-            (null, { } user, { } password) => FormatBasic($"{user}:{password}"),
-            _ => throw new CommandException($"set either {_tokenFile.Name}, or both {_username.Name} and {_passwordFile.Name}"),
-        };
+            return url;
+        }
 
-        static string FormatBasic(string credentials) =>
-            $"Authorization: Basic {Convert.ToBase64String(Encoding.UTF8.GetBytes(credentials))}";
+        throw new CommandException($"{_url.Name}: invalid URL. Use http://HOST:PORT or https://HOST/PREFIX, without a query");
     }
+
+    private static bool TryAddHeader(HttpClient http, string header)
+    {
+        var isPrintableAscii = header.All(character => character is >= ' ' and <= '~');
+        if (isPrintableAscii && header.Split([':', '='], 2, StringSplitOptions.TrimEntries) is [var headerName, var headerValue])
+        {
+            return http.DefaultRequestHeaders.TryAddWithoutValidation(headerName, headerValue);
+        }
+
+        return false;
+    }
+
+    private string? ReadAuthorizationHeader(ParseResult parsed, Uri url)
+    {
+        var token = ReadFile(parsed, _tokenFile);
+        var username = parsed.GetValue(_username);
+        var password = ReadFile(parsed, _passwordFile);
+        if (token is null && username is null && password is null)
+        {
+            return url.UserInfo.Length > 0 ? FormatBasicAuthHeader(Uri.UnescapeDataString(url.UserInfo)) : null;
+        }
+
+        if (token is not null && username is null && password is null)
+        {
+            return $"Authorization: Bearer {token.Trim()}";
+        }
+
+        if (token is null && username is not null && password is not null)
+        {
+            return FormatBasicAuthHeader($"{username}:{password}");
+        }
+
+        throw new CommandException($"set either {_tokenFile.Name}, or both {_username.Name} and {_passwordFile.Name}");
+    }
+
+    private static string FormatBasicAuthHeader(string credentials) =>
+        $"Authorization: Basic {Convert.ToBase64String(Encoding.UTF8.GetBytes(credentials))}";
 
     private TrustedAuthorities? ReadAuthorities(ParseResult parsed)
     {
@@ -117,7 +145,7 @@ public sealed class RemoteServerOptions(string prefix, string description)
             return null;
         }
 
-        var invalid = new CommandException($"{_caFile.Name}: the file has no valid certificate. Use the PEM format");
+        var invalidFileError = new CommandException($"{_caFile.Name}: the file has no valid certificate. Use the PEM format");
         var certificates = new X509Certificate2Collection();
         try
         {
@@ -125,9 +153,9 @@ public sealed class RemoteServerOptions(string prefix, string description)
         }
         catch (CryptographicException)
         {
-            throw invalid;
+            throw invalidFileError;
         }
 
-        return certificates.Count > 0 ? new(certificates) : throw invalid;
+        return certificates.Count > 0 ? new(certificates) : throw invalidFileError;
     }
 }

@@ -40,14 +40,14 @@ internal sealed class ResponseMemoryLimiter(TimeProvider time)
     private static readonly TimeSpan RecheckInterval = TimeSpan.FromSeconds(1);
 
     private readonly Lock _gate = new();
-    private readonly HashSet<Reservation> _withinQuota = [];
-    private readonly List<Reservation> _waiting = [];
+    private readonly HashSet<Reservation> _reservationsWithinQuota = [];
+    private readonly List<Reservation> _waitingReservations = [];
 
     /// <summary>For each service account, a sequence number that shows how recently the account was allowed to exceed its quota.</summary>
-    private readonly Dictionary<string, long> _lastGrants = [];
+    private readonly Dictionary<string, long> _lastGrantNumberByAccount = [];
 
     private TaskCompletionSource _changed = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private Reservation? _overQuota;
+    private Reservation? _overQuotaReservation;
     private long _grantedAt;
     private long _lastReadAt;
     private long _grantCount;
@@ -58,7 +58,12 @@ internal sealed class ResponseMemoryLimiter(TimeProvider time)
     /// </summary>
     public async Task ReserveAsync(Reservation reservation, long bytes, CancellationToken cancellationToken)
     {
-        while (bytes > FreeBytes && !TryReserve(reservation, bytes, out var retrySignal))
+        if (bytes <= FreeBytes)
+        {
+            return;
+        }
+
+        while (!TryReserve(reservation, bytes, out var retrySignal))
         {
             await Task.WhenAny(retrySignal, Task.Delay(RecheckInterval, time, cancellationToken));
             cancellationToken.ThrowIfCancellationRequested();
@@ -69,17 +74,17 @@ internal sealed class ResponseMemoryLimiter(TimeProvider time)
     {
         lock (_gate)
         {
-            var wasWithinQuota = _withinQuota.Remove(reservation);
-            var wasWaiting = _waiting.Remove(reservation);
-            var wasOverQuota = _overQuota == reservation;
+            var wasWithinQuota = _reservationsWithinQuota.Remove(reservation);
+            var wasWaiting = _waitingReservations.Remove(reservation);
+            var wasOverQuota = _overQuotaReservation == reservation;
             if (wasOverQuota)
             {
-                _overQuota = null;
+                _overQuotaReservation = null;
             }
 
             if (wasWithinQuota || wasWaiting || wasOverQuota)
             {
-                WakeWaiting();
+                WakeWaitingSessions();
             }
         }
     }
@@ -90,21 +95,29 @@ internal sealed class ResponseMemoryLimiter(TimeProvider time)
         lock (_gate)
         {
             retrySignal = _changed.Task;
-            var isGranted = _overQuota == reservation || TryReserveInQuota(reservation, bytes) || TryExceedQuota(reservation);
-            if (isGranted)
+            var isGranted = _overQuotaReservation == reservation || TryReserveInQuota(reservation, bytes) || TryExceedQuota(reservation);
+            if (!isGranted)
             {
-                _lastReadAt = _overQuota == reservation ? time.GetTimestamp() : _lastReadAt;
-                StopWaiting(reservation);
-                return true;
+                CancelExpiredGrantOfOtherAccount(reservation.Account);
+                return false;
             }
 
-            if (_overQuota is { } holder && holder.Account != reservation.Account && HasGrantExpired())
+            if (_overQuotaReservation == reservation)
             {
-                // Cancel asynchronously, because the cancellation callbacks must not run inside the lock.
-                _ = holder.Session.CancelAsync();
+                _lastReadAt = time.GetTimestamp();
             }
 
-            return false;
+            StopWaiting(reservation);
+            return true;
+        }
+    }
+
+    private void CancelExpiredGrantOfOtherAccount(string waitingAccount)
+    {
+        if (_overQuotaReservation is { } grantHolder && grantHolder.Account != waitingAccount && HasGrantExpired())
+        {
+            // Cancel asynchronously, because the cancellation callbacks must not run inside the lock.
+            _ = grantHolder.Session.CancelAsync();
         }
     }
 
@@ -113,10 +126,9 @@ internal sealed class ResponseMemoryLimiter(TimeProvider time)
 
     private bool TryReserveInQuota(Reservation reservation, long bytes)
     {
-        var accountBytes = _withinQuota
-            .Where(other => other != reservation && other.Account == reservation.Account)
-            .Sum(other => other.Bytes);
-        var totalBytes = _withinQuota.Where(other => other != reservation).Sum(other => other.Bytes);
+        var otherReservations = _reservationsWithinQuota.Where(granted => granted != reservation);
+        var accountBytes = otherReservations.Where(other => other.Account == reservation.Account).Sum(other => other.Bytes);
+        var totalBytes = otherReservations.Sum(other => other.Bytes);
         var isExhausted = accountBytes + bytes > GuaranteedBytes && totalBytes + bytes > AllSharesBytes;
         if (bytes > MaxUsualBytes || accountBytes + bytes > ShareBytes || isExhausted)
         {
@@ -124,7 +136,7 @@ internal sealed class ResponseMemoryLimiter(TimeProvider time)
         }
 
         reservation.Bytes = bytes;
-        _withinQuota.Add(reservation);
+        _reservationsWithinQuota.Add(reservation);
         return true;
     }
 
@@ -134,33 +146,33 @@ internal sealed class ResponseMemoryLimiter(TimeProvider time)
     /// </summary>
     private bool TryExceedQuota(Reservation reservation)
     {
-        if (!_waiting.Contains(reservation))
+        if (!_waitingReservations.Contains(reservation))
         {
-            _waiting.Add(reservation);
+            _waitingReservations.Add(reservation);
         }
 
-        var nextInLine = _waiting.MinBy(waiter => _lastGrants.GetValueOrDefault(waiter.Account));
-        if (_overQuota is not null || nextInLine != reservation)
+        var nextInLine = _waitingReservations.MinBy(waiter => _lastGrantNumberByAccount.GetValueOrDefault(waiter.Account));
+        if (_overQuotaReservation is not null || nextInLine != reservation)
         {
             return false;
         }
 
-        _withinQuota.Remove(reservation);
-        _overQuota = reservation;
+        _reservationsWithinQuota.Remove(reservation);
+        _overQuotaReservation = reservation;
         _grantedAt = time.GetTimestamp();
-        _lastGrants[reservation.Account] = ++_grantCount;
+        _lastGrantNumberByAccount[reservation.Account] = ++_grantCount;
         return true;
     }
 
     private void StopWaiting(Reservation reservation)
     {
-        if (_waiting.Remove(reservation))
+        if (_waitingReservations.Remove(reservation))
         {
-            WakeWaiting();
+            WakeWaitingSessions();
         }
     }
 
-    private void WakeWaiting()
+    private void WakeWaitingSessions()
     {
         _changed.SetResult();
         _changed = new(TaskCreationOptions.RunContinuationsAsynchronously);

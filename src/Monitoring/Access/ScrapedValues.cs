@@ -30,7 +30,7 @@ public sealed class ScrapedValues
     /// <exception cref="IOException">The requested metrics have too many series.</exception>
     public static async Task<ScrapedValues> ReadAsync(
         Stream text,
-        IReadOnlyCollection<string> names,
+        IReadOnlyCollection<string> requestedNames,
         long maxBytes,
         CancellationToken cancellationToken
     )
@@ -38,49 +38,61 @@ public sealed class ScrapedValues
         var metrics = new ScrapedValues();
         var buffer = new byte[4 * MaxLineLength];
         var bufferedBytes = 0;
-        var isTooLong = false;
-        for (long totalBytes = 0; totalBytes < maxBytes; )
+        var isInOversizedLine = false;
+        var totalBytes = 0L;
+        while (totalBytes < maxBytes)
         {
             var bytesRead = await text.ReadAsync(buffer.AsMemory(bufferedBytes), cancellationToken);
             if (bytesRead == 0)
             {
-                FinishLine(buffer.AsSpan(0, bufferedBytes));
+                if (!isInOversizedLine)
+                {
+                    metrics.StoreIfRequested(buffer.AsSpan(0, bufferedBytes), requestedNames);
+                }
+
                 break;
             }
 
             totalBytes += bytesRead;
             bufferedBytes += bytesRead;
-            var start = 0;
-            while (buffer.AsSpan(start, bufferedBytes - start).IndexOf((byte)'\n') is >= 0 and var length)
+            var completeLinesLength = buffer.AsSpan(0, bufferedBytes).LastIndexOf((byte)'\n') + 1;
+            if (completeLinesLength > 0)
             {
-                FinishLine(buffer.AsSpan(start, length));
-                start += length + 1;
+                metrics.StoreRequestedLines(buffer.AsSpan(0, completeLinesLength), requestedNames, skipFirstLine: isInOversizedLine);
+                isInOversizedLine = false;
             }
 
-            if (bufferedBytes - start >= MaxLineLength)
+            var partialLineLength = bufferedBytes - completeLinesLength;
+            if (partialLineLength >= MaxLineLength)
             {
-                isTooLong = true;
-                start = bufferedBytes;
+                isInOversizedLine = true;
+                bufferedBytes = 0;
             }
-
-            buffer.AsSpan(start, bufferedBytes - start).CopyTo(buffer);
-            bufferedBytes -= start;
+            else
+            {
+                buffer.AsSpan(completeLinesLength, partialLineLength).CopyTo(buffer);
+                bufferedBytes = partialLineLength;
+            }
         }
 
         return metrics;
+    }
 
-        void FinishLine(ReadOnlySpan<byte> line)
+    /// <param name="lines">Complete lines, each of which ends with a line feed.</param>
+    private void StoreRequestedLines(ReadOnlySpan<byte> lines, IReadOnlyCollection<string> requestedNames, bool skipFirstLine)
+    {
+        if (skipFirstLine)
         {
-            if (!isTooLong)
-            {
-                metrics.StoreIfRequested(line, names);
-            }
+            lines = lines[(lines.IndexOf((byte)'\n') + 1)..];
+        }
 
-            isTooLong = false;
+        foreach (var lineRange in lines.Split((byte)'\n'))
+        {
+            StoreIfRequested(lines[lineRange], requestedNames);
         }
     }
 
-    private void StoreIfRequested(ReadOnlySpan<byte> line, IReadOnlyCollection<string> names)
+    private void StoreIfRequested(ReadOnlySpan<byte> line, IReadOnlyCollection<string> requestedNames)
     {
         var nameEnd = line.IndexOfAny((byte)' ', (byte)'{');
         if (nameEnd <= 0 || line[0] == (byte)'#')
@@ -88,29 +100,34 @@ public sealed class ScrapedValues
             return;
         }
 
-        foreach (var name in names)
+        foreach (var name in requestedNames)
         {
-            if (!Ascii.Equals(line[..nameEnd], name))
+            if (Ascii.Equals(line[..nameEnd], name))
             {
-                continue;
+                StoreMetricLine(name, line, nameEnd);
+            }
+        }
+    }
+
+    private void StoreMetricLine(string metricName, ReadOnlySpan<byte> line, int nameEnd)
+    {
+        var hasLabels = line[nameEnd] == (byte)'{';
+        if (hasLabels)
+        {
+            _seriesBytes += line.Length;
+            if (_seriesBytes > MaxSeriesBytes)
+            {
+                throw new IOException($"{metricName} has too many series");
             }
 
-            if (line[nameEnd] == (byte)'{')
-            {
-                _seriesBytes += line.Length;
-                if (_seriesBytes > MaxSeriesBytes)
-                {
-                    throw new IOException($"{name} has too many series");
-                }
+            _series.Add((metricName, Encoding.UTF8.GetString(line[nameEnd..])));
+            return;
+        }
 
-                _series.Add((name, Encoding.UTF8.GetString(line[nameEnd..])));
-            }
-            else if (
-                double.TryParse(line[(nameEnd + 1)..].TrimEnd((byte)'\r'), NumberStyles.Float, CultureInfo.InvariantCulture, out var value)
-            )
-            {
-                _values.TryAdd(name, value);
-            }
+        var valueText = line[(nameEnd + 1)..].TrimEnd((byte)'\r');
+        if (double.TryParse(valueText, NumberStyles.Float, CultureInfo.InvariantCulture, out var value))
+        {
+            _values.TryAdd(metricName, value);
         }
     }
 }

@@ -19,18 +19,27 @@ public sealed class ServerCertificates(ReadEntry readEntry)
 
     public async Task<ServerAddress> WithTrustAsync(string @namespace, ServerAddress address, CancellationToken cancellationToken)
     {
-        if (address.CertificateFile is not { } file || MountedEntry.FindCertificateEntry(file) is not { } entry)
+        var certificateEntry = address.CertificateFile is null ? null : MountedEntry.FindCertificateEntry(address.CertificateFile);
+        if (certificateEntry is null)
         {
             return address;
         }
 
         // A pod keeps its mounted files after the Secret is deleted, so continue to trust the previously read certificates.
-        var key = (@namespace, entry);
-        var previous = _trustByEntry.GetValueOrDefault(key, ServerTrust.None);
-        var pem = await readEntry(@namespace, entry, cancellationToken);
-        var trust = pem is null
-            ? previous
-            : _trustByEntry.AddOrUpdate(key, _ => previous.WithCertificate(pem), (_, current) => current.WithCertificate(pem));
-        return address with { Trust = trust, UnreadCertificate = trust == ServerTrust.None ? entry.Describe(@namespace) : null };
+        var key = (@namespace, certificateEntry);
+        var previousTrust = _trustByEntry.GetValueOrDefault(key, ServerTrust.None);
+        var pem = await readEntry(@namespace, certificateEntry, cancellationToken);
+        var trust = previousTrust;
+        if (pem is not null)
+        {
+            trust = _trustByEntry.AddOrUpdate(
+                key,
+                addValueFactory: _ => previousTrust.WithCertificate(pem),
+                updateValueFactory: (_, currentTrust) => currentTrust.WithCertificate(pem)
+            );
+        }
+
+        var unreadCertificate = trust == ServerTrust.None ? certificateEntry.Describe(@namespace) : null;
+        return address with { Trust = trust, UnreadCertificate = unreadCertificate };
     }
 }

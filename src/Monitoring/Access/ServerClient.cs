@@ -37,9 +37,9 @@ public sealed class ServerClient : IDisposable
 
     private const int MaxErrorLength = 2000;
 
-    private readonly ConcurrentDictionary<string, ServerTrust> _trusted = [];
+    private readonly ConcurrentDictionary<string, ServerTrust> _trustByHost = [];
 
-    private readonly ResponseMemoryLimiter _memory;
+    private readonly ResponseMemoryLimiter _memoryLimiter;
     private readonly TimeProvider _time;
     private readonly PodConnections? _connections;
     private readonly TimeSpan _deadline;
@@ -49,7 +49,7 @@ public sealed class ServerClient : IDisposable
     public ServerClient(TimeProvider time, PodConnections? connections = null)
     {
         _time = time;
-        _memory = new(time);
+        _memoryLimiter = new(time);
         _connections = connections;
         _deadline = connections is null ? DirectDeadline : RemoteDeadline;
         _http = new(
@@ -112,10 +112,11 @@ public sealed class ServerClient : IDisposable
         using var linkedSource = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancellationToken);
 
         // If teams do not have their own service accounts, assign memory quotas by namespace.
-        var reservation = new ResponseMemoryLimiter.Reservation(Impersonation.Account ?? server.Pod?.Namespace ?? "", linkedSource);
+        var quotaAccount = Impersonation.Account ?? server.Pod?.Namespace ?? "";
+        var reservation = new ResponseMemoryLimiter.Reservation(quotaAccount, linkedSource);
         try
         {
-            return await query(new(_http, root, _memory, reservation), linkedSource.Token);
+            return await query(new(_http, root, _memoryLimiter, reservation), linkedSource.Token);
         }
         catch (HttpRequestException exception) when (exception.StatusCode is { } status && AccessDeniedException.IsDenial(status))
         {
@@ -127,7 +128,7 @@ public sealed class ServerClient : IDisposable
         }
         finally
         {
-            _memory.Release(reservation);
+            _memoryLimiter.Release(reservation);
         }
     }
 
@@ -174,7 +175,7 @@ public sealed class ServerClient : IDisposable
     {
         if (server.CertificateFile is not null)
         {
-            _trusted[server.Root.IdnHost] = server.Trust;
+            _trustByHost[server.Root.IdnHost] = server.Trust;
         }
 
         if (server.Pod is { } pod)
@@ -188,12 +189,15 @@ public sealed class ServerClient : IDisposable
     private bool IsTrusted(object connection, X509Certificate? certificate, X509Chain? chain, SslPolicyErrors errors) =>
         certificate is not null
         && connection is SslStream { TargetHostName: var host }
-        && _trusted.TryGetValue(host, out var trust)
+        && _trustByHost.TryGetValue(host, out var trust)
         && trust.Accepts(certificate);
 
-    private static bool IsUnresponsiveError(Exception exception, CancellationToken cancellationToken) =>
-        exception is HttpRequestException or IOException or JsonException or KeyNotFoundException or InvalidOperationException
-        || (exception is OperationCanceledException && !cancellationToken.IsCancellationRequested);
+    private static bool IsUnresponsiveError(Exception exception, CancellationToken cancellationToken)
+    {
+        var isTimeout = exception is OperationCanceledException && !cancellationToken.IsCancellationRequested;
+        var isMalformedResponse = exception is JsonException or KeyNotFoundException or InvalidOperationException;
+        return isTimeout || isMalformedResponse || exception is HttpRequestException or IOException;
+    }
 }
 
 public class ServerCallException(string message) : Exception(message);

@@ -22,7 +22,7 @@ public sealed class ServerSession
     private readonly Uri _root;
     private readonly ResponseMemoryLimiter _memory;
     private readonly ResponseMemoryLimiter.Reservation _reservation;
-    private long _bytes;
+    private long _reservedBytes;
 
     internal ServerSession(HttpClient http, Uri root, ResponseMemoryLimiter memory, ResponseMemoryLimiter.Reservation reservation)
     {
@@ -50,15 +50,17 @@ public sealed class ServerSession
         using var response = await GetAsync(path, cancellationToken);
         response.EnsureSuccessStatusCode();
         await using var stream = await response.Content.ReadAsStreamAsync(cancellationToken);
-        using var text = new MemoryStream();
+        using var body = new MemoryStream();
         var buffer = new byte[64 * 1024];
-        while (await stream.ReadAsync(buffer, cancellationToken) is > 0 and var length)
+        var bytesRead = await stream.ReadAsync(buffer, cancellationToken);
+        while (bytesRead > 0)
         {
-            await ReserveBytesAsync(length, cancellationToken);
-            text.Write(buffer, 0, length);
+            await ReserveBytesAsync(bytesRead, cancellationToken);
+            body.Write(buffer, 0, bytesRead);
+            bytesRead = await stream.ReadAsync(buffer, cancellationToken);
         }
 
-        return text.GetBuffer().AsMemory(0, (int)text.Length);
+        return body.GetBuffer().AsMemory(0, (int)body.Length);
     }
 
     /// <inheritdoc cref="GetBytesAsync"/>
@@ -66,7 +68,8 @@ public sealed class ServerSession
     {
         // Count the parser's memory too. JSON such as [0,0,0] needs several times its own length after parsing.
         var json = await GetBytesAsync(path, cancellationToken);
-        await ReserveBytesAsync(Math.Max(0, (CountTokens(json.Span) * BytesPerToken) - json.Length), cancellationToken);
+        var parserBytes = CountTokens(json.Span) * BytesPerToken;
+        await ReserveBytesAsync(Math.Max(0, parserBytes - json.Length), cancellationToken);
         using var document = JsonDocument.Parse(json);
         return document.RootElement.Clone();
     }
@@ -84,8 +87,8 @@ public sealed class ServerSession
     {
         using var response = await GetAsync("metrics", cancellationToken);
         response.EnsureSuccessStatusCode();
-        await using var text = await response.Content.ReadAsStreamAsync(cancellationToken);
-        return await ScrapedValues.ReadAsync(text, names, MaxBytes, cancellationToken);
+        await using var body = await response.Content.ReadAsStreamAsync(cancellationToken);
+        return await ScrapedValues.ReadAsync(body, names, MaxBytes, cancellationToken);
     }
 
     private Task<HttpResponseMessage> GetAsync(string path, CancellationToken cancellationToken) =>
@@ -93,24 +96,24 @@ public sealed class ServerSession
 
     private Task ReserveBytesAsync(long addedBytes, CancellationToken cancellationToken)
     {
-        _bytes += addedBytes;
-        if (_bytes > MaxBytes)
+        _reservedBytes += addedBytes;
+        if (_reservedBytes > MaxBytes)
         {
             throw new HttpIOException(HttpRequestError.ConfigurationLimitExceeded, $"{_root} returned more than {MaxBytes >> 20} MiB");
         }
 
-        return _memory.ReserveAsync(_reservation, _bytes, cancellationToken);
+        return _memory.ReserveAsync(_reservation, _reservedBytes, cancellationToken);
     }
 
     private static long CountTokens(ReadOnlySpan<byte> json)
     {
         var reader = new Utf8JsonReader(json);
-        var tokens = 0L;
+        var tokenCount = 0L;
         while (reader.Read())
         {
-            tokens++;
+            tokenCount++;
         }
 
-        return tokens;
+        return tokenCount;
     }
 }

@@ -10,7 +10,7 @@ public sealed class UnresponsivePods(TimeProvider time)
     /// <summary>If a pod has not been checked for this long, the pod is assumed to be deleted.</summary>
     private static readonly TimeSpan Retention = TimeSpan.FromMinutes(10);
 
-    private readonly ConcurrentDictionary<string, (long Since, long Requested)> _unresponsive = [];
+    private readonly ConcurrentDictionary<string, Outage> _outagesByPodUid = [];
 
     /// <summary>Records whether a pod responded. Returns true if the pod has been unresponsive for the entire grace period.</summary>
     public bool RecordAndCheckUnreachable(string podUid, bool isUnresponsive)
@@ -18,16 +18,29 @@ public sealed class UnresponsivePods(TimeProvider time)
         var now = time.GetTimestamp();
         if (!isUnresponsive)
         {
-            _unresponsive.TryRemove(podUid, out _);
+            _outagesByPodUid.TryRemove(podUid, out _);
             return false;
         }
 
-        foreach (var (expiredUid, _) in _unresponsive.Where(entry => time.GetElapsedTime(entry.Value.Requested, now) > Retention))
-        {
-            _unresponsive.TryRemove(expiredUid, out _);
-        }
-
-        var (since, _) = _unresponsive.AddOrUpdate(podUid, _ => (now, now), (_, previous) => (previous.Since, now));
-        return time.GetElapsedTime(since, now) >= Grace;
+        RemoveExpiredOutages(now);
+        var outage = _outagesByPodUid.AddOrUpdate(
+            podUid,
+            addValueFactory: _ => new Outage(StartedAt: now, CheckedAt: now),
+            updateValueFactory: (_, knownOutage) => knownOutage with { CheckedAt = now }
+        );
+        return time.GetElapsedTime(outage.StartedAt, now) >= Grace;
     }
+
+    private void RemoveExpiredOutages(long now)
+    {
+        foreach (var (podUid, outage) in _outagesByPodUid)
+        {
+            if (time.GetElapsedTime(outage.CheckedAt, now) > Retention)
+            {
+                _outagesByPodUid.TryRemove(podUid, out _);
+            }
+        }
+    }
+
+    private readonly record struct Outage(long StartedAt, long CheckedAt);
 }

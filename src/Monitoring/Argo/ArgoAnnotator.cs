@@ -23,17 +23,17 @@ public sealed partial class ArgoAnnotator(DomainServices services, KubernetesVie
 
     private readonly WritableKinds _kinds = new(services.Kubernetes, view);
     private readonly ILogger _logger = services.Loggers.CreateLogger<ArgoAnnotator>();
-    private readonly ConcurrentDictionary<ClusterKey, (string? Account, ImmutableArray<string> ClaimUids)> _pending = [];
+    private readonly ConcurrentDictionary<ClusterKey, (string? Account, ImmutableArray<string> ClaimUids)> _pendingRequestsByCluster = [];
     private readonly ChangeSignal _changes = new();
 
     /// <summary>The timestamp of the last failed patch, for each object UID.</summary>
-    private readonly Dictionary<string, long> _failureTimes = [];
+    private readonly Dictionary<string, long> _failureTimesByUid = [];
 
     /// <summary>Queues a check of a cluster's objects. The patches impersonate the caller's account. This method is thread-safe.</summary>
     /// <param name="claimUids">The PVCs of the cluster's replicas. A PVC does not have the operator's labels.</param>
     public void EnqueueCluster(ClusterKey cluster, ImmutableArray<string> claimUids)
     {
-        _pending[cluster] = (Impersonation.Account, claimUids);
+        _pendingRequestsByCluster[cluster] = (Impersonation.Account, claimUids);
         _changes.Notify();
     }
 
@@ -42,11 +42,11 @@ public sealed partial class ArgoAnnotator(DomainServices services, KubernetesVie
         while (true)
         {
             var changeCount = _changes.Count;
-            foreach (var cluster in _pending.Keys)
+            foreach (var cluster in _pendingRequestsByCluster.Keys)
             {
-                if (_pending.TryRemove(cluster, out var check))
+                if (_pendingRequestsByCluster.TryRemove(cluster, out var request))
                 {
-                    await Impersonation.RunAsync(check.Account, () => AnnotateAsync(cluster, check.ClaimUids, cancellationToken));
+                    await Impersonation.RunAsync(request.Account, () => AnnotateAsync(cluster, request.ClaimUids, cancellationToken));
                 }
             }
 
@@ -57,58 +57,77 @@ public sealed partial class ArgoAnnotator(DomainServices services, KubernetesVie
     /// <summary>Annotates the objects of one cluster. The objects that hold data come first.</summary>
     public async Task AnnotateAsync(ClusterKey cluster, ImmutableArray<string> claimUids, CancellationToken cancellationToken)
     {
-        foreach (var (uid, _) in _failureTimes.Where(failure => services.Time.GetElapsedTime(failure.Value) >= RetryDelay).ToList())
-        {
-            _failureTimes.Remove(uid);
-        }
-
-        await PatchAllAsync(_kinds.Claims, claim => claimUids.Contains(claim.Uid));
-        await PatchAllAsync(_kinds.StatefulSets, BelongsToCluster);
-        await PatchAllAsync(_kinds.Secrets, BelongsToCluster);
-        await PatchAllAsync(_kinds.ConfigMaps, BelongsToCluster);
-        await PatchAllAsync(_kinds.DisruptionBudgets, BelongsToCluster);
-        if (view.DaemonSets is not null)
-        {
-            await PatchAllAsync(_kinds.DaemonSets, BelongsToCluster);
-        }
-
         bool BelongsToCluster(V1ObjectMeta metadata) =>
             metadata.Labels is { } labels
             && labels.Contains(new(ObjectLabels.Cluster, cluster.Name))
             && labels.Contains(new(ObjectLabels.Application, application))
             && Ownership.IsOwned(metadata, services.Owner);
 
-        async Task PatchAllAsync<T>(WritableKind<T> kind, Predicate<V1ObjectMeta> isSelected)
-            where T : class, IKubernetesObject<V1ObjectMeta>
+        RemoveExpiredFailures();
+        await AnnotateKindAsync(cluster, _kinds.Claims, claim => claimUids.Contains(claim.Uid), cancellationToken);
+        await AnnotateKindAsync(cluster, _kinds.StatefulSets, BelongsToCluster, cancellationToken);
+        await AnnotateKindAsync(cluster, _kinds.Secrets, BelongsToCluster, cancellationToken);
+        await AnnotateKindAsync(cluster, _kinds.ConfigMaps, BelongsToCluster, cancellationToken);
+        await AnnotateKindAsync(cluster, _kinds.DisruptionBudgets, BelongsToCluster, cancellationToken);
+        if (view.DaemonSets is not null)
         {
-            foreach (var (_, item) in kind.Cache.Objects.ListByPrefix(cluster.Namespace, ""))
+            await AnnotateKindAsync(cluster, _kinds.DaemonSets, BelongsToCluster, cancellationToken);
+        }
+    }
+
+    private void RemoveExpiredFailures()
+    {
+        foreach (var (uid, failedAt) in _failureTimesByUid.ToList())
+        {
+            if (services.Time.GetElapsedTime(failedAt) >= RetryDelay)
             {
-                if (isSelected(item.Metadata) && NeedsPatch(item) && MayWrite(cluster))
-                {
-                    await PatchAsync(cluster, kind, item, cancellationToken);
-                }
+                _failureTimesByUid.Remove(uid);
             }
         }
     }
 
-    private bool NeedsPatch(IMetadata<V1ObjectMeta> item) =>
-        item.Metadata.DeletionTimestamp is null
-        && PruneProtection.FindMissing(item.Metadata.Annotations).Count > 0
-        && !_failureTimes.ContainsKey(item.Metadata.Uid);
+    private async Task AnnotateKindAsync<T>(
+        ClusterKey cluster,
+        WritableKind<T> kind,
+        Predicate<V1ObjectMeta> isSelected,
+        CancellationToken cancellationToken
+    )
+        where T : class, IKubernetesObject<V1ObjectMeta>
+    {
+        foreach (var (_, resource) in kind.Cache.Objects.ListByPrefix(cluster.Namespace, ""))
+        {
+            if (isSelected(resource.Metadata) && NeedsPatch(resource) && MayWrite(cluster))
+            {
+                await AddMissingAnnotationsAsync(cluster, kind, resource, cancellationToken);
+            }
+        }
+    }
+
+    private bool NeedsPatch(IMetadata<V1ObjectMeta> resource) =>
+        resource.Metadata.DeletionTimestamp is null
+        && PruneProtection.FindMissing(resource.Metadata.Annotations).Count > 0
+        && !_failureTimesByUid.ContainsKey(resource.Metadata.Uid);
 
     private bool MayWrite(ClusterKey cluster) =>
         services.Leadership.IsLeader && services.ChangeControl.FindDenial(new(cluster, Disruptive: false, Urgent: false)) is null;
 
-    private async Task PatchAsync<T>(ClusterKey cluster, WritableKind<T> kind, T item, CancellationToken cancellationToken)
+    private async Task AddMissingAnnotationsAsync<T>(
+        ClusterKey cluster,
+        WritableKind<T> kind,
+        T resource,
+        CancellationToken cancellationToken
+    )
         where T : class, IKubernetesObject<V1ObjectMeta>
     {
+        bool IsTimeout(Exception exception) => exception is OperationCanceledException && !cancellationToken.IsCancellationRequested;
+
         // The resource version ensures that the patch changes only the object whose owner was checked.
-        var annotations = PruneProtection.FindMissing(item.Metadata.Annotations);
-        var metadata = new { resourceVersion = item.Metadata.ResourceVersion, annotations };
+        var annotations = PruneProtection.FindMissing(resource.Metadata.Annotations);
+        var metadata = new { resourceVersion = resource.Metadata.ResourceVersion, annotations };
         try
         {
             var patch = new V1Patch(new { metadata }, V1Patch.PatchType.MergePatch);
-            await kind.PatchAsync(ObjectKey.From(item), patch, force: null, cancellationToken);
+            await kind.PatchAsync(ObjectKey.From(resource), patch, force: null, cancellationToken);
         }
         catch (HttpOperationException exception) when (exception.Response.StatusCode is HttpStatusCode.NotFound or HttpStatusCode.Conflict)
         {
@@ -117,12 +136,10 @@ public sealed partial class ArgoAnnotator(DomainServices services, KubernetesVie
         catch (Exception exception)
             when (exception is HttpOperationException or HttpRequestException or IOException || IsTimeout(exception))
         {
-            _failureTimes[item.Metadata.Uid] = services.Time.GetTimestamp();
+            _failureTimesByUid[resource.Metadata.Uid] = services.Time.GetTimestamp();
             var reason = (exception as HttpOperationException)?.Response.Content ?? exception.Message;
-            LogNotAnnotated(cluster, kind.Kind, item.Metadata.Name, reason, RetryDelay);
+            LogNotAnnotated(cluster, kind.Kind, resource.Metadata.Name, reason, RetryDelay);
         }
-
-        bool IsTimeout(Exception exception) => exception is OperationCanceledException && !cancellationToken.IsCancellationRequested;
     }
 
     [LoggerMessage(

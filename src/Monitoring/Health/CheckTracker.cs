@@ -8,8 +8,8 @@ internal sealed class CheckTracker(HealthCheck check)
     /// <summary>The longest time after a reload for which a rollout waits for evidence.</summary>
     public static readonly TimeSpan MaxEvidenceWait = TimeSpan.FromMinutes(2);
 
-    private Dictionary<string, Sighting> _sightings = [];
-    private Dictionary<string, DeliveryTracker> _deliveries = [];
+    private Dictionary<string, Sighting> _sightingsByKey = [];
+    private Dictionary<string, DeliveryTracker> _trackersByDestination = [];
     private TimeSpan? _sampledAt;
     private bool _hasVerdict;
     private HealthResult? _lastResult;
@@ -20,25 +20,25 @@ internal sealed class CheckTracker(HealthCheck check)
     {
         if (!sample.IsObserved)
         {
-            // One failed request keeps the last result, but a rollout must not rely on that result.
-            return _lastResult is not null && now - _sampledAt < check.Grace
-                ? _lastResult with
-                {
-                    IsSettling = true,
-                }
-                : new(check, []) { IsObserved = false, IsSettling = now - loadedAt < MaxEvidenceWait };
+            return CreateResultWithoutSample(now, loadedAt);
         }
 
         var hasReloaded = _sampledAt < loadedAt;
-        var problems = MergeProblems(TrackProblems(sample, now, loadedAt).Concat(TrackDeliveries(sample, now, hasReloaded)));
+        var reportedProblems = TrackProblems(sample, now, loadedAt);
+        var deliveryProblems = TrackDeliveries(sample, now, hasReloaded);
+        var problems = MergeProblems(reportedProblems.Concat(deliveryProblems));
         _sampledAt = now;
         var awaitsEvidence = sample.AwaitsEvidence && now - loadedAt < MaxEvidenceWait;
         var result = AddEvidence(new(check, problems) { IsSettling = awaitsEvidence }, sample);
 
         // A process that has just started has no problems only because it has not discovered its work yet.
         var isRecentlyLoaded = now - loadedAt < settleTime;
-        var isUndecided = result.IsPending || (isRecentlyLoaded && !sample.Unproven.IsEmpty);
-        _hasVerdict |= !isUndecided || result.Confirmed.Any();
+        var mayStillDiscoverWork = isRecentlyLoaded && !sample.Unproven.IsEmpty;
+        var isDecided = !result.IsPending && !mayStillDiscoverWork;
+        if (isDecided || result.Confirmed.Any())
+        {
+            _hasVerdict = true;
+        }
         _lastResult = result with { HasVerdict = _hasVerdict, IsSettling = awaitsEvidence || isRecentlyLoaded };
         return _lastResult;
     }
@@ -51,16 +51,27 @@ internal sealed class CheckTracker(HealthCheck check)
                 .OrderBy(problem => problem.Key, StringComparer.Ordinal),
         ];
 
+    private HealthResult CreateResultWithoutSample(TimeSpan now, TimeSpan loadedAt)
+    {
+        // One failed request keeps the last result, but a rollout must not rely on that result.
+        if (_lastResult is not null && now - _sampledAt < check.Grace)
+        {
+            return _lastResult with { IsSettling = true };
+        }
+
+        return new(check, []) { IsObserved = false, IsSettling = now - loadedAt < MaxEvidenceWait };
+    }
+
     private HealthResult AddEvidence(HealthResult result, CheckSample sample)
     {
-        var unusedDestinations = sample.Deliveries.Where(counters => !_deliveries[counters.Id].HasEverSucceeded);
-        var unproven = sample.Unproven.Union(sample.Undecided).Union(unusedDestinations.Select(counters => counters.Problem.Key));
-        var hasDelivered = sample.Deliveries.Any(counters => !unproven.Contains(counters.Problem.Key));
+        var unusedDestinations = sample.Deliveries.Where(counters => !_trackersByDestination[counters.Id].HasEverSucceeded);
+        var unprovenKeys = sample.Unproven.Union(sample.Undecided).Union(unusedDestinations.Select(counters => counters.Problem.Key));
+        var hasDelivered = sample.Deliveries.Any(counters => !unprovenKeys.Contains(counters.Problem.Key));
         return result with
         {
             Working = sample.Working,
-            Unproven = unproven,
-            HasSuccess = unproven.IsEmpty || hasDelivered || !sample.Working.IsEmpty,
+            Unproven = unprovenKeys,
+            HasSuccess = unprovenKeys.IsEmpty || hasDelivered || !sample.Working.IsEmpty,
         };
     }
 
@@ -71,12 +82,12 @@ internal sealed class CheckTracker(HealthCheck check)
         {
             // A problem in the first sample is assumed to be as old as the configuration, so an operator restart does not hide it.
             var assumedStart = _sampledAt is null ? loadedAt : now;
-            var since = _sightings.GetValueOrDefault(problem.Key)?.Since ?? assumedStart;
-            var state = now - since >= check.Grace ? ProblemState.Confirmed : ProblemState.Suspected;
-            sightings.TryAdd(problem.Key, new(problem with { State = state }, since, now));
+            var firstSeenAt = _sightingsByKey.GetValueOrDefault(problem.Key)?.Since ?? assumedStart;
+            var state = now - firstSeenAt >= check.Grace ? ProblemState.Confirmed : ProblemState.Suspected;
+            sightings.TryAdd(problem.Key, new(problem with { State = state }, firstSeenAt, now));
         }
 
-        foreach (var (key, sighting) in _sightings.Where(entry => entry.Value.Problem.State == ProblemState.Confirmed))
+        foreach (var (key, sighting) in _sightingsByKey.Where(entry => entry.Value.Problem.State == ProblemState.Confirmed))
         {
             // A problem that disappears with a reload was fixed. Any other problem may be intermittent.
             var mayReturn = sighting.LastSeen >= loadedAt && now - sighting.LastSeen < check.Grace;
@@ -86,42 +97,43 @@ internal sealed class CheckTracker(HealthCheck check)
             }
         }
 
-        _sightings = sightings;
+        _sightingsByKey = sightings;
         return sightings.Values.Select(sighting => sighting.Problem);
     }
 
     private List<HealthProblem> TrackDeliveries(CheckSample sample, TimeSpan now, bool hasReloaded)
     {
-        Dictionary<string, DeliveryTracker> deliveries = [];
+        Dictionary<string, DeliveryTracker> trackersByDestination = [];
         List<HealthProblem> problems = [];
         foreach (var counters in sample.Deliveries)
         {
-            if (_deliveries.TryGetValue(counters.Id, out var delivery))
+            if (_trackersByDestination.TryGetValue(counters.Id, out var tracker))
             {
-                delivery.Update(counters, now, hasReloaded || counters.SpansReload);
+                tracker.Update(counters, now, hasReloaded || counters.SpansReload);
             }
             else
             {
-                delivery = new(check.Grace);
-                delivery.Initialize(counters, now);
+                tracker = new(check.Grace);
+                tracker.Initialize(counters, now);
             }
 
-            deliveries[counters.Id] = delivery;
-            if (delivery.State is { } state)
+            trackersByDestination[counters.Id] = tracker;
+            if (tracker.State is { } state)
             {
                 problems.Add(counters.Problem with { State = state });
             }
         }
 
-        _deliveries = deliveries;
-        var areAllFailing = problems.Count > 0 && problems.Count >= deliveries.Count;
-        if (!areAllFailing || sample.TotalFailure is not { } totalFailure)
+        _trackersByDestination = trackersByDestination;
+        var areAllFailing = problems.Count > 0 && problems.Count >= trackersByDestination.Count;
+        if (!areAllFailing || sample.TotalFailure is null)
         {
             return problems;
         }
 
         var weakestState = problems.Min(problem => problem.State);
-        return [totalFailure with { State = weakestState }, .. problems.Where(problem => problem.State > weakestState)];
+        var moreCertainProblems = problems.Where(problem => problem.State > weakestState);
+        return [sample.TotalFailure with { State = weakestState }, .. moreCertainProblems];
     }
 
     private sealed record Sighting(HealthProblem Problem, TimeSpan Since, TimeSpan LastSeen);

@@ -16,14 +16,9 @@ public sealed class ClusterHealth
     public ClusterHealth(ServersDesired desired, ServersLive live, IEnumerable<HealthCheck> checks)
     {
         _desired = desired;
-        List<ReplicaLive> ListRunningReplicas(int shard) => [.. (live.FindShard(shard)?.Replicas ?? []).Where(IsRunning)];
-        _groups = [.. Enumerable.Range(0, desired.Shards).Select(ListRunningReplicas)];
-        if (desired.OnEachNode && _groups.Exists(group => group.Count > 0))
-        {
-            _groups = [.. _groups.SelectMany(group => group).Select(agent => new List<ReplicaLive> { agent })];
-        }
-
-        Results = desired is { Replicas: 0, OnEachNode: false } ? [] : [.. checks.Select(CombineResults)];
+        _groups = GroupRunningReplicas(desired, live);
+        var isScaledToZero = desired is { Replicas: 0, OnEachNode: false };
+        Results = isScaledToZero ? [] : [.. checks.Select(CombineResults)];
     }
 
     public ImmutableArray<HealthResult> Results { get; }
@@ -41,38 +36,73 @@ public sealed class ClusterHealth
 
     /// <summary>Returns the lines that <c>explain</c> shows. Unlike a condition, they list every problem and its likely cause.</summary>
     public IEnumerable<string> ExplainProblems() =>
-        from result in Results
-        from problem in result.Problems
-        where problem is { State: ProblemState.Suspected or ProblemState.Confirmed, IsExpected: false }
-        let certainty = problem.State == ProblemState.Suspected ? " (not confirmed yet)" : ""
-        select $"! {problem.Text}{certainty}{(problem.Cause is { } cause ? $": {cause}" : "")}";
+        Results
+            .SelectMany(result => result.Problems)
+            .Where(problem => problem is { State: ProblemState.Suspected or ProblemState.Confirmed, IsExpected: false })
+            .Select(FormatProblemLine);
+
+    private static string FormatProblemLine(HealthProblem problem)
+    {
+        var certaintySuffix = problem.State == ProblemState.Suspected ? " (not confirmed yet)" : "";
+        var causeSuffix = problem.Cause is { } cause ? $": {cause}" : "";
+        return $"! {problem.Text}{certaintySuffix}{causeSuffix}";
+    }
+
+    private static List<List<ReplicaLive>> GroupRunningReplicas(ServersDesired desired, ServersLive live)
+    {
+        List<List<ReplicaLive>> replicasByShard = [];
+        foreach (var shardIndex in Enumerable.Range(0, desired.Shards))
+        {
+            var replicas = live.FindShard(shardIndex)?.Replicas ?? [];
+            replicasByShard.Add([.. replicas.Where(IsRunning)]);
+        }
+
+        var runningReplicas = replicasByShard.SelectMany(replicas => replicas);
+        if (desired.OnEachNode && runningReplicas.Any())
+        {
+            return [.. runningReplicas.Select(agent => new List<ReplicaLive> { agent })];
+        }
+
+        return replicasByShard;
+    }
 
     private static bool IsRunning(ReplicaLive replica) => replica is { Running: true, Terminating: false, Server: null or { Ready: true } };
 
     private HealthResult CombineResults(HealthCheck check)
     {
-        var groups = _groups.ConvertAll(group => group.Select(replica => replica.FindHealth(check)).OfType<HealthResult>().ToList());
-        var results = groups.SelectMany(group => group).ToList();
-        var observed = groups.ConvertAll(group => group.FindAll(result => result.IsObserved));
+        var resultsByGroup = _groups.ConvertAll(replicas => ListResults(replicas, check));
+        var results = resultsByGroup.SelectMany(groupResults => groupResults).ToList();
+        var observedResultsByGroup = resultsByGroup.ConvertAll(ListObservedResults);
         var problems = check.IsAdvisory
-            ? FindCommonProblems(observed.ConvertAll(PreferDecided))
+            ? FindCommonProblems(observedResultsByGroup.ConvertAll(PreferDecidedResults))
             : results.SelectMany(result => result.Problems);
-        var canQueryAll = _groups.TrueForAll(group => group.Count > 0 && group.TrueForAll(CanBeQueried));
-        var undecidedGroups = observed.FindAll(group => !group.Exists(result => result.HasVerdict));
+        var canQueryAll = _groups.TrueForAll(replicas => replicas.Count > 0 && replicas.TrueForAll(CanBeQueried));
+        var undecidedGroups = observedResultsByGroup.FindAll(groupResults => !HasAnyVerdict(groupResults));
+        var keysUnprovenEverywhere = results
+            .Select(result => result.Unproven)
+            .DefaultIfEmpty([])
+            .Aggregate((commonKeys, keys) => commonKeys.Intersect(keys));
         return new(check, CheckTracker.MergeProblems(problems))
         {
             IsObserved = canQueryAll && results.TrueForAll(result => result.IsObserved),
             HasVerdict = undecidedGroups.Count == 0,
             IsSettling = results.Exists(result => result.IsSettling) || undecidedGroups.Exists(group => group.Count > 0),
             Working = [.. results.SelectMany(result => result.Working)],
-            Unproven = results.Select(result => result.Unproven).DefaultIfEmpty([]).Aggregate((common, keys) => common.Intersect(keys)),
+            Unproven = keysUnprovenEverywhere,
             HasSuccess = results.Exists(result => result.HasSuccess),
         };
     }
 
+    private static List<HealthResult> ListResults(List<ReplicaLive> replicas, HealthCheck check) =>
+        [.. replicas.Select(replica => replica.FindHealth(check)).OfType<HealthResult>()];
+
+    private static List<HealthResult> ListObservedResults(List<HealthResult> results) => results.FindAll(result => result.IsObserved);
+
+    private static bool HasAnyVerdict(List<HealthResult> results) => results.Exists(result => result.HasVerdict);
+
     /// <summary>A replica that has just restarted cannot contradict the problems of its peers.</summary>
-    private static List<HealthResult> PreferDecided(List<HealthResult> group) =>
-        group.Exists(result => result.HasVerdict) ? group.FindAll(result => result.HasVerdict) : group;
+    private static List<HealthResult> PreferDecidedResults(List<HealthResult> group) =>
+        HasAnyVerdict(group) ? group.FindAll(result => result.HasVerdict) : group;
 
     private static bool CanBeQueried(ReplicaLive replica) => ProcessComparison.IsServing(replica) && !replica.Server!.IsAssumed;
 
@@ -80,28 +110,38 @@ public sealed class ClusterHealth
     /// Returns the problems that every replica has. Shards divide the targets, so a monitor usually has no targets in some of them. A
     /// problem is only as certain as it is in the shard that has had it for the shortest time.
     /// </summary>
-    private static IEnumerable<HealthProblem> FindCommonProblems(List<List<HealthResult>> groups) =>
-        groups
-            .SelectMany(FindGroupProblems)
-            .GroupBy(problem => problem.Key)
-            .Where(matches => matches.Count() == groups.Count(group => MustConfirmProblem(group, matches.First())))
-            .Select(matches => matches.MinBy(problem => problem.State)!);
+    private static IEnumerable<HealthProblem> FindCommonProblems(List<List<HealthResult>> groups)
+    {
+        foreach (var occurrences in groups.SelectMany(FindProblemsOfEveryReplica).GroupBy(problem => problem.Key))
+        {
+            var requiredGroupCount = groups.Count(group => MustConfirmProblem(group, occurrences.First()));
+            if (occurrences.Count() == requiredGroupCount)
+            {
+                yield return occurrences.MinBy(problem => problem.State)!;
+            }
+        }
+    }
 
     private static bool MustConfirmProblem(List<HealthResult> group, HealthProblem problem) =>
         group.Count == 0 || group.Exists(result => CanDetectProblem(result, problem));
 
-    private static IEnumerable<HealthProblem> FindGroupProblems(List<HealthResult> group) =>
-        group
-            .SelectMany(result => result.Problems)
-            .GroupBy(problem => problem.Key)
-            .Where(matches => matches.Count() == group.Count)
-            .Select(matches => matches.MaxBy(problem => problem.State)!);
+    private static IEnumerable<HealthProblem> FindProblemsOfEveryReplica(List<HealthResult> group)
+    {
+        foreach (var occurrences in group.SelectMany(result => result.Problems).GroupBy(problem => problem.Key))
+        {
+            var affectsEveryReplica = occurrences.Count() == group.Count;
+            if (affectsEveryReplica)
+            {
+                yield return occurrences.MaxBy(problem => problem.State)!;
+            }
+        }
+    }
 
     /// <summary>A shard that has no targets of a job shows nothing about the job's scrapes.</summary>
     private static bool CanDetectProblem(HealthResult result, HealthProblem problem) =>
         result.Check != HealthCheck.Scrapes
         || problem.HasWorked(result.Working.Contains)
-        || result.Problems.Any(other => other.Key == problem.Key);
+        || result.Problems.Any(reportedProblem => reportedProblem.Key == problem.Key);
 
     private Condition CreateCondition(HealthResult result)
     {
@@ -113,10 +153,10 @@ public sealed class ClusterHealth
 
         if (!result.IsObserved)
         {
-            var limit = check == HealthCheck.Scrapes ? " or has too many targets" : "";
+            var targetLimitHint = check == HealthCheck.Scrapes ? " or has too many targets" : "";
             var cause = _desired.ListensLocally
                 ? "the replicas listen only on localhost (spec.listenLocal)"
-                : $"a replica does not respond{limit}, or a shard has no serving replica";
+                : $"a replica does not respond{targetLimitHint}, or a shard has no serving replica";
             return new(check.Type, null, "NotObserved", $"The operator cannot run this check, because {cause}");
         }
 

@@ -16,10 +16,10 @@ internal sealed class DeliveryTracker(TimeSpan grace)
 
     private TimeSpan _suspectedSince;
     private TimeSpan _expiresAt;
-    private bool _hasSucceeded;
+    private bool _hasSucceededSinceFailure;
 
     /// <summary>True if a success may belong to another destination, so that it counts only if the failure does not repeat.</summary>
-    private bool _defersSuccess;
+    private bool _isSuccessAmbiguous;
 
     /// <summary>The state of the destination's problem, or null if the destination works.</summary>
     public ProblemState? State { get; private set; }
@@ -44,7 +44,7 @@ internal sealed class DeliveryTracker(TimeSpan grace)
 
         State = ProblemState.Dormant;
         _expiresAt = now + Expiry;
-        _defersSuccess = totals.IsShared;
+        _isSuccessAmbiguous = totals.IsShared;
     }
 
     public void Update(DeliveryCounters increase, TimeSpan now, bool hasReloaded)
@@ -57,13 +57,16 @@ internal sealed class DeliveryTracker(TimeSpan grace)
             return;
         }
 
-        var succeeds = increase.Attempts > increase.Failures;
+        var hasNewSuccess = increase.Attempts > increase.Failures;
         var isExpired = now >= _expiresAt;
-        HasEverSucceeded |= succeeds;
-        _hasSucceeded |= succeeds;
-        _defersSuccess &= !hasReloaded;
-        var isCertainSuccess = succeeds && !_defersSuccess;
-        var isLastingSuccess = _hasSucceeded && isExpired;
+        HasEverSucceeded |= hasNewSuccess;
+        _hasSucceededSinceFailure |= hasNewSuccess;
+        if (hasReloaded)
+        {
+            _isSuccessAmbiguous = false;
+        }
+        var isCertainSuccess = hasNewSuccess && !_isSuccessAmbiguous;
+        var isLastingSuccess = _hasSucceededSinceFailure && isExpired;
         if (isCertainSuccess || isLastingSuccess)
         {
             State = null;
@@ -84,7 +87,7 @@ internal sealed class DeliveryTracker(TimeSpan grace)
         var isConfirmed = isCertain || State == ProblemState.Confirmed || now - _suspectedSince >= grace;
         State = isConfirmed ? ProblemState.Confirmed : ProblemState.Suspected;
         _expiresAt = now + (isConfirmed ? Expiry : RetryWindow);
-        _hasSucceeded = false;
-        _defersSuccess = isConfirmed && counters.IsShared;
+        _hasSucceededSinceFailure = false;
+        _isSuccessAmbiguous = isConfirmed && counters.IsShared;
     }
 }

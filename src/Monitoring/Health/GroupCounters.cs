@@ -5,73 +5,103 @@ namespace GitOpsOperator.Monitoring.Health;
 /// <summary>Sums the increases of the delivery counters over the pods of a group. Each process has its own counters and resets.</summary>
 internal sealed class GroupCounters
 {
-    private Dictionary<string, HealthSample> _lastSamples = [];
+    private Dictionary<string, HealthSample> _lastSamplesByPodUid = [];
 
     /// <summary>The pods that existed at the first sample. The first counters of any other pod contain only recent deliveries.</summary>
-    private HashSet<string>? _initialPods;
+    private HashSet<string>? _initialPodUids;
 
     /// <summary>Returns the checks with the increases since the previous call. The first call returns the totals.</summary>
     /// <param name="pods">The UIDs of all pods in the group.</param>
-    /// <param name="samples">The samples of the pods that have responded, by UID. At least one is required.</param>
-    public ImmutableArray<CheckSample> RecordSamples(IReadOnlyList<string> pods, Dictionary<string, HealthSample> samples)
+    /// <param name="samplesByPodUid">The samples of the pods that have responded, by UID. At least one is required.</param>
+    public ImmutableArray<CheckSample> RecordSamples(IReadOnlyList<string> pods, Dictionary<string, HealthSample> samplesByPodUid)
     {
-        Dictionary<string, HealthSample> latestSamples = [];
-        List<(HealthCheck Check, DeliveryCounters Counters)> increases = [];
+        Dictionary<string, HealthSample> latestSamplesByPodUid = [];
+        List<CheckIncrease> increases = [];
         var hasReloaded = false;
-        foreach (var pod in pods)
+        foreach (var podUid in pods)
         {
-            var previous = _lastSamples.GetValueOrDefault(pod);
-            var current = samples.GetValueOrDefault(pod) ?? previous;
-            if (current is null)
+            var previousSample = _lastSamplesByPodUid.GetValueOrDefault(podUid);
+            var currentSample = samplesByPodUid.GetValueOrDefault(podUid) ?? previousSample;
+            if (currentSample is null)
             {
                 continue;
             }
 
             // An old pod that responds late may have counted failures long ago.
-            if (_initialPods?.Contains(pod) == true)
+            var isInitialPod = _initialPodUids is not null && _initialPodUids.Contains(podUid);
+            if (isInitialPod)
             {
-                previous ??= current;
+                previousSample ??= currentSample;
             }
 
-            latestSamples[pod] = current;
-            hasReloaded |= previous?.LoadedAt != current.LoadedAt;
-            increases.AddRange(ListIncreases(previous, current));
+            latestSamplesByPodUid[podUid] = currentSample;
+            hasReloaded |= previousSample?.LoadedAt != currentSample.LoadedAt;
+            increases.AddRange(ListIncreases(previousSample, currentSample));
         }
 
-        _lastSamples = latestSamples;
-        _initialPods ??= [.. pods];
-        var byCheck = increases.ToLookup(increase => increase.Check, increase => increase.Counters);
-        return [.. samples.Values.First().Checks.Select(sample => sample with { Deliveries = [.. Sum(byCheck[sample.Check])] })];
+        _lastSamplesByPodUid = latestSamplesByPodUid;
+        _initialPodUids ??= [.. pods];
 
-        IEnumerable<DeliveryCounters> Sum(IEnumerable<DeliveryCounters> counters) =>
-            from counter in counters
-            group counter by counter.Id into destination
-            select destination.First() with
-            {
-                Attempts = destination.Sum(increase => increase.Attempts),
-                Failures = destination.Sum(increase => increase.Failures),
-                Lost = destination.Sum(increase => increase.Lost),
-                SpansReload = hasReloaded,
-                IsPartial = samples.Count < pods.Count,
-            };
+        var increasesByCheck = increases.ToLookup(increase => increase.Check, increase => increase.Counters);
+        var isPartial = samplesByPodUid.Count < pods.Count;
+        var summedSamples = ImmutableArray.CreateBuilder<CheckSample>();
+        foreach (var sample in samplesByPodUid.Values.First().Checks)
+        {
+            var deliveries = SumByDestination(increasesByCheck[sample.Check], hasReloaded, isPartial);
+            summedSamples.Add(sample with { Deliveries = [.. deliveries] });
+        }
+
+        return summedSamples.ToImmutable();
     }
 
-    private static IEnumerable<(HealthCheck Check, DeliveryCounters Counters)> ListIncreases(HealthSample? previous, HealthSample current)
+    private static IEnumerable<DeliveryCounters> SumByDestination(IEnumerable<DeliveryCounters> increases, bool spansReload, bool isPartial)
     {
-        var before = (previous?.Checks ?? []).SelectMany(check => check.Deliveries).ToLookup(counters => counters.Id);
-        return from check in current.Checks
-            from counters in check.Deliveries
-            select (check.Check, Subtract(counters, before[counters.Id].FirstOrDefault()));
+        foreach (var destinationIncreases in increases.GroupBy(increase => increase.Id))
+        {
+            yield return destinationIncreases.First() with
+            {
+                Attempts = destinationIncreases.Sum(increase => increase.Attempts),
+                Failures = destinationIncreases.Sum(increase => increase.Failures),
+                Lost = destinationIncreases.Sum(increase => increase.Lost),
+                SpansReload = spansReload,
+                IsPartial = isPartial,
+            };
+        }
+    }
+
+    private static IEnumerable<CheckIncrease> ListIncreases(HealthSample? previous, HealthSample current)
+    {
+        var previousCountersById = (previous?.Checks ?? []).SelectMany(sample => sample.Deliveries).ToLookup(counters => counters.Id);
+        foreach (var sample in current.Checks)
+        {
+            foreach (var counters in sample.Deliveries)
+            {
+                yield return new(sample.Check, Subtract(counters, previousCountersById[counters.Id].FirstOrDefault()));
+            }
+        }
     }
 
     /// <summary>A counter that has decreased was reset, so its whole value is new.</summary>
-    private static DeliveryCounters Subtract(DeliveryCounters current, DeliveryCounters? previous) =>
-        previous is null || current.Attempts < previous.Attempts || current.Failures < previous.Failures || current.Lost < previous.Lost
-            ? current
-            : current with
-            {
-                Attempts = current.Attempts - previous.Attempts,
-                Failures = current.Failures - previous.Failures,
-                Lost = current.Lost - previous.Lost,
-            };
+    private static DeliveryCounters Subtract(DeliveryCounters current, DeliveryCounters? previous)
+    {
+        if (previous is null)
+        {
+            return current;
+        }
+
+        var wasReset = current.Attempts < previous.Attempts || current.Failures < previous.Failures || current.Lost < previous.Lost;
+        if (wasReset)
+        {
+            return current;
+        }
+
+        return current with
+        {
+            Attempts = current.Attempts - previous.Attempts,
+            Failures = current.Failures - previous.Failures,
+            Lost = current.Lost - previous.Lost,
+        };
+    }
+
+    private readonly record struct CheckIncrease(HealthCheck Check, DeliveryCounters Counters);
 }

@@ -24,14 +24,14 @@ internal sealed class GroupTracker(IHealthProbe probe, TimeProvider time)
     private readonly Lock _gate = new();
     private readonly long _createdAt = time.GetTimestamp();
     private readonly GroupCounters _counters = new();
-    private Dictionary<HealthCheck, CheckTracker> _checks = [];
+    private Dictionary<HealthCheck, CheckTracker> _trackersByCheck = [];
     private ImmutableArray<HealthResult> _results = [];
     private string? _configuration;
     private TimeSpan _loadedAt;
     private TimeSpan? _requestedAt;
 
     /// <summary>The time of each requested pod's last sample, or null if the pod has not responded yet.</summary>
-    private Dictionary<string, TimeSpan?> _sampledAt = [];
+    private Dictionary<string, TimeSpan?> _sampledAtByPodUid = [];
     private bool _hasSample;
     private long _requestCount;
 
@@ -58,22 +58,30 @@ internal sealed class GroupTracker(IHealthProbe probe, TimeProvider time)
         CancellationToken cancellationToken
     )
     {
-        var serving = replicas.FindAll(CanSample);
-        var configurations = serving.Select(replica => probe.IdentifyConfiguration(replica.Server!)).Distinct();
-        var requestNumber = BeginRequest(string.Join('\n', configurations.Order(StringComparer.Ordinal)), serving);
+        var servingReplicas = replicas.FindAll(CanSample);
+        var configurations = servingReplicas.Select(replica => probe.IdentifyConfiguration(replica.Server!)).Distinct();
+        var requestNumber = BeginRequestIfDue(string.Join('\n', configurations.Order(StringComparer.Ordinal)), servingReplicas);
         if (requestNumber is not null)
         {
-            var samples = await Task.WhenAll(serving.Select(pod => probe.SampleAsync(pod.Address!, pod.Server!, cancellationToken)));
-            var responses = serving.Zip(samples).Where(pair => pair.Second is not null);
-            var samplesByPod = responses.ToDictionary(pair => pair.First.PodUid, pair => pair.Second!);
+            var samples = await Task.WhenAll(
+                servingReplicas.Select(pod => probe.SampleAsync(pod.Address!, pod.Server!, cancellationToken))
+            );
+            Dictionary<string, HealthSample> samplesByPod = [];
+            foreach (var (replica, sample) in servingReplicas.Zip(samples))
+            {
+                if (sample is not null)
+                {
+                    samplesByPod.Add(replica.PodUid, sample);
+                }
+            }
             RecordSamples(requestNumber.Value, replicas.ConvertAll(replica => replica.PodUid), samplesByPod);
         }
 
-        return serving.ToDictionary(replica => replica.PodUid, replica => ListResults(replica.PodUid));
+        return servingReplicas.ToDictionary(replica => replica.PodUid, replica => ListResults(replica.PodUid));
     }
 
     /// <summary>Returns the number of a new request, or null if the last sample is recent enough.</summary>
-    private long? BeginRequest(string configuration, List<ReplicaLive> serving)
+    private long? BeginRequestIfDue(string configuration, List<ReplicaLive> servingReplicas)
     {
         lock (_gate)
         {
@@ -85,58 +93,67 @@ internal sealed class GroupTracker(IHealthProbe probe, TimeProvider time)
                 _configuration = configuration;
                 _loadedAt = now;
             }
-            else if (isRecent && serving.TrueForAll(replica => _sampledAt.ContainsKey(replica.PodUid)))
+            else if (isRecent && servingReplicas.TrueForAll(replica => _sampledAtByPodUid.ContainsKey(replica.PodUid)))
             {
                 return null;
             }
 
             _requestedAt = now;
-            _sampledAt = serving.ToDictionary(replica => replica.PodUid, replica => _sampledAt.GetValueOrDefault(replica.PodUid));
+            _sampledAtByPodUid = servingReplicas.ToDictionary(
+                replica => replica.PodUid,
+                replica => _sampledAtByPodUid.GetValueOrDefault(replica.PodUid)
+            );
             return ++_requestCount;
         }
     }
 
-    private void RecordSamples(long request, List<string> pods, Dictionary<string, HealthSample> samples)
+    private void RecordSamples(long requestNumber, List<string> podUids, Dictionary<string, HealthSample> samples)
     {
         lock (_gate)
         {
             // A response that a later request has overtaken would look like a counter reset.
-            if (request != _requestCount || samples.Count == 0)
+            if (requestNumber != _requestCount || samples.Count == 0)
             {
                 return;
             }
 
             var now = Now;
             var lastReload = samples.Values.Max(sample => sample.LoadedAt);
-            if (!_hasSample && time.GetUtcNow().ToUnixTimeSeconds() - lastReload >= SettledAge.TotalSeconds)
+            var secondsSinceReload = time.GetUtcNow().ToUnixTimeSeconds() - lastReload;
+            if (!_hasSample && secondsSinceReload >= SettledAge.TotalSeconds)
             {
                 _loadedAt = now - SettledAge;
             }
 
-            foreach (var pod in samples.Keys)
+            foreach (var podUid in samples.Keys)
             {
-                _sampledAt[pod] = now;
+                _sampledAtByPodUid[podUid] = now;
             }
 
             _hasSample = true;
-            var checks = _counters.RecordSamples(pods, samples);
-            _checks = checks.ToDictionary(sample => sample.Check, sample => _checks.GetValueOrDefault(sample.Check) ?? new(sample.Check));
-            _results = [.. checks.Select(sample => _checks[sample.Check].Update(sample, now, _loadedAt, probe.SettleTime))];
+            var checkSamples = _counters.RecordSamples(podUids, samples);
+            _trackersByCheck = checkSamples.ToDictionary(
+                sample => sample.Check,
+                sample => _trackersByCheck.GetValueOrDefault(sample.Check) ?? new(sample.Check)
+            );
+            _results = [.. checkSamples.Select(sample => _trackersByCheck[sample.Check].Update(sample, now, _loadedAt, probe.SettleTime))];
         }
     }
 
-    private ImmutableArray<HealthResult> ListResults(string pod)
+    private ImmutableArray<HealthResult> ListResults(string podUid)
     {
         lock (_gate)
         {
             var now = Now;
             var isRecentlyLoaded = now - _loadedAt < CheckTracker.MaxEvidenceWait;
-            if (_sampledAt.GetValueOrDefault(pod) is not { } sampledAt || now - sampledAt > MaxAge)
+            var sampledAt = _sampledAtByPodUid.GetValueOrDefault(podUid);
+            if (sampledAt is null || now - sampledAt > MaxAge)
             {
                 return [.. probe.Checks.Select(check => new HealthResult(check, []) { IsObserved = false, IsSettling = isRecentlyLoaded })];
             }
 
-            return sampledAt < _loadedAt ? [.. _results.Select(result => result with { IsSettling = true })] : _results;
+            var predatesReload = sampledAt < _loadedAt;
+            return predatesReload ? [.. _results.Select(result => result with { IsSettling = true })] : _results;
         }
     }
 }

@@ -17,14 +17,14 @@ public static class HealthCanary
 {
     /// <summary>Returns the decision to restart an outdated replica, unless a canary is worse or its results are still pending.</summary>
     public static Decision<ServerStep>? GuardRestart(ServerComparison context, Decision<ServerStep>? restart) =>
-        EvaluateCanaries(context) switch
+        DecideRolloutHold(context) switch
         {
             Blocked blocked => blocked,
             Progress pending when restart is Act => pending,
             _ => restart,
         };
 
-    private static Decision<ServerStep>? EvaluateCanaries(ServerComparison context)
+    private static Decision<ServerStep>? DecideRolloutHold(ServerComparison context)
     {
         if (context.Pods.Outdated.FirstOrDefault().Shard is not { } shard)
         {
@@ -33,33 +33,28 @@ public static class HealthCanary
 
         var replicas = shard.RetainedReplicas.Where(replica => !replica.Terminating).ToList();
         var canaries = replicas.FindAll(replica => replica.TemplateHash == shard.Set!.TemplateHash);
-        var previous = replicas.FindAll(replica => replica.TemplateHash != shard.Set!.TemplateHash);
+        var outdatedReplicas = replicas.FindAll(replica => replica.TemplateHash != shard.Set!.TemplateHash);
 
         // Restarting a replica that is down loses nothing, and may be its fix.
-        var isOutdatedReplicaDown = previous.Exists(replica => ProcessComparison.GetAvailability(replica) == Availability.Down);
-        if (IsRollback(context, canaries, previous) || isOutdatedReplicaDown)
+        var isOutdatedReplicaDown = outdatedReplicas.Exists(replica => ProcessComparison.GetAvailability(replica) == Availability.Down);
+        if (IsRollback(context, canaries, outdatedReplicas) || isOutdatedReplicaDown)
         {
             return null;
         }
 
-        var comparisons = CompareCanaries(context, shard, canaries, previous).ToList();
+        var comparisons = CompareCanaries(context, shard, canaries, outdatedReplicas).ToList();
 
         // A problem of another check may explain why work has stopped, so it takes precedence.
         if (!comparisons.Exists(HoldsRollout))
         {
-            comparisons = comparisons.ConvertAll(comparison =>
-                comparison with
-                {
-                    Result = AddStoppedWork(comparison.Result, comparison.Before, context.Desired),
-                }
-            );
+            comparisons = comparisons.ConvertAll(comparison => AddStoppedWork(comparison, context.Desired));
         }
 
         var mustHold = comparisons.Exists(HoldsRollout) && !HealthApproval.IsApproved(context.Desired.Source);
-        return mustHold ? BlockOrWait(context, comparisons) : null;
+        return mustHold ? DecideBlockOrWait(context, comparisons) : null;
     }
 
-    private static Decision<ServerStep> BlockOrWait(ServerComparison context, List<CanaryComparison> comparisons)
+    private static Decision<ServerStep> DecideBlockOrWait(ServerComparison context, List<CanaryComparison> comparisons)
     {
         if (comparisons.Find(comparison => comparison.Result.Blocking.Any()) is { Name: var name, Result: var worseResult })
         {
@@ -79,18 +74,31 @@ public static class HealthCanary
         ServerComparison context,
         ShardLive shard,
         List<ReplicaLive> canaries,
-        List<ReplicaLive> previous
-    ) =>
-        from canary in canaries
-        from result in canary.Server?.Health ?? []
-        where !(result.Check.IsAdvisory && context.Desired.OnEachNode)
-        let before = previous.Select(peer => peer.FindHealth(result.Check)).OfType<HealthResult>().Where(peer => peer.IsObserved).ToList()
-        where before.Count > 0
-        let newProblems = result with
+        List<ReplicaLive> outdatedReplicas
+    )
+    {
+        foreach (var canary in canaries)
         {
-            Problems = [.. ListNewProblems(result, before)],
+            foreach (var result in canary.Server?.Health ?? [])
+            {
+                var dependsOnNode = result.Check.IsAdvisory && context.Desired.OnEachNode;
+                if (dependsOnNode)
+                {
+                    continue;
+                }
+
+                var baselines = ListObservedResults(outdatedReplicas, result.Check);
+                if (baselines.Count > 0)
+                {
+                    var resultWithNewProblems = result with { Problems = [.. ListNewProblems(result, baselines)] };
+                    yield return new(context.GetPodName(shard, canary), resultWithNewProblems, baselines);
+                }
+            }
         }
-        select new CanaryComparison(context.GetPodName(shard, canary), newProblems, before);
+    }
+
+    private static List<HealthResult> ListObservedResults(List<ReplicaLive> replicas, HealthCheck check) =>
+        [.. replicas.Select(replica => replica.FindHealth(check)).OfType<HealthResult>().Where(result => result.IsObserved)];
 
     private static bool HoldsRollout(CanaryComparison comparison) => comparison.Result.IsPending || comparison.Result.Blocking.Any();
 
@@ -98,29 +106,43 @@ public static class HealthCanary
     /// A pod that is older than an outdated pod has kept the template to which the cluster returns. The pods of a withdrawn change must
     /// not block that return, even if they are better in some respect.
     /// </summary>
-    private static bool IsRollback(ServerComparison context, List<ReplicaLive> current, List<ReplicaLive> outdated)
+    private static bool IsRollback(ServerComparison context, List<ReplicaLive> canaries, List<ReplicaLive> outdatedReplicas)
     {
-        var hasOlderPod = current.Exists(replica => outdated.Exists(other => replica.CreatedAt < other.CreatedAt));
-        var wantsConfirmedVersion = context.Pods.ConfirmedVersion == context.Pods.DesiredVersion;
-        return hasOlderPod || (wantsConfirmedVersion && current.Exists(RunsOtherVersion));
+        bool IsOlderThanAnOutdatedReplica(ReplicaLive canary) => outdatedReplicas.Exists(replica => canary.CreatedAt < replica.CreatedAt);
 
-        bool RunsOtherVersion(ReplicaLive replica) =>
-            replica.Server is { } server && outdated.Exists(other => other.Server is { } oldServer && oldServer.Version != server.Version);
+        bool DiffersInVersionFromAnOutdatedReplica(ReplicaLive canary) =>
+            canary.Server is not null
+            && outdatedReplicas.Exists(replica => replica.Server is not null && replica.Server.Version != canary.Server.Version);
+
+        if (canaries.Exists(IsOlderThanAnOutdatedReplica))
+        {
+            return true;
+        }
+
+        var wantsConfirmedVersion = context.Pods.ConfirmedVersion == context.Pods.DesiredVersion;
+        return wantsConfirmedVersion && canaries.Exists(DiffersInVersionFromAnOutdatedReplica);
     }
 
     /// <summary>Agents on different nodes have different work. A canary lacks a verdict only while it confirms a known problem.</summary>
-    private static HealthResult AddStoppedWork(HealthResult result, List<HealthResult> before, ServersDesired desired)
+    private static CanaryComparison AddStoppedWork(CanaryComparison comparison, ServersDesired desired)
     {
-        var hasLessWork = !desired.OnEachNode && before.Exists(baseline => baseline.KindsOfWork > result.KindsOfWork);
-        var loss = (result with { HasVerdict = true }).FindUnreportedLoss(hasLessWork);
-        return loss is null ? result : result with { Problems = [new("", "WorkStopped", loss) { State = ProblemState.Confirmed }] };
+        var canaryResult = comparison.Result;
+        var hasLessWork = !desired.OnEachNode && comparison.Before.Exists(baseline => baseline.KindsOfWork > canaryResult.KindsOfWork);
+        var lossDescription = (canaryResult with { HasVerdict = true }).FindUnreportedLoss(hasLessWork);
+        if (lossDescription is null)
+        {
+            return comparison;
+        }
+
+        var stoppedWork = new HealthProblem("", "WorkStopped", lossDescription) { State = ProblemState.Confirmed };
+        return comparison with { Result = canaryResult with { Problems = [stoppedWork] } };
     }
 
-    private static IEnumerable<HealthProblem> ListNewProblems(HealthResult result, List<HealthResult> before)
+    private static IEnumerable<HealthProblem> ListNewProblems(HealthResult result, List<HealthResult> baselines)
     {
-        var knownKeys = before.SelectMany(baseline => baseline.Problems).Select(problem => problem.Key).ToHashSet();
+        var knownKeys = baselines.SelectMany(baseline => baseline.Problems).Select(problem => problem.Key).ToHashSet();
 
-        bool HasWorkedBefore(HealthProblem problem) => before.Exists(baseline => problem.HasWorked(baseline.Working.Contains));
+        bool HasWorkedBefore(HealthProblem problem) => baselines.Exists(baseline => problem.HasWorked(baseline.Working.Contains));
         var newProblems = result.Problems.Where(problem => !problem.IsKnown(knownKeys.Contains));
         return result.Check.IsAdvisory ? newProblems.Where(HasWorkedBefore) : newProblems;
     }

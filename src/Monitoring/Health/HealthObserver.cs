@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using GitOpsOperator.Monitoring.Live;
+using GitOpsOperator.Reconcile.Health;
 
 namespace GitOpsOperator.Monitoring.Health;
 
@@ -10,59 +11,70 @@ public sealed class HealthObserver(IHealthProbe probe, TimeProvider time)
     private static readonly TimeSpan MaxIdleTime = TimeSpan.FromMinutes(10);
 
     /// <summary>The trackers, by cluster if the replicas send as one, and otherwise by pod UID.</summary>
-    private readonly ConcurrentDictionary<string, GroupTracker> _groups = [];
+    private readonly ConcurrentDictionary<string, GroupTracker> _trackersByGroupKey = [];
 
     public async Task<TLive> ObserveAsync<TLive>(TLive live, CancellationToken cancellationToken)
         where TLive : ServersLive
     {
         var replicas = live.Shards.SelectMany(shard => shard.Replicas).ToList();
         var cluster = $"{live.Cluster}";
-        foreach (var groupKey in ListStoppedGroups(live, cluster, replicas))
+        foreach (var groupKey in ListStoppedGroupKeys(live, cluster, replicas))
         {
-            _groups.TryRemove(groupKey, out _);
+            _trackersByGroupKey.TryRemove(groupKey, out _);
         }
 
+        var groupsToSample = replicas
+            .GroupBy(replica => probe.SendsAsCluster ? cluster : replica.PodUid)
+            .Where(group => group.Any(GroupTracker.CanSample));
         var groupResults = await Task.WhenAll(
-            from replica in replicas
-            group replica by probe.SendsAsCluster ? cluster : replica.PodUid into members
-            where members.Any(GroupTracker.CanSample)
-            select GetOrAddTracker(members.Key).ObserveAsync([.. members], cancellationToken)
+            groupsToSample.Select(group => GetOrAddTracker(group.Key).ObserveAsync([.. group], cancellationToken))
         );
-        var results = groupResults.SelectMany(pods => pods).ToDictionary();
-        return live with { Shards = [.. live.Shards.Select(shard => shard with { Replicas = [.. shard.Replicas.Select(AddHealth)] })] };
+        var resultsByPodUid = groupResults.SelectMany(podResults => podResults).ToDictionary();
+        return live with { Shards = [.. live.Shards.Select(shard => AddHealthResults(shard, resultsByPodUid))] };
+    }
 
-        ReplicaLive AddHealth(ReplicaLive replica) =>
-            replica.Server is { } server && results.TryGetValue(replica.PodUid, out var health)
-                ? replica with
-                {
-                    Server = server with { Health = health },
-                }
-                : replica;
+    private static ShardLive AddHealthResults(ShardLive shard, Dictionary<string, ImmutableArray<HealthResult>> resultsByPodUid)
+    {
+        ReplicaLive AddHealth(ReplicaLive replica)
+        {
+            if (replica.Server is { } server && resultsByPodUid.TryGetValue(replica.PodUid, out var healthResults))
+            {
+                return replica with { Server = server with { Health = healthResults } };
+            }
+
+            return replica;
+        }
+
+        return shard with
+        {
+            Replicas = [.. shard.Replicas.Select(AddHealth)],
+        };
     }
 
     /// <summary>A cluster's failures outlast its pods. A single replica's next process starts over, and needs time to settle.</summary>
-    private IEnumerable<string> ListStoppedGroups(ServersLive live, string cluster, List<ReplicaLive> replicas)
+    private IEnumerable<string> ListStoppedGroupKeys(ServersLive live, string cluster, List<ReplicaLive> replicas)
     {
         if (!probe.SendsAsCluster)
         {
             return replicas.Where(GroupTracker.IsStopped).Select(replica => replica.PodUid);
         }
 
-        return replicas.Count == 0 && live.Shards.All(shard => shard.Set is null) ? [cluster] : [];
+        var isClusterDeleted = replicas.Count == 0 && live.Shards.All(shard => shard.Set is null);
+        return isClusterDeleted ? [cluster] : [];
     }
 
     private GroupTracker GetOrAddTracker(string key)
     {
-        if (_groups.TryGetValue(key, out var tracker))
+        if (_trackersByGroupKey.TryGetValue(key, out var tracker))
         {
             return tracker;
         }
 
-        foreach (var idleGroup in _groups.Where(entry => entry.Value.IdleTime > MaxIdleTime))
+        foreach (var idleGroup in _trackersByGroupKey.Where(entry => entry.Value.IdleTime > MaxIdleTime))
         {
-            _groups.TryRemove(idleGroup);
+            _trackersByGroupKey.TryRemove(idleGroup);
         }
 
-        return _groups.GetOrAdd(key, _ => new(probe, time));
+        return _trackersByGroupKey.GetOrAdd(key, _ => new(probe, time));
     }
 }

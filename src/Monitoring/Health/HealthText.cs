@@ -11,7 +11,9 @@ public static class HealthText
     public static string Quote(string name)
     {
         var displayName = string.Concat(name.EnumerateRunes().Take(MaxNameLength));
-        return $"\"{MarkdownText.ToPrintable(displayName).Replace('"', '\'')}{(displayName.Length < name.Length ? "…" : "")}\"";
+        var printableName = MarkdownText.ToPrintable(displayName).Replace('"', '\'');
+        var ellipsis = displayName.Length < name.Length ? "…" : "";
+        return $"\"{printableName}{ellipsis}\"";
     }
 
     public static string FormatProblems(IEnumerable<HealthProblem> problems)
