@@ -24,25 +24,19 @@ public sealed class ChartOutput : IChartOutput
     {
         var text = HelmOutput.Decode(file);
         _kinds = kinds;
-        _servers = HelmOutput.Parse(file.Path, text).RemoveAll(item => !item.IsServer);
+        _servers = HelmOutput.Parse(file.Path, text).RemoveAll(resource => !resource.IsServer);
         string[] kindNames = [Secret, ConfigMap, ServiceAccount, .. kinds.Where(kind => !kind.DefinesCluster).Select(kind => kind.Name)];
-        var parsed = HelmOutput.ParseKinds(file.Path, text, kindNames);
-        Unreadable = parsed.Unreadable;
-        Objects = new(
-            parsed
-                .Objects.Where(HasData)
-                .DistinctBy(GetReference)
-                .ToDictionary(GetReference, IReadOnlyDictionary<string, string> (item) => ReadData(item)),
-            [.. parsed.Objects.Where(IsSelectable).Select(CreateResource)]
-        )
-        {
-            ServiceAccounts =
-            [
-                .. from item in parsed.Objects
-                where item["kind"].Text == ServiceAccount
-                select $"{GetNamespace(item)}/{item["metadata"]["name"].Text}",
-            ],
-        };
+        var parsedOutput = HelmOutput.ParseKinds(file.Path, text, kindNames);
+        Unreadable = parsedOutput.Unreadable;
+        var dataByReference = parsedOutput
+            .Objects.Where(IsSecretOrConfigMap)
+            .DistinctBy(GetReference)
+            .ToDictionary(GetReference, IReadOnlyDictionary<string, string> (resource) => ReadData(resource));
+        var selectableResources = parsedOutput.Objects.Where(IsSelectable).Select(CreateResource);
+        var serviceAccountNames = parsedOutput
+            .Objects.Where(resource => resource["kind"].Text == ServiceAccount)
+            .Select(account => $"{GetNamespace(account)}/{account["metadata"]["name"].Text}");
+        Objects = new(dataByReference, [.. selectableResources]) { ServiceAccounts = [.. serviceAccountNames] };
     }
 
     public ProposedObjects Objects { get; }
@@ -58,9 +52,12 @@ public sealed class ChartOutput : IChartOutput
 
         var key = manifest.Key;
         var kind = _kinds.First(candidate => candidate.Domain == key.Domain);
-        if (_servers.FirstOrDefault(item => (item.Kind, item.Namespace, item.Name) == (kind.Name, key.Namespace, key.Name)) is { } server)
+        var renderedServer = _servers.FirstOrDefault(server =>
+            server.Kind == kind.Name && server.Namespace == key.Namespace && server.Name == key.Name
+        );
+        if (renderedServer is not null)
         {
-            return ObjectSpec.ReadFollowed(kind, manifest, server.SpecJson).ToDesiredState();
+            return ObjectSpec.ReadFollowed(kind, manifest, renderedServer.SpecJson).ToDesiredState();
         }
 
         var message =
@@ -69,43 +66,44 @@ public sealed class ChartOutput : IChartOutput
         return new([], [new(FindingSeverity.Error, manifest.Location, "spec", message, ManifestRules.MissingField.Id, key)]);
     }
 
-    private static bool HasData(SpecNode item) => item["apiVersion"].Text == "v1" && item["kind"].Text is Secret or ConfigMap;
+    private static bool IsSecretOrConfigMap(SpecNode resource) =>
+        resource["apiVersion"].Text == "v1" && resource["kind"].Text is Secret or ConfigMap;
 
-    private bool IsSelectable(SpecNode item) =>
-        _kinds.Any(kind => kind.Name == item["kind"].Text && kind.ApiVersion == item["apiVersion"].Text);
+    private bool IsSelectable(SpecNode resource) =>
+        _kinds.Any(kind => kind.Name == resource["kind"].Text && kind.ApiVersion == resource["apiVersion"].Text);
 
     /// <summary>Helm installs an object without a namespace in the release's namespace, which its output does not state.</summary>
-    private string GetNamespace(SpecNode item) =>
-        item["metadata"]["namespace"].NonEmptyText ?? _servers.FirstOrDefault()?.Namespace ?? "default";
+    private string GetNamespace(SpecNode resource) =>
+        resource["metadata"]["namespace"].NonEmptyText ?? _servers.FirstOrDefault()?.Namespace ?? "default";
 
-    private ReferencedObject GetReference(SpecNode item) =>
-        new(item["kind"].Text == Secret, GetNamespace(item), item["metadata"]["name"].Text ?? "");
+    private ReferencedObject GetReference(SpecNode resource) =>
+        new(resource["kind"].Text == Secret, GetNamespace(resource), resource["metadata"]["name"].Text ?? "");
 
-    private CustomObject CreateResource(SpecNode item) =>
+    private CustomObject CreateResource(SpecNode resource) =>
         new()
         {
-            Kind = item["kind"].Text!,
+            Kind = resource["kind"].Text!,
             Metadata = new()
             {
-                Name = item["metadata"]["name"].Text ?? "",
-                NamespaceProperty = GetNamespace(item),
-                Labels = ReadTexts(item["metadata"]["labels"]),
+                Name = resource["metadata"]["name"].Text ?? "",
+                NamespaceProperty = GetNamespace(resource),
+                Labels = ReadStringMap(resource["metadata"]["labels"]),
             },
-            Spec = item["spec"].IsMapping ? JsonNode.Parse(item["spec"].ToString())!.AsObject() : null,
+            Spec = resource["spec"].IsMapping ? JsonNode.Parse(resource["spec"].ToString())!.AsObject() : null,
         };
 
-    private Dictionary<string, string> ReadData(SpecNode item)
+    private Dictionary<string, string> ReadData(SpecNode resource)
     {
-        var reference = GetReference(item);
+        var reference = GetReference(resource);
         if (!reference.IsSecret)
         {
-            return ReadTexts(item["data"]);
+            return ReadStringMap(resource["data"]);
         }
 
-        var entries = ReadTexts(item["stringData"]);
-        foreach (var (key, encoded) in ReadTexts(item["data"]))
+        var entries = ReadStringMap(resource["stringData"]);
+        foreach (var (key, base64Value) in ReadStringMap(resource["data"]))
         {
-            if (!Base64.IsValid(encoded))
+            if (!Base64.IsValid(base64Value))
             {
                 throw new CommandException(
                     $"invalid Base64 in key {DisplayText.Quote(key)} of the chart's Secret {DisplayText.Quote(reference.Name)}. "
@@ -113,12 +111,12 @@ public sealed class ChartOutput : IChartOutput
                 );
             }
 
-            entries.TryAdd(key, Encoding.UTF8.GetString(Convert.FromBase64String(encoded)));
+            entries.TryAdd(key, Encoding.UTF8.GetString(Convert.FromBase64String(base64Value)));
         }
 
         return entries;
     }
 
-    private static Dictionary<string, string> ReadTexts(SpecNode mapping) =>
+    private static Dictionary<string, string> ReadStringMap(SpecNode mapping) =>
         mapping.Fields.ToDictionary(entry => entry.Key, entry => entry.Value.ScalarText ?? "");
 }

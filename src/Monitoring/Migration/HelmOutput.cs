@@ -33,8 +33,10 @@ internal static partial class HelmOutput
     /// <summary>Returns only the locations of errors, because their messages could quote a Secret.</summary>
     public static ParsedObjects ParseKinds(string path, string text, IReadOnlyCollection<string> kinds)
     {
+        bool IsOtherKind(YamlNode? node) => node is YamlScalar { Text: not "List" } kind && !kinds.Contains(kind.Text);
+
         var objects = new List<SpecNode>();
-        var unreadable = new List<SourceLocation>();
+        var errorLocations = new List<SourceLocation>();
         var documents = DocumentSplitter
             .Split(text)
             .Select(part => YamlDocument.Read(path, part, new(), root => IsOtherKind(root["kind"])));
@@ -42,20 +44,18 @@ internal static partial class HelmOutput
         {
             if (document.Findings.HasErrors)
             {
-                unreadable.Add(document.Findings.ListFindings(null, 1).First().Location);
+                errorLocations.Add(document.Findings.ListFindings(null, 1).First().Location);
             }
             else
             {
-                objects.AddRange(ListItems(document).Where(item => kinds.Contains(item["kind"].Text)));
+                objects.AddRange(ListObjects(document).Where(resource => kinds.Contains(resource["kind"].Text)));
             }
         }
 
-        return new([.. objects], [.. unreadable]);
-
-        bool IsOtherKind(YamlNode? node) => node is YamlScalar { Text: not "List" } kind && !kinds.Contains(kind.Text);
+        return new([.. objects], [.. errorLocations]);
     }
 
-    private static IEnumerable<SpecNode> ListItems(YamlDocument document)
+    private static IEnumerable<SpecNode> ListObjects(YamlDocument document)
     {
         var root = document.Root is YamlMapping mapping ? SpecNode.Parse(ToJson(mapping)!.ToJsonString()) : new SpecNode();
         return root["kind"].Text == "List" ? root["items"].Items : [root];
@@ -71,13 +71,18 @@ internal static partial class HelmOutput
 
         ReleaseObject[] objects =
         [
-            .. ListItems(document)
-                .Select(item => new ReleaseObject(item["apiVersion"].Text ?? "", item["kind"].Text ?? "", item["metadata"], item["spec"]))
-                .Where(item => ReleaseObject.IsNeeded(item.Kind)),
+            .. ListObjects(document)
+                .Select(resource => new ReleaseObject(
+                    resource["apiVersion"].Text ?? "",
+                    resource["kind"].Text ?? "",
+                    resource["metadata"],
+                    resource["spec"]
+                ))
+                .Where(resource => ReleaseObject.IsNeeded(resource.Kind)),
         ];
 
         // Helm accepts duplicate keys. They matter only in the servers, because no other object is copied.
-        var errorsMatter = !document.IsComplete || objects.Any(item => item.IsServer);
+        var errorsMatter = !document.IsComplete || objects.Any(resource => resource.IsServer);
         if (document.Findings.HasErrors && errorsMatter)
         {
             var errors = document.Findings.ListFindings(null, 10).Where(finding => finding.Severity == FindingSeverity.Error);
@@ -100,13 +105,13 @@ internal static partial class HelmOutput
                     .DistinctBy(entry => entry.Key)
             ),
             YamlSequence sequence => new JsonArray([.. sequence.Items.Select(ToJson)]),
-            YamlScalar { Plain: true } scalar => ResolvePlain(scalar),
+            YamlScalar { Plain: true } scalar => ConvertPlainScalar(scalar),
             YamlScalar scalar => scalar.Text,
             _ => null,
         };
 
     /// <summary>Helm reads YAML 1.1, in which <c>on</c> is a boolean and <c>0644</c> is an octal number.</summary>
-    private static JsonNode? ResolvePlain(YamlScalar scalar) =>
+    private static JsonNode? ConvertPlainScalar(YamlScalar scalar) =>
         scalar.Text switch
         {
             "true" or "True" or "TRUE" or "y" or "Y" or "yes" or "Yes" or "YES" or "on" or "On" or "ON" => true,
@@ -118,12 +123,16 @@ internal static partial class HelmOutput
         type switch
         {
             ScalarType.Null => null,
-            ScalarType.Integer => JsonNode.Parse(
-                CoreSchema.ParseInteger(OctalRegex().IsMatch(text) ? $"0o{text}" : text).ToString(CultureInfo.InvariantCulture)
-            ),
+            ScalarType.Integer => ConvertInteger(text),
             ScalarType.Number when double.TryParse(text, CultureInfo.InvariantCulture, out var number) && double.IsFinite(number) => number,
             _ => text,
         };
+
+    private static JsonNode? ConvertInteger(string yaml11Text)
+    {
+        var yaml12Text = OctalRegex().IsMatch(yaml11Text) ? $"0o{yaml11Text}" : yaml11Text;
+        return JsonNode.Parse(CoreSchema.ParseInteger(yaml12Text).ToString(CultureInfo.InvariantCulture));
+    }
 
     [GeneratedRegex(@"\A0[0-7]+\z")]
     private static partial Regex OctalRegex();

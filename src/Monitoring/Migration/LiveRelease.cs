@@ -59,6 +59,7 @@ internal sealed class LiveRelease(IKubernetes client, ReleaseName release)
     /// <summary>The API server responds with 429 while it initializes the storage of a custom resource.</summary>
     private async Task<JsonElement> ListWithRetriesAsync(string group, string version, string plural, CancellationToken cancellationToken)
     {
+        var labelSelector = group == ReleaseObject.MonitoringGroup ? null : $"release={release.Name}";
         for (var attempt = 1; ; attempt++)
         {
             try
@@ -67,14 +68,15 @@ internal sealed class LiveRelease(IKubernetes client, ReleaseName release)
                     group,
                     version,
                     plural,
-                    labelSelector: group == ReleaseObject.MonitoringGroup ? null : $"release={release.Name}",
+                    labelSelector: labelSelector,
                     cancellationToken: cancellationToken
                 );
             }
             catch (HttpOperationException exception)
                 when (exception.Response.StatusCode == HttpStatusCode.TooManyRequests && attempt < MaxAttempts)
             {
-                await Task.Delay(TimeSpan.FromMilliseconds(100 << attempt), TimeProvider.System, cancellationToken);
+                var exponentialBackoff = TimeSpan.FromMilliseconds(100 << attempt);
+                await Task.Delay(exponentialBackoff, TimeProvider.System, cancellationToken);
             }
         }
     }
@@ -84,19 +86,20 @@ internal sealed class LiveRelease(IKubernetes client, ReleaseName release)
     {
         try
         {
-            var records = await client.CoreV1.ListNamespacedSecretAsync(
+            var releaseSecrets = await client.CoreV1.ListNamespacedSecretAsync(
                 release.Namespace,
                 labelSelector: $"owner=helm,name={release.Name},status=deployed",
                 cancellationToken: cancellationToken
             );
-            if (records.Items is not [.., { Data: { } data }] || !data.TryGetValue("release", out var encoded))
+            var secretData = releaseSecrets.Items?.LastOrDefault()?.Data;
+            if (secretData is null || !secretData.TryGetValue("release", out var encodedRelease))
             {
                 return null;
             }
 
             // Helm compresses the release's JSON, and encodes the result in Base64 before Kubernetes encodes it again.
-            var compressed = new MemoryStream(Convert.FromBase64String(Encoding.ASCII.GetString(encoded)));
-            await using var json = new GZipStream(compressed, CompressionMode.Decompress);
+            var compressedRelease = new MemoryStream(Convert.FromBase64String(Encoding.ASCII.GetString(encodedRelease)));
+            await using var json = new GZipStream(compressedRelease, CompressionMode.Decompress);
             using var record = await JsonDocument.ParseAsync(json, cancellationToken: cancellationToken);
             return new SpecNode(record.RootElement)["manifest"].Text;
         }

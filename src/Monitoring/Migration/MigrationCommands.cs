@@ -9,59 +9,70 @@ namespace GitOpsOperator.Monitoring.Migration;
 /// </summary>
 internal sealed partial class MigrationCommands(StackRelease release, ConversionRequest request, string operatorNamespace)
 {
-    public IEnumerable<string> Describe(IEnumerable<string> manifests, string stackValues, string operatorValues)
+    public IEnumerable<string> Describe(IEnumerable<string> manifestPaths, string stackValues, string operatorValuesPath)
     {
         yield return "  # Commit the manifests.";
-        yield return $"  {FormatCommit(manifests)}";
+        yield return $"  {FormatCommit(manifestPaths)}";
         var removal = release.RemovesOperator ? " and remove prometheus-operator" : "";
         yield return $"  # Pause the chart's servers{removal}. The pods keep running.";
         yield return $"  {FormatStackUpgrade(stackValues)}";
         yield return "  # Install or upgrade GitOps Operator, which takes over the pods. deploy/chart is in the project's checkout.";
         yield return "  # If you installed a released chart, replace deploy/chart with that chart's .tgz file.";
-        yield return $"  {FormatOperatorInstall(operatorValues)}";
+        yield return $"  {FormatOperatorInstall(operatorValuesPath)}";
         yield return "  # Wait until the takeover is complete.";
-        yield return $"  {FormatWait()}";
+        yield return $"  {FormatWaitCommand()}";
     }
 
-    private string FormatCommit(IEnumerable<string> manifests) =>
-        $"git add {JoinArguments([.. manifests])} && git commit -m {Quote($"Migrate {release.Name.Name} to GitOps Operator")} && git push";
+    private string FormatCommit(IEnumerable<string> manifestPaths)
+    {
+        var commitMessage = $"Migrate {release.Name.Name} to GitOps Operator";
+        return $"git add {JoinArguments([.. manifestPaths])} && git commit -m {Quote(commitMessage)} && git push";
+    }
 
     /// <summary>Pins the chart version, because Helm would otherwise upgrade the whole stack to the latest version.</summary>
-    private string FormatStackUpgrade(string values) =>
-        JoinArguments([
+    private string FormatStackUpgrade(string valuesPath)
+    {
+        var isUpstreamChart = release.Chart == StackRelease.UpstreamChart && release.ValuesPrefix.IsEmpty;
+        var chartReference = isUpstreamChart ? $"prometheus-community/{release.Chart}" : "CHART";
+        return JoinArguments([
             "helm",
             "upgrade",
             release.Name.Name,
-            release.Chart == StackRelease.UpstreamChart && release.ValuesPrefix.IsEmpty ? $"prometheus-community/{release.Chart}" : "CHART",
+            chartReference,
             .. FormatFlag("--version", release.ChartVersion),
             .. FormatFlag("--namespace", release.Name.Namespace),
             "--reuse-values",
-            .. FormatFlag("--values", values),
+            .. FormatFlag("--values", valuesPath),
             .. FormatClusterFlags("--kube-context"),
         ]);
+    }
 
-    private string FormatOperatorInstall(string values) =>
+    private string FormatOperatorInstall(string valuesPath) =>
         JoinArguments([
             .. "helm upgrade --install gitops-operator deploy/chart".Split(' '),
             .. FormatFlag("--namespace", operatorNamespace),
             "--create-namespace",
             "--reset-then-reuse-values",
-            .. FormatFlag("--values", values),
+            .. FormatFlag("--values", valuesPath),
             "--wait",
             .. FormatClusterFlags("--kube-context"),
         ]);
 
-    private string FormatWait() =>
-        JoinArguments([
+    private string FormatWaitCommand()
+    {
+#pragma warning disable CA1308 // The domain of a key is lowercase.
+        var clusterKeys = release.Servers.Select(server => new ClusterKey(server.Kind.ToLowerInvariant(), server.Namespace, server.Name));
+#pragma warning restore CA1308
+        var customOperator = operatorNamespace == StackOptions.DefaultOperatorNamespace ? null : $"{operatorNamespace}/default";
+        return JoinArguments([
             "gitops-operator",
             "wait",
-#pragma warning disable CA1308 // The domain of a key is lowercase.
-            .. release.Servers.Select(server => new ClusterKey(server.Kind.ToLowerInvariant(), server.Namespace, server.Name).ToString()),
-#pragma warning restore CA1308
+            .. clusterKeys.Select(key => key.ToString()),
             .. FormatFlag("--timeout", "30m"),
-            .. FormatFlag("--operator", operatorNamespace == StackOptions.DefaultOperatorNamespace ? null : $"{operatorNamespace}/default"),
+            .. FormatFlag("--operator", customOperator),
             .. FormatClusterFlags("--context"),
         ]);
+    }
 
     private string[] FormatClusterFlags(string contextFlag) =>
         [.. FormatFlag("--kubeconfig", request.Kubeconfig), .. FormatFlag(contextFlag, request.Context)];

@@ -19,20 +19,10 @@ internal static class MigrationWarnings
         [
             .. FindOperatorWarnings(release),
             .. FindChartWarnings(release, stackValues),
-            .. release
-                .Servers.Where(server => server.Kind == ReleaseObject.Prometheus && server.Spec["storage"]["volumeClaimTemplate"].IsBlank)
-                .Select(server => $"{server} has no volume, so the takeover's restart loses its stored metrics"),
-            .. release
-                .Objects.Where(item => item.Kind == ReleaseObject.CiliumNetworkPolicy)
-                .Where(item => item.Name.EndsWith("-prometheus", StringComparison.Ordinal))
-                .Select(item => $"{item} may block the takeover. Allow the operator's pods to reach Prometheus on port 9090"),
-            .. release
-                .Servers.Where(server => release.FollowsChart && release.FindDefaultThanosImage(server) is not null)
-                .Select(server => $"{stackValues} pins the Thanos image of {server}. Update that value when you upgrade the chart"),
-            .. from server in release.Servers
-            where !release.FollowsChart
-            from field in FindCredentials(server.Spec, "spec", "")
-            select $"{server} may have a credential in {field}. Move the credential to a Secret before you commit",
+            .. FindStorageWarnings(release),
+            .. FindCiliumPolicyWarnings(release),
+            .. FindThanosImageWarnings(release, stackValues),
+            .. FindCredentialWarnings(release),
         ];
 
     public static IEnumerable<string> FindRepositoryWarnings(OperatorValues values, TargetRepository? repository, string manifests)
@@ -95,9 +85,10 @@ internal static class MigrationWarnings
             yield return "later upgrades of the chart will not change the servers. To keep those upgrades, use --follow-chart";
         }
 
-        if (release.Servers[0].GetLabel("helm.toolkit.fluxcd.io/name") is { } flux)
+        if (release.Servers[0].GetLabel("helm.toolkit.fluxcd.io/name") is { } helmReleaseName)
         {
-            yield return $"Flux manages this release and would revert helm upgrade. Add {stackValues} to the HelmRelease {flux} instead";
+            yield return $"Flux manages this release and would revert helm upgrade. "
+                + $"Add {stackValues} to the HelmRelease {helmReleaseName} instead";
         }
         else if (release.ChartPath is null)
         {
@@ -113,8 +104,40 @@ internal static class MigrationWarnings
         }
     }
 
+    private static IEnumerable<string> FindStorageWarnings(StackRelease release) =>
+        release
+            .Servers.Where(server => server.Kind == ReleaseObject.Prometheus && server.Spec["storage"]["volumeClaimTemplate"].IsBlank)
+            .Select(server => $"{server} has no volume, so the takeover's restart loses its stored metrics");
+
+    private static IEnumerable<string> FindCiliumPolicyWarnings(StackRelease release) =>
+        release
+            .Objects.Where(resource => resource.Kind == ReleaseObject.CiliumNetworkPolicy)
+            .Where(policy => policy.Name.EndsWith("-prometheus", StringComparison.Ordinal))
+            .Select(policy => $"{policy} may block the takeover. Allow the operator's pods to reach Prometheus on port 9090");
+
+    private static IEnumerable<string> FindThanosImageWarnings(StackRelease release, string stackValues) =>
+        release
+            .Servers.Where(server => release.FollowsChart && release.FindDefaultThanosImage(server) is not null)
+            .Select(server => $"{stackValues} pins the Thanos image of {server}. Update that value when you upgrade the chart");
+
+    private static IEnumerable<string> FindCredentialWarnings(StackRelease release)
+    {
+        if (release.FollowsChart)
+        {
+            yield break;
+        }
+
+        foreach (var server in release.Servers)
+        {
+            foreach (var fieldPath in FindCredentialPaths(server.Spec, path: "spec", name: ""))
+            {
+                yield return $"{server} may have a credential in {fieldPath}. Move the credential to a Secret before you commit";
+            }
+        }
+    }
+
     /// <summary>Returns the fields that look like inline credentials. More people can often read Git than Helm values.</summary>
-    private static IEnumerable<string> FindCredentials(SpecNode node, string path, string name)
+    private static IEnumerable<string> FindCredentialPaths(SpecNode node, string path, string name)
     {
         if (node.NonEmptyText is { } text)
         {
@@ -124,13 +147,14 @@ internal static class MigrationWarnings
 
         // An environment variable or an additional argument has its name in a sibling field.
         string GetName(string key) => key == "value" ? node["name"].Text ?? "" : key;
-        var inFields = node.Fields.SelectMany(field => FindCredentials(field.Value, $"{path}.{field.Key}", GetName(field.Key)));
-        var inItems = node.Items.SelectMany((item, index) => FindCredentials(item, $"{path}[{index}]", ""));
-        return inFields.Concat(inItems);
+        var pathsInFields = node.Fields.SelectMany(field => FindCredentialPaths(field.Value, $"{path}.{field.Key}", GetName(field.Key)));
+        var pathsInItems = node.Items.SelectMany((item, index) => FindCredentialPaths(item, $"{path}[{index}]", ""));
+        return pathsInFields.Concat(pathsInItems);
     }
 
-    private static bool IsCredentialName(string name) =>
-        ((string[])["token", "password", "authorization", "apikey", "-key", "_key", "_secret"]).Any(suffix =>
-            name.EndsWith(suffix, StringComparison.OrdinalIgnoreCase)
-        );
+    private static bool IsCredentialName(string name)
+    {
+        string[] credentialSuffixes = ["token", "password", "authorization", "apikey", "-key", "_key", "_secret"];
+        return credentialSuffixes.Any(suffix => name.EndsWith(suffix, StringComparison.OrdinalIgnoreCase));
+    }
 }

@@ -11,8 +11,8 @@ internal sealed class OperatorValues(StackRelease release)
 
     /// <summary>The namespaces to which prometheus-operator was restricted. Empty if it selected resources from all namespaces.</summary>
     public ImmutableArray<string> Namespaces { get; } =
-        release.FindFlag("namespaces") is { Length: > 0 } list
-            ? [.. list.Split(',').Union(release.Servers.Select(server => server.Namespace))]
+        release.FindFlag("namespaces") is { Length: > 0 } namespaceList
+            ? [.. namespaceList.Split(',').Union(release.Servers.Select(server => server.Namespace))]
             : [];
 
     /// <param name="repository">The repository to configure, or null to keep the installed operator's repositories.</param>
@@ -51,7 +51,7 @@ internal sealed class OperatorValues(StackRelease release)
 
     private JsonObject RenderRepository(TargetRepository repository)
     {
-        var entry = new JsonObject
+        var repositoryConfig = new JsonObject
         {
             ["name"] = "platform",
             ["url"] = repository.Url,
@@ -61,10 +61,10 @@ internal sealed class OperatorValues(StackRelease release)
         (string Setting, ImmutableArray<string> Names)[] allowLists = [("namespaces", Namespaces), ("privileges", Privileges)];
         foreach (var (setting, names) in allowLists.Where(allowList => !allowList.Names.IsEmpty))
         {
-            entry["allow"] ??= new JsonObject();
-            entry["allow"]![setting] = new JsonArray([.. names.Select(name => JsonValue.Create(name))]);
+            repositoryConfig["allow"] ??= new JsonObject();
+            repositoryConfig["allow"]![setting] = new JsonArray([.. names.Select(name => JsonValue.Create(name))]);
         }
 
-        return entry;
+        return repositoryConfig;
     }
 }

@@ -6,13 +6,13 @@ namespace GitOpsOperator.Monitoring.Migration;
 /// <summary>Makes the release's Prometheus load the operator's PodMonitor and alerts, which replace those of prometheus-operator.</summary>
 internal sealed class SelfMonitoring(StackRelease release, string operatorNamespace)
 {
-    private static readonly string[] Prefixes = ["podMonitor", "rule"];
+    private static readonly string[] SelectorPrefixes = ["podMonitor", "rule"];
 
     private readonly ReleaseObject? _prometheus = release.Servers.FirstOrDefault(server => server.Kind != ReleaseObject.Alertmanager);
 
     private Dictionary<string, string> Labels =>
-        Prefixes
-            .SelectMany(prefix => ListRequiredLabels(_prometheus?.Spec[$"{prefix}Selector"] ?? default))
+        SelectorPrefixes
+            .SelectMany(selectorPrefix => ListRequiredLabels(_prometheus?.Spec[$"{selectorPrefix}Selector"] ?? default))
             .DistinctBy(label => label.Key)
             .ToDictionary();
 
@@ -26,22 +26,25 @@ internal sealed class SelfMonitoring(StackRelease release, string operatorNamesp
     /// <param name="allowedNamespaces">The namespaces from which the servers may select resources, or none if all are allowed.</param>
     public IEnumerable<string> ListWarnings(IReadOnlyCollection<string> allowedNamespaces)
     {
-        var obstacles = Prefixes.SelectMany(ListObstacles).Distinct().ToList();
+        var excludingSettings = SelectorPrefixes.SelectMany(ListExcludingSelectors).Distinct().ToList();
         if (allowedNamespaces.Count > 0 && !allowedNamespaces.Contains(operatorNamespace))
         {
-            obstacles.Add("the repository's allow.namespaces");
+            excludingSettings.Add("the repository's allow.namespaces");
         }
 
-        return obstacles.Count == 0
-            ? []
-            :
-            [
-                $"Prometheus may not load the operator's PodMonitor and rules from the namespace {operatorNamespace}, so a rejected "
-                    + $"resource would raise no alert. Check {string.Join(", ", obstacles)}",
-            ];
+        if (excludingSettings.Count == 0)
+        {
+            return [];
+        }
+
+        return
+        [
+            $"Prometheus may not load the operator's PodMonitor and rules from the namespace {operatorNamespace}, so a rejected "
+                + $"resource would raise no alert. Check {string.Join(", ", excludingSettings)}",
+        ];
     }
 
-    private IEnumerable<string> ListObstacles(string prefix)
+    private IEnumerable<string> ListExcludingSelectors(string selectorPrefix)
     {
         if (_prometheus is not { Kind: ReleaseObject.Prometheus, Spec: var spec })
         {
@@ -49,24 +52,34 @@ internal sealed class SelfMonitoring(StackRelease release, string operatorNamesp
             yield break;
         }
 
-        if (!spec[$"{prefix}Selector"].Exists || ListRequiredLabels(spec[$"{prefix}Selector"]).Except(Labels).Any())
+        var labelSelector = spec[$"{selectorPrefix}Selector"];
+        if (!labelSelector.Exists || ListRequiredLabels(labelSelector).Except(Labels).Any())
         {
-            yield return $"spec.{prefix}Selector";
+            yield return $"spec.{selectorPrefix}Selector";
         }
 
-        var namespaceSelector = spec[$"{prefix}NamespaceSelector"];
+        var namespaceSelector = spec[$"{selectorPrefix}NamespaceSelector"];
         var selectsOperatorNamespace = namespaceSelector.Exists ? namespaceSelector.IsBlank : _prometheus.Namespace == operatorNamespace;
         if (!selectsOperatorNamespace)
         {
-            yield return $"spec.{prefix}NamespaceSelector";
+            yield return $"spec.{selectorPrefix}NamespaceSelector";
         }
     }
 
-    private static IEnumerable<KeyValuePair<string, string>> ListRequiredLabels(SpecNode selector) =>
-        [
-            .. selector["matchLabels"].Fields.Select(label => KeyValuePair.Create(label.Key, label.Value.ScalarText ?? "")),
-            .. from expression in selector["matchExpressions"].Items
-            where expression["operator"].Text is "In" or "Exists"
-            select KeyValuePair.Create(expression["key"].Text ?? "", expression["values"].Texts.FirstOrDefault("true")),
-        ];
+    private static IEnumerable<KeyValuePair<string, string>> ListRequiredLabels(SpecNode selector)
+    {
+        foreach (var (labelName, labelValue) in selector["matchLabels"].Fields)
+        {
+            yield return new(labelName, labelValue.ScalarText ?? "");
+        }
+
+        foreach (var expression in selector["matchExpressions"].Items)
+        {
+            if (expression["operator"].Text is "In" or "Exists")
+            {
+                var acceptedValue = expression["values"].Texts.FirstOrDefault(defaultValue: "true");
+                yield return new(expression["key"].Text ?? "", acceptedValue);
+            }
+        }
+    }
 }

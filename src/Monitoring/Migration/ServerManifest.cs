@@ -34,8 +34,8 @@ internal static class ServerManifest
     public static string RenderYaml(StackRelease release, ReleaseObject server, string? approval)
     {
         var metadata = new JsonObject { ["name"] = server.Name, ["namespace"] = server.Namespace };
-        var labels = CopyPairs(server.Metadata["labels"], ReleaseLabels);
-        var annotations = CopyPairs(server.Metadata["annotations"], []);
+        var labels = CopyUserMetadata(server.Metadata["labels"], ReleaseLabels);
+        var annotations = CopyUserMetadata(server.Metadata["annotations"], []);
         if (release.FollowsChart)
         {
             annotations[ClusterManifest.SpecFromAnnotation] = "Cluster";
@@ -52,10 +52,14 @@ internal static class ServerManifest
             annotations[TakeoverComparison.RemoveJobsAnnotation] = $"serviceMonitor/{deployment.Namespace}/{deployment.Name}/0";
         }
 
-        (string Field, JsonObject Pairs)[] sections = [("labels", labels), ("annotations", annotations)];
-        foreach (var (field, pairs) in sections.Where(section => section.Pairs.Count > 0))
+        if (labels.Count > 0)
         {
-            metadata[field] = pairs;
+            metadata["labels"] = labels;
+        }
+
+        if (annotations.Count > 0)
+        {
+            metadata["annotations"] = annotations;
         }
 
         var manifest = new JsonObject
@@ -89,11 +93,18 @@ internal static class ServerManifest
         return spec;
     }
 
-    private static JsonObject CopyPairs(SpecNode pairs, string[] excludedKeys) =>
-        new(
-            from pair in pairs.Fields
-            let isFromTool = ToolPrefixes.Any(prefix => pair.Key.StartsWith(prefix, StringComparison.Ordinal))
-            where !excludedKeys.Contains(pair.Key) && !isFromTool
-            select KeyValuePair.Create(pair.Key, (JsonNode?)(pair.Value.ScalarText ?? ""))
-        );
+    private static JsonObject CopyUserMetadata(SpecNode mapping, string[] excludedKeys)
+    {
+        var copy = new JsonObject();
+        foreach (var (key, value) in mapping.Fields)
+        {
+            var isFromTool = ToolPrefixes.Any(prefix => key.StartsWith(prefix, StringComparison.Ordinal));
+            if (!excludedKeys.Contains(key) && !isFromTool)
+            {
+                copy.Add(key, value.ScalarText ?? "");
+            }
+        }
+
+        return copy;
+    }
 }

@@ -31,18 +31,18 @@ public sealed class StackConverter(ImmutableArray<ManifestKind> kinds, ISilenceA
 
         var parseResult = request.Parsed;
         release = release with { FollowsChart = parseResult.GetValue(_options.FollowChart) };
-        var folder = parseResult.GetRequiredValue(_options.Manifests);
-        var repository = parseResult.GetValue(_options.Repository) is { } url ? TargetRepository.Locate(url, folder) : null;
+        var manifestFolder = parseResult.GetRequiredValue(_options.Manifests);
+        var repository = parseResult.GetValue(_options.Repository) is { } url ? TargetRepository.Locate(url, manifestFolder) : null;
         var manifests = new List<ConvertedServer>();
         foreach (var server in release.Servers)
         {
-            var path = Path.Combine(folder, ServerManifest.GetFileName(server));
+            var path = Path.Combine(manifestFolder, ServerManifest.GetFileName(server));
             manifests.Add(await ConvertServerAsync(request, release, server, path, cancellationToken));
         }
 
         var operatorNamespace = parseResult.GetRequiredValue(_options.OperatorNamespace);
         var valuesFolder = parseResult.GetRequiredValue(_options.ValuesDirectory);
-        var migration = new ConvertedRelease(release, manifests, folder, repository, operatorNamespace, valuesFolder);
+        var migration = new ConvertedRelease(release, manifests, manifestFolder, repository, operatorNamespace, valuesFolder);
         var files = migration.RenderFiles();
         await OutputFiles.WriteAsync(files, parseResult.GetValue(_options.Force), cancellationToken);
         request.Terminal.Print(files.Select(file => $"Wrote {file.Path}"));
@@ -56,16 +56,7 @@ public sealed class StackConverter(ImmutableArray<ManifestKind> kinds, ISilenceA
         var releaseName = ReleaseName.Parse(request.Parsed.GetValue(_options.Release));
         if (request.File is { } file)
         {
-            var text = HelmOutput.Decode(file);
-            if (releaseName is null && !HelmOutput.IsStack(text))
-            {
-                return null;
-            }
-
-            return StackRelease.Find(HelmOutput.Parse(file.Path, text), releaseName, isLive: false) with
-            {
-                ChartPath = HelmOutput.FindChartPath(text),
-            };
+            return ReadReleaseFromFile(file, releaseName);
         }
 
         if (releaseName is null)
@@ -74,10 +65,22 @@ public sealed class StackConverter(ImmutableArray<ManifestKind> kinds, ISilenceA
         }
 
         using var connection = request.Connect();
-        var live = new LiveRelease(connection.Client, releaseName);
-        var release = StackRelease.Find(await live.ListObjectsAsync(cancellationToken), releaseName, isLive: true);
-        var manifest = await live.ReadManifestAsync(cancellationToken);
-        return manifest is null ? release : release with { ChartPath = HelmOutput.FindChartPath(manifest) };
+        var liveRelease = new LiveRelease(connection.Client, releaseName);
+        var release = StackRelease.Find(await liveRelease.ListObjectsAsync(cancellationToken), releaseName, isLive: true);
+        var helmManifest = await liveRelease.ReadManifestAsync(cancellationToken);
+        return helmManifest is null ? release : release with { ChartPath = HelmOutput.FindChartPath(helmManifest) };
+    }
+
+    private static StackRelease? ReadReleaseFromFile(SourceFile file, ReleaseName? releaseName)
+    {
+        var helmOutput = HelmOutput.Decode(file);
+        if (releaseName is null && !HelmOutput.IsStack(helmOutput))
+        {
+            return null;
+        }
+
+        var release = StackRelease.Find(HelmOutput.Parse(file.Path, helmOutput), releaseName, isLive: false);
+        return release with { ChartPath = HelmOutput.FindChartPath(helmOutput) };
     }
 
     private async Task<ConvertedServer> ConvertServerAsync(
@@ -88,44 +91,51 @@ public sealed class StackConverter(ImmutableArray<ManifestKind> kinds, ISilenceA
         CancellationToken cancellationToken
     )
     {
-        var converted = Render(approval: null);
-        if (converted.State.Manifests is not [var document] || !silences.LosesSilences(document))
+        var convertedServer = RenderAndValidateServer(release, server, path, approval: null);
+        var manifest = convertedServer.State.Manifests is [var onlyManifest] ? onlyManifest : null;
+        if (manifest is null || !silences.LosesSilences(manifest))
         {
-            return converted;
+            return convertedServer;
         }
 
         if (!request.Parsed.GetValue(_options.DiscardSilences))
         {
-            return server.Spec["listenLocal"].Boolean != true
-                ? converted
-                : converted with
-                {
-                    Warning =
-                        $"{server} listens only on localhost, so the operator cannot copy its silences. The old pod will keep running "
-                        + "until you approve their loss. Save the silences with amtool silence query -o json. Then add the "
-                        + "approval that gitops-operator status shows, or run convert with --discard-silences --force",
-                };
+            return convertedServer with { Warning = FindListenLocalWarning(server) };
         }
 
         using var connection = request.Connect();
-        return await silences.ComputeDigestAsync(document, connection.Client, cancellationToken) is { } digest
-            ? Render(digest)
-            : converted with
-            {
-                Warning = $"no approval was added, because the cluster has no StatefulSet of {server} that would lose its silences",
-            };
-
-        ConvertedServer Render(string? approval)
+        var approvalDigest = await silences.ComputeDigestAsync(manifest, connection.Client, cancellationToken);
+        if (approvalDigest is null)
         {
-            var text = ServerManifest.RenderYaml(release, server, approval);
-            var state = new ManifestReader(kinds).Read([new(path, "", Encoding.UTF8.GetBytes(text))]);
-            if (state.Manifests is [{ AwaitsSpec: true } manifest])
-            {
-                state = ObjectSpec.Read(kinds.First(kind => kind.Name == server.Kind), manifest, server.SpecJson).ToDesiredState();
-            }
-
-            return new(new(path, text), state);
+            var warning = $"no approval was added, because the cluster has no StatefulSet of {server} that would lose its silences";
+            return convertedServer with { Warning = warning };
         }
+
+        return RenderAndValidateServer(release, server, path, approvalDigest);
+    }
+
+    private static string? FindListenLocalWarning(ReleaseObject server)
+    {
+        if (server.Spec["listenLocal"].Boolean != true)
+        {
+            return null;
+        }
+
+        return $"{server} listens only on localhost, so the operator cannot copy its silences. The old pod will keep running "
+            + "until you approve their loss. Save the silences with amtool silence query -o json. Then add the "
+            + "approval that gitops-operator status shows, or run convert with --discard-silences --force";
+    }
+
+    private ConvertedServer RenderAndValidateServer(StackRelease release, ReleaseObject server, string path, string? approval)
+    {
+        var yaml = ServerManifest.RenderYaml(release, server, approval);
+        var desiredState = new ManifestReader(kinds).Read([new(path, "", Encoding.UTF8.GetBytes(yaml))]);
+        if (desiredState.Manifests is [{ AwaitsSpec: true } manifest])
+        {
+            desiredState = ObjectSpec.Read(kinds.First(kind => kind.Name == server.Kind), manifest, server.SpecJson).ToDesiredState();
+        }
+
+        return new(new OutputFile(path, yaml), desiredState);
     }
 
     /// <param name="State">The result of validating the file.</param>
@@ -148,27 +158,27 @@ public sealed class StackConverter(ImmutableArray<ManifestKind> kinds, ISilenceA
 
         public bool HasErrors => Findings.Any(finding => finding.Severity == FindingSeverity.Error);
 
-        private IEnumerable<Finding> Findings => manifests.SelectMany(manifest => manifest.State.Findings);
+        private IEnumerable<Finding> Findings => manifests.SelectMany(server => server.State.Findings);
 
-        private OperatorValues Settings => field ??= new(release);
+        private OperatorValues OperatorValues => field ??= new(release);
 
         private SelfMonitoring SelfMonitoring => field ??= new(release, operatorNamespace);
 
         public OutputFile[] RenderFiles() =>
             [
-                .. manifests.Select(manifest => manifest.File),
+                .. manifests.Select(server => server.File),
                 new(_stackValuesPath, StackValues.RenderYaml(release, operatorNamespace)),
-                new(_operatorValuesPath, Settings.RenderYaml(repository, SelfMonitoring)),
+                new(_operatorValuesPath, OperatorValues.RenderYaml(repository, SelfMonitoring)),
             ];
 
         public void PrintWarnings(ConversionRequest request)
         {
             string[] warnings =
             [
-                .. manifests.Select(manifest => manifest.Warning).OfType<string>(),
+                .. manifests.Select(server => server.Warning).OfType<string>(),
                 .. MigrationWarnings.Find(release, _stackValuesPath),
-                .. SelfMonitoring.ListWarnings(Settings.Namespaces),
-                .. MigrationWarnings.FindRepositoryWarnings(Settings, repository, manifestFolder),
+                .. SelfMonitoring.ListWarnings(OperatorValues.Namespaces),
+                .. MigrationWarnings.FindRepositoryWarnings(OperatorValues, repository, manifestFolder),
             ];
             request.Terminal.Warn([
                 .. Findings.Select(finding => finding.ToString()),
@@ -181,7 +191,7 @@ public sealed class StackConverter(ImmutableArray<ManifestKind> kinds, ISilenceA
             var specSource = release.FollowsChart ? "chart's values" : "manifests";
             var heading = HasErrors ? $"Correct the errors in the {specSource} first. Then run:" : "To complete the migration, run:";
             var commands = new MigrationCommands(release, request, operatorNamespace);
-            var manifestPaths = manifests.Select(manifest => manifest.File.Path);
+            var manifestPaths = manifests.Select(server => server.File.Path);
             request.Terminal.Print("", heading);
             request.Terminal.Print(commands.Describe(manifestPaths, _stackValuesPath, _operatorValuesPath));
         }

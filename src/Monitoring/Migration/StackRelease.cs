@@ -29,13 +29,13 @@ internal sealed partial record StackRelease(
     /// <summary>The keys under which a parent chart nests the values of kube-prometheus-stack.</summary>
     public ImmutableArray<string> ValuesPrefix => [.. (ChartPath ?? []).Skip(1)];
 
-    public string Chart => ValuesPrefix.IsEmpty ? MatchChart(Servers[0]).Groups["name"].Value : ChartPath!.Value[0];
+    public string Chart => ValuesPrefix.IsEmpty ? MatchChartLabel(Servers[0]).Groups["name"].Value : ChartPath!.Value[0];
 
     /// <summary>The chart's version, or null for a parent chart. The label has an underscore in place of a plus sign.</summary>
-    public string? ChartVersion => ValuesPrefix.IsEmpty ? MatchChart(Servers[0]).Groups["version"].Value.Replace('_', '+') : null;
+    public string? ChartVersion => ValuesPrefix.IsEmpty ? MatchChartLabel(Servers[0]).Groups["version"].Value.Replace('_', '+') : null;
 
     /// <summary>The Deployment of prometheus-operator, or null if the release has none.</summary>
-    public ReleaseObject? Operator => Objects.FirstOrDefault(IsOperator);
+    public ReleaseObject? Operator => Objects.FirstOrDefault(IsOperatorDeployment);
 
     /// <summary>True if the servers take their specs from the chart's objects instead of Git.</summary>
     public bool FollowsChart { get; init; }
@@ -43,47 +43,49 @@ internal sealed partial record StackRelease(
     public bool RemovesOperator => Operator is not null && RemainingServers.IsEmpty && !FollowsChart;
 
     /// <summary>Returns the sidecar's image if the chart passes it to prometheus-operator as a flag, instead of in the spec.</summary>
-    public string? FindDefaultThanosImage(ReleaseObject server) =>
-        server.Spec["thanos"] is { IsMapping: true } thanos && thanos["image"].NonEmptyText is null
-            ? FindFlag("thanos-default-base-image")
-            : null;
+    public string? FindDefaultThanosImage(ReleaseObject server)
+    {
+        var thanos = server.Spec["thanos"];
+        var usesDefaultImage = thanos.IsMapping && thanos["image"].NonEmptyText is null;
+        return usesDefaultImage ? FindFlag("thanos-default-base-image") : null;
+    }
 
     /// <param name="requestedName">The release that the user named, or null if the input must contain exactly one release.</param>
     /// <exception cref="CommandException">The objects do not contain a release that can be migrated.</exception>
     public static StackRelease Find(ImmutableArray<ReleaseObject> objects, ReleaseName? requestedName, bool isLive)
     {
-        var candidates = objects.Where(item => item is { IsServer: true, Release: not null } && MatchChart(item).Success).ToList();
-        ReleaseName[] releases = [.. candidates.Select(item => GetReleaseName(item, objects)).Distinct()];
-        var name = requestedName ?? GetSingleRelease(releases);
+        var chartServers = objects
+            .Where(resource => resource is { IsServer: true, Release: not null } && MatchChartLabel(resource).Success)
+            .ToList();
+        ReleaseName[] releaseNames = [.. chartServers.Select(server => GetReleaseName(server, objects)).Distinct()];
+        var releaseName = requestedName ?? GetSingleRelease(releaseNames);
         ImmutableArray<ReleaseObject> servers =
         [
-            .. candidates
-                .Where(item => item.Kind != ReleaseObject.ThanosRuler && IsMember(item))
-                .OrderBy(item => item.Kind == ReleaseObject.Alertmanager),
+            .. chartServers
+                .Where(server => server.Kind != ReleaseObject.ThanosRuler && BelongsToRelease(server, releaseName, isLive))
+                .OrderBy(server => server.Kind == ReleaseObject.Alertmanager),
         ];
         if (servers.IsEmpty)
         {
-            var otherReleases = releases.Where(other => other != name).ToList();
+            var otherReleases = releaseNames.Where(name => name != releaseName).ToList();
             var fix = otherReleases.Count > 0 ? $"Set --release to one of these releases: {string.Join(", ", otherReleases)}" : ManualSteps;
-            throw new CommandException($"cannot find a Prometheus or Alertmanager of the release {name}. {fix}");
+            throw new CommandException($"cannot find a Prometheus or Alertmanager of the release {releaseName}. {fix}");
         }
 
-        ThrowIfUnusable(name, servers);
-        var remaining = objects.Where(item => item.IsServer && !servers.Contains(item) && item.Spec["paused"].Boolean != true);
-        var release = new StackRelease(name, servers, [.. remaining], [.. objects.Where(IsMember)]) { IsLive = isLive };
-        if (release.Operator is null && servers.All(server => server.Spec["paused"].Boolean == true))
+        ThrowIfNotConvertible(releaseName, servers);
+        var remainingServers = objects.Where(resource => resource.IsServer && !servers.Contains(resource) && !IsPaused(resource));
+        var releaseObjects = objects.Where(resource => BelongsToRelease(resource, releaseName, isLive));
+        var release = new StackRelease(releaseName, servers, [.. remainingServers], [.. releaseObjects]) { IsLive = isLive };
+        if (release.Operator is null && servers.All(IsPaused))
         {
             throw new CommandException(
-                $"the release {name} is already paused and has no prometheus-operator, so a conversion would lose prometheus-operator's "
-                    + "settings. Keep the files of the first conversion, or convert an earlier revision with helm get manifest --revision"
+                $"the release {releaseName} is already paused and has no prometheus-operator, so a conversion would lose "
+                    + "prometheus-operator's settings. Keep the files of the first conversion, or convert an earlier revision with "
+                    + "helm get manifest --revision"
             );
         }
 
         return release;
-
-        // A cluster can have releases with the same name in several namespaces. Helm's output has only one release.
-        bool IsMember(ReleaseObject item) => item.Release == name.Name && GetReleaseNamespace(item) == name.Namespace;
-        string GetReleaseNamespace(ReleaseObject item) => item.ReleaseNamespace ?? (isLive ? item.Namespace : name.Namespace);
     }
 
     /// <summary>Returns the value of a prometheus-operator flag, or null if the flag is not set.</summary>
@@ -91,20 +93,32 @@ internal sealed partial record StackRelease(
     {
         var prefix = $"--{flag}=";
         var arguments = Operator is null ? [] : ListArguments(Operator);
-        return arguments.LastOrDefault(argument => argument.StartsWith(prefix, StringComparison.Ordinal))?[prefix.Length..];
+        var flagArgument = arguments.LastOrDefault(argument => argument.StartsWith(prefix, StringComparison.Ordinal));
+        return flagArgument?[prefix.Length..];
     }
 
     /// <summary>Returns the chart's NetworkPolicy for a server, or null if the policy is disabled.</summary>
     public ReleaseObject? FindNetworkPolicy(ReleaseObject server) =>
-        Objects.FirstOrDefault(item =>
-            item.Kind == ReleaseObject.NetworkPolicy && item.Name.EndsWith($"-{server.Section}", StringComparison.Ordinal)
+        Objects.FirstOrDefault(resource =>
+            resource.Kind == ReleaseObject.NetworkPolicy && resource.Name.EndsWith($"-{server.Section}", StringComparison.Ordinal)
         );
+
+    private static bool IsPaused(ReleaseObject server) => server.Spec["paused"].Boolean == true;
+
+    /// <summary>A cluster can have releases with the same name in several namespaces. Helm's output has only one release.</summary>
+    private static bool BelongsToRelease(ReleaseObject resource, ReleaseName release, bool isLive)
+    {
+        var assumedNamespace = isLive ? resource.Namespace : release.Namespace;
+        return resource.Release == release.Name && (resource.ReleaseNamespace ?? assumedNamespace) == release.Namespace;
+    }
 
     private static ReleaseName GetReleaseName(ReleaseObject server, ImmutableArray<ReleaseObject> objects)
     {
         // The chart can move Alertmanager to another namespace than the rest of the release.
-        var mainObjects = objects.Where(item => IsOperator(item) || item.Kind is ReleaseObject.Prometheus or ReleaseObject.PrometheusAgent);
-        var mainObject = mainObjects.FirstOrDefault(item => item.Release == server.Release) ?? server;
+        var mainObjects = objects.Where(resource =>
+            IsOperatorDeployment(resource) || resource.Kind is ReleaseObject.Prometheus or ReleaseObject.PrometheusAgent
+        );
+        var mainObject = mainObjects.FirstOrDefault(resource => resource.Release == server.Release) ?? server;
         return new(server.ReleaseNamespace ?? mainObject.Namespace, server.Release!);
     }
 
@@ -116,7 +130,7 @@ internal sealed partial record StackRelease(
             _ => throw new CommandException($"the input has several releases. Set --release to one of them: {string.Join(", ", releases)}"),
         };
 
-    private static void ThrowIfUnusable(ReleaseName name, ImmutableArray<ReleaseObject> servers)
+    private static void ThrowIfNotConvertible(ReleaseName name, ImmutableArray<ReleaseObject> servers)
     {
         if (name.Name == PlaceholderName)
         {
@@ -139,17 +153,21 @@ internal sealed partial record StackRelease(
         }
     }
 
-    private static bool IsOperator(ReleaseObject item) =>
-        item.Kind == ReleaseObject.Deployment
-        && (
-            item.GetLabel("app.kubernetes.io/component") == "prometheus-operator"
-            || ListArguments(item).Any(text => text.StartsWith("--prometheus-config-reloader=", StringComparison.Ordinal))
-        );
+    private static bool IsOperatorDeployment(ReleaseObject resource)
+    {
+        if (resource.Kind != ReleaseObject.Deployment)
+        {
+            return false;
+        }
+
+        return resource.GetLabel("app.kubernetes.io/component") == "prometheus-operator"
+            || ListArguments(resource).Any(argument => argument.StartsWith("--prometheus-config-reloader=", StringComparison.Ordinal));
+    }
 
     private static IEnumerable<string> ListArguments(ReleaseObject deployment) =>
         deployment.Spec["template"]["spec"]["containers"].Items.SelectMany(container => container["args"].Texts);
 
-    private static Match MatchChart(ReleaseObject item) => ChartLabelRegex().Match(item.GetLabel("chart") ?? "");
+    private static Match MatchChartLabel(ReleaseObject resource) => ChartLabelRegex().Match(resource.GetLabel("chart") ?? "");
 
     [GeneratedRegex(@"\A(?<name>\w[-\w.]*?)-(?<version>v?[0-9]+\.[0-9]+\.[0-9]+[-\w.]*)\z")]
     private static partial Regex ChartLabelRegex();

@@ -25,17 +25,17 @@ internal static class StackValues
                 spec["thanos"] = new JsonObject { ["image"] = image };
             }
 
-            var section = new JsonObject
+            var serverValues = new JsonObject
             {
                 [$"{server.Section}Spec"] = spec,
                 ["annotations"] = new JsonObject { [UpstreamStatusWriter.ControllerAnnotation] = ObjectLabels.FieldManager },
             };
             if (release.FindNetworkPolicy(server) is { } policy)
             {
-                section["networkPolicy"] = RenderOperatorIngress(server, policy, operatorNamespace);
+                serverValues["networkPolicy"] = RenderOperatorIngress(server, policy, operatorNamespace);
             }
 
-            values[server.Section] = section;
+            values[server.Section] = serverValues;
         }
 
         if (release.RemovesOperator)
@@ -43,11 +43,16 @@ internal static class StackValues
             values["prometheusOperator"] = new JsonObject { ["enabled"] = false };
         }
 
+        foreach (var parentKey in release.ValuesPrefix.Reverse())
+        {
+            values = new JsonObject { [parentKey] = values };
+        }
+
         return YamlOutput.Serialize(
             "Values for kube-prometheus-stack that hand its servers over to GitOps Operator. Keep them in every later upgrade.\n"
                 + "Do not set prometheus.enabled or alertmanager.enabled to false, because the servers still need the chart's Services,\n"
                 + "ServiceAccounts, roles and Secrets.",
-            release.ValuesPrefix.Reverse().Aggregate(values, (inner, key) => new JsonObject { [key] = inner })
+            values
         );
     }
 
@@ -61,11 +66,14 @@ internal static class StackValues
             ["podSelector"] = CreateSelector("app.kubernetes.io/name", "gitops-operator"),
         };
         var port = new JsonObject { ["port"] = isAlertmanager ? AlertmanagerPort : PrometheusPort, ["protocol"] = "TCP" };
-        var rule = new JsonObject { ["from"] = new JsonArray(peer), ["ports"] = new JsonArray(port) };
-        var existingRules = policy.Spec["ingress"].Items.Where(item => item.Exists).Select(item => JsonNode.Parse(item.ToString()));
-        var otherRules = existingRules.Where(item => !JsonNode.DeepEquals(item, rule));
+        var operatorRule = new JsonObject { ["from"] = new JsonArray(peer), ["ports"] = new JsonArray(port) };
+        var existingRules = policy
+            .Spec["ingress"]
+            .Items.Where(existingRule => existingRule.Exists)
+            .Select(existingRule => JsonNode.Parse(existingRule.ToString()));
+        var otherRules = existingRules.Where(existingRule => !JsonNode.DeepEquals(existingRule, operatorRule));
         var valuesKey = isAlertmanager ? "additionalIngress" : "ingress";
-        return new() { [valuesKey] = new JsonArray([.. otherRules, rule]) };
+        return new() { [valuesKey] = new JsonArray([.. otherRules, operatorRule]) };
     }
 
     private static JsonObject CreateSelector(string label, string value) => new() { ["matchLabels"] = new JsonObject { [label] = value } };

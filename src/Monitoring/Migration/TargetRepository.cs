@@ -6,8 +6,8 @@ namespace GitOpsOperator.Monitoring.Migration;
 /// <param name="Folder">The manifest folder, relative to the root of the repository.</param>
 internal sealed record TargetRepository(string Url, string Ref, string Folder)
 {
-    private const string SymbolicRef = "ref: ";
-    private const string LinkedCheckout = "gitdir: ";
+    private const string SymbolicRefPrefix = "ref: ";
+    private const string LinkedCheckoutPrefix = "gitdir: ";
 
     /// <exception cref="CommandException">The URL contains credentials, or the folder is not on a branch of a Git checkout.</exception>
     public static TargetRepository Locate(string url, string manifests)
@@ -18,14 +18,12 @@ internal sealed record TargetRepository(string Url, string Ref, string Folder)
         }
 
         var folder = Path.TrimEndingDirectorySeparator(Path.GetFullPath(manifests));
-        var root = folder;
-        while (!Path.Exists(Path.Combine(root, ".git")))
+        var root = FindCheckoutRoot(folder);
+        if (root is null)
         {
-            root =
-                Path.GetDirectoryName(root)
-                ?? throw new CommandException(
-                    $"{manifests} is not in a Git checkout. Run the command in a clone of the repository, or set --manifests"
-                );
+            throw new CommandException(
+                $"{manifests} is not in a Git checkout. Run the command in a clone of the repository, or set --manifests"
+            );
         }
 
         var relativePath = Path.GetRelativePath(root, folder).Replace(Path.DirectorySeparatorChar, '/');
@@ -36,11 +34,25 @@ internal sealed record TargetRepository(string Url, string Ref, string Folder)
     {
         // In a worktree or a submodule, .git is a file that points to the real directory.
         var gitPath = Path.Combine(root, ".git");
-        var directory = File.Exists(gitPath) ? Path.Combine(root, ReadValue(gitPath, LinkedCheckout) ?? "") : gitPath;
-        return ReadValue(Path.Combine(directory, "HEAD"), SymbolicRef)
+        var directory = File.Exists(gitPath) ? Path.Combine(root, ReadTextAfterPrefix(gitPath, LinkedCheckoutPrefix) ?? "") : gitPath;
+        return ReadTextAfterPrefix(Path.Combine(directory, "HEAD"), SymbolicRefPrefix)
             ?? throw new CommandException($"{root} is not on a branch. Check out the branch that the operator should track");
     }
 
-    private static string? ReadValue(string file, string prefix) =>
-        File.ReadAllText(file).Trim() is var text && text.StartsWith(prefix, StringComparison.Ordinal) ? text[prefix.Length..] : null;
+    private static string? FindCheckoutRoot(string folder)
+    {
+        string? directory = folder;
+        while (directory is not null && !Path.Exists(Path.Combine(directory, ".git")))
+        {
+            directory = Path.GetDirectoryName(directory);
+        }
+
+        return directory;
+    }
+
+    private static string? ReadTextAfterPrefix(string file, string prefix)
+    {
+        var content = File.ReadAllText(file).Trim();
+        return content.StartsWith(prefix, StringComparison.Ordinal) ? content[prefix.Length..] : null;
+    }
 }

@@ -11,19 +11,19 @@ internal static class YamlOutput
 {
     public static string Serialize(string comment, JsonObject root)
     {
-        using var text = new StringWriter { NewLine = "\n" };
+        using var writer = new StringWriter { NewLine = "\n" };
         foreach (var line in comment.Split('\n'))
         {
-            text.WriteLine($"# {line}");
+            writer.WriteLine($"# {line}");
         }
 
-        var emitter = new Emitter(text, EmitterSettings.Default.WithIndentedSequences().WithNewLine("\n"));
+        var emitter = new Emitter(writer, EmitterSettings.Default.WithIndentedSequences().WithNewLine("\n"));
         emitter.Emit(new StreamStart());
         emitter.Emit(new DocumentStart());
         Emit(emitter, root);
         emitter.Emit(new DocumentEnd(isImplicit: true));
         emitter.Emit(new StreamEnd());
-        return text.ToString();
+        return writer.ToString();
     }
 
     private static void Emit(Emitter emitter, JsonNode? node)
@@ -34,7 +34,7 @@ internal static class YamlOutput
                 emitter.Emit(new MappingStart());
                 foreach (var (key, value) in mapping)
                 {
-                    emitter.Emit(CreateText(key));
+                    emitter.Emit(CreateStringScalar(key));
                     Emit(emitter, value);
                 }
 
@@ -50,7 +50,7 @@ internal static class YamlOutput
                 emitter.Emit(new SequenceEnd());
                 break;
             case not null when node.GetValueKind() == JsonValueKind.String:
-                emitter.Emit(CreateText(node.GetValue<string>()));
+                emitter.Emit(CreateStringScalar(node.GetValue<string>()));
                 break;
             default:
                 emitter.Emit(new Scalar(node?.ToJsonString() ?? "null"));
@@ -59,11 +59,11 @@ internal static class YamlOutput
     }
 
     /// <summary>Quotes text that a parser could read as another type. The emitter adds the quotes that the syntax requires.</summary>
-    private static Scalar CreateText(string text)
+    private static Scalar CreateStringScalar(string text)
     {
+        var startsWithLetter = text is [var firstCharacter, ..] && char.IsAsciiLetter(firstCharacter);
         var isPlain =
-            text is [var first, ..]
-            && char.IsAsciiLetter(first)
+            startsWithLetter
             && !text.Any(char.IsControl)
             && CoreSchema.ResolveType(text) == ScalarType.Text
             && !CoreSchema.IsAmbiguous(text);

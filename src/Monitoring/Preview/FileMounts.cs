@@ -11,37 +11,95 @@ internal sealed class FileMounts(IReadOnlyCollection<string> alertingPaths, IEnu
     private static readonly string[] Generators = ["configMapGenerator", "secretGenerator"];
     private static readonly string[] IdentityFields = ["name", "namespace", "options", "namePrefix", "nameSuffix", "generatorOptions"];
 
-    private readonly HashSet<string?> _uniqueNames =
+    private readonly HashSet<string?> _uniqueAlertingFileNames =
     [
         .. alertingPaths.Select(Path.GetFileName).Except(otherPaths.Select(Path.GetFileName)),
     ];
 
-    public bool IsMount(CheckoutFile file, FileValue value) =>
-        _uniqueNames.Overlaps(value.Text.Split(['/', ':', '=', ' ', '"']))
-        || (value.Field.Contains(".volumes", StringComparison.Ordinal) && ContainsAlertingFile(file, value.Text.Split(':')[0]));
-
-    /// <summary>Lists the settings that name and label the Secrets and ConfigMaps that Kustomize generates from such files.</summary>
-    public IEnumerable<FileValue> ListGeneratedObjects(CheckoutFile file) =>
-        from root in file.Name.StartsWith("kustomization", StringComparison.OrdinalIgnoreCase) ? file.Roots : []
-        from generator in Generators.SelectMany(list => (root.FindField(list) as YamlSequence)?.Items ?? [])
-        where ListTexts(generator.FindField("files")).Any(source => ContainsAlertingFile(file, source.Split('=')[^1]))
-        from field in IdentityFields
-        from text in ListTexts(generator.FindField(field) ?? root.FindField(field))
-        select new FileValue($"the generator's {field}", text, IsAlerting: true);
-
-    private bool ContainsAlertingFile(CheckoutFile file, string reference)
+    public bool IsMount(CheckoutFile file, FileValue value)
     {
-        var target = new List<string>(file.Path.Split('/')[..^1]);
-        foreach (var name in reference.Split('/').Where(name => name is not ("" or ".")))
+        var namesAlertingFile = _uniqueAlertingFileNames.Overlaps(value.Text.Split(['/', ':', '=', ' ', '"']));
+        if (namesAlertingFile)
         {
-            target = name == ".." ? [.. target.SkipLast(1)] : [.. target, name];
+            return true;
         }
 
-        return target.Count > 0
-            && reference is [not '/', ..]
-            && alertingPaths.Any(path => path.Split('/').Take(target.Count).SequenceEqual(target));
+        var isVolume = value.Field.Contains(".volumes", StringComparison.Ordinal);
+        return isVolume && RefersToAlertingFile(file, reference: value.Text.Split(':')[0]);
     }
 
-    private static IEnumerable<string> ListTexts(YamlNode? node) =>
+    /// <summary>Lists the settings that name and label the Secrets and ConfigMaps that Kustomize generates from such files.</summary>
+    public IEnumerable<FileValue> ListGeneratedObjects(CheckoutFile file)
+    {
+        if (!file.Name.StartsWith("kustomization", StringComparison.OrdinalIgnoreCase))
+        {
+            yield break;
+        }
+
+        foreach (var root in file.Roots)
+        {
+            foreach (var generator in ListGenerators(root).Where(generator => ReadsAlertingFile(file, generator)))
+            {
+                foreach (var setting in ListIdentitySettings(generator, root))
+                {
+                    yield return setting;
+                }
+            }
+        }
+    }
+
+    private static IEnumerable<YamlNode> ListGenerators(YamlNode kustomization) =>
+        Generators.SelectMany(listName => (kustomization.FindField(listName) as YamlSequence)?.Items ?? []);
+
+    private bool ReadsAlertingFile(CheckoutFile file, YamlNode generator)
+    {
+        // Each source has the format [KEY=]PATH.
+        var sourcePaths = ListScalarTexts(generator.FindField("files")).Select(source => source.Split('=')[^1]);
+        return sourcePaths.Any(sourcePath => RefersToAlertingFile(file, sourcePath));
+    }
+
+    private static IEnumerable<FileValue> ListIdentitySettings(YamlNode generator, YamlNode kustomization)
+    {
+        foreach (var fieldName in IdentityFields)
+        {
+            foreach (var text in ListScalarTexts(generator.FindField(fieldName) ?? kustomization.FindField(fieldName)))
+            {
+                yield return new($"the generator's {fieldName}", text, IsAlerting: true);
+            }
+        }
+    }
+
+    private bool RefersToAlertingFile(CheckoutFile file, string reference)
+    {
+        var isRelativePath = reference is [not '/', ..];
+        if (!isRelativePath)
+        {
+            return false;
+        }
+
+        var targetSegments = ResolvePathSegments(file, reference);
+        return targetSegments.Count > 0
+            && alertingPaths.Any(path => path.Split('/').Take(targetSegments.Count).SequenceEqual(targetSegments));
+    }
+
+    private static List<string> ResolvePathSegments(CheckoutFile file, string relativePath)
+    {
+        var segments = new List<string>(file.Path.Split('/')[..^1]);
+        foreach (var segment in relativePath.Split('/').Where(segment => segment is not ("" or ".")))
+        {
+            if (segment != "..")
+            {
+                segments.Add(segment);
+            }
+            else if (segments.Count > 0)
+            {
+                segments.RemoveAt(segments.Count - 1);
+            }
+        }
+
+        return segments;
+    }
+
+    private static IEnumerable<string> ListScalarTexts(YamlNode? node) =>
         node is null ? [] : CheckoutFile.ListNodes(node).OfType<YamlScalar>().Select(scalar => scalar.Text);
 }

@@ -16,52 +16,68 @@ internal sealed partial class FileValues(CheckoutFile outerFile)
     /// <summary>Describes the keys and objects around the compared rules and routes, which decide whether a server loads them.</summary>
     public IEnumerable<string> ListPlacements()
     {
-        foreach (var root in outerFile.ComparedNodes.Count > 0 ? outerFile.Roots : [])
+        if (outerFile.ComparedNodes.Count == 0)
+        {
+            yield break;
+        }
+
+        foreach (var root in outerFile.Roots)
         {
             _comparedFields.Clear();
-            var identity = string.Join(
-                ' ',
-                ListNode(outerFile, root, "", isAlerting: false).Where(value => IdentityRegex().IsMatch(value.Field))
-            );
-            foreach (var field in _comparedFields)
+            var values = ListNodeValues(outerFile, root, field: "", isAlerting: false);
+            var objectIdentity = string.Join(' ', values.Where(value => IdentityRegex().IsMatch(value.Field)));
+            foreach (var comparedField in _comparedFields)
             {
-                yield return $"{identity} {field}";
+                yield return $"{objectIdentity} {comparedField}";
             }
         }
     }
 
-    public IEnumerable<FileValue> List() => outerFile.HasYamlName ? ListFile(outerFile, "") : ListLines(outerFile.Text, "");
+    public IEnumerable<FileValue> List() => outerFile.HasYamlName ? ListFileValues(outerFile, "") : ListLines(outerFile.Text, "");
 
-    private IEnumerable<FileValue> ListFile(CheckoutFile file, string field)
+    private IEnumerable<FileValue> ListFileValues(CheckoutFile file, string field)
     {
         if (file.SyntaxErrors.Any() || file.Roots.Any(root => root is YamlScalar))
         {
             return ListLines(file.Text, field);
         }
 
-        return file.Roots.Where(root => !IsUnrelatedDocument(root)).SelectMany(root => ListNode(file, root, field, isAlerting: false));
+        return file
+            .Roots.Where(root => !IsUnrelatedDocument(root))
+            .SelectMany(root => ListNodeValues(file, root, field, isAlerting: false));
     }
 
-    private IEnumerable<FileValue> ListNode(CheckoutFile file, YamlNode node, string field, bool isAlerting)
+    private IEnumerable<FileValue> ListNodeValues(CheckoutFile file, YamlNode node, string field, bool isAlerting)
     {
         if (IsCompared(node))
         {
-            _comparedFields.AddRange(node is YamlScalar ? [] : [field]);
+            if (node is not YamlScalar)
+            {
+                _comparedFields.Add(field);
+            }
+
             return [];
         }
 
-        isAlerting |= IsRule(node) || IsRuleGroup(node) || IsRouting(node) || IsAlertingManifest(node);
-        field = FindPatchedField(node) is { } patched ? Join(field, patched) : field;
+        isAlerting |= IsRule(node) || IsRuleGroup(node) || IsRoutingConfiguration(node) || IsAlertingManifest(node);
+        if (FindPatchedField(node) is { } patchedField)
+        {
+            field = JoinFieldPath(field, patchedField);
+        }
+
         return node switch
         {
-            YamlMapping { Entries.Count: > 0 } mapping => mapping
-                .Entries.OrderBy(entry => entry.Key.Text, StringComparer.Ordinal)
-                .SelectMany(entry => ListNode(file, entry.Value, Join(field, entry.Key.Text), isAlerting)),
-            YamlSequence { Items.Count: > 0 } sequence => sequence.Items.SelectMany(item => ListNode(file, item, field, isAlerting)),
-            YamlScalar scalar when !isAlerting && file.FindEmbedded(scalar) is { } embedded => ListFile(embedded, field),
+            YamlMapping { Entries.Count: > 0 } mapping => ListMappingValues(file, mapping, field, isAlerting),
+            YamlSequence { Items.Count: > 0 } sequence => sequence.Items.SelectMany(item => ListNodeValues(file, item, field, isAlerting)),
+            YamlScalar scalar when !isAlerting && file.FindEmbedded(scalar) is { } embeddedFile => ListFileValues(embeddedFile, field),
             _ => [new(field, (node as YamlScalar)?.Text ?? node.Description, isAlerting)],
         };
     }
+
+    private IEnumerable<FileValue> ListMappingValues(CheckoutFile file, YamlMapping mapping, string field, bool isAlerting) =>
+        mapping
+            .Entries.OrderBy(entry => entry.Key.Text, StringComparer.Ordinal)
+            .SelectMany(entry => ListNodeValues(file, entry.Value, JoinFieldPath(field, entry.Key.Text), isAlerting));
 
     /// <summary>In other formats, indentation is the only guide to the structure.</summary>
     public static IEnumerable<FileValue> ListLines(string text, string field)
@@ -71,14 +87,14 @@ internal sealed partial class FileValues(CheckoutFile outerFile)
         foreach (var line in text.Split('\n').Select(line => line.TrimEnd()).Where(line => !CommentRegex().IsMatch(line)))
         {
             var indent = line.Length - line.TrimStart(' ', '\t', '-').Length;
-            if (KeyRegex().Match(line) is { Success: true } key)
+            if (KeyRegex().Match(line) is { Success: true } keyMatch)
             {
                 while (parents.Peek().Indent >= indent)
                 {
                     parents.Pop();
                 }
 
-                parents.Push((indent, Join(parents.Peek().Field, key.Groups[1].Value)));
+                parents.Push((indent, JoinFieldPath(parents.Peek().Field, keyMatch.Groups[1].Value)));
             }
 
             yield return new(parents.Peek().Field, line, isAlerting);
@@ -93,20 +109,34 @@ internal sealed partial class FileValues(CheckoutFile outerFile)
     }
 
     /// <summary>Unit tests, dashboards and schemas use the same keys as rules.</summary>
-    private static bool IsUnrelatedDocument(YamlNode root) =>
-        (Has(root, "tests") && (Has(root, "rule_files") || Has(root, "suite")))
-        || Has(root, "panels")
-        || (Has(root, "rows") && Has(root, "title"))
-        || root.FindText("kind") is "CustomResourceDefinition";
+    private static bool IsUnrelatedDocument(YamlNode root)
+    {
+        var namesTestSubject = HasField(root, "rule_files") || HasField(root, "suite");
+        var isUnitTest = HasField(root, "tests") && namesTestSubject;
+        var isLegacyDashboard = HasField(root, "rows") && HasField(root, "title");
+        var isDashboard = HasField(root, "panels") || isLegacyDashboard;
+        return isUnitTest || isDashboard || root.FindText("kind") is "CustomResourceDefinition";
+    }
 
-    private static bool IsRule(YamlNode node) =>
-        (Has(node, "expr") && (Has(node, "alert") || Has(node, "record"))) || Has(node, "noDataState");
+    private static bool IsRule(YamlNode node) => IsPrometheusRule(node) || IsGrafanaRule(node);
+
+    private static bool IsPrometheusRule(YamlNode node) => HasField(node, "expr") && (HasField(node, "alert") || HasField(node, "record"));
+
+    private static bool IsGrafanaRule(YamlNode node) => HasField(node, "noDataState");
 
     private static bool IsRuleGroup(YamlNode node) =>
-        Has(node, "name") && node.FindField("rules") is YamlSequence rules && rules.Items.Exists(IsRule);
+        HasField(node, "name") && node.FindField("rules") is YamlSequence rules && rules.Items.Exists(IsRule);
 
-    private static bool IsRouting(YamlNode node) =>
-        Has(node.FindField("route"), "receiver") || (Has(node, "route") && node.FindField("receivers") is YamlSequence);
+    private static bool IsRoutingConfiguration(YamlNode node)
+    {
+        var route = node.FindField("route");
+        if (route is null)
+        {
+            return false;
+        }
+
+        return HasField(route, "receiver") || node.FindField("receivers") is YamlSequence;
+    }
 
     private static bool IsAlertingManifest(YamlNode node)
     {
@@ -119,17 +149,17 @@ internal sealed partial class FileValues(CheckoutFile outerFile)
     /// <summary>Returns the field that a JSON patch or a Helm parameter of Argo CD sets.</summary>
     private static string? FindPatchedField(YamlNode node)
     {
-        if (Has(node, "op"))
+        if (HasField(node, "op"))
         {
             return node.FindText("path")?.Trim('/').Replace('/', '.');
         }
 
-        return Has(node, "value") ? node.FindText("name") : null;
+        return HasField(node, "value") ? node.FindText("name") : null;
     }
 
-    private static bool Has(YamlNode? node, string key) => node.FindField(key) is not null;
+    private static bool HasField(YamlNode? node, string key) => node.FindField(key) is not null;
 
-    private static string Join(string field, string key) => field.Length == 0 ? key : $"{field}.{key}";
+    private static string JoinFieldPath(string field, string key) => field.Length == 0 ? key : $"{field}.{key}";
 
     [GeneratedRegex(@"\A(?:kind|metadata\.(?:name|namespace|labels\.(?!.*(?:version|chart)\z).*))\z")]
     private static partial Regex IdentityRegex();

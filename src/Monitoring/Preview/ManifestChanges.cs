@@ -13,17 +13,16 @@ public sealed class ManifestChanges(CheckoutComparison checkout, ManifestKind ki
     {
         foreach (var version in checkout.Versions)
         {
-            MarkInputs(version);
+            MarkInputFilesAsCompared(version);
         }
 
-        checkout.Findings.AddRange([
-            .. checkout.After.Manifests.Findings.Where(IsRelevant).Where(IsCausedByChange).Except(checkout.Findings),
-        ]);
+        var causedFindings = checkout.After.Manifests.Findings.Where(IsRelevantFinding).Where(IsCausedByChange);
+        checkout.Findings.AddRange([.. causedFindings.Except(checkout.Findings)]);
         ReportOldBuildError();
         ReportSelectionChanges();
     }
 
-    private void MarkInputs(CheckoutVersion version)
+    private void MarkInputFilesAsCompared(CheckoutVersion version)
     {
         var paths = ListManifests(version).SelectMany(manifest => (manifest.Origin?.Inputs.Paths ?? []).Add(manifest.Location.Path));
         foreach (var path in paths.Distinct())
@@ -33,42 +32,61 @@ public sealed class ManifestChanges(CheckoutComparison checkout, ManifestKind ki
         }
     }
 
-    private bool IsRelevant(Finding finding)
+    private bool IsRelevantFinding(Finding finding)
     {
         var isError = finding.Severity == FindingSeverity.Error;
         if (finding.Subject is { } subject)
         {
-            return subject.Domain == kind.Domain && (isError || finding.Rule == ManifestRules.UnknownField.Id);
+            var isErrorOrUnknownField = isError || finding.Rule == ManifestRules.UnknownField.Id;
+            return subject.Domain == kind.Domain && isErrorOrUnknownField;
         }
 
-        var text = checkout.After.Files.GetValueOrDefault(finding.Location.Path)?.Text ?? "";
-        var mayDefineKind = text.Contains(kind.Name, StringComparison.Ordinal) && !AlertingText.IsTemplate(text);
-        return isError && (mayDefineKind || finding == checkout.After.BuildError);
+        if (!isError)
+        {
+            return false;
+        }
+
+        var fileText = checkout.After.Files.GetValueOrDefault(finding.Location.Path)?.Text ?? "";
+        var mayDefineKind = fileText.Contains(kind.Name, StringComparison.Ordinal) && !AlertingText.IsTemplate(fileText);
+        return mayDefineKind || finding == checkout.After.BuildError;
     }
 
     /// <summary>An old error matters if the manifest has changed, which a patch or a variable can also cause.</summary>
     private bool IsCausedByChange(Finding finding)
     {
-        var isOld = checkout.Before.Manifests.Findings.Any(old =>
-            (old.Location.Path, old.Rule, old.Subject) == (finding.Location.Path, finding.Rule, finding.Subject)
-        );
-        return !isOld || !ListTexts(checkout.Before).SequenceEqual(ListTexts(checkout.After));
+        var existedBefore = checkout.Before.Manifests.Findings.Any(oldFinding => IsSameProblem(oldFinding, finding));
+        if (!existedBefore)
+        {
+            return true;
+        }
 
-        IEnumerable<string> ListTexts(CheckoutVersion version) =>
-            from file in version.Rendered
-            let text = Encoding.UTF8.GetString(file.Content.Span)
-            where file.Path == finding.Location.Path || MayDefine(text, finding.Subject)
-            select text;
+        return !ListRelatedFileTexts(checkout.Before, finding).SequenceEqual(ListRelatedFileTexts(checkout.After, finding));
     }
 
-    private bool MayDefine(string text, ClusterKey? subject) =>
+    private static bool IsSameProblem(Finding first, Finding second) =>
+        first.Location.Path == second.Location.Path && first.Rule == second.Rule && first.Subject == second.Subject;
+
+    private IEnumerable<string> ListRelatedFileTexts(CheckoutVersion version, Finding finding)
+    {
+        foreach (var file in version.Rendered)
+        {
+            var fileText = Encoding.UTF8.GetString(file.Content.Span);
+            if (file.Path == finding.Location.Path || MayDefineSubject(fileText, finding.Subject))
+            {
+                yield return fileText;
+            }
+        }
+    }
+
+    private bool MayDefineSubject(string text, ClusterKey? subject) =>
         subject is { } key
         && text.Contains(kind.Name, StringComparison.Ordinal)
         && text.Contains($"name: {key.Name}\n", StringComparison.Ordinal);
 
     private void ReportOldBuildError()
     {
-        if (checkout.After.BuildError is not { } error || checkout.Findings.Contains(error))
+        var error = checkout.After.BuildError;
+        if (error is null || checkout.Findings.Contains(error))
         {
             return;
         }
@@ -86,13 +104,14 @@ public sealed class ManifestChanges(CheckoutComparison checkout, ManifestKind ki
 
     private void ReportSelectionChanges()
     {
-        var before = ListManifests(checkout.Before).ToList();
-        var after = ListManifests(checkout.After).ToList();
-        var removed = before.ExceptBy(after.Select(manifest => manifest.Key), manifest => manifest.Key).ToList();
-        foreach (var manifest in after)
+        var oldManifests = ListManifests(checkout.Before).ToList();
+        var newManifests = ListManifests(checkout.After).ToList();
+        var removedManifests = oldManifests.ExceptBy(newManifests.Select(manifest => manifest.Key), manifest => manifest.Key).ToList();
+        foreach (var manifest in newManifests)
         {
-            var former = before.Find(other => other.Key == manifest.Key) ?? removed.Find(other => IsSuccessor(manifest, other));
-            if (former is not null && !HaveSameSelection(former, manifest))
+            var predecessor = oldManifests.Find(oldManifest => oldManifest.Key == manifest.Key);
+            predecessor ??= removedManifests.Find(removedManifest => IsSuccessor(manifest, removedManifest));
+            if (predecessor is not null && !HaveSameSelection(predecessor, manifest))
             {
                 var reason = $"the labels or the namespace of {manifest.Key} change. Check that the server selects it";
                 checkout.AddNotPreviewed(manifest.Location.Path, reason);

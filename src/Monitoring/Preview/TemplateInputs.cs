@@ -22,14 +22,14 @@ internal sealed partial class TemplateInputs
     ];
 
     private readonly HashSet<string> _rootFields = [];
-    private readonly HashSet<string> _names = [];
-    private readonly HashSet<string> _references = [];
-    private readonly ILookup<string, string> _referencedTexts;
+    private readonly HashSet<string> _variableNames = [];
+    private readonly HashSet<string> _includedPartNames = [];
+    private readonly ILookup<string, string> _textsByPartName;
 
     /// <param name="templates">The text of the rules and routes that no reader compares.</param>
     public TemplateInputs(IEnumerable<string> templates, IReadOnlyCollection<CheckoutFile> files)
     {
-        _referencedTexts = files.SelectMany(ListParts).ToLookup(part => part.Name, part => part.Text);
+        _textsByPartName = files.SelectMany(ListIncludableParts).ToLookup(part => part.Name, part => part.Text);
         foreach (var template in templates)
         {
             AddInputs(MetadataRegex().Replace(template, ""));
@@ -39,33 +39,58 @@ internal sealed partial class TemplateInputs
     public bool Includes(string field)
     {
         // Helm values can be nested in a release, or under the name of a subchart.
-        var fromRoot = ValuesPrefixRegex().Replace(field, "");
-        var keys = fromRoot.Split('.');
-        var prefixes = keys.SelectMany(
-            (_, index) => (string[])[string.Join('.', keys[..(index + 1)]), string.Join('.', keys[1..(index + 1)])]
-        );
-        return _rootFields.Overlaps(prefixes) || _names.Overlaps(keys);
+        var keys = ValuesPrefixRegex().Replace(field, "").Split('.');
+        for (var keyCount = 1; keyCount <= keys.Length; keyCount++)
+        {
+            var pathInChart = string.Join('.', keys[..keyCount]);
+            var pathInSubchart = string.Join('.', keys[1..keyCount]);
+            if (_rootFields.Contains(pathInChart) || _rootFields.Contains(pathInSubchart))
+            {
+                return true;
+            }
+        }
+
+        return _variableNames.Overlaps(keys);
     }
 
     /// <summary>Returns the parts of a file that a template includes.</summary>
     public IEnumerable<FileValue> ListIncluded(CheckoutFile file) =>
-        ListParts(file).Where(part => _references.Contains(part.Name)).SelectMany(part => FileValues.ListLines(part.Text, ""));
+        ListIncludableParts(file)
+            .Where(part => _includedPartNames.Contains(part.Name))
+            .SelectMany(part => FileValues.ListLines(part.Text, ""));
 
-    private static IEnumerable<(string Name, string Text)> ListParts(CheckoutFile file) =>
-        HelperRegex().Matches(file.Text).Select(helper => (helper.Groups[1].Value, helper.Value)).Append((file.Name, file.Text));
-
-    private void AddInputs(string text)
+    private static IEnumerable<IncludablePart> ListIncludableParts(CheckoutFile file)
     {
-        var jinjaNames = FindAll(JinjaBlockRegex(), text).SelectMany(block => FindAll(JinjaNameRegex(), block));
-        _rootFields.UnionWith(FindAll(HelmValueRegex(), text).Concat(jinjaNames.Except(Keywords)));
-        _names.UnionWith(FindAll(VariableRegex(), text));
-        foreach (var name in FindAll(ReferenceRegex(), text).Where(_references.Add))
+        var helpers = HelperRegex().Matches(file.Text).Select(helper => new IncludablePart(Name: helper.Groups[1].Value, helper.Value));
+        return helpers.Append(new IncludablePart(file.Name, file.Text));
+    }
+
+    private void AddInputs(string templateText)
+    {
+        var jinjaNames = ListCapturedNames(JinjaBlockRegex(), templateText).SelectMany(block => ListCapturedNames(JinjaNameRegex(), block));
+        _rootFields.UnionWith(ListCapturedNames(HelmValueRegex(), templateText).Concat(jinjaNames.Except(Keywords)));
+        _variableNames.UnionWith(ListCapturedNames(VariableRegex(), templateText));
+        foreach (var partName in ListCapturedNames(ReferenceRegex(), templateText))
         {
-            _referencedTexts[name].Distinct().ToList().ForEach(AddInputs);
+            AddInputsOfIncludedPart(partName);
         }
     }
 
-    private static IEnumerable<string> FindAll(Regex pattern, string text) =>
+    private void AddInputsOfIncludedPart(string partName)
+    {
+        var isNewReference = _includedPartNames.Add(partName);
+        if (!isNewReference)
+        {
+            return;
+        }
+
+        foreach (var partText in _textsByPartName[partName].Distinct())
+        {
+            AddInputs(partText);
+        }
+    }
+
+    private static IEnumerable<string> ListCapturedNames(Regex pattern, string text) =>
         pattern.Matches(text).Select(match => match.Groups[1].Value).Where(name => name.Length > 0);
 
     /// <summary>The labels of a chart's objects depend on the image tag, which does not affect alerts.</summary>
@@ -94,4 +119,7 @@ internal sealed partial class TemplateInputs
 
     [GeneratedRegex("""\bdefine "([^"]+)".*?(?=\bdefine "|\z)""", RegexOptions.Singleline)]
     private static partial Regex HelperRegex();
+
+    /// <summary>A Helm helper or a whole file, which a template includes by its name.</summary>
+    private sealed record IncludablePart(string Name, string Text);
 }

@@ -13,7 +13,7 @@ public sealed partial class UnreadChanges
     private readonly CheckoutComparison _checkout;
     private readonly List<CheckoutFile> _alertingFiles;
     private readonly FileMounts _mounts;
-    private readonly TemplateInputs _inputs;
+    private readonly TemplateInputs _templateInputs;
 
     public UnreadChanges(CheckoutComparison checkout)
     {
@@ -22,9 +22,11 @@ public sealed partial class UnreadChanges
             .Versions.SelectMany(version => version.Files.Values)
             .Where(file => !AlertingText.IsNeverDeployed(file.Path))
             .ToList();
-        var unreadTexts = files.Where(file => AlertingText.HasAlerting(file.Text)).ToDictionary(file => file, JoinAlertingValues);
-        _alertingFiles = files.FindAll(file => file.ComparedNodes.Count > 0 || unreadTexts.GetValueOrDefault(file) is { Length: > 0 });
-        _inputs = new(unreadTexts.Values.Distinct(), files);
+        var unreadTextsByFile = files.Where(file => AlertingText.HasAlerting(file.Text)).ToDictionary(file => file, JoinAlertingValues);
+        _alertingFiles = files.FindAll(file =>
+            file.ComparedNodes.Count > 0 || unreadTextsByFile.GetValueOrDefault(file) is { Length: > 0 }
+        );
+        _templateInputs = new(unreadTextsByFile.Values.Distinct(), files);
 
         var alertingPaths = _alertingFiles.Select(file => file.Path).Distinct().ToList();
         _mounts = new(alertingPaths.FindAll(ExistsInBothVersions), files.Select(file => file.Path).Except(alertingPaths));
@@ -35,7 +37,7 @@ public sealed partial class UnreadChanges
         _checkout.HasAlertingFiles |= _alertingFiles.Count > 0;
         foreach (var path in _checkout.ChangedPaths.Where(path => !AlertingText.IsNeverDeployed(path)))
         {
-            if (FindReason(path) is { } reason)
+            if (FindNotPreviewedReason(path) is { } reason)
             {
                 _checkout.AddNotPreviewed(path, reason);
                 _checkout.HasUnreadRules |= ChangesUnreadRules(path);
@@ -48,50 +50,76 @@ public sealed partial class UnreadChanges
         }
     }
 
-    private bool EntersOrLeavesBuild(string path) =>
-        ExistsInBothVersions(path)
-        && _checkout.Versions.All(version => version.BuildError is null)
-        && _checkout.Before.BuildInputs.Contains(path) != _checkout.After.BuildInputs.Contains(path)
-        && (_alertingFiles.Exists(file => file.Path == path) || ListRelevantValues(_checkout.After, path).Count > 0);
+    private bool EntersOrLeavesBuild(string path)
+    {
+        if (!ExistsInBothVersions(path) || _checkout.Versions.Any(version => version.BuildError is not null))
+        {
+            return false;
+        }
+
+        var wasBuildInput = _checkout.Before.BuildInputs.Contains(path);
+        var isBuildInput = _checkout.After.BuildInputs.Contains(path);
+        return wasBuildInput != isBuildInput && CanAffectAlerts(path);
+    }
+
+    private bool CanAffectAlerts(string path) =>
+        _alertingFiles.Exists(file => file.Path == path) || ListRelevantValues(_checkout.After, path).Count > 0;
 
     private bool ExistsInBothVersions(string path) => _checkout.Versions.All(version => version.Files.ContainsKey(path));
 
-    private bool ChangesUnreadRules(string path) =>
-        ListRelevantValues(_checkout.After, path)
-            .Except(ListRelevantValues(_checkout.Before, path))
-            .Any(value => _inputs.Includes(value.Field) || (value.IsAlerting && AlertingText.HasRules(_checkout.After.Files[path].Text)));
-
-    private string? FindReason(string path)
+    private bool ChangesUnreadRules(string path)
     {
-        var files = _checkout.ListVersions(path).ToList();
-        if (files.Exists(file => !file.IsReadable))
+        bool IsPartOfRule(FileValue value) => value.IsAlerting && AlertingText.HasRules(_checkout.After.Files[path].Text);
+
+        var newValues = ListRelevantValues(_checkout.After, path).Except(ListRelevantValues(_checkout.Before, path));
+        return newValues.Any(value => _templateInputs.Includes(value.Field) || IsPartOfRule(value));
+    }
+
+    private string? FindNotPreviewedReason(string path)
+    {
+        var fileVersions = _checkout.ListVersions(path).ToList();
+        if (fileVersions.Exists(file => !file.IsReadable))
         {
             return "the preview cannot read submodules, symbolic links, or binary and very large files. "
                 + "If it is unrelated, add it to .gitopsignore";
         }
 
-        var before = ListRelevantValues(_checkout.Before, path);
-        var after = ListRelevantValues(_checkout.After, path);
-        if (before.SequenceEqual(after))
+        var oldValues = ListRelevantValues(_checkout.Before, path);
+        var newValues = ListRelevantValues(_checkout.After, path);
+        if (oldValues.SequenceEqual(newValues))
         {
-            return ChangesPlacement(files)
+            return ChangesRulePlacement(fileVersions)
                 ? "the object or key that holds the rules or routes changes. Check that the server still loads them"
                 : null;
         }
 
-        var fields = before.Except(after).Concat(after.Except(before)).Select(value => value.Field).Except([""]).ToList();
-        var names = string.Join(", ", fields.Take(MaxFields).Select(field => DisplayText.Shorten(field, MaxFieldLength)));
-        var remainder = fields.Count > MaxFields ? $" and {fields.Count - MaxFields} more" : "";
-        var subject = fields.Count == 0 || !files[0].HasYamlName ? "the change" : $"the change to {names}{remainder}";
-        return $"{subject} can affect alerts, but {ExplainSkip(files[^1])}";
+        var changedValues = oldValues.Except(newValues).Concat(newValues.Except(oldValues));
+        var changedFields = changedValues.Select(value => value.Field).Where(field => field.Length > 0).Distinct().ToList();
+        var canNameFields = changedFields.Count > 0 && fileVersions[0].HasYamlName;
+        var subject = canNameFields ? $"the change to {FormatFieldList(changedFields)}" : "the change";
+        return $"{subject} can affect alerts, but {ExplainWhyNotCompared(fileVersions[^1])}";
     }
 
-    private static bool ChangesPlacement(List<CheckoutFile> versions) =>
-        versions.ConvertAll(file => new FileValues(file).ListPlacements().ToHashSet()) is [var before, var after]
-        && !before.IsSubsetOf(after)
-        && !after.IsSubsetOf(before);
+    private static string FormatFieldList(List<string> fields)
+    {
+        var listedFields = string.Join(", ", fields.Take(MaxFields).Select(field => DisplayText.Shorten(field, MaxFieldLength)));
+        return fields.Count > MaxFields ? $"{listedFields} and {fields.Count - MaxFields} more" : listedFields;
+    }
 
-    private static string ExplainSkip(CheckoutFile file) =>
+    private static bool ChangesRulePlacement(List<CheckoutFile> versions)
+    {
+        var placementsByVersion = versions.ConvertAll(file => new FileValues(file).ListPlacements().ToHashSet());
+        if (placementsByVersion is not [var oldPlacements, var newPlacements])
+        {
+            return false;
+        }
+
+        var losesPlacement = !oldPlacements.IsSubsetOf(newPlacements);
+        var gainsPlacement = !newPlacements.IsSubsetOf(oldPlacements);
+        return losesPlacement && gainsPlacement;
+    }
+
+    private static string ExplainWhyNotCompared(CheckoutFile file) =>
         file switch
         {
             { SkipReason: { } reason } => reason,
@@ -111,32 +139,58 @@ public sealed partial class UnreadChanges
         }
 
         var installsRules = RulePackageRegex().IsMatch(file.Text);
-        var values = new FileValues(file).List().Where(value => IsRelevant(file, value) || (installsRules && IsPackageVersion(value)));
-        return [.. values, .. _mounts.ListGeneratedObjects(file), .. file.ComparedNodes.Count > 0 ? [] : _inputs.ListIncluded(file)];
-    }
+        bool IsRulePackageVersion(FileValue value) => installsRules && IsPackageVersion(value);
 
-    private bool IsRelevant(CheckoutFile file, FileValue value)
-    {
-        if (value.IsAlerting || _inputs.Includes(value.Field) || _mounts.IsMount(file, value))
+        var values = new FileValues(file).List().Where(value => IsRelevantValue(file, value) || IsRulePackageVersion(value));
+        List<FileValue> relevantValues = [.. values, .. _mounts.ListGeneratedObjects(file)];
+        if (file.ComparedNodes.Count == 0)
         {
-            return true;
+            relevantValues.AddRange(_templateInputs.ListIncluded(file));
         }
 
-        var isRenderedVariable = file.ComparedKinds.Count > 0 && FluxVariableRegex().IsMatch(value.Field);
-        var isVariable = AlertingText.HoldsVariables(file.Path) || value.Field.Contains(".values", StringComparison.Ordinal);
-        var isEncrypted = file.Text.StartsWith("$ANSIBLE_VAULT", StringComparison.Ordinal);
-        return (SettingRegex().IsMatch(value.Field) && !isRenderedVariable && !IsApplicationFile(file))
-            || (isVariable && ThresholdRegex().IsMatch(value.Field))
-            || (isEncrypted && file.Path.Contains("alert", StringComparison.Ordinal));
+        return relevantValues;
     }
 
-    /// <summary>Applications use the word "alert" for other things.</summary>
-    private static bool IsApplicationFile(CheckoutFile file) =>
-        SourceCodeRegex().IsMatch(file.Path) && !(file.HasYamlName && MonitoringWordRegex().IsMatch($"{file.Path} {file.Text}"));
+    private bool IsRelevantValue(CheckoutFile file, FileValue value) =>
+        value.IsAlerting
+        || _templateInputs.Includes(value.Field)
+        || _mounts.IsMount(file, value)
+        || IsAlertingSetting(file, value)
+        || IsThresholdVariable(file, value)
+        || IsEncryptedAlertingFile(file);
 
-    private static bool IsPackageVersion(FileValue value) =>
-        PackageVersionRegex().IsMatch(value.Field)
-        || (value.Field is "resources" && value.Text.Contains("?ref=", StringComparison.Ordinal));
+    private static bool IsAlertingSetting(CheckoutFile file, FileValue value)
+    {
+        var isRenderedVariable = file.ComparedKinds.Count > 0 && FluxVariableRegex().IsMatch(value.Field);
+        return SettingRegex().IsMatch(value.Field) && !isRenderedVariable && !IsApplicationFile(file);
+    }
+
+    private static bool IsThresholdVariable(CheckoutFile file, FileValue value)
+    {
+        var isVariable = AlertingText.HoldsVariables(file.Path) || value.Field.Contains(".values", StringComparison.Ordinal);
+        return isVariable && ThresholdRegex().IsMatch(value.Field);
+    }
+
+    private static bool IsEncryptedAlertingFile(CheckoutFile file) =>
+        file.Text.StartsWith("$ANSIBLE_VAULT", StringComparison.Ordinal) && file.Path.Contains("alert", StringComparison.Ordinal);
+
+    /// <summary>Applications use the word "alert" for other things.</summary>
+    private static bool IsApplicationFile(CheckoutFile file)
+    {
+        if (!SourceCodeRegex().IsMatch(file.Path))
+        {
+            return false;
+        }
+
+        var isMonitoringConfiguration = file.HasYamlName && MonitoringWordRegex().IsMatch($"{file.Path} {file.Text}");
+        return !isMonitoringConfiguration;
+    }
+
+    private static bool IsPackageVersion(FileValue value)
+    {
+        var isPinnedRemoteResource = value.Field is "resources" && value.Text.Contains("?ref=", StringComparison.Ordinal);
+        return isPinnedRemoteResource || PackageVersionRegex().IsMatch(value.Field);
+    }
 
     private static string JoinAlertingValues(CheckoutFile file) =>
         string.Join('\n', new FileValues(file).List().Where(value => value.IsAlerting).Select(value => value.Text));
