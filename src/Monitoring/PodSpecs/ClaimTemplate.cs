@@ -24,15 +24,18 @@ public sealed record ClaimTemplate(string Name, Quantity Size, string Kind)
 
         var selector = spec.Selector is { } labelSelector ? $", selector {KubernetesJson.Serialize(labelSelector)}" : "";
         var storageClass = spec.StorageClassName is { } name ? $"class {name}" : "the default class";
-        var kind = $"{string.Join(",", spec.AccessModes ?? [])} {spec.VolumeMode ?? "Filesystem"} of {storageClass}{selector}";
-        return new(template.Metadata.Name, GetSize(template), kind)
+        var volumeDescription = $"{string.Join(",", spec.AccessModes ?? [])} {spec.VolumeMode ?? "Filesystem"} of {storageClass}{selector}";
+        return new(template.Metadata.Name, GetSize(template), volumeDescription)
         {
             Metadata = FormatEntries("label", template.Metadata.Labels) + FormatEntries("annotation", template.Metadata.Annotations),
         };
     }
 
-    private static string FormatEntries(string kind, IDictionary<string, string>? entries) =>
-        string.Concat(entries?.Select(entry => $"{kind} {entry.Key}={entry.Value}\n").Order(StringComparer.Ordinal).ToArray() ?? []);
+    private static string FormatEntries(string entryType, IDictionary<string, string>? entries)
+    {
+        var lines = entries?.Select(entry => $"{entryType} {entry.Key}={entry.Value}\n") ?? [];
+        return string.Concat(lines.Order(StringComparer.Ordinal));
+    }
 
     /// <summary>Returns the requested size, or zero if the PVC does not request a size.</summary>
     public static Quantity GetSize(V1PersistentVolumeClaim claim) => ClaimRequest.GetSize(claim) ?? default;

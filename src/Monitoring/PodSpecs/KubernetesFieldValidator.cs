@@ -37,13 +37,18 @@ internal static class KubernetesFieldValidator
 
     public static void Check(Fields spec, SpecNode parsedSpec)
     {
-        foreach (var (path, convert) in TypedFields)
+        foreach (var (path, deserialize) in TypedFields)
         {
-            var fields = path.Split('.');
-            var value = fields.Aggregate(parsedSpec, (node, field) => node[field]);
-            if (KubernetesFieldError.Find(() => convert(value)) is { } error)
+            var pathSegments = path.Split('.');
+            var fieldValue = pathSegments.Aggregate(parsedSpec, (parent, fieldName) => parent[fieldName]);
+            if (KubernetesFieldError.Find(() => deserialize(fieldValue)) is { } error)
             {
-                spec.Findings.AddError(spec.GetLocation(fields[0]), $"spec.{path}{error.Path}", error.Message, ManifestRules.FieldValue);
+                spec.Findings.AddError(
+                    spec.GetLocation(pathSegments[0]),
+                    $"spec.{path}{error.Path}",
+                    error.Message,
+                    ManifestRules.FieldValue
+                );
             }
         }
 

@@ -5,10 +5,10 @@ namespace GitOpsOperator.Monitoring.PodSpecs;
 
 /// <summary>Validates the volume mounts in a manifest. Kubernetes rejects a pod that mounts an undefined volume.</summary>
 /// <param name="containers">The names of the containers that the operator generates. The manifest may patch these containers.</param>
-/// <param name="isOwnVolume">Returns whether the operator adds a volume with this name to the pod.</param>
-public sealed class MountValidator(FindingList findings, SpecNode spec, string[] containers, Func<string, bool> isOwnVolume)
+/// <param name="isGeneratedVolume">Returns whether the operator adds a volume with this name to the pod.</param>
+public sealed class MountValidator(FindingList findings, SpecNode spec, string[] containers, Func<string, bool> isGeneratedVolume)
 {
-    private readonly HashSet<string> _volumes =
+    private readonly HashSet<string> _volumeNames =
     [
         .. spec["volumes"].Items.Select(volume => volume["name"].Text).OfType<string>(),
         .. spec["secrets"].Texts.Select(PodFields.GetSecretVolumeName),
@@ -26,8 +26,8 @@ public sealed class MountValidator(FindingList findings, SpecNode spec, string[]
 
         foreach (var listName in (string[])["containers", "initContainers"])
         {
-            var items = (specYaml[listName] as YamlSequence)?.Items ?? [];
-            foreach (var (index, container) in items.Index())
+            var containerNodes = (specYaml[listName] as YamlSequence)?.Items ?? [];
+            foreach (var (index, container) in containerNodes.Index())
             {
                 if (container is YamlMapping mapping && !PodValidator.IsSkipped(mapping, containers))
                 {
@@ -39,28 +39,37 @@ public sealed class MountValidator(FindingList findings, SpecNode spec, string[]
 
     private void CheckMounts(YamlMapping container, string path)
     {
-        var paths = new HashSet<string>(StringComparer.Ordinal);
-        bool TryClaimPath(string mountPath) => mountPath.Length > 0 && paths.Add(mountPath);
-        var mounts = (container["volumeMounts"] as YamlSequence)?.Items ?? [];
-        foreach (var (index, item) in mounts.Index())
+        var usedMountPaths = new HashSet<string>(StringComparer.Ordinal);
+        var mountNodes = (container["volumeMounts"] as YamlSequence)?.Items ?? [];
+        foreach (var (index, mountNode) in mountNodes.Index())
         {
-            var field = $"{path}.volumeMounts[{index}]";
-            if (item is not YamlMapping mount)
+            if (mountNode is YamlMapping mount)
             {
-                continue;
+                CheckMount(mount, $"{path}.volumeMounts[{index}]", usedMountPaths);
             }
+        }
+    }
 
-            if (mount["name"] is YamlScalar { Text: var name } nameNode && !_volumes.Contains(name) && !isOwnVolume(name))
-            {
-                var error =
-                    $"the pod has no volume named {DisplayText.Quote(name)}. Add the volume to spec.volumes, or use an existing volume";
-                findings.AddValueError(nameNode, nameNode.Location, $"{field}.name", error, ManifestRules.FieldValue);
-            }
+    private void CheckMount(YamlMapping mount, string fieldPath, HashSet<string> usedMountPaths)
+    {
+        if (
+            mount["name"] is YamlScalar { Text: var volumeName } nameNode
+            && !_volumeNames.Contains(volumeName)
+            && !isGeneratedVolume(volumeName)
+        )
+        {
+            var error =
+                $"the pod has no volume named {DisplayText.Quote(volumeName)}. Add the volume to spec.volumes, or use an existing volume";
+            findings.AddValueError(nameNode, nameNode.Location, $"{fieldPath}.name", error, ManifestRules.FieldValue);
+        }
 
-            if (mount["mountPath"] is YamlScalar { Text: var folder } pathNode && !TryClaimPath(folder))
+        if (mount["mountPath"] is YamlScalar { Text: var mountPath } pathNode)
+        {
+            var isUnique = usedMountPaths.Add(mountPath);
+            if (mountPath.Length == 0 || !isUnique)
             {
-                var error = $"empty or duplicate mount path {DisplayText.Quote(folder)}. Use a different path for each volume";
-                findings.AddValueError(pathNode, pathNode.Location, $"{field}.mountPath", error, ManifestRules.FieldValue);
+                var error = $"empty or duplicate mount path {DisplayText.Quote(mountPath)}. Use a different path for each volume";
+                findings.AddValueError(pathNode, pathNode.Location, $"{fieldPath}.mountPath", error, ManifestRules.FieldValue);
             }
         }
     }

@@ -28,11 +28,13 @@ public static class PodFields
             EnableServiceLinks = spec["enableServiceLinks"].Boolean,
             HostUsers = spec["hostUsers"].Boolean,
             HostNetwork = spec["hostNetwork"].Boolean,
-            DnsPolicy = spec["dnsPolicy"].NonEmptyText ?? (spec["hostNetwork"].Boolean == true ? HostNetworkDnsPolicy : null),
+            DnsPolicy = spec["dnsPolicy"].NonEmptyText ?? GetDefaultDnsPolicy(spec),
             DnsConfig = ReadAs<V1PodDNSConfig>(spec["dnsConfig"]),
             HostAliases = ReadAs<List<V1HostAlias>>(spec["hostAliases"]),
             InitContainers = spec["initContainers"].Exists ? [.. ContainerPatches.Apply([], spec["initContainers"])] : null,
         };
+
+    private static string? GetDefaultDnsPolicy(SpecNode spec) => spec["hostNetwork"].Boolean == true ? HostNetworkDnsPolicy : null;
 
     public static IEnumerable<V1Volume> RenderVolumes(SpecNode spec)
     {

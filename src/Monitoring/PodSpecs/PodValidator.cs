@@ -10,14 +10,14 @@ namespace GitOpsOperator.Monitoring.PodSpecs;
 /// it and then fails to create pods.
 /// </summary>
 /// <param name="containers">The names of the containers that the operator generates. The manifest may patch these containers.</param>
-/// <param name="ports">The port names that the operator uses in the main container, in addition to <c>spec.portName</c>.</param>
+/// <param name="reservedPortNames">The operator's port names in the main container, in addition to <c>spec.portName</c>.</param>
 /// <param name="noEffectRule">The validation rule for prometheus-operator features that this operator does not implement.</param>
-public sealed partial class PodValidator(string[] containers, string[] ports, Rule noEffectRule)
+public sealed partial class PodValidator(string[] containers, string[] reservedPortNames, Rule noEffectRule)
 {
     /// <summary>
     /// The prefix of the labels and annotations that the operator sets. The operator's values override any values in the manifest.
     /// </summary>
-    private const string OwnPrefix = "gitops-operator.dev/";
+    private const string OperatorKeyPrefix = "gitops-operator.dev/";
 
     private static readonly string[] UpstreamContainerNames = ["config-reloader", "init-config-reloader", "thanos-sidecar"];
 
@@ -37,29 +37,34 @@ public sealed partial class PodValidator(string[] containers, string[] ports, Ru
 
     private void CheckNames(Fields spec, SpecNode parsedSpec)
     {
-        bool IsValidPortName(string name) => name.Length <= 15 && PortNameRegex().IsMatch(name) && !ports.Contains(name);
-        if (HasWebPort(parsedSpec) && parsedSpec["portName"].NonEmptyText is { } port && !IsValidPortName(port))
+        bool IsValidPortName(string name) => name.Length <= 15 && PortNameRegex().IsMatch(name) && !reservedPortNames.Contains(name);
+        if (UsesPortName(parsedSpec) && parsedSpec["portName"].NonEmptyText is { } portName && !IsValidPortName(portName))
         {
-            var reservedNote = ports.Length == 0 ? "" : $". Reserved names: {string.Join(", ", ports)}";
+            var reservedNote = reservedPortNames.Length == 0 ? "" : $". Reserved names: {string.Join(", ", reservedPortNames)}";
             spec.AddError(
                 "portName",
-                $"invalid port name {DisplayText.Quote(port)}. Use at most 15 lowercase letters, digits and hyphens, "
+                $"invalid port name {DisplayText.Quote(portName)}. Use at most 15 lowercase letters, digits and hyphens, "
                     + $"with at least one letter and no leading, trailing or consecutive hyphens{reservedNote}",
                 ManifestRules.FieldValue
             );
         }
 
         var isStatefulSet = parsedSpec["mode"].Text != "DaemonSet";
-        if (isStatefulSet && parsedSpec["serviceName"].NonEmptyText is { } service && !VolumeName.IsDnsLabel(service))
+        if (isStatefulSet && parsedSpec["serviceName"].NonEmptyText is { } serviceName && !VolumeName.IsDnsLabel(serviceName))
         {
-            spec.AddError("serviceName", $"invalid Service name {DisplayText.Quote(service)}. {DnsLabelHint}", ManifestRules.FieldValue);
+            spec.AddError(
+                "serviceName",
+                $"invalid Service name {DisplayText.Quote(serviceName)}. {DnsLabelHint}",
+                ManifestRules.FieldValue
+            );
         }
 
-        if (parsedSpec["storage"]["volumeClaimTemplate"]["metadata"]["name"].NonEmptyText is { } claim && !VolumeName.IsDnsLabel(claim))
+        var claimName = parsedSpec["storage"]["volumeClaimTemplate"]["metadata"]["name"].NonEmptyText;
+        if (claimName is not null && !VolumeName.IsDnsLabel(claimName))
         {
             spec.AddError(
                 "storage",
-                $"invalid volume name {DisplayText.Quote(claim)} in volumeClaimTemplate.metadata.name. {DnsLabelHint}",
+                $"invalid volume name {DisplayText.Quote(claimName)} in volumeClaimTemplate.metadata.name. {DnsLabelHint}",
                 ManifestRules.FieldValue
             );
         }
@@ -80,9 +85,17 @@ public sealed partial class PodValidator(string[] containers, string[] ports, Ru
     /// Returns whether the main container uses <c>spec.portName</c>. Returns false if a patch sets the container's <c>ports</c>, because
     /// the patch may rename the port.
     /// </summary>
-    private bool HasWebPort(SpecNode spec) =>
-        spec["listenLocal"].Boolean != true
-        && !spec["containers"].Items.Any(container => container["name"].Text == containers[0] && container["ports"].Exists);
+    private bool UsesPortName(SpecNode spec)
+    {
+        if (spec["listenLocal"].Boolean == true)
+        {
+            return false;
+        }
+
+        var mainContainerName = containers[0];
+        var patchesPorts = spec["containers"].Items.Any(patch => patch["name"].Text == mainContainerName && patch["ports"].Exists);
+        return !patchesPorts;
+    }
 
     private void WarnOfTemplateWithoutSpec(Fields spec, SpecNode storage)
     {
@@ -101,18 +114,21 @@ public sealed partial class PodValidator(string[] containers, string[] ports, Ru
 
     private static void CheckMetadata(Fields spec, SpecNode metadata)
     {
-        foreach (var kind in (string[])["labels", "annotations"])
+        var podMetadata = spec.Mapping["podMetadata"] as YamlMapping;
+        foreach (var sectionName in (string[])["labels", "annotations"])
         {
-            if ((spec.Mapping["podMetadata"] as YamlMapping)?[kind] is not YamlMapping pairs)
+            if (podMetadata?[sectionName] is not YamlMapping section)
             {
                 continue;
             }
 
-            var fields = new Fields(pairs, $"spec.podMetadata.{kind}", spec.Findings);
-            var keys = pairs.Entries.Select(entry => entry.Key);
-            foreach (var key in keys.Where(key => !key.Text.StartsWith(OwnPrefix, StringComparison.Ordinal)))
+            var sectionFields = new Fields(section, $"spec.podMetadata.{sectionName}", spec.Findings);
+            var userKeys = section
+                .Entries.Select(entry => entry.Key)
+                .Where(key => !key.Text.StartsWith(OperatorKeyPrefix, StringComparison.Ordinal));
+            foreach (var key in userKeys)
             {
-                MetadataReader.CheckPair(fields, key, metadata[kind][key.Text].Text ?? "", isLabel: kind == "labels");
+                MetadataReader.CheckPair(sectionFields, key, metadata[sectionName][key.Text].Text ?? "", isLabel: sectionName == "labels");
             }
         }
     }
@@ -120,10 +136,10 @@ public sealed partial class PodValidator(string[] containers, string[] ports, Ru
     private void CheckContainers(Fields spec, string listName)
     {
         var usedNames = new HashSet<string>(containers, StringComparer.Ordinal);
-        var items = (spec.Mapping[listName] as YamlSequence)?.Items ?? [];
-        foreach (var (index, item) in items.Index())
+        var containerNodes = (spec.Mapping[listName] as YamlSequence)?.Items ?? [];
+        foreach (var (index, containerNode) in containerNodes.Index())
         {
-            if (item is YamlMapping container && container["name"] is YamlScalar name && !containers.Contains(name.Text))
+            if (containerNode is YamlMapping container && container["name"] is YamlScalar name && !containers.Contains(name.Text))
             {
                 var isUnique = usedNames.Add(name.Text);
                 CheckAddedContainer(spec, container, name, $"spec.{listName}[{index}]", isUnique);
@@ -180,9 +196,9 @@ public sealed partial class PodValidator(string[] containers, string[] ports, Ru
     {
         var usedNames = new HashSet<string>(StringComparer.Ordinal);
         var volumes = (spec.Mapping["volumes"] as YamlSequence)?.Items ?? [];
-        foreach (var (index, item) in volumes.Index())
+        foreach (var (index, volumeNode) in volumes.Index())
         {
-            if ((item as YamlMapping)?["name"] is not YamlScalar { Text: var name } nameNode)
+            if ((volumeNode as YamlMapping)?["name"] is not YamlScalar { Text: var name } nameNode)
             {
                 continue;
             }

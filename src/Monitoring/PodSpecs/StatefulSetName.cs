@@ -14,11 +14,17 @@ public static class StatefulSetName
     /// Returns an error message if the name is too long, or null if the name fits. A name that slightly exceeds the limit can work by
     /// chance, because Kubernetes sometimes generates a shorter hash for the pod label.
     /// </summary>
-    /// <param name="document">The manifest's name.</param>
-    public static string? FindError(string name, string document) =>
-        name.Length <= MaxLength
-            ? null
-            : $"the StatefulSet name {name} is longer than {MaxLength} characters, "
-                + "so Kubernetes will probably fail to create its pods. "
-                + $"Shorten metadata.name to at most {document.Length - (name.Length - MaxLength)} characters";
+    /// <param name="manifestName">The manifest's name.</param>
+    public static string? FindError(string name, string manifestName)
+    {
+        var excessLength = name.Length - MaxLength;
+        if (excessLength <= 0)
+        {
+            return null;
+        }
+
+        return $"the StatefulSet name {name} is longer than {MaxLength} characters, "
+            + "so Kubernetes will probably fail to create its pods. "
+            + $"Shorten metadata.name to at most {manifestName.Length - excessLength} characters";
+    }
 }

@@ -19,8 +19,10 @@ public static partial class VolumeName
         }
 
         var hash = RenderedHash.Hash(name)[..8];
-        var prefix = InvalidCharacterRegex().Replace(name, "-");
-        return $"{prefix[..Math.Min(prefix.Length, MaxLength - hash.Length - 1)].TrimEnd('-')}-{hash}";
+        var hashSuffix = $"-{hash}";
+        var sanitizedName = InvalidCharacterRegex().Replace(name, "-");
+        var prefixLength = Math.Min(sanitizedName.Length, MaxLength - hashSuffix.Length);
+        return sanitizedName[..prefixLength].TrimEnd('-') + hashSuffix;
     }
 
     /// <summary>Returns whether the name is a DNS label, as Kubernetes requires for volume names.</summary>

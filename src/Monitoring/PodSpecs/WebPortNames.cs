@@ -24,29 +24,33 @@ public sealed partial class WebPortNames
 
     private readonly ImmutableArray<string> _customNames;
 
-    private WebPortNames(IEnumerable<string?> names, string[] otherPorts) =>
-        _customNames = [.. names.OfType<string>().Where(name => PortNameRegex().IsMatch(name)).Except([Default, .. otherPorts])];
+    private WebPortNames(IEnumerable<string?> names, string[] otherPortNames) =>
+        _customNames = [.. names.OfType<string>().Where(name => PortNameRegex().IsMatch(name)).Except([Default, .. otherPortNames])];
 
-    /// <param name="hash">The hash annotation of the existing Service, or null if the Service does not exist.</param>
+    /// <param name="hashAnnotation">The hash annotation of the existing Service, or null if the Service does not exist.</param>
     /// <param name="portName">The server's <c>spec.portName</c>, if it is set.</param>
-    /// <param name="otherPorts">The names of the Service's other ports, which the web port cannot use.</param>
-    public static WebPortNames From(string? hash, string? portName, params string[] otherPorts) =>
-        new([.. hash?.Split(Separator).Skip(1) ?? [], portName], otherPorts);
+    /// <param name="otherPortNames">The names of the Service's other ports, which the web port cannot use.</param>
+    public static WebPortNames From(string? hashAnnotation, string? portName, params string[] otherPortNames)
+    {
+        var namesAfterHash = hashAnnotation?.Split(Separator).Skip(1) ?? [];
+        return new([.. namesAfterHash, portName], otherPortNames);
+    }
 
     /// <summary>Returns a Service port for each name. The first custom name gets the server's own port number.</summary>
-    public IEnumerable<V1ServicePort> ToPorts(int port, IntOrString targetPort) =>
-        _customNames
-            .Append(Default)
-            .Select(
-                (name, index) =>
-                    new V1ServicePort
-                    {
-                        Name = name,
-                        Port = index == 0 ? port : port + AliasOffset + index - 1,
-                        Protocol = "TCP",
-                        TargetPort = targetPort,
-                    }
-            );
+    public IEnumerable<V1ServicePort> ToPorts(int port, IntOrString targetPort)
+    {
+        foreach (var (index, portName) in _customNames.Append(Default).Index())
+        {
+            var portNumber = index == 0 ? port : port + AliasOffset + index - 1;
+            yield return new()
+            {
+                Name = portName,
+                Port = portNumber,
+                Protocol = "TCP",
+                TargetPort = targetPort,
+            };
+        }
+    }
 
     /// <summary>Adds the Service's hash and the custom names to the Service's annotations.</summary>
     public V1Service WithHash(V1Service service)

@@ -12,7 +12,7 @@ public sealed class ServerContainer(ServersDesired desired, ServingContainer ser
 {
     private SpecNode Spec => desired.Spec;
 
-    private string DataVolume => StorageFields.GetClaimName(Spec["storage"], desired.Names.ClaimTemplate);
+    private string DataVolumeName => StorageFields.GetClaimName(Spec["storage"], desired.Names.ClaimTemplate);
 
     /// <summary>The web port. Empty if the server listens only on localhost.</summary>
     public IEnumerable<V1ContainerPort> WebPorts =>
@@ -20,7 +20,7 @@ public sealed class ServerContainer(ServersDesired desired, ServingContainer ser
 
     /// <summary>The pod's data volume. Empty if the data is stored in a PVC, because the StatefulSet then adds the volume.</summary>
     public IEnumerable<V1Volume> DataVolumes =>
-        StorageFields.HasClaim(Spec["storage"]) ? [] : [StorageFields.RenderEphemeralVolume(Spec["storage"], DataVolume)];
+        StorageFields.HasClaim(Spec["storage"]) ? [] : [StorageFields.RenderEphemeralVolume(Spec["storage"], DataVolumeName)];
 
     public static V1ContainerPort RenderPort(string name, int port, string protocol) =>
         new()
@@ -58,36 +58,45 @@ public sealed class ServerContainer(ServersDesired desired, ServingContainer ser
             TerminationMessagePolicy = "FallbackToLogsOnError",
         };
 
-    public V1Probe RenderProbe(string path, int failures, int? delay = null) =>
-        new()
+    public V1Probe RenderProbe(string path, int failures, int? delay = null)
+    {
+        var probe = new V1Probe
         {
-            Exec = desired.ListensLocally ? new LocalServer(server.Port).CreateProbe(GetUrlPath(path)) : null,
-            HttpGet = desired.ListensLocally
-                ? null
-                : new V1HTTPGetAction
-                {
-                    Path = GetUrlPath(path),
-                    Port = server.Port,
-                    Scheme = WebConfiguration.IsEncrypted(Spec) ? "HTTPS" : "HTTP",
-                },
             InitialDelaySeconds = delay,
             PeriodSeconds = 5,
             TimeoutSeconds = 3,
             FailureThreshold = failures,
             SuccessThreshold = 1,
         };
+        if (desired.ListensLocally)
+        {
+            probe.Exec = new LocalServer(server.Port).CreateProbe(GetUrlPath(path));
+        }
+        else
+        {
+            probe.HttpGet = new V1HTTPGetAction
+            {
+                Path = GetUrlPath(path),
+                Port = server.Port,
+                Scheme = WebConfiguration.IsEncrypted(Spec) ? "HTTPS" : "HTTP",
+            };
+        }
+
+        return probe;
+    }
 
     public string GetUrlPath(string path) => desired.RoutePrefix.Length == 0 ? $"/{path}" : $"/{desired.RoutePrefix}/{path}";
 
     /// <summary>Renders the mount of the data volume. As in prometheus-operator, a PVC stores the data in a subdirectory.</summary>
-    public V1VolumeMount RenderDataMount(string folder) =>
-        new()
+    public V1VolumeMount RenderDataMount(string folder)
+    {
+        var isSubPathDisabled = Spec["storage"]["disableMountSubPath"].Boolean == true;
+        var usesSubPath = StorageFields.HasClaim(Spec["storage"]) && !isSubPathDisabled;
+        return new()
         {
-            Name = DataVolume,
+            Name = DataVolumeName,
             MountPath = folder,
-            SubPath =
-                StorageFields.HasClaim(Spec["storage"]) && Spec["storage"]["disableMountSubPath"].Boolean != true
-                    ? $"{server.Name}-db"
-                    : null,
+            SubPath = usesSubPath ? $"{server.Name}-db" : null,
         };
+    }
 }

@@ -8,18 +8,23 @@ namespace GitOpsOperator.Monitoring.Rendering;
 /// <summary>The functions that hash the rendered objects. Model checks replace these functions to avoid rendering.</summary>
 public abstract record ServerHashes
 {
-    protected ServerHashes(Func<ServersDesired, string?, V1Service> service, Func<ServersDesired, int, Workload> workload)
+    protected ServerHashes(Func<ServersDesired, string?, V1Service> renderService, Func<ServersDesired, int, Workload> createWorkload)
     {
-        Service = (desired, existing) => service(desired, existing).GetAnnotation(ObjectLabels.SpecHashAnnotation);
-        StatefulSet = CacheHash(nameof(StatefulSet), rendered => rendered.HashStatefulSet());
-        Template = CacheHash(nameof(Template), rendered => rendered.HashTemplate());
-        DisruptionBudget = CacheHash(
-            nameof(DisruptionBudget),
-            rendered => rendered.RenderBudget().GetAnnotation(ObjectLabels.SpecHashAnnotation)
-        );
+        Func<ServersDesired, int, string> CreateCachingHasher(string hashName, Func<Workload, string> computeHash)
+        {
+            string GetShardHash(ServersDesired desired, int shard) =>
+                ResultCache.For(desired.Source).GetOrCompute((hashName, shard), desired, () => computeHash(createWorkload(desired, shard)));
 
-        Func<ServersDesired, int, string> CacheHash(string name, Func<Workload, string> hash) =>
-            (desired, shard) => ResultCache.For(desired.Source).GetOrCompute((name, shard), desired, () => hash(workload(desired, shard)));
+            return GetShardHash;
+        }
+
+        Service = (desired, existingHash) => renderService(desired, existingHash).GetAnnotation(ObjectLabels.SpecHashAnnotation);
+        StatefulSet = CreateCachingHasher(nameof(StatefulSet), shardWorkload => shardWorkload.HashStatefulSet());
+        Template = CreateCachingHasher(nameof(Template), shardWorkload => shardWorkload.HashTemplate());
+        DisruptionBudget = CreateCachingHasher(
+            nameof(DisruptionBudget),
+            shardWorkload => shardWorkload.RenderBudget().GetAnnotation(ObjectLabels.SpecHashAnnotation)
+        );
     }
 
     /// <summary>Hashes the governing Service. The second argument is the hash of the existing Service, if any.</summary>

@@ -30,24 +30,24 @@ public sealed class Workload(ServersDesired desired, int shard, Dictionary<strin
     /// <param name="replicas">The replica count. The count is excluded from the hashes, because scaling does not restart pods.</param>
     public V1StatefulSet RenderStatefulSet(int replicas)
     {
-        var set = RenderedHash.WithHash(RenderBaseSet());
-        set.Spec.Template.Metadata.Annotations[ObjectLabels.SpecHashAnnotation] = HashTemplate(set.Spec);
-        set.Spec.Replicas = replicas;
+        var statefulSet = RenderedHash.WithHash(RenderStatefulSetWithoutHashes());
+        statefulSet.Spec.Template.Metadata.Annotations[ObjectLabels.SpecHashAnnotation] = HashTemplate(statefulSet.Spec);
+        statefulSet.Spec.Replicas = replicas;
         if (RecordsDesiredHash)
         {
-            set.Metadata.Annotations[ObjectLabels.DesiredHashAnnotation] = ServerObjects.ComputeDesiredHash(desired);
+            statefulSet.Metadata.Annotations[ObjectLabels.DesiredHashAnnotation] = ServerObjects.ComputeDesiredHash(desired);
         }
 
-        return set;
+        return statefulSet;
     }
 
     /// <summary>Returns a hash of the StatefulSet that excludes the replica count and annotations.</summary>
-    public string HashStatefulSet() => RenderedHash.ComputeHash(RenderBaseSet());
+    public string HashStatefulSet() => RenderedHash.ComputeHash(RenderStatefulSetWithoutHashes());
 
     /// <summary>
     /// Returns a hash that changes if and only if the pods need a restart. For example, the volume size does not affect the hash.
     /// </summary>
-    public string HashTemplate() => HashTemplate(RenderBaseSet().Spec);
+    public string HashTemplate() => HashTemplate(RenderStatefulSetWithoutHashes().Spec);
 
     /// <summary>Renders a PodDisruptionBudget that allows one eviction at a time, so that the other replicas keep serving.</summary>
     public V1PodDisruptionBudget RenderBudget() =>
@@ -71,12 +71,11 @@ public sealed class Workload(ServersDesired desired, int shard, Dictionary<strin
 
         // ComputeHash skips annotations, but the pod's annotations contain files that the server reads at startup.
         var annotations = spec.Template.Metadata.Annotations.OrderBy(entry => entry.Key, StringComparer.Ordinal).ToDictionary();
-        return RenderedHash.Hash(
-            $"{RenderedHash.ComputeHash(new V1StatefulSet { Spec = hashedSpec })} {KubernetesJson.Serialize(annotations)}"
-        );
+        var specHash = RenderedHash.ComputeHash(new V1StatefulSet { Spec = hashedSpec });
+        return RenderedHash.Hash($"{specHash} {KubernetesJson.Serialize(annotations)}");
     }
 
-    private V1StatefulSet RenderBaseSet() =>
+    private V1StatefulSet RenderStatefulSetWithoutHashes() =>
         new()
         {
             ApiVersion = "apps/v1",
@@ -94,11 +93,15 @@ public sealed class Workload(ServersDesired desired, int shard, Dictionary<strin
                 ),
                 Selector = new V1LabelSelector { MatchLabels = selector },
                 Template = RenderTemplate(renderPod()),
-                VolumeClaimTemplates = StorageFields.RenderClaim(desired.Spec["storage"], desired.Names.ClaimTemplate) is { } claim
-                    ? [claim]
-                    : null,
+                VolumeClaimTemplates = RenderClaimTemplates(),
             },
         };
+
+    private List<V1PersistentVolumeClaim>? RenderClaimTemplates()
+    {
+        var claimTemplate = StorageFields.RenderClaim(desired.Spec["storage"], desired.Names.ClaimTemplate);
+        return claimTemplate is null ? null : [claimTemplate];
+    }
 
     private V1PodTemplateSpec RenderTemplate(ServerPod serverPod)
     {

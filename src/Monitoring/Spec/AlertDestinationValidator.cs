@@ -12,64 +12,91 @@ public interface IHasSpec
 /// <summary>Compares the path, scheme and port in <c>spec.alerting</c> of a Prometheus with the Alertmanagers in its repository.</summary>
 public static class AlertDestinationValidator
 {
-    private const string SharedService = "alertmanager-operated";
+    private const string SharedServiceName = "alertmanager-operated";
 
     /// <summary>Both manifests get a warning, because a plan shows only the warnings of the manifests that change.</summary>
-    public static IEnumerable<Finding> Check(ClusterManifest manifest, IReadOnlyCollection<ClusterManifest> manifests) =>
-        from other in manifests
-        let pair = manifest.Key.Domain == "prometheus" ? (Sender: manifest, Receiver: other) : (Sender: other, Receiver: manifest)
-        where pair.Sender.Key.Domain == "prometheus" && pair.Receiver is { Key.Domain: "alertmanager", AwaitsSpec: false }
-        from mismatch in FindMismatches(pair.Sender, pair.Receiver)
-        select new Finding(
-            FindingSeverity.Warning,
-            manifest.Location,
-            manifest.Key == pair.Sender.Key ? mismatch.SenderField : mismatch.ReceiverField,
-            $"{pair.Sender.Key} cannot send alerts to {pair.Receiver.Key}, because their settings differ. In the Prometheus, set "
-                + $"{mismatch.SenderField} to {DisplayText.Quote(mismatch.Expected)}",
-            ServerValidationRules.ConflictingSettings.Id,
-            manifest.Key
-        );
+    public static IEnumerable<Finding> Check(ClusterManifest manifest, IReadOnlyCollection<ClusterManifest> manifests)
+    {
+        foreach (var otherManifest in manifests)
+        {
+            var (sender, receiver) = manifest.Key.Domain == "prometheus" ? (manifest, otherManifest) : (otherManifest, manifest);
+            var canCompare = sender.Key.Domain == "prometheus" && receiver is { Key.Domain: "alertmanager", AwaitsSpec: false };
+            if (!canCompare)
+            {
+                continue;
+            }
+
+            foreach (var mismatch in FindMismatches(sender, receiver))
+            {
+                var fieldPath = manifest.Key == sender.Key ? mismatch.SenderField : mismatch.ReceiverField;
+                var message =
+                    $"{sender.Key} cannot send alerts to {receiver.Key}, because their settings differ. In the Prometheus, set "
+                    + $"{mismatch.SenderField} to {DisplayText.Quote(mismatch.Expected)}";
+                yield return new(
+                    FindingSeverity.Warning,
+                    manifest.Location,
+                    fieldPath,
+                    message,
+                    ServerValidationRules.ConflictingSettings.Id,
+                    manifest.Key
+                );
+            }
+        }
+    }
 
     /// <summary>One matching entry is enough, because a Prometheus lists both the old and the new address during a change.</summary>
     private static List<Mismatch> FindMismatches(ClusterManifest sender, ClusterManifest receiver)
     {
-        var server = ((IHasSpec)receiver).Spec;
+        var alertmanagerSpec = ((IHasSpec)receiver).Spec;
 
         // Services are not in the repository. These are the names that the chart and kube-prometheus give them.
-        string?[] services = [SharedService, receiver.Key.Name, $"alertmanager-{receiver.Key.Name}", server["serviceName"].Text];
-        var mismatchesByEntry =
-            from entry in ((IHasSpec)sender).Spec["alerting"]["alertmanagers"].Items.Index()
-            where (entry.Item["namespace"].NonEmptyText ?? sender.Key.Namespace) == receiver.Key.Namespace
-            where services.Contains(entry.Item["name"].Text)
-            select CompareEntry(entry.Item, $"spec.alerting.alertmanagers[{entry.Index}]", server).ToList();
-        return mismatchesByEntry.MinBy(mismatches => mismatches.Count) ?? [];
+        string?[] serviceNames =
+        [
+            SharedServiceName,
+            receiver.Key.Name,
+            $"alertmanager-{receiver.Key.Name}",
+            alertmanagerSpec["serviceName"].Text,
+        ];
+        var mismatchesPerEndpoint = new List<List<Mismatch>>();
+        foreach (var (index, endpoint) in ((IHasSpec)sender).Spec["alerting"]["alertmanagers"].Items.Index())
+        {
+            var endpointNamespace = endpoint["namespace"].NonEmptyText ?? sender.Key.Namespace;
+            if (endpointNamespace == receiver.Key.Namespace && serviceNames.Contains(endpoint["name"].Text))
+            {
+                mismatchesPerEndpoint.Add([.. FindEndpointMismatches(endpoint, $"spec.alerting.alertmanagers[{index}]", alertmanagerSpec)]);
+            }
+        }
+
+        return mismatchesPerEndpoint.MinBy(mismatches => mismatches.Count) ?? [];
     }
 
-    private static IEnumerable<Mismatch> CompareEntry(SpecNode entry, string path, SpecNode server)
+    private static IEnumerable<Mismatch> FindEndpointMismatches(SpecNode endpoint, string path, SpecNode alertmanagerSpec)
     {
-        var portName = server["portName"].NonEmptyText ?? "web";
-        var isWebPort = entry["port"].ScalarText is "web" or "9093" || entry["port"].Text == portName;
-        var mayUseProxy = server["listenLocal"].Boolean == true || (!isWebPort && server["containers"].Count > 0);
-        if (mayUseProxy || entry["relabelings"].Count > 0)
+        var portName = alertmanagerSpec["portName"].NonEmptyText ?? "web";
+        var isWebPort = endpoint["port"].ScalarText is "web" or "9093" || endpoint["port"].Text == portName;
+        var listensLocally = alertmanagerSpec["listenLocal"].Boolean == true;
+        var mayTargetSidecar = !isWebPort && alertmanagerSpec["containers"].Count > 0;
+        var mayUseProxy = listensLocally || mayTargetSidecar;
+        if (mayUseProxy || endpoint["relabelings"].Count > 0)
         {
             yield break;
         }
 
-        var prefix = (server["routePrefix"].Text ?? "").Trim('/');
-        if ((entry["pathPrefix"].Text ?? "").Trim('/') != prefix)
+        var routePrefix = (alertmanagerSpec["routePrefix"].Text ?? "").Trim('/');
+        if ((endpoint["pathPrefix"].Text ?? "").Trim('/') != routePrefix)
         {
-            yield return new($"{path}.pathPrefix", "spec.routePrefix", $"/{prefix}");
+            yield return new($"{path}.pathPrefix", "spec.routePrefix", $"/{routePrefix}");
         }
 
         // A service mesh terminates TLS in front of a plain server. Prometheus then reads the mesh's certificates from files.
-        var scheme = server["web"]["tlsConfig"].IsBlank ? "http" : "https";
-        var mayUseMesh = scheme == "http" && entry["tlsConfig"]["certFile"].Exists;
-        if (!mayUseMesh && !scheme.Equals(entry["scheme"].NonEmptyText ?? "http", StringComparison.OrdinalIgnoreCase))
+        var scheme = alertmanagerSpec["web"]["tlsConfig"].IsBlank ? "http" : "https";
+        var mayUseMesh = scheme == "http" && endpoint["tlsConfig"]["certFile"].Exists;
+        if (!mayUseMesh && !scheme.Equals(endpoint["scheme"].NonEmptyText ?? "http", StringComparison.OrdinalIgnoreCase))
         {
             yield return new($"{path}.scheme", "spec.web.tlsConfig", scheme);
         }
 
-        if (!isWebPort && entry["name"].Text == SharedService)
+        if (!isWebPort && endpoint["name"].Text == SharedServiceName)
         {
             yield return new($"{path}.port", "spec.portName", portName);
         }

@@ -24,20 +24,25 @@ public sealed partial class FlagValueValidator(Fields spec, SpecNode values, str
     /// <param name="path">The dot-separated path of the field below <c>spec</c>.</param>
     public void ValidateField(string path, Func<string, bool> isValid, string remedy)
     {
-        var node = path.Split('.').Aggregate((YamlNode?)spec.Mapping, (parent, name) => (parent as YamlMapping)?[name]);
-        var value = path.Split('.').Aggregate(values, (parent, name) => parent[name]);
-        if (node is null || OverridesArguments)
+        YamlNode? yamlNode = spec.Mapping;
+        var parsedField = values;
+        foreach (var fieldName in path.Split('.'))
+        {
+            yamlNode = (yamlNode as YamlMapping)?[fieldName];
+            parsedField = parsedField[fieldName];
+        }
+        if (yamlNode is null || OverridesArguments)
         {
             return;
         }
 
         // An empty field produces no command-line flag, but an empty list item produces a flag with an empty value. Values that contain
         // $(NAME) cannot be validated, because Kubernetes expands them from the container's environment.
-        IEnumerable<string> texts = value.NonEmptyText is { } singleText ? [singleText] : value.Texts;
-        foreach (var text in texts.Where(text => !text.Contains("$(", StringComparison.Ordinal) && !isValid(text)))
+        IEnumerable<string> flagValues = parsedField.NonEmptyText is { } singleText ? [singleText] : parsedField.Texts;
+        foreach (var text in flagValues.Where(text => !text.Contains("$(", StringComparison.Ordinal) && !isValid(text)))
         {
             var message = $"{DisplayText.Quote(text)} is invalid and would prevent the server from starting. {remedy}";
-            spec.Findings.AddError(node.Location, $"spec.{path}", message, rule);
+            spec.Findings.AddError(yamlNode.Location, $"spec.{path}", message, rule);
         }
     }
 

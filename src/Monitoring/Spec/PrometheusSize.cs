@@ -12,30 +12,31 @@ public static partial class PrometheusSize
     public static bool TryParse([NotNullWhen(true)] string? text, out long bytes)
     {
         bytes = 0;
-        if (text is null || Pattern().Match(text) is not { Success: true } match)
+        var match = SizeRegex().Match(text ?? "");
+        if (text is null || !match.Success)
         {
             return false;
         }
 
-        var total = 0m;
-        for (var part = 0; part < match.Groups["number"].Captures.Count; part++)
+        var totalBytes = 0m;
+        foreach (var (numberCapture, unitCapture) in match.Groups["number"].Captures.Zip(match.Groups["unit"].Captures))
         {
-            var unitBytes = GetUnitBytes(match.Groups["unit"].Captures[part].Value[0]);
-            var number = decimal.Parse(match.Groups["number"].Captures[part].ValueSpan, CultureInfo.InvariantCulture);
+            var unitBytes = GetUnitBytes(unitCapture.Value[0]);
+            var number = decimal.Parse(numberCapture.ValueSpan, CultureInfo.InvariantCulture);
             if (number > long.MaxValue / unitBytes)
             {
                 return false;
             }
 
-            total += number * unitBytes;
+            totalBytes += number * unitBytes;
         }
 
-        if (total > long.MaxValue)
+        if (totalBytes > long.MaxValue)
         {
             return false;
         }
 
-        bytes = (long)total;
+        bytes = (long)totalBytes;
         return true;
     }
 
@@ -53,5 +54,5 @@ public static partial class PrometheusSize
         @"\A(?:(?<number>[0-9]{1,15}(?:\.[0-9]{1,9})?|\.[0-9]{1,9})(?<unit>[KMGTPE]i?B|B))+\z",
         RegexOptions.CultureInvariant | RegexOptions.ExplicitCapture
     )]
-    private static partial Regex Pattern();
+    private static partial Regex SizeRegex();
 }

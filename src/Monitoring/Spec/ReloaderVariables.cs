@@ -18,7 +18,7 @@ public sealed partial class ReloaderVariables
 {
     private const int MaxReferences = 30;
 
-    private readonly Dictionary<string, SpecNode> _definitions = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, SpecNode> _definitionsByName = new(StringComparer.Ordinal);
     private readonly string _namespace;
 
     /// <param name="reservedNames">The variables that the operator expands separately. Their definitions are ignored.</param>
@@ -32,28 +32,25 @@ public sealed partial class ReloaderVariables
         {
             if (variable["name"].Text is { } name && !reservedNames.Contains(name))
             {
-                _definitions[name] = variable;
+                _definitionsByName[name] = variable;
             }
         }
     }
 
-    public bool IsEmpty => _definitions.Count == 0;
+    public bool IsEmpty => _definitionsByName.Count == 0;
 
-    public IEnumerable<VariableSource> Sources => _definitions.Keys.Select(FindSource).OfType<VariableSource>().Distinct();
+    public IEnumerable<VariableSource> Sources => _definitionsByName.Keys.Select(FindSource).OfType<VariableSource>().Distinct();
 
     /// <summary>
     /// Returns the <c>$(NAME)</c> references below a node. The text of each result is the variable's name. A lowercase name in a sentence
     /// is skipped, because it is usually a shell command in a notification, such as <c>echo $(date)</c>.
     /// </summary>
-    public static ValueList<LocatedValue> FindReferences(YamlNode? node, string path, params IReadOnlyCollection<string> skippedKeys) =>
-        [
-            .. YamlScalars
-                .Find(node, path, text => text.Contains("$(", StringComparison.Ordinal), skippedKeys)
-                .SelectMany(match =>
-                    FindNames(match.Scalar.Text).Select(name => new LocatedValue(match.Field, match.Scalar.Location, name))
-                )
-                .Take(MaxReferences),
-        ];
+    public static ValueList<LocatedValue> FindReferences(YamlNode? node, string path, params IReadOnlyCollection<string> skippedKeys)
+    {
+        var scalarMatches = YamlScalars.Find(node, path, text => text.Contains("$(", StringComparison.Ordinal), skippedKeys);
+        var references = scalarMatches.SelectMany(match => ListScalarReferences(match.Field, match.Scalar));
+        return [.. references.Take(MaxReferences)];
+    }
 
     /// <param name="problem">The cause and the fix.</param>
     public static Finding CreateWarning(LocatedValue reference, string problem, ClusterKey? subject = null) =>
@@ -76,7 +73,7 @@ public sealed partial class ReloaderVariables
     /// </param>
     public string? FindProblem(string name, string server, bool allowSecrets)
     {
-        if (!_definitions.TryGetValue(name, out var definition))
+        if (!_definitionsByName.TryGetValue(name, out var definition))
         {
             return $"{server} does not define it. Replace the variable with its value, or add it to the env list of an entry named "
                 + "config-reloader in the server's spec.containers";
@@ -100,11 +97,11 @@ public sealed partial class ReloaderVariables
     }
 
     /// <summary>Returns the pod field that a variable refers to, such as <c>metadata.name</c>, or null if there is no such field.</summary>
-    public string? FindPodField(string name) => _definitions.GetValueOrDefault(name)["valueFrom"]["fieldRef"]["fieldPath"].Text;
+    public string? FindPodField(string name) => _definitionsByName.GetValueOrDefault(name)["valueFrom"]["fieldRef"]["fieldPath"].Text;
 
     internal string? FindLiteral(string name)
     {
-        if (!_definitions.TryGetValue(name, out var definition))
+        if (!_definitionsByName.TryGetValue(name, out var definition))
         {
             return null;
         }
@@ -120,17 +117,22 @@ public sealed partial class ReloaderVariables
 
     internal VariableSource? FindSource(string name)
     {
-        var valueFrom = _definitions.GetValueOrDefault(name)["valueFrom"];
+        var valueFrom = _definitionsByName.GetValueOrDefault(name)["valueFrom"];
         var isSecret = valueFrom["secretKeyRef"].Exists;
         var selector = valueFrom[isSecret ? "secretKeyRef" : "configMapKeyRef"];
-        return selector["name"].NonEmptyText is { } source && selector["key"].NonEmptyText is { } key ? new(isSecret, source, key) : null;
+        var objectName = selector["name"].NonEmptyText;
+        var key = selector["key"].NonEmptyText;
+        return objectName is null || key is null ? null : new(isSecret, objectName, key);
     }
 
     /// <summary>Matches a reference in the same way as prometheus-operator's reloader.</summary>
     [GeneratedRegex(@"\$\((?<name>[A-Za-z0-9_]+)\)", RegexOptions.CultureInvariant)]
     internal static partial Regex ReferenceRegex();
 
-    private static IEnumerable<string> FindNames(string text)
+    private static IEnumerable<LocatedValue> ListScalarReferences(string fieldPath, YamlScalar scalar) =>
+        FindVariableNames(scalar.Text).Select(variableName => new LocatedValue(fieldPath, scalar.Location, variableName));
+
+    private static IEnumerable<string> FindVariableNames(string text)
     {
         var isSentence = text.Any(char.IsWhiteSpace);
         return ReferenceRegex()

@@ -9,31 +9,40 @@ public sealed class SecretManifest
     private static readonly ReadingLimits Limits = new();
 
     /// <summary>The markers of values that SOPS and the Vault plugin of Argo CD replace before they apply a Secret.</summary>
-    private static readonly string[] ReplacedMarkers = ["ENC[", "<path:"];
+    private static readonly string[] PlaceholderMarkers = ["ENC[", "<path:"];
 
     private readonly YamlMapping _root;
 
     private SecretManifest(YamlMapping root) => _root = root;
 
-    public static List<SecretManifest> ReadAll(IEnumerable<SourceFile> files) => [.. files.SelectMany(Read)];
+    public static List<SecretManifest> ReadAll(IEnumerable<SourceFile> files) => [.. files.SelectMany(ReadSecretsInFile)];
 
     /// <summary>Returns the value of a key, or null if the Secrets in Git do not determine it.</summary>
     public static string? FindValue(IEnumerable<SecretManifest> secrets, string namespaceName, string? name, string? key)
     {
-        if (secrets.Where(secret => secret.MayBe(namespaceName, name)).ToList() is not [var match])
+        var matchingSecrets = secrets.Where(secret => secret.MayBe(namespaceName, name)).ToList();
+        if (matchingSecrets.Count != 1)
         {
             return null;
         }
 
-        var text = match.ReadEntries().FirstOrDefault(entry => entry.Key == key).Value?.Text;
-        return text is null || IsReplaced(text) ? null : text;
+        var text = matchingSecrets[0].ReadEntries().FirstOrDefault(entry => entry.Key == key).Value?.Text;
+        return text is null || HasPlaceholder(text) ? null : text;
     }
 
     /// <summary>A Secret without a namespace can be applied to any namespace.</summary>
-    public bool MayBe(string namespaceName, string? name) =>
-        _root["metadata"] is YamlMapping metadata
-        && (metadata["name"] as YamlScalar)?.Text == name
-        && ((metadata["namespace"] as YamlScalar)?.Text ?? namespaceName) == namespaceName;
+    public bool MayBe(string namespaceName, string? name)
+    {
+        if (_root["metadata"] is not YamlMapping metadata)
+        {
+            return false;
+        }
+
+        var declaredName = (metadata["name"] as YamlScalar)?.Text;
+        var declaredNamespace = (metadata["namespace"] as YamlScalar)?.Text;
+        var mayBeInNamespace = declaredNamespace is null || declaredNamespace == namespaceName;
+        return declaredName == name && mayBeInNamespace;
+    }
 
     /// <summary>Returns the decoded entries. Entries of <c>stringData</c> come first, because they override <c>data</c>.</summary>
     public IEnumerable<(string Key, string Field, YamlScalar Value)> ReadEntries()
@@ -42,21 +51,28 @@ public sealed class SecretManifest
         {
             foreach (var (key, value) in (_root[section] as YamlMapping)?.Entries ?? [])
             {
-                var decoded = section == "data" && value is YamlScalar encoded ? Decode(encoded) : value as YamlScalar;
-                if (decoded is not null)
+                var plainValue = section == "data" && value is YamlScalar encoded ? DecodeBase64(encoded) : value as YamlScalar;
+                if (plainValue is not null)
                 {
-                    yield return (key.Text, FindingList.JoinPath(section, key.Text), decoded);
+                    yield return (key.Text, FindingList.JoinPath(section, key.Text), plainValue);
                 }
             }
         }
     }
 
     /// <summary>Flux replaces <c>${NAME}</c>. In contrast, <c>${1}</c> refers to a group of a relabeling rule.</summary>
-    private static bool IsReplaced(string text) =>
-        ReplacedMarkers.Any(marker => text.Contains(marker, StringComparison.Ordinal))
-        || text.Split("${").Skip(1).Any(variable => !char.IsAsciiDigit(variable.FirstOrDefault()));
+    private static bool HasPlaceholder(string text)
+    {
+        if (PlaceholderMarkers.Any(marker => text.Contains(marker, StringComparison.Ordinal)))
+        {
+            return true;
+        }
 
-    private static IEnumerable<SecretManifest> Read(SourceFile file)
+        var textsAfterOpeningBrace = text.Split("${").Skip(1);
+        return textsAfterOpeningBrace.Any(variable => !char.IsAsciiDigit(variable.FirstOrDefault()));
+    }
+
+    private static IEnumerable<SecretManifest> ReadSecretsInFile(SourceFile file)
     {
         var text = file.Content.Length > Limits.FileBytes ? "" : Encoding.UTF8.GetString(file.Content.Span);
         foreach (var document in DocumentSplitter.Split(text).Where(document => document.Text.Contains("Secret", StringComparison.Ordinal)))
@@ -70,7 +86,7 @@ public sealed class SecretManifest
         }
     }
 
-    private static YamlScalar? Decode(YamlScalar encoded)
+    private static YamlScalar? DecodeBase64(YamlScalar encoded)
     {
         var bytes = new byte[encoded.Text.Length];
         return Convert.TryFromBase64String(encoded.Text, bytes, out var length)

@@ -12,24 +12,26 @@ public static class Selectors
     /// <param name="prefixes">
     /// The field prefix for each selected kind. For example, <c>rule</c> covers <c>ruleSelector</c> and <c>ruleNamespaceSelector</c>.
     /// </param>
-    /// <param name="restrictions">
+    /// <param name="restrictionFields">
     /// The fields that restrict the selected resources. These fields are copied from Git only if a selector changed.
     /// </param>
     public static SpecNode CopyFromGit(
         SpecNode previousSpec,
         SpecNode gitSpec,
         IEnumerable<string> prefixes,
-        IEnumerable<string> restrictions
+        IEnumerable<string> restrictionFields
     )
     {
-        string[] selectors = [.. prefixes.SelectMany(prefix => new[] { $"{prefix}Selector", $"{prefix}NamespaceSelector" })];
-        if (selectors.All(field => previousSpec[field] == gitSpec[field]))
+        bool HasChanged(string field) => previousSpec[field] != gitSpec[field];
+
+        string[] selectorFields = [.. prefixes.SelectMany(prefix => new[] { $"{prefix}Selector", $"{prefix}NamespaceSelector" })];
+        if (!selectorFields.Any(HasChanged))
         {
             return previousSpec;
         }
 
         var changedFields = new JsonObject();
-        foreach (var field in selectors.Concat(restrictions).Where(field => previousSpec[field] != gitSpec[field]))
+        foreach (var field in selectorFields.Concat(restrictionFields).Where(HasChanged))
         {
             changedFields[field] = gitSpec[field].Exists ? JsonNode.Parse(gitSpec[field].ToString()) : null;
         }

@@ -13,8 +13,8 @@ public static class ServerConflicts
         CheckWebConfigFile(spec, values);
         CheckReplacedArguments(spec, container);
         CheckImageHasShell(spec, values, container);
-        var unusedPrefixes = selectorPrefixes.Where(name =>
-            !values[$"{name}NamespaceSelector"].IsBlank && !values[$"{name}Selector"].Exists
+        var unusedPrefixes = selectorPrefixes.Where(prefix =>
+            !values[$"{prefix}NamespaceSelector"].IsBlank && !values[$"{prefix}Selector"].Exists
         );
         foreach (var prefix in unusedPrefixes)
         {
@@ -27,11 +27,17 @@ public static class ServerConflicts
         }
     }
 
-    public static IEnumerable<(string Path, YamlMapping Entry)> FindEntries(Fields spec, string list, string name) =>
-        from item in ((spec.Mapping[list] as YamlSequence)?.Items ?? []).Index()
-        let entry = item.Item as YamlMapping
-        where (entry?["name"] as YamlScalar)?.Text == name
-        select ($"{spec.GetPath(list)}[{item.Index}]", entry);
+    public static IEnumerable<(string Path, YamlMapping Entry)> FindEntries(Fields spec, string list, string name)
+    {
+        var listItems = (spec.Mapping[list] as YamlSequence)?.Items ?? [];
+        foreach (var (index, listItem) in listItems.Index())
+        {
+            if (listItem is YamlMapping entry && entry["name"] is YamlScalar entryName && entryName.Text == name)
+            {
+                yield return ($"{spec.GetPath(list)}[{index}]", entry);
+            }
+        }
+    }
 
     /// <summary>
     /// The flag is already an error if <c>spec.web</c> generates the same flag. With <c>listenLocal</c>, the probes and the reloader send
@@ -72,10 +78,10 @@ public static class ServerConflicts
                 );
             }
         }
-
-        static bool HasConfigFileFlag(YamlSequence arguments) =>
-            arguments.Items.OfType<YamlScalar>().Any(argument => argument.Text.StartsWith("--config.file", StringComparison.Ordinal));
     }
+
+    private static bool HasConfigFileFlag(YamlSequence arguments) =>
+        arguments.Items.OfType<YamlScalar>().Any(argument => argument.Text.StartsWith("--config.file", StringComparison.Ordinal));
 
     /// <summary>
     /// The probes for <c>listenLocal</c> run in the server's container. The reloader containers run the image of <c>spec.image</c>, even if
@@ -84,32 +90,39 @@ public static class ServerConflicts
     private static void CheckImageHasShell(Fields spec, SpecNode values, string container)
     {
         var listensLocally = values["listenLocal"].Boolean == true;
-        if (!listensLocally && values["mode"].Text != "DaemonSet")
+        var isDaemonSet = values["mode"].Text == "DaemonSet";
+        if (!listensLocally && !isDaemonSet)
         {
             return;
         }
 
+        var settingThatNeedsShell = listensLocally ? "listenLocal" : "mode: DaemonSet";
         var message =
-            $"distroless images have no shell, but {(listensLocally ? "listenLocal" : "mode: DaemonSet")} needs one, so the pods never "
+            $"distroless images have no shell, but {settingThatNeedsShell} needs one, so the pods never "
             + "become ready. Remove \"-distroless\" from this field";
-        var patches = FindEntries(spec, "containers", container).Where(patch => patch.Entry["image"] is YamlScalar).ToList();
-        foreach (var (path, patch) in patches.Where(patch => listensLocally && IsDistroless(((YamlScalar)patch.Entry["image"]!).Text)))
+        foreach (var (path, patch) in FindEntries(spec, "containers", container))
         {
-            spec.Findings.Warn(patch["image"]!.Location, $"{path}.image", message, ServerValidationRules.ImageWithoutShell);
+            if (listensLocally && patch["image"] is YamlScalar patchedImage && IsDistroless(patchedImage.Text))
+            {
+                spec.Findings.Warn(patchedImage.Location, $"{path}.image", message, ServerValidationRules.ImageWithoutShell);
+            }
         }
 
         // Only the default Prometheus image includes the suffix of the version in its tag.
-        var field = values["image"].NonEmptyText is null && container == "prometheus" ? "version" : "image";
-        var isUsedByProbes = listensLocally && patches.Count == 0;
-        var isUsedByInitContainer = values["mode"].Text == "DaemonSet" && !HasImage("initContainers", "init-config-reloader");
-        var isImageUsed = isUsedByProbes || isUsedByInitContainer || !HasImage("containers", "config-reloader");
-        if (isImageUsed && IsDistroless(values[field].Text))
+        var usesDefaultPrometheusImage = values["image"].NonEmptyText is null && container == "prometheus";
+        var imageField = usesDefaultPrometheusImage ? "version" : "image";
+        var isUsedByProbes = listensLocally && !HasImagePatch(spec, "containers", container);
+        var isUsedByInitContainer = isDaemonSet && !HasImagePatch(spec, "initContainers", "init-config-reloader");
+        var isUsedByReloader = !HasImagePatch(spec, "containers", "config-reloader");
+        var isImageUsed = isUsedByProbes || isUsedByInitContainer || isUsedByReloader;
+        if (isImageUsed && IsDistroless(values[imageField].Text))
         {
-            spec.Warn(field, message, ServerValidationRules.ImageWithoutShell);
+            spec.Warn(imageField, message, ServerValidationRules.ImageWithoutShell);
         }
-
-        bool HasImage(string list, string name) => FindEntries(spec, list, name).Any(patch => patch.Entry["image"] is YamlScalar);
     }
+
+    private static bool HasImagePatch(Fields spec, string listName, string containerName) =>
+        FindEntries(spec, listName, containerName).Any(patch => patch.Entry["image"] is YamlScalar);
 
     private static bool IsDistroless(string? image) => image?.Split('/')[^1].Contains("-distroless", StringComparison.Ordinal) == true;
 }

@@ -11,10 +11,10 @@ namespace GitOpsOperator.Monitoring.Spec;
 public sealed partial class VariableExpansion(ReloaderVariables variables, Func<VariableSource, string?> readValue, bool allowSecrets)
 {
     /// <summary>The maximum number of inserted characters. Many references to a long value could otherwise exhaust the memory.</summary>
-    private const int MaxInserted = 256 << 10;
+    private const int MaxInsertedLength = 256 << 10;
 
     private readonly HashSet<VariableSource> _sources = [];
-    private readonly SortedSet<string> _unexpanded = new(StringComparer.Ordinal);
+    private readonly SortedSet<string> _unexpandedNames = new(StringComparer.Ordinal);
     private long _insertedLength;
 
     /// <summary>The Secret and ConfigMap keys that the expanded sections need, whether or not the keys exist.</summary>
@@ -23,28 +23,28 @@ public sealed partial class VariableExpansion(ReloaderVariables variables, Func<
     /// <summary>
     /// The uppercase names that have no usable definition. Other names are omitted, because they may be part of a password.
     /// </summary>
-    public IEnumerable<string> Unexpanded => _unexpanded.Where(name => VariableNameRegex().IsMatch(name));
+    public IEnumerable<string> Unexpanded => _unexpandedNames.Where(name => VariableNameRegex().IsMatch(name));
 
     /// <summary>The error to report if the expansion was stopped at the size limit, or null if the limit was not reached.</summary>
     public string? SizeError =>
-        _insertedLength > MaxInserted
-            ? $"variables expand to more than {MaxInserted >> 10} KiB. Use shorter values or fewer variables"
+        _insertedLength > MaxInsertedLength
+            ? $"variables expand to more than {MaxInsertedLength >> 10} KiB. Use shorter values or fewer variables"
             : null;
 
     /// <summary>Returns the expanded mapping. If nothing was replaced, the result is the same instance.</summary>
     public ConfigMapping Expand(ConfigMapping mapping)
     {
-        var expanded = new ConfigMapping();
+        var expandedMapping = new ConfigMapping();
         var isChanged = false;
         foreach (var (key, value) in mapping)
         {
             var newKey = Expand(key);
             var newValue = Expand(value);
             isChanged |= newKey != key || newValue != value;
-            expanded.Add(newKey, newValue);
+            expandedMapping.Add(newKey, newValue);
         }
 
-        return isChanged ? expanded : mapping;
+        return isChanged ? expandedMapping : mapping;
     }
 
     /// <summary>Returns the expanded node. If nothing was replaced, the result is the same instance.</summary>
@@ -55,8 +55,8 @@ public sealed partial class VariableExpansion(ReloaderVariables variables, Func<
             case ConfigMapping mapping:
                 return Expand(mapping);
             case ConfigSequence sequence:
-                var items = new ConfigSequence(sequence.Select(item => Expand(item)));
-                return items.SequenceEqual(sequence) ? sequence : items;
+                var expandedSequence = new ConfigSequence(sequence.Select(item => Expand(item)));
+                return expandedSequence.SequenceEqual(sequence) ? sequence : expandedSequence;
             case ConfigScalar scalar:
                 var text = Expand(scalar.Text);
                 // A variable can provide a number, as in "sample_limit: $(LIMIT)". String fields also accept unquoted numbers.
@@ -72,7 +72,9 @@ public sealed partial class VariableExpansion(ReloaderVariables variables, Func<
     private string? ResolveVariable(string name)
     {
         var value = variables.FindLiteral(name);
-        if (variables.FindSource(name) is { } source && (allowSecrets || !source.IsSecret))
+        var source = variables.FindSource(name);
+        var isForbiddenSecret = source is { IsSecret: true } && !allowSecrets;
+        if (source is not null && !isForbiddenSecret)
         {
             _sources.Add(source);
 
@@ -81,11 +83,11 @@ public sealed partial class VariableExpansion(ReloaderVariables variables, Func<
         }
         else if (value is null)
         {
-            _unexpanded.Add(name);
+            _unexpandedNames.Add(name);
         }
 
         _insertedLength += value?.Length ?? 0;
-        return _insertedLength > MaxInserted ? null : value;
+        return _insertedLength > MaxInsertedLength ? null : value;
     }
 
     [GeneratedRegex(@"\A(?:0|[1-9][0-9]{0,17}|-[1-9][0-9]{0,17}|true|false)\z", RegexOptions.CultureInvariant)]
