@@ -19,14 +19,15 @@ public sealed class ClusterObjects : ISelectableObjects
 
     private readonly Lock _lock = new();
     private readonly ChangeSignal _changes = new();
+    private readonly Action _onChanged;
     private readonly ManifestReader _reader;
-    private readonly Dictionary<string, string> _domains;
+    private readonly Dictionary<string, string> _domainsByKindName;
 
     /// <summary>The YAML text of each object. All instances of this class that watch the same kind share the text.</summary>
-    private static readonly ConditionalWeakTable<CustomObject, SourceFile> Files = [];
+    private static readonly ConditionalWeakTable<CustomObject, SourceFile> FilesByObject = [];
 
     /// <summary>The cached objects whose last update changed only their status.</summary>
-    private static readonly ConditionalWeakTable<CustomObject, SourceFile> Unchanged = [];
+    private static readonly ConditionalWeakTable<CustomObject, SourceFile> StatusOnlyUpdates = [];
 
     private readonly CachedKind<V1Namespace>? _namespaces;
     private readonly ImmutableArray<CachedKind<CustomObject>> _kinds;
@@ -46,47 +47,24 @@ public sealed class ClusterObjects : ISelectableObjects
         ProposedObjects? proposed = null
     )
     {
+        var manifestKinds = kinds.Select(watchedKind => watchedKind.Kind).ToList();
         WatchesObjects = !kinds.IsEmpty;
-        _reader = new(kinds.Select(kind => kind.Kind), Limits);
-        _domains = kinds.ToDictionary(kind => kind.Kind.Name, kind => kind.Kind.Domain);
+        _onChanged = onChanged;
+        _reader = new(manifestKinds, Limits);
+        _domainsByKindName = manifestKinds.ToDictionary(kind => kind.Name, kind => kind.Domain);
         _namespaces = cache.IsNamespaced
             ? null
             : cache.RequestOnDemand<V1Namespace>(ApiResources.Namespaces, TrimNamespace, _ => NotifyChanged(), metadataOnly: true);
-        _kinds =
-        [
-            .. kinds.Select(kind =>
-                cache.RequestOnDemand<CustomObject>(
-                    ApiResources.CreateCustom(kind.Kind.Name, kind.Kind.ApiGroup, kind.Kind.Version, kind.Plural),
-                    item => CacheObject(kind.Kind, item),
-                    item => NotifyUnlessStatusOnly(kind.Kind.Name, item)
-                )
-            ),
-        ];
+        _kinds = [.. kinds.Select(watchedKind => RequestCachedKind(cache, watchedKind.Kind, watchedKind.Plural))];
         _proposedItems =
         [
-            .. from item in proposed?.Resources ?? []
-            join kind in kinds.Select(entry => entry.Kind) on item.Kind equals kind.Name
-            select (kind.Name, CacheObject(kind, item)),
+            .. from resource in proposed?.Resources ?? []
+            join kind in manifestKinds on resource.Kind equals kind.Name
+            select (kind.Name, TrimAndCacheYaml(kind, resource)),
         ];
         ICachedKind[] namespaces = _namespaces is null ? [] : [_namespaces];
         _allKinds = cache.GroupKinds([.. namespaces, .. _kinds]);
         _onlyNamespaces = cache.GroupKinds(namespaces);
-
-        void NotifyUnlessStatusOnly(string kindName, CustomObject item)
-        {
-            // A deletion always counts as a change, even if the object's last update changed only its status.
-            var isStatusOnly = Unchanged.TryGetValue(item, out _) && Find(kindName, item) == item;
-            if (!isStatusOnly)
-            {
-                NotifyChanged();
-            }
-        }
-
-        void NotifyChanged()
-        {
-            _changes.Notify();
-            onChanged();
-        }
     }
 
     public bool WatchesObjects { get; }
@@ -119,10 +97,10 @@ public sealed class ClusterObjects : ISelectableObjects
             lock (_lock)
             {
                 // Read the change count before the objects, so that a concurrent change causes another read.
-                var count = _changes.Count;
-                if (_snapshot?.Count != count)
+                var changeCount = _changes.Count;
+                if (_snapshot?.Count != changeCount)
                 {
-                    _snapshot = (count, ReadSnapshot());
+                    _snapshot = (changeCount, ReadSnapshot());
                 }
 
                 return _snapshot.Value.Objects;
@@ -132,52 +110,87 @@ public sealed class ClusterObjects : ISelectableObjects
 
     /// <summary>All watched objects with their kind. Each object contains only its metadata and status.</summary>
     public IEnumerable<(string Kind, CustomObject Item)> Items =>
-        _kinds.SelectMany(kind => kind.Objects.Values.Select(item => (kind.Kind, item)));
+        _kinds.SelectMany(kind => kind.Objects.Values.Select(resource => (kind.Kind, resource)));
 
-    private CustomObject? Find(string kind, CustomObject item) =>
-        _kinds.FirstOrDefault(cachedKind => cachedKind.Kind == kind)?.Find(item.Metadata.NamespaceProperty, item.Metadata.Name);
+    private CachedKind<CustomObject> RequestCachedKind(KubernetesCache cache, ManifestKind kind, string plural) =>
+        cache.RequestOnDemand<CustomObject>(
+            ApiResources.CreateCustom(kind.Name, kind.ApiGroup, kind.Version, plural),
+            resource => TrimAndCacheYaml(kind, resource),
+            resource => NotifyUnlessStatusOnly(kind.Name, resource)
+        );
+
+    private void NotifyUnlessStatusOnly(string kindName, CustomObject resource)
+    {
+        // A deletion always counts as a change, even if the object's last update changed only its status.
+        var isStatusOnly = StatusOnlyUpdates.TryGetValue(resource, out _) && FindCachedObject(kindName, resource) == resource;
+        if (!isStatusOnly)
+        {
+            NotifyChanged();
+        }
+    }
+
+    private void NotifyChanged()
+    {
+        _changes.Notify();
+        _onChanged();
+    }
+
+    private CustomObject? FindCachedObject(string kind, CustomObject resource) =>
+        _kinds.FirstOrDefault(cachedKind => cachedKind.Kind == kind)?.Find(resource.Metadata.NamespaceProperty, resource.Metadata.Name);
 
     private bool SelectsObjects(bool? selectsFromCluster) => WatchesObjects && selectsFromCluster != false;
 
     private SelectableObjects ReadSnapshot()
     {
-        var objects = _proposedItems.UnionBy(Items, GetKey).ToDictionary(entry => GetFile(entry.Item).Path);
-        var state = _reader.Read([.. objects.Values.Select(entry => GetFile(entry.Item))]);
+        var objectsByPath = _proposedItems.UnionBy(Items, GetKey).ToDictionary(watchedObject => GetFile(watchedObject.Item).Path);
+        var desiredState = _reader.Read([.. objectsByPath.Values.Select(watchedObject => GetFile(watchedObject.Item))]);
 
         // The reader cannot identify an object that exceeds a limit, so the subject of each finding is derived from its path.
-        var findings = state
-            .Findings.Select(finding => (Finding: finding, Object: objects.GetValueOrDefault(finding.Location.Path)))
-            .Where(entry => entry.Object.Item is not null)
-            .ToList();
-        var namespaceLabels = (_namespaces?.Objects.Values ?? []).ToImmutableDictionary(
-            item => item.Metadata.Name,
-            IReadOnlyDictionary<string, string> (item) => CopyLabels(item.Metadata)
-        );
-        var invalidObjects = findings.Where(entry => entry.Finding.Severity == FindingSeverity.Error).Select(entry => entry.Object);
-        return new(state.Resources, [.. findings.Select(entry => entry.Finding with { Subject = GetKey(entry.Object) })], namespaceLabels)
+        var findings = new List<Finding>();
+        var labelsOfInvalidObjects = new Dictionary<ClusterKey, IReadOnlyDictionary<string, string>>();
+        foreach (var finding in desiredState.Findings)
         {
-            LabelsOfInvalid = invalidObjects
-                .Distinct()
-                .ToImmutableDictionary(GetKey, IReadOnlyDictionary<string, string> (entry) => CopyLabels(entry.Item.Metadata)),
+            if (!objectsByPath.TryGetValue(finding.Location.Path, out var watchedObject))
+            {
+                continue;
+            }
+
+            var objectKey = GetKey(watchedObject);
+            findings.Add(finding with { Subject = objectKey });
+            if (finding.Severity == FindingSeverity.Error)
+            {
+                labelsOfInvalidObjects[objectKey] = CopyLabels(watchedObject.Item.Metadata);
+            }
+        }
+
+        var labelsByNamespace = (_namespaces?.Objects.Values ?? []).ToImmutableDictionary(
+            @namespace => @namespace.Metadata.Name,
+            IReadOnlyDictionary<string, string> (@namespace) => CopyLabels(@namespace.Metadata)
+        );
+        return new(desiredState.Resources, [.. findings], labelsByNamespace)
+        {
+            LabelsOfInvalid = labelsOfInvalidObjects.ToImmutableDictionary(),
         };
     }
 
     private ClusterKey GetKey((string Kind, CustomObject Item) entry) =>
-        new(_domains[entry.Kind], entry.Item.Metadata.NamespaceProperty, entry.Item.Metadata.Name);
+        new(_domainsByKindName[entry.Kind], entry.Item.Metadata.NamespaceProperty, entry.Item.Metadata.Name);
 
-    private static V1Namespace TrimNamespace(V1Namespace item) =>
+    private static V1Namespace TrimNamespace(V1Namespace resource) =>
         new()
         {
             Metadata = new()
             {
-                Name = item.Metadata.Name,
-                Labels = item.Metadata.Labels,
-                ResourceVersion = item.Metadata.ResourceVersion,
+                Name = resource.Metadata.Name,
+                Labels = resource.Metadata.Labels,
+                ResourceVersion = resource.Metadata.ResourceVersion,
             },
         };
 
-    private static SourceFile GetFile(CustomObject item) =>
-        Files.TryGetValue(item, out var file) ? file : throw new InvalidOperationException("A cached object is missing its YAML text");
+    private static SourceFile GetFile(CustomObject resource) =>
+        FilesByObject.TryGetValue(resource, out var file)
+            ? file
+            : throw new InvalidOperationException("A cached object is missing its YAML text");
 
     private static ImmutableDictionary<string, string> CopyLabels(V1ObjectMeta metadata) =>
         metadata.Labels?.ToImmutableDictionary() ?? ImmutableDictionary<string, string>.Empty;
@@ -186,10 +199,10 @@ public sealed class ClusterObjects : ISelectableObjects
     /// Caches the object as YAML text and discards the parsed spec. If an update changed only the object's status, the previously cached
     /// text is reused.
     /// </summary>
-    private CustomObject CacheObject(ManifestKind kind, CustomObject item)
+    private CustomObject TrimAndCacheYaml(ManifestKind kind, CustomObject resource)
     {
-        var metadata = item.Metadata;
-        var trimmedItem = new CustomObject
+        var metadata = resource.Metadata;
+        var trimmedResource = new CustomObject
         {
             Metadata = new()
             {
@@ -200,23 +213,23 @@ public sealed class ClusterObjects : ISelectableObjects
                 Generation = metadata.Generation,
                 Labels = metadata.Labels,
             },
-            Status = item.Status,
+            Status = resource.Status,
         };
-        var text = CustomObjectYaml.Write(kind, item);
+        var yaml = CustomObjectYaml.Write(kind, resource);
         if (
-            Find(kind.Name, item) is { } cachedItem
-            && Files.TryGetValue(cachedItem, out var cachedFile)
-            && cachedFile.Content.Span.SequenceEqual(text.Span)
+            FindCachedObject(kind.Name, resource) is { } cachedResource
+            && FilesByObject.TryGetValue(cachedResource, out var cachedFile)
+            && cachedFile.Content.Span.SequenceEqual(yaml.Span)
         )
         {
-            Files.Add(trimmedItem, cachedFile);
-            Unchanged.Add(trimmedItem, cachedFile);
-            return trimmedItem;
+            FilesByObject.Add(trimmedResource, cachedFile);
+            StatusOnlyUpdates.Add(trimmedResource, cachedFile);
+            return trimmedResource;
         }
 
         var path = $"{kind.Name} {metadata.NamespaceProperty}/{metadata.Name}.yaml";
-        Files.Add(trimmedItem, new(path, $"{metadata.Uid} {metadata.ResourceVersion}", text));
-        return trimmedItem;
+        FilesByObject.Add(trimmedResource, new(path, $"{metadata.Uid} {metadata.ResourceVersion}", yaml));
+        return trimmedResource;
     }
 
     private sealed class WatchHandles(ImmutableArray<IDisposable> watches) : IDisposable

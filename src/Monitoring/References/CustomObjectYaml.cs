@@ -41,8 +41,8 @@ public static partial class CustomObjectYaml
             json.WriteEndObject();
         }
 
-        var text = Encoding.UTF8.GetString(buffer.WrittenSpan);
-        return Encoding.UTF8.GetBytes(EscapeRegex().Replace(text, ToYamlEscape));
+        var jsonText = Encoding.UTF8.GetString(buffer.WrittenSpan);
+        return Encoding.UTF8.GetBytes(EscapeRegex().Replace(jsonText, ToYamlEscape));
     }
 
     private static string ToYamlEscape(Match escape)
@@ -54,9 +54,9 @@ public static partial class CustomObjectYaml
 
         var codePoint = char.ConvertToUtf32(ParseCodeUnit(escape.Groups["high"].Value), ParseCodeUnit(escape.Groups["low"].Value));
         return string.Create(CultureInfo.InvariantCulture, $"\\U{codePoint:X8}");
-
-        static char ParseCodeUnit(string digits) => (char)int.Parse(digits, NumberStyles.HexNumber, CultureInfo.InvariantCulture);
     }
+
+    private static char ParseCodeUnit(string hexDigits) => (char)int.Parse(hexDigits, NumberStyles.HexNumber, CultureInfo.InvariantCulture);
 
     /// <summary>
     /// Matches every escape sequence, so that the second character of an escaped backslash is not mistaken for the start of another

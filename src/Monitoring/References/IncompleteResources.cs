@@ -20,7 +20,7 @@ public sealed class IncompleteResources(TimeProvider time)
     /// </summary>
     public static readonly string Deadline = $"if the referenced object is still missing after {Grace.TotalMinutes} minutes";
 
-    private readonly ConcurrentDictionary<(ClusterKey Cluster, string Part), long> _missingSince = [];
+    private readonly ConcurrentDictionary<(ClusterKey Cluster, string Part), long> _missingSinceByResource = [];
 
     /// <summary>
     /// Records whether a referenced object is missing. Returns true if the object has been missing for longer than the grace period.
@@ -29,12 +29,13 @@ public sealed class IncompleteResources(TimeProvider time)
     {
         if (!isIncomplete)
         {
-            _missingSince.TryRemove((cluster, resource), out _);
+            _missingSinceByResource.TryRemove((cluster, resource), out _);
             return false;
         }
 
-        return time.GetElapsedTime(_missingSince.GetOrAdd((cluster, resource), _ => time.GetTimestamp())) > Grace;
+        var missingSince = _missingSinceByResource.GetOrAdd((cluster, resource), _ => time.GetTimestamp());
+        return time.GetElapsedTime(missingSince) > Grace;
     }
 
-    public bool HasAny(ClusterKey cluster) => _missingSince.Any(entry => entry.Key.Cluster == cluster);
+    public bool HasAny(ClusterKey cluster) => _missingSinceByResource.Any(entry => entry.Key.Cluster == cluster);
 }

@@ -10,22 +10,27 @@ public sealed class RecordedReferences(IReferencedObjects source) : IReferencedO
     private const int MaxParallelReads = 8;
 
     /// <summary>The value is null if the object was missing or could not be read.</summary>
-    private readonly ConcurrentDictionary<ReferencedObject, IReadOnlyDictionary<string, string>?> _reads = [];
+    private readonly ConcurrentDictionary<ReferencedObject, IReadOnlyDictionary<string, string>?> _recordedEntriesByReference = [];
 
     public async Task<IReadOnlyDictionary<string, string>?> ReadAsync(ReferencedObject reference, CancellationToken cancellationToken)
     {
         // If the object changes during the rendering, the first value makes the result outdated.
-        var isFirstRead = _reads.TryAdd(reference, null);
+        var isFirstRead = _recordedEntriesByReference.TryAdd(reference, null);
         var entries = await source.ReadAsync(reference, cancellationToken);
-        return isFirstRead ? _reads[reference] = entries : entries;
+        if (isFirstRead)
+        {
+            _recordedEntriesByReference[reference] = entries;
+        }
+
+        return entries;
     }
 
     public async Task<bool> AreUnchangedAsync(CancellationToken cancellationToken)
     {
-        foreach (var batch in _reads.Keys.Chunk(MaxParallelReads))
+        foreach (var batch in _recordedEntriesByReference.Keys.Chunk(MaxParallelReads))
         {
-            var results = await Task.WhenAll(batch.Select(reference => IsUnchangedAsync(reference, cancellationToken)));
-            if (results.Contains(false))
+            var unchangedFlags = await Task.WhenAll(batch.Select(reference => IsUnchangedAsync(reference, cancellationToken)));
+            if (unchangedFlags.Contains(false))
             {
                 return false;
             }
@@ -36,12 +41,18 @@ public sealed class RecordedReferences(IReferencedObjects source) : IReferencedO
 
     private async Task<bool> IsUnchangedAsync(ReferencedObject reference, CancellationToken cancellationToken)
     {
+        var recordedEntries = _recordedEntriesByReference[reference];
+        if (recordedEntries is null)
+        {
+            return false;
+        }
+
         try
         {
-            return _reads[reference] is { } recorded
-                && await source.ReadAsync(reference, cancellationToken) is { } current
-                && current.Count == recorded.Count
-                && current.All(entry => recorded.GetValueOrDefault(entry.Key) == entry.Value);
+            var currentEntries = await source.ReadAsync(reference, cancellationToken);
+            return currentEntries is not null
+                && currentEntries.Count == recordedEntries.Count
+                && currentEntries.All(entry => recordedEntries.GetValueOrDefault(entry.Key) == entry.Value);
         }
         catch (KubernetesCallException)
         {

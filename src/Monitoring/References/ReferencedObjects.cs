@@ -49,19 +49,13 @@ public sealed class ReferencedObjects(IKubernetes client, TimeProvider time) : I
         }
 
         var key = (Impersonation.Account, reference);
-        if (_cache.TryGetValue(key, out var cached) && IsFresh(cached.ReadAt))
+        if (_cache.TryGetValue(key, out var cachedObject) && IsFresh(cachedObject.ReadAt))
         {
-            return cached.Entries;
+            return cachedObject.Entries;
         }
 
         // Evict expired entries, because they may contain passwords.
-        foreach (var (cachedKey, entry) in _cache)
-        {
-            if (!IsFresh(entry.ReadAt))
-            {
-                _cache.TryRemove(cachedKey, out _);
-            }
-        }
+        EvictExpiredObjects();
 
         var readAt = time.GetTimestamp();
         var entries = await FetchAsync(reference, cancellationToken);
@@ -90,6 +84,17 @@ public sealed class ReferencedObjects(IKubernetes client, TimeProvider time) : I
 
     private bool IsFresh(long readAt) => time.GetElapsedTime(readAt) < CacheLifetime;
 
+    private void EvictExpiredObjects()
+    {
+        foreach (var (cacheKey, cachedObject) in _cache)
+        {
+            if (!IsFresh(cachedObject.ReadAt))
+            {
+                _cache.TryRemove(cacheKey, out _);
+            }
+        }
+    }
+
     private async Task<Dictionary<string, string>?> FetchAsync(ReferencedObject reference, CancellationToken cancellationToken)
     {
         // Reject invalid names. The client library does not escape names in URLs, so "../" could reach another namespace.
@@ -100,22 +105,9 @@ public sealed class ReferencedObjects(IKubernetes client, TimeProvider time) : I
 
         try
         {
-            if (!reference.IsSecret)
-            {
-                var configMap = await client.CoreV1.ReadNamespacedConfigMapAsync(
-                    reference.Name,
-                    reference.Namespace,
-                    cancellationToken: cancellationToken
-                );
-                return configMap.Data is { } texts ? new(texts) : [];
-            }
-
-            var secret = await client.CoreV1.ReadNamespacedSecretAsync(
-                reference.Name,
-                reference.Namespace,
-                cancellationToken: cancellationToken
-            );
-            return secret.Data is { } data ? data.ToDictionary(entry => entry.Key, entry => Encoding.UTF8.GetString(entry.Value)) : [];
+            return reference.IsSecret
+                ? await FetchSecretDataAsync(reference, cancellationToken)
+                : await FetchConfigMapDataAsync(reference, cancellationToken);
         }
         catch (HttpOperationException exception) when (exception.Response.StatusCode == HttpStatusCode.NotFound)
         {
@@ -125,5 +117,25 @@ public sealed class ReferencedObjects(IKubernetes client, TimeProvider time) : I
         {
             throw new KubernetesCallException($"read {reference}", exception);
         }
+    }
+
+    private async Task<Dictionary<string, string>> FetchSecretDataAsync(ReferencedObject reference, CancellationToken cancellationToken)
+    {
+        var secret = await client.CoreV1.ReadNamespacedSecretAsync(
+            reference.Name,
+            reference.Namespace,
+            cancellationToken: cancellationToken
+        );
+        return secret.Data?.ToDictionary(entry => entry.Key, entry => Encoding.UTF8.GetString(entry.Value)) ?? [];
+    }
+
+    private async Task<Dictionary<string, string>> FetchConfigMapDataAsync(ReferencedObject reference, CancellationToken cancellationToken)
+    {
+        var configMap = await client.CoreV1.ReadNamespacedConfigMapAsync(
+            reference.Name,
+            reference.Namespace,
+            cancellationToken: cancellationToken
+        );
+        return configMap.Data is null ? [] : new(configMap.Data);
     }
 }

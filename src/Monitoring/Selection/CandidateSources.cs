@@ -12,7 +12,7 @@ public sealed class CandidateSources(ClusterManifest server, ISelectableObjects?
 {
     private const string UnreadableError = "the manifest is invalid or unreadable. See the validation errors";
 
-    private readonly SelectableObjects _live = cluster?.Current.FilterByPolicy(server) ?? SelectableObjects.None;
+    private readonly SelectableObjects _clusterObjects = cluster?.Current.FilterByPolicy(server) ?? SelectableObjects.None;
 
     /// <summary>The valid manifests in Git, and the previous versions of invalid manifests that are still in memory.</summary>
     public required IReadOnlyList<ClusterManifest> GitManifests { get; init; }
@@ -32,7 +32,7 @@ public sealed class CandidateSources(ClusterManifest server, ISelectableObjects?
 
     public bool KnowsNamespaces => cluster is not { KnowsNamespaces: false };
 
-    public IEnumerable<Finding> ClusterFindings => _live.Findings;
+    public IEnumerable<Finding> ClusterFindings => _clusterObjects.Findings;
 
     /// <summary>Returns the labels of a namespace, or null if the operator cannot read namespaces.</summary>
     public IReadOnlyDictionary<string, string>? GetNamespaceLabels(string @namespace)
@@ -42,7 +42,7 @@ public sealed class CandidateSources(ClusterManifest server, ISelectableObjects?
             return null;
         }
 
-        return _live.NamespaceLabels.GetValueOrDefault(@namespace) is { Count: > 0 } labels
+        return _clusterObjects.NamespaceLabels.GetValueOrDefault(@namespace) is { Count: > 0 } labels
             ? labels
             : NamespaceLabels.GetBuiltIn(@namespace);
     }
@@ -50,19 +50,14 @@ public sealed class CandidateSources(ClusterManifest server, ISelectableObjects?
     public IEnumerable<Candidate> CollectCandidates()
     {
         var invalidKeys = InvalidKeys.ToHashSet();
-        var unreadable = ListUnreadable(invalidKeys).ToList();
-        var gitCandidates = GitManifests.Select(manifest =>
-            CreateCandidate(manifest, $"{manifest.Location.Path}:{manifest.Location.Line}", manifest.Location.Path) with
-            {
-                Error = invalidKeys.Contains(manifest.Key) ? UnreadableError : null,
-            }
-        );
+        var unreadableCandidates = ListUnreadableCandidates(invalidKeys).ToList();
+        var gitCandidates = GitManifests.Select(manifest => CreateGitCandidate(manifest, isInvalid: invalidKeys.Contains(manifest.Key)));
 
         // The first candidate with a key wins. A loaded resource whose file was not recorded may have come from the cluster.
         return gitCandidates
-            .Concat(unreadable.Where(candidate => candidate.Path is not null))
-            .Concat(ListInCluster().Where(candidate => !invalidKeys.Contains(candidate.Key)))
-            .Concat(unreadable.Where(candidate => candidate.Path is null))
+            .Concat(unreadableCandidates.Where(candidate => candidate.Path is not null))
+            .Concat(ListInClusterCandidates().Where(candidate => !invalidKeys.Contains(candidate.Key)))
+            .Concat(unreadableCandidates.Where(candidate => candidate.Path is null))
             .DistinctBy(candidate => candidate.Key)
             .OrderBy(candidate => candidate.Key);
     }
@@ -70,42 +65,55 @@ public sealed class CandidateSources(ClusterManifest server, ISelectableObjects?
     internal static string DescribeFinding(Finding finding) =>
         finding.Field.Length == 0 ? finding.Message : $"{finding.Field}: {finding.Message}";
 
-    private IEnumerable<Candidate> ListUnreadable(HashSet<ClusterKey> invalidKeys)
+    private IEnumerable<Candidate> ListUnreadableCandidates(HashSet<ClusterKey> invalidKeys)
     {
         if (invalidKeys.Count == 0 && Unread.IsEmpty)
         {
-            return [];
+            yield break;
         }
 
-        var loadedResources = ListLoaded();
-        var files = loadedResources.Values.OfType<string>().ToHashSet();
-        return from resource in loadedResources
-            where FindKind(resource.Key) is not null
-            where invalidKeys.Contains(resource.Key) || Unread.MayContain(resource.Value, files)
-            let location = string.IsNullOrEmpty(resource.Value) ? "in Git" : resource.Value
-            select new Candidate(FindKind(resource.Key)!, resource.Key, location, resource.Value) { Error = UnreadableError };
+        var loadedPathsByKey = ListLoaded();
+        var loadedPaths = loadedPathsByKey.Values.OfType<string>().ToHashSet();
+        bool IsUnreadable(ClusterKey key, string? path) => invalidKeys.Contains(key) || Unread.MayContain(path, loadedPaths);
+
+        foreach (var (key, path) in loadedPathsByKey)
+        {
+            if (FindKind(key) is { } kind && IsUnreadable(key, path))
+            {
+                var location = string.IsNullOrEmpty(path) ? "in Git" : path;
+                yield return new(kind, key, location, path) { Error = UnreadableError };
+            }
+        }
     }
 
-    private IEnumerable<Candidate> ListInCluster()
+    private IEnumerable<Candidate> ListInClusterCandidates()
     {
         if (!IncludesCluster || cluster is not { WatchesObjects: true })
         {
             return [];
         }
 
-        var valid = _live
-            .Objects.Where(item => FindKind(item.Key) is not null)
-            .Select(item => CreateCandidate(item, SelectableObjects.LocationText, ""));
-        var invalid =
-            from finding in _live.Findings
-            where finding is { Severity: FindingSeverity.Error, Subject: { } key } && FindKind(key) is not null
-            group DescribeFinding(finding) by finding.Subject!.Value into errors
-            select new Candidate(FindKind(errors.Key)!, errors.Key, SelectableObjects.LocationText, "")
-            {
-                Labels = _live.LabelsOfInvalid.GetValueOrDefault(errors.Key) ?? new Dictionary<string, string>(),
-                Error = errors.First() + (errors.Count() > 1 ? $" (and {errors.Count() - 1} more)" : ""),
-            };
-        return valid.Concat(invalid);
+        var validCandidates = _clusterObjects
+            .Objects.Where(manifest => FindKind(manifest.Key) is not null)
+            .Select(manifest => CreateCandidate(manifest, SelectableObjects.LocationText, path: ""));
+        var invalidCandidates = _clusterObjects
+            .Findings.Where(finding => finding is { Severity: FindingSeverity.Error, Subject: { } key } && FindKind(key) is not null)
+            .GroupBy(finding => finding.Subject!.Value, DescribeFinding)
+            .Select(errors => CreateInvalidClusterCandidate(errors.Key, [.. errors]));
+        return validCandidates.Concat(invalidCandidates);
+    }
+
+    private Candidate CreateInvalidClusterCandidate(ClusterKey key, List<string> errors) =>
+        new(FindKind(key)!, key, SelectableObjects.LocationText, Path: "")
+        {
+            Labels = _clusterObjects.LabelsOfInvalid.GetValueOrDefault(key) ?? new Dictionary<string, string>(),
+            Error = errors.Count > 1 ? $"{errors[0]} (and {errors.Count - 1} more)" : errors[0],
+        };
+
+    private Candidate CreateGitCandidate(ClusterManifest manifest, bool isInvalid)
+    {
+        var candidate = CreateCandidate(manifest, $"{manifest.Location.Path}:{manifest.Location.Line}", manifest.Location.Path);
+        return candidate with { Error = isInvalid ? UnreadableError : null };
     }
 
     private Candidate CreateCandidate(ClusterManifest manifest, string location, string path) =>

@@ -21,12 +21,12 @@ public sealed record MissingReference(string Reason, bool IsMissing);
 /// never moves back, so a loop that renders until no resource is rejected always terminates.
 /// </summary>
 /// <remarks>Subclasses read the last known good forms from the stored configuration, so those forms survive an operator restart.</remarks>
-public abstract class ResourceLedger(ClusterKey server, IncompleteResources incomplete)
+public abstract class ResourceLedger(ClusterKey server, IncompleteResources incompleteResources)
 {
-    private readonly OrderedDictionary<string, Entry> _entries = [];
+    private readonly OrderedDictionary<string, Entry> _entriesByResourceName = [];
     private readonly List<string> _warnings = [];
 
-    public ImmutableArray<SelectedObject> Selection => [.. _entries.Values.Select(entry => entry.ToSelectedObject())];
+    public ImmutableArray<SelectedObject> Selection => [.. _entriesByResourceName.Values.Select(entry => entry.ToSelectedObject())];
 
     /// <summary>True if the same inputs may lead to another result later, because a grace period runs or a check has timed out.</summary>
     public bool IsProvisional { get; set; }
@@ -35,15 +35,15 @@ public abstract class ResourceLedger(ClusterKey server, IncompleteResources inco
 
     /// <summary>Lists the resources that have one of the given forms. The result is a snapshot.</summary>
     public IReadOnlyList<Candidate> ListResources(params ResourceForm[] forms) =>
-        [.. _entries.Values.Where(entry => forms.Contains(entry.Form)).Select(entry => entry.Candidate)];
+        [.. _entriesByResourceName.Values.Where(entry => forms.Contains(entry.Form)).Select(entry => entry.Candidate)];
 
-    public ResourceForm GetForm(string name) => _entries.GetValueOrDefault(name)?.Form ?? ResourceForm.NotSelected;
+    public ResourceForm GetForm(string name) => _entriesByResourceName.GetValueOrDefault(name)?.Form ?? ResourceForm.NotSelected;
 
     public void AddWarnings(IEnumerable<string> warnings) => _warnings.AddRange(warnings);
 
     public void Add(Candidate candidate, SelectionResult selection)
     {
-        _entries[candidate.Name] = selection.IsSelected
+        _entriesByResourceName[candidate.Name] = selection.IsSelected
             ? new(candidate, ResourceForm.Current, selection.Reason) { Error = candidate.Error }
             : new(candidate, ResourceForm.NotSelected, selection.Reason);
         if (candidate is { Manifest: null, Error: { } error })
@@ -56,19 +56,19 @@ public abstract class ResourceLedger(ClusterKey server, IncompleteResources inco
     /// <param name="error">The reason for users. If the last known good form fails too, the error of the current form is reported.</param>
     public bool Reject(string name, string error)
     {
-        if (_entries.GetValueOrDefault(name) is not { IsIncluded: true } entry)
+        if (_entriesByResourceName.GetValueOrDefault(name) is not { IsIncluded: true } entry)
         {
             return false;
         }
 
         if (entry.Form == ResourceForm.LastKnownGood)
         {
-            _entries[name] = entry with { Form = ResourceForm.Skipped };
+            _entriesByResourceName[name] = entry with { Form = ResourceForm.Skipped };
             return true;
         }
 
         var nextForm = HasLastKnownGood(entry.Candidate) ? ResourceForm.LastKnownGood : ResourceForm.Skipped;
-        _entries[name] = entry with { Form = nextForm, Error = error };
+        _entriesByResourceName[name] = entry with { Form = nextForm, Error = error };
         return true;
     }
 
@@ -85,7 +85,8 @@ public abstract class ResourceLedger(ClusterKey server, IncompleteResources inco
     }
 
     /// <summary>Removes a resource from the configuration without trying its last known good form.</summary>
-    public void Skip(string name, string error) => _entries[name] = _entries[name] with { Form = ResourceForm.Skipped, Error = error };
+    public void Skip(string name, string error) =>
+        _entriesByResourceName[name] = _entriesByResourceName[name] with { Form = ResourceForm.Skipped, Error = error };
 
     /// <summary>
     /// Records whether the values that a resource refers to are available. If a value is missing, the resource keeps its last known good
@@ -94,38 +95,39 @@ public abstract class ResourceLedger(ClusterKey server, IncompleteResources inco
     public void RecordReferences(string name, MissingReference? reference)
     {
         IsProvisional |= reference is not null;
-        var isOverdue = incomplete.IsOverdue(server, name, reference is { IsMissing: true });
+        var isOverdue = incompleteResources.IsOverdue(server, name, isIncomplete: reference is { IsMissing: true });
         if (reference is null || GetForm(name) != ResourceForm.Current)
         {
             return;
         }
 
-        if (isOverdue || !HasLastKnownGood(_entries[name].Candidate))
+        if (isOverdue || !HasLastKnownGood(_entriesByResourceName[name].Candidate))
         {
             Skip(name, reference.Reason);
             return;
         }
 
-        Reject(name, reference.Reason + (reference.IsMissing ? $". The resource will be skipped {IncompleteResources.Deadline}" : ""));
+        var deadlineNotice = reference.IsMissing ? $". The resource will be skipped {IncompleteResources.Deadline}" : "";
+        Reject(name, reference.Reason + deadlineNotice);
     }
 
     protected abstract bool HasLastKnownGood(Candidate resource);
 
-    /// <param name="select">Evaluates the selectors for a candidate whose labels are known.</param>
+    /// <param name="evaluateSelectors">Evaluates the selectors for a candidate whose labels are known.</param>
     protected void AddCandidates(
         CandidateSources sources,
         IEnumerable<Candidate> candidates,
         IEnumerable<ResourceSelector> selectors,
-        Func<Candidate, IReadOnlyDictionary<string, string>?, SelectionResult> select
+        Func<Candidate, IReadOnlyDictionary<string, string>?, SelectionResult> evaluateSelectors
     )
     {
         foreach (var candidate in candidates)
         {
             // A candidate without labels is a loaded resource with an unreadable manifest, so it was selected before.
-            Add(
-                candidate,
-                candidate.Labels is null ? new(true, "") : select(candidate, sources.GetNamespaceLabels(candidate.Key.Namespace))
-            );
+            var selection = candidate.Labels is null
+                ? new SelectionResult(IsSelected: true, Reason: "")
+                : evaluateSelectors(candidate, sources.GetNamespaceLabels(candidate.Key.Namespace));
+            Add(candidate, selection);
         }
 
         if (!sources.KnowsNamespaces)
@@ -133,12 +135,15 @@ public abstract class ResourceLedger(ClusterKey server, IncompleteResources inco
             AddWarnings(selectors.Select(selector => selector.NamespaceScopeWarning).OfType<string>());
         }
 
-        var fromCluster = ListResources(ResourceForm.Current).Where(resource => resource.Location == SelectableObjects.LocationText);
-        AddWarnings(
-            from finding in sources.ClusterFindings
-            join resource in fromCluster on finding.Subject equals resource.Key
-            select $"in-cluster resource {resource.Name}: {CandidateSources.DescribeFinding(finding)}"
-        );
+        AddWarnings(ListInClusterWarnings(sources));
+    }
+
+    private IEnumerable<string> ListInClusterWarnings(CandidateSources sources)
+    {
+        var inClusterResources = ListResources(ResourceForm.Current).Where(resource => resource.Location == SelectableObjects.LocationText);
+        return from finding in sources.ClusterFindings
+            join resource in inClusterResources on finding.Subject equals resource.Key
+            select $"in-cluster resource {resource.Name}: {CandidateSources.DescribeFinding(finding)}";
     }
 
     private sealed record Entry(Candidate Candidate, ResourceForm Form, string SelectionReason)

@@ -35,25 +35,26 @@ public sealed class ResourceSelector(SpecNode spec, string serverNamespace, stri
     {
         if (!_labelSelector.Exists)
         {
-            return new(false, $"{prefix}Selector is not set, so no resources are selected. Set it to {{}} to select all resources");
+            return new(
+                IsSelected: false,
+                $"{prefix}Selector is not set, so no resources are selected. Set it to {{}} to select all resources"
+            );
         }
 
-        if (FindNamespaceMismatch(@namespace, namespaceLabels) is { } mismatch)
+        if (FindNamespaceMismatch(@namespace, namespaceLabels) is { } namespaceMismatch)
         {
-            return new(false, mismatch);
+            return new(IsSelected: false, namespaceMismatch);
         }
 
-        if (new LabelSelector(_labelSelector).FindMismatch(labels) is { } condition)
+        if (new LabelSelector(_labelSelector).FindMismatch(labels) is { } failedCondition)
         {
-            return new(false, $"the resource's labels do not match {prefix}Selector ({condition})");
+            return new(IsSelected: false, $"the resource's labels do not match {prefix}Selector ({failedCondition})");
         }
 
-        return new(
-            true,
-            _labelSelector.IsBlank
-                ? $"{prefix}Selector is empty, so it selects all resources"
-                : $"the resource's labels match {prefix}Selector"
-        );
+        var reason = _labelSelector.IsBlank
+            ? $"{prefix}Selector is empty, so it selects all resources"
+            : $"the resource's labels match {prefix}Selector";
+        return new(IsSelected: true, reason);
     }
 
     private string? FindNamespaceMismatch(string @namespace, IReadOnlyDictionary<string, string>? labels)
@@ -76,8 +77,9 @@ public sealed class ResourceSelector(SpecNode spec, string serverNamespace, stri
             return $"cannot evaluate {prefix}NamespaceSelector, because the labels on namespace {@namespace} cannot be read";
         }
 
-        return new LabelSelector(_namespaceSelector).FindMismatch(labels ?? NamespaceLabels.GetBuiltIn(@namespace)) is { } condition
-            ? $"the labels on namespace {@namespace} do not match {prefix}NamespaceSelector ({condition})"
-            : null;
+        var failedCondition = new LabelSelector(_namespaceSelector).FindMismatch(labels ?? NamespaceLabels.GetBuiltIn(@namespace));
+        return failedCondition is null
+            ? null
+            : $"the labels on namespace {@namespace} do not match {prefix}NamespaceSelector ({failedCondition})";
     }
 }

@@ -12,8 +12,8 @@ internal static class AcceptedSpec
     {
         if (accepted is not null && ObjectSpec.ReadStored(kind, desired.Source, accepted.Spec).Manifest is { } manifest)
         {
-            var restored = manifest with { UnknownFields = [.. accepted.UnknownFields ?? []] };
-            return desired.WithManifest(restored) with { SpecRejection = rejection };
+            var restoredManifest = manifest with { UnknownFields = [.. accepted.UnknownFields ?? []] };
+            return desired.WithManifest(restoredManifest) with { SpecRejection = rejection };
         }
 
         throw new MissingSpecException(rejection);

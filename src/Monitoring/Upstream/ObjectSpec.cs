@@ -35,20 +35,19 @@ public sealed record ObjectSpec(ClusterManifest? Manifest, ImmutableArray<Findin
             Metadata = new() { Name = manifest.Key.Name, NamespaceProperty = manifest.Key.Namespace },
             Spec = spec,
         };
-        var state = new ManifestReader([kind], policy: manifest.Policy).Read([
-            new("object.yaml", "", CustomObjectYaml.Write(kind, resource)),
-        ]);
-        return new(
-            state.Manifests is [var parsed] ? manifest.WithSpecFrom(parsed) : null,
-            [.. state.Findings.Select(finding => finding with { Location = manifest.Location, Subject = manifest.Key })]
-        );
+        var file = new SourceFile("object.yaml", "", CustomObjectYaml.Write(kind, resource));
+        var desiredState = new ManifestReader([kind], policy: manifest.Policy).Read([file]);
+        var manifestWithSpec = desiredState.Manifests is [var parsedManifest] ? manifest.WithSpecFrom(parsedManifest) : null;
+        var findings = desiredState.Findings.Select(finding => finding with { Location = manifest.Location, Subject = manifest.Key });
+        return new(manifestWithSpec, [.. findings]);
     }
 
     /// <summary>Works like <see cref="Read"/>, and also warns if prometheus-operator would reconcile the object too.</summary>
     public static ObjectSpec ReadFollowed(ManifestKind kind, ClusterManifest manifest, string? specJson)
     {
         var spec = Read(kind, manifest, specJson);
-        if (SpecNode.Parse(specJson ?? "{}")["paused"].Boolean == true)
+        var isPaused = SpecNode.Parse(specJson ?? "{}")["paused"].Boolean == true;
+        if (isPaused)
         {
             return spec;
         }

@@ -17,66 +17,72 @@ namespace GitOpsOperator.Monitoring.Upstream;
 /// </summary>
 internal sealed class SpecFollower(IKubernetes client, ManifestKind kind)
 {
-    private readonly ConditionalWeakTable<ServersDesired, Result> _results = [];
+    private readonly ConditionalWeakTable<ServersDesired, ResolvedSpec> _resolvedSpecs = [];
 
     /// <param name="readAccepted">Returns the manifest that the operator last stored, or null.</param>
     /// <exception cref="MissingSpecException">Neither the object nor the stored spec is usable.</exception>
     public async Task<ServersDesired> ResolveSpecAsync(
-        ServersDesired declared,
+        ServersDesired desiredFromGit,
         Func<StoredManifest?> readAccepted,
         CancellationToken cancellationToken
     )
     {
-        var (resource, error) = await ReadObjectAsync(declared, cancellationToken);
-        var version = $"{resource?.Uid()} {resource?.Generation()} {resource?.GetLabel("chart")} {error}";
-        if (_results.TryGetValue(declared, out var cacheEntry) && cacheEntry.Version == version)
+        var (resource, readError) = await ReadObjectAsync(desiredFromGit, cancellationToken);
+        var cacheVersion = $"{resource?.Uid()} {resource?.Generation()} {resource?.GetLabel("chart")} {readError}";
+        if (_resolvedSpecs.TryGetValue(desiredFromGit, out var cacheEntry) && cacheEntry.Version == cacheVersion)
         {
             return cacheEntry.Desired;
         }
 
-        var spec = resource is null ? null : ObjectSpec.ReadFollowed(kind, declared.Source, resource.Spec?.ToJsonString());
-        var desired = spec?.Manifest is { } manifest
-            ? declared.WithManifest(manifest)
-            : UseAcceptedSpec(declared, readAccepted(), error ?? spec!.DescribeFindings(FindingSeverity.Error).First());
+        var spec = resource is null ? null : ObjectSpec.ReadFollowed(kind, desiredFromGit.Source, resource.Spec?.ToJsonString());
+        ServersDesired desired;
+        if (spec?.Manifest is { } manifest)
+        {
+            desired = desiredFromGit.WithManifest(manifest);
+        }
+        else
+        {
+            var acceptedManifest = readAccepted();
+            var rejectionReason = readError ?? spec!.DescribeFindings(FindingSeverity.Error).First();
+            desired = UseAcceptedSpec(desiredFromGit, acceptedManifest, rejectionReason);
+        }
+
+        var warnings = spec?.DescribeFindings(FindingSeverity.Warning) ?? [];
 
         // A review of the manifest in Git says nothing about later changes of the object.
         desired = desired with
         {
             Reviewed = null,
-            SpecOrigin = new(
-                resource?.GetLabel("chart"),
-                resource?.Generation(),
-                [.. spec?.DescribeFindings(FindingSeverity.Warning) ?? []]
-            ),
+            SpecOrigin = new(resource?.GetLabel("chart"), resource?.Generation(), [.. warnings]),
         };
-        _results.AddOrUpdate(declared, new(version, desired));
+        _resolvedSpecs.AddOrUpdate(desiredFromGit, new(cacheVersion, desired));
         return desired;
     }
 
-    private ServersDesired UseAcceptedSpec(ServersDesired declared, StoredManifest? accepted, string error)
+    private ServersDesired UseAcceptedSpec(ServersDesired desiredFromGit, StoredManifest? acceptedManifest, string error)
     {
         var rejection = new Blocker(
             ReconcileBlockers.ManifestUnusable,
-            $"cannot use the spec of {kind.Name} {declared.Cluster.Namespace}/{declared.Cluster.Name} in Kubernetes: {error}",
+            $"cannot use the spec of {kind.Name} {desiredFromGit.Cluster.Namespace}/{desiredFromGit.Cluster.Name} in Kubernetes: {error}",
             "Correct the object, or the values of the chart that renders it. Running pods keep their last accepted spec"
         )
         {
             RefusesManifest = true,
         };
-        return AcceptedSpec.Restore(kind, declared, accepted, rejection);
+        return AcceptedSpec.Restore(kind, desiredFromGit, acceptedManifest, rejection);
     }
 
-    private async Task<(CustomObject? Item, string? Error)> ReadObjectAsync(ServersDesired declared, CancellationToken cancellationToken)
+    private async Task<ObjectReadResult> ReadObjectAsync(ServersDesired desiredFromGit, CancellationToken cancellationToken)
     {
-        var (upstream, cluster) = (declared.Names.Upstream, declared.Cluster);
+        var (upstream, cluster) = (desiredFromGit.Names.Upstream, desiredFromGit.Cluster);
         try
         {
             var resource = await upstream.ReadResourceAsync(client, cluster.Namespace, cluster.Name, cancellationToken);
-            return (resource, resource is null ? "the object does not exist" : null);
+            return new(resource, Error: resource is null ? "the object does not exist" : null);
         }
         catch (HttpOperationException exception) when (exception.Response.StatusCode == HttpStatusCode.Forbidden)
         {
-            return (null, $"missing permission to get {upstream.Plural} in API group {upstream.Group}");
+            return new(Resource: null, $"missing permission to get {upstream.Plural} in API group {upstream.Group}");
         }
         catch (HttpOperationException exception)
         {
@@ -84,5 +90,7 @@ internal sealed class SpecFollower(IKubernetes client, ManifestKind kind)
         }
     }
 
-    private sealed record Result(string Version, ServersDesired Desired);
+    private sealed record ObjectReadResult(CustomObject? Resource, string? Error);
+
+    private sealed record ResolvedSpec(string Version, ServersDesired Desired);
 }

@@ -29,16 +29,21 @@ public sealed class UnknownFieldGuard(ManifestKind kind)
             return desired;
         }
 
-        return readAccepted() is { } accepted && FindBlocker(desired, accepted) is { } blocker
-            ? _heldStates.GetValue(desired, _ => AcceptedSpec.Restore(kind, desired, accepted, blocker))
-            : desired;
+        if (readAccepted() is { } acceptedManifest && FindMisspelledKeyBlocker(desired, acceptedManifest) is { } blocker)
+        {
+            return _heldStates.GetValue(desired, _ => AcceptedSpec.Restore(kind, desired, acceptedManifest, blocker));
+        }
+
+        return desired;
     }
 
-    private static Blocker? FindBlocker(ServersDesired desired, StoredManifest accepted)
+    private static Blocker? FindMisspelledKeyBlocker(ServersDesired desired, StoredManifest acceptedManifest)
     {
         var manifest = desired.Source;
-        var addedFields = manifest.UnknownFields.Except(accepted.UnknownFields ?? []).Order(StringComparer.Ordinal).ToList();
-        var removedFields = FindRemoved("spec", accepted.ParsedSpec, desired.Spec, manifest).Order(StringComparer.Ordinal).ToList();
+        var addedFields = manifest.UnknownFields.Except(acceptedManifest.UnknownFields ?? []).Order(StringComparer.Ordinal).ToList();
+        var removedFields = FindRemovedFieldPaths("spec", acceptedManifest.ParsedSpec, desired.Spec, manifest)
+            .Order(StringComparer.Ordinal)
+            .ToList();
         var digest = ContentDigest.Compute([$"{desired.Cluster}", "unknown", .. addedFields, "removed", .. removedFields]);
         if (addedFields.Count == 0 || removedFields.Count == 0 || manifest.Approvals.Contains(digest))
         {
@@ -60,28 +65,39 @@ public sealed class UnknownFieldGuard(ManifestKind kind)
         };
     }
 
-    private static IEnumerable<string> FindRemoved(string path, SpecNode before, SpecNode after, ClusterManifest manifest)
+    private static List<string> FindRemovedFieldPaths(string path, SpecNode oldNode, SpecNode newNode, ClusterManifest manifest)
     {
-        if (!before.Exists || before == after || ClusterManifest.IsSuspendField(path))
+        if (!oldNode.Exists || oldNode == newNode || ClusterManifest.IsSuspendField(path))
         {
             return [];
         }
 
         // Specs include defaults, so a removed field can still have a value.
-        var isResetToDefault = after.ScalarText is not null && !manifest.Fields.ContainsKey(path);
-        if (!after.Exists || isResetToDefault)
+        var isResetToDefault = newNode.ScalarText is not null && !manifest.Fields.ContainsKey(path);
+        if (!newNode.Exists || isResetToDefault)
         {
             return [path];
         }
 
-        var inFields = before.Fields.SelectMany(entry =>
-            FindRemoved($"{path}.{DisplayText.Shorten(entry.Key)}", entry.Value, after[entry.Key], manifest)
-        );
-        var inItems = before.Items.SelectMany(
-            (item, index) =>
-                after.Items.Contains(item) ? [] : FindRemoved($"{path}[{index}]", item, after.Items.ElementAtOrDefault(index), manifest)
-        );
-        return inFields.Concat(inItems);
+        var removedPaths = new List<string>();
+        foreach (var (fieldName, oldField) in oldNode.Fields)
+        {
+            removedPaths.AddRange(
+                FindRemovedFieldPaths($"{path}.{DisplayText.Shorten(fieldName)}", oldField, newNode[fieldName], manifest)
+            );
+        }
+
+        foreach (var (index, oldItem) in oldNode.Items.Index())
+        {
+            if (!newNode.Items.Contains(oldItem))
+            {
+                removedPaths.AddRange(
+                    FindRemovedFieldPaths($"{path}[{index}]", oldItem, newNode.Items.ElementAtOrDefault(index), manifest)
+                );
+            }
+        }
+
+        return removedPaths;
     }
 
     private static string FormatFields(List<string> paths)

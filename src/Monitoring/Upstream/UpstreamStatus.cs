@@ -13,43 +13,44 @@ internal sealed class UpstreamStatus(ManifestKind kind, ServersDesired desired, 
     /// <param name="context">The observation, or null if the pass failed.</param>
     public JsonObject Render(ServerComparison? context, ClusterReport report)
     {
-        var status = context is null ? [] : CountReplicas(context, context.Live.Shards);
+        var status = context is null ? [] : RenderReplicaCounts(context, context.Live.Shards);
         status["paused"] = desired.Paused;
-        status["conditions"] = new JsonArray(RenderAvailable(context, report), RenderReconciled(report));
+        status["conditions"] = new JsonArray(RenderAvailableCondition(context, report), RenderReconciledCondition(report));
         if (context is not null && desired.SupportsShards)
         {
-            status["shardStatuses"] = new JsonArray([.. context.Live.Shards.Select(RenderShard)]);
+            status["shardStatuses"] = new JsonArray([.. context.Live.Shards.Select(shard => RenderShardStatus(context, shard))]);
         }
 
         return status;
-
-        JsonObject RenderShard(ShardLive shard)
-        {
-            var counts = CountReplicas(context!, [shard]);
-            counts["shardID"] = shard.Index.ToString(CultureInfo.InvariantCulture);
-            return counts;
-        }
     }
 
-    private static JsonObject CountReplicas(ServerComparison context, IReadOnlyCollection<ShardLive> shards)
+    private static JsonObject RenderShardStatus(ServerComparison context, ShardLive shard)
+    {
+        var shardStatus = RenderReplicaCounts(context, [shard]);
+        shardStatus["shardID"] = shard.Index.ToString(CultureInfo.InvariantCulture);
+        return shardStatus;
+    }
+
+    private static JsonObject RenderReplicaCounts(ServerComparison context, IReadOnlyCollection<ShardLive> shards)
     {
         var replicas = shards.SelectMany(shard => shard.Replicas).ToList();
         var readyCount = replicas.Count(ProcessComparison.IsReady);
+        var updatedCount = context.Pods.CurrentReplicas.Count(replica =>
+            shards.Contains(replica.Shard) && context.Pods.IsTemplateAsDesired(replica.Shard)
+        );
         return new()
         {
             ["replicas"] = replicas.Count,
             ["availableReplicas"] = readyCount,
             ["unavailableReplicas"] = replicas.Count - readyCount,
-            ["updatedReplicas"] = context.Pods.CurrentReplicas.Count(entry =>
-                shards.Contains(entry.Shard) && context.Pods.IsTemplateAsDesired(entry.Shard)
-            ),
+            ["updatedReplicas"] = updatedCount,
         };
     }
 
-    private JsonObject RenderAvailable(ServerComparison? context, ClusterReport report)
+    private JsonObject RenderAvailableCondition(ServerComparison? context, ClusterReport report)
     {
-        var fewestReady = context?.Pods.ActiveShards.Min(index =>
-            context.Live.FindShard(index)?.Replicas.Count(ProcessComparison.IsReady) ?? 0
+        var lowestReadyCount = context?.Pods.ActiveShards.Min(shardIndex =>
+            context.Live.FindShard(shardIndex)?.Replicas.Count(ProcessComparison.IsReady) ?? 0
         );
         var isUnknown = context is null || report.Conditions.Any(condition => condition is { Type: "Ready", Status: null });
         if (isUnknown)
@@ -57,17 +58,17 @@ internal sealed class UpstreamStatus(ManifestKind kind, ServersDesired desired, 
             return RenderCondition("Available", "Unknown", "NotObserved", "The operator cannot observe the replicas");
         }
 
-        if (fewestReady >= context!.Desired.Replicas)
+        if (lowestReadyCount >= context!.Desired.Replicas)
         {
             return RenderCondition("Available", "True", "AllPodsReady", report.Summary);
         }
 
-        return fewestReady == 0
+        return lowestReadyCount == 0
             ? RenderCondition("Available", "False", "NoPodReady", report.Summary)
             : RenderCondition("Available", "Degraded", "SomePodsNotReady", report.Summary);
     }
 
-    private JsonObject RenderReconciled(ClusterReport report)
+    private JsonObject RenderReconciledCondition(ClusterReport report)
     {
         if ((desired.SpecRejection ?? report.Blocker) is { } blocker)
         {
@@ -79,15 +80,18 @@ internal sealed class UpstreamStatus(ManifestKind kind, ServersDesired desired, 
             );
         }
 
-        if (desired.SpecOrigin is null && ListIgnoredFields() is [_, ..] fields)
+        var ignoredFields = desired.SpecOrigin is null ? ListIgnoredFields() : [];
+        if (ignoredFields.Length > 0)
         {
             var message =
                 $"The pods follow {desired.Source.Entry.Path} in Git, which differs from this object in "
-                + $"{string.Join(", ", fields)}. Edit that manifest, or set {ClusterManifest.SpecFromAnnotation}: Cluster in it";
+                + $"{string.Join(", ", ignoredFields)}. Edit that manifest, or set {ClusterManifest.SpecFromAnnotation}: Cluster in it";
             return RenderCondition("Reconciled", "False", "SpecIgnored", message);
         }
 
-        if (report.Phase == ClusterPhase.Converged && desired.Source.UnknownFields is [_, ..] unknownFields)
+        var isConverged = report.Phase == ClusterPhase.Converged;
+        var unknownFields = desired.Source.UnknownFields;
+        if (isConverged && !unknownFields.IsEmpty)
         {
             return RenderCondition(
                 "Reconciled",
@@ -97,7 +101,8 @@ internal sealed class UpstreamStatus(ManifestKind kind, ServersDesired desired, 
             );
         }
 
-        return RenderCondition("Reconciled", report.Phase == ClusterPhase.Converged ? "True" : "False", $"{report.Phase}", report.Activity);
+        var conditionStatus = isConverged ? "True" : "False";
+        return RenderCondition("Reconciled", conditionStatus, $"{report.Phase}", report.Activity);
     }
 
     private string[] ListIgnoredFields()
@@ -107,16 +112,19 @@ internal sealed class UpstreamStatus(ManifestKind kind, ServersDesired desired, 
             return ["spec"];
         }
 
-        var spec = desired.WithManifest(manifest).Spec;
-        var names = spec.Fields.Concat(desired.Spec.Fields).Select(entry => entry.Key).Except(["paused"]);
-        return [.. names.Where(name => spec[name] != desired.Spec[name]).Select(name => $"spec.{name}")];
+        var objectSpec = desired.WithManifest(manifest).Spec;
+        var fieldNames = objectSpec.Fields.Concat(desired.Spec.Fields).Select(entry => entry.Key).Except(["paused"]);
+        return [.. fieldNames.Where(name => objectSpec[name] != desired.Spec[name]).Select(name => $"spec.{name}")];
     }
 
     private JsonObject RenderCondition(string type, string status, string reason, string message)
     {
-        var sameCondition = (resource.Status?["conditions"] as JsonArray)
-            ?.OfType<JsonObject>()
-            .FirstOrDefault(condition => $"{condition["type"]}" == type && $"{condition["status"]}" == status);
+        var previousConditions = (resource.Status?["conditions"] as JsonArray)?.OfType<JsonObject>() ?? [];
+        var unchangedCondition = previousConditions.FirstOrDefault(condition =>
+            $"{condition["type"]}" == type && $"{condition["status"]}" == status
+        );
+        var transitionTime = unchangedCondition?["lastTransitionTime"]?.DeepClone();
+        transitionTime ??= now.UtcDateTime.ToString("s", CultureInfo.InvariantCulture) + "Z";
         return new()
         {
             ["type"] = type,
@@ -124,8 +132,7 @@ internal sealed class UpstreamStatus(ManifestKind kind, ServersDesired desired, 
             ["reason"] = reason,
             ["message"] = message,
             ["observedGeneration"] = desired.SpecOrigin?.Generation ?? resource.Generation(),
-            ["lastTransitionTime"] =
-                sameCondition?["lastTransitionTime"]?.DeepClone() ?? now.UtcDateTime.ToString("s", CultureInfo.InvariantCulture) + "Z",
+            ["lastTransitionTime"] = transitionTime,
         };
     }
 }

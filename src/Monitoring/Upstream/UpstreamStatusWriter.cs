@@ -23,14 +23,14 @@ internal sealed partial class UpstreamStatusWriter(DomainServices services, Mani
 
     private readonly ILogger _logger = services.Loggers.CreateLogger<UpstreamStatusWriter>();
 
-    private readonly ConcurrentDictionary<ClusterKey, CustomObject> _lastWrites = [];
+    private readonly ConcurrentDictionary<ClusterKey, CustomObject> _lastWritesByCluster = [];
 
-    private readonly ConcurrentDictionary<ClusterKey, string> _loggedErrors = [];
+    private readonly ConcurrentDictionary<ClusterKey, string> _loggedErrorsByCluster = [];
 
     public void RemoveCluster(ClusterKey cluster)
     {
-        _lastWrites.TryRemove(cluster, out _);
-        _loggedErrors.TryRemove(cluster, out _);
+        _lastWritesByCluster.TryRemove(cluster, out _);
+        _loggedErrorsByCluster.TryRemove(cluster, out _);
     }
 
     /// <param name="context">The observation, or null if the pass failed.</param>
@@ -44,8 +44,8 @@ internal sealed partial class UpstreamStatusWriter(DomainServices services, Mani
         var cluster = desired.Cluster;
         var mayHaveObject =
             desired.Source.Annotations.ContainsKey(ClusterManifest.SpecFromAnnotation)
-            || context?.Live.UsesSeparateFileNames == true
-            || _lastWrites.ContainsKey(cluster);
+            || context is { Live.UsesSeparateFileNames: true }
+            || _lastWritesByCluster.ContainsKey(cluster);
         if (!mayHaveObject || services.ChangeControl.FindDenial(new(cluster, Disruptive: false, Urgent: false)) is not null)
         {
             return;
@@ -62,23 +62,28 @@ internal sealed partial class UpstreamStatusWriter(DomainServices services, Mani
             if (resource is not null && IsOnlyWriter(cluster, resource, context))
             {
                 var status = new UpstreamStatus(kind, desired, resource, services.Time.GetUtcNow()).Render(context, report);
-                await PatchStatusAsync(desired, resource, status, cancellationToken);
+                await PatchStatusIfChangedAsync(desired, resource, status, cancellationToken);
             }
 
-            _loggedErrors.TryRemove(cluster, out _);
+            _loggedErrorsByCluster.TryRemove(cluster, out _);
         }
 #pragma warning disable CA1031 // The status is only a copy, so no failure may end the reconcile loop.
         catch (Exception exception) when (!cancellationToken.IsCancellationRequested)
 #pragma warning restore CA1031
         {
             // The write may have succeeded, so a different status no longer proves that another controller wrote it.
-            _lastWrites.TryRemove(cluster, out _);
-            var cause = (exception as HttpOperationException)?.Response.Content ?? exception.Message;
-            if (_loggedErrors.GetValueOrDefault(cluster) != cause)
-            {
-                _loggedErrors[cluster] = cause;
-                LogFailed(cluster, kind.Name, cause);
-            }
+            _lastWritesByCluster.TryRemove(cluster, out _);
+            LogFailureOnce(cluster, exception);
+        }
+    }
+
+    private void LogFailureOnce(ClusterKey cluster, Exception exception)
+    {
+        var cause = (exception as HttpOperationException)?.Response.Content ?? exception.Message;
+        if (_loggedErrorsByCluster.GetValueOrDefault(cluster) != cause)
+        {
+            _loggedErrorsByCluster[cluster] = cause;
+            LogFailed(cluster, kind.Name, cause);
         }
     }
 
@@ -95,7 +100,7 @@ internal sealed partial class UpstreamStatusWriter(DomainServices services, Mani
             return true;
         }
 
-        if (_lastWrites.TryGetValue(cluster, out var lastWrite) && lastWrite.Uid() == resource.Uid())
+        if (_lastWritesByCluster.TryGetValue(cluster, out var lastWrite) && lastWrite.Uid() == resource.Uid())
         {
             return JsonNode.DeepEquals(lastWrite.Status, resource.Status);
         }
@@ -103,14 +108,15 @@ internal sealed partial class UpstreamStatusWriter(DomainServices services, Mani
         return context is { Live.OtherOperator: null or OtherOperatorState.Released };
     }
 
-    private async Task PatchStatusAsync(
+    private async Task PatchStatusIfChangedAsync(
         ServersDesired desired,
         CustomObject resource,
         JsonObject status,
         CancellationToken cancellationToken
     )
     {
-        if (status.Any(entry => !JsonNode.DeepEquals(entry.Value, resource.Status?[entry.Key])))
+        var hasChanged = status.Any(field => !JsonNode.DeepEquals(field.Value, resource.Status?[field.Key]));
+        if (hasChanged)
         {
             services.Leadership.EnsureLeader();
             var upstream = desired.Names.Upstream;
@@ -127,7 +133,7 @@ internal sealed partial class UpstreamStatusWriter(DomainServices services, Mani
             );
         }
 
-        _lastWrites[desired.Cluster] = resource;
+        _lastWritesByCluster[desired.Cluster] = resource;
     }
 
     [LoggerMessage(Level = LogLevel.Warning, Message = "{Cluster}: cannot update the status of the {Kind} object: {Cause}")]
