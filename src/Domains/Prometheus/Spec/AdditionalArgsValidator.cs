@@ -40,7 +40,7 @@ internal static class AdditionalArgsValidator
     };
 
     private static readonly Dictionary<string, ManagedFlag> AgentFlags = new(
-        ServerFlags.Where(entry => !PrometheusFlags.IsServerOnly(entry.Key)),
+        ServerFlags.Where(flag => !PrometheusFlags.IsServerOnly(flag.Key)),
         StringComparer.Ordinal
     )
     {
@@ -136,14 +136,22 @@ internal static class AdditionalArgsValidator
     }
 
     private static (int Major, int Minor)? ParseRelease(SpecNode version) =>
-        PrometheusVersion.TryParse(version.Text, out var parsed) ? (parsed.Major, parsed.Minor) : null;
+        PrometheusVersion.TryParse(version.Text, out var parsedVersion) ? (parsedVersion.Major, parsedVersion.Minor) : null;
 
     /// <summary>
     /// Returns the Thanos release of the sidecar. If the manifest sets neither a version nor an image, returns the newest known release.
     /// Returns null if the manifest sets a custom image without a version.
     /// </summary>
-    private static (int Major, int Minor)? FindSidecarRelease(SpecNode thanos) =>
-        ParseRelease(thanos["version"]) ?? (HasText(thanos["image"]) ? null : PrometheusFlags.Sidecar.Newest);
+    private static (int Major, int Minor)? FindSidecarRelease(SpecNode thanos)
+    {
+        if (ParseRelease(thanos["version"]) is { } specifiedRelease)
+        {
+            return specifiedRelease;
+        }
+
+        var hasCustomImage = HasText(thanos["image"]);
+        return hasCustomImage ? null : PrometheusFlags.Sidecar.Newest;
+    }
 
     private static ManagedFlag CreateListFlag(params string[] path) =>
         new(string.Join('.', path), spec => path.Aggregate(spec, (node, field) => node[field]).Count > 0);
@@ -161,8 +169,9 @@ internal static class AdditionalArgsValidator
     {
         var sidecarRelease = ParseRelease(spec["thanos"]["version"]) ?? PrometheusFlags.Sidecar.Newest;
         var canThanosDelay = sidecarRelease.CompareTo(ThanosReleases.FirstWithDelayedCompaction) >= 0;
-        var isSupported = ParseRelease(spec["version"])?.CompareTo((3, 9)) >= 0 && canThanosDelay;
-        return isSupported && UploadsBlocks(spec) && spec["disableCompaction"].Boolean != true;
+        var canPrometheusDelay = PrometheusVersion.TryParse(spec["version"].Text, out var version) && version.IsAtLeastRelease(3, 9);
+        var isCompactionDisabled = spec["disableCompaction"].Boolean == true;
+        return canPrometheusDelay && canThanosDelay && UploadsBlocks(spec) && !isCompactionDisabled;
     }
 
     private static bool HasFixedBlockSize(SpecNode spec) => spec["disableCompaction"].Boolean == true || UploadsBlocks(spec);

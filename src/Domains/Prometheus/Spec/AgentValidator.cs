@@ -24,11 +24,17 @@ internal static class AgentValidator
     ];
 
     /// <summary>Returns the error message for a field that only servers support, or null for any other field.</summary>
-    public static string? GetServerOnlyFieldError(string path) =>
-        MonitoringFieldTable.Table.GetFields("PrometheusSpec").Any(field => path == $"spec.{field.Name}")
-            ? "PrometheusAgent does not support this field, because agents do not store data, evaluate rules or serve queries. "
-                + "Remove the field"
-            : null;
+    public static string? GetServerOnlyFieldError(string path)
+    {
+        var isServerField = MonitoringFieldTable.Table.GetFields("PrometheusSpec").Any(field => path == $"spec.{field.Name}");
+        if (!isServerField)
+        {
+            return null;
+        }
+
+        return "PrometheusAgent does not support this field, because agents do not store data, evaluate rules or serve queries. "
+            + "Remove the field";
+    }
 
     /// <param name="parsedSpec">The spec with the API server's defaults applied.</param>
     public static void Check(Fields spec, SpecNode parsedSpec)
@@ -37,12 +43,12 @@ internal static class AgentValidator
         {
             foreach (var field in StatefulSetOnlyFields.Where(spec.Has))
             {
-                RejectField(spec, field);
+                RejectFieldInDaemonSetMode(spec, field);
             }
 
             if (parsedSpec["shards"].WholeNumber > 1)
             {
-                RejectField(spec, "shards");
+                RejectFieldInDaemonSetMode(spec, "shards");
             }
         }
 
@@ -66,7 +72,7 @@ internal static class AgentValidator
         }
     }
 
-    private static void RejectField(Fields spec, string field) =>
+    private static void RejectFieldInDaemonSetMode(Fields spec, string field) =>
         spec.AddError(
             field,
             $"cannot be used in {DaemonSet} mode. In this mode, each node runs one agent that has no storage and scrapes only "

@@ -20,8 +20,14 @@ internal static partial class ConfigReader
     /// <summary>Parses only one section of a rendered configuration, because the scrape jobs can take a megabyte.</summary>
     public static ConfigMapping? ReadSection(string text, string name)
     {
-        var section = SectionRegex().Matches(text).FirstOrDefault(match => match.Groups[1].Value == name);
-        return section is not null && Read(section.Value) is ConfigMapping root ? root[name] as ConfigMapping : null;
+        var sectionMatch = SectionRegex().Matches(text).FirstOrDefault(match => match.Groups[1].Value == name);
+        if (sectionMatch is null)
+        {
+            return null;
+        }
+
+        var root = Read(sectionMatch.Value) as ConfigMapping;
+        return root?[name] as ConfigMapping;
     }
 
     /// <summary>Returns the text of each scrape job of a rendered configuration.</summary>
@@ -37,8 +43,16 @@ internal static partial class ConfigReader
         ((parent as ConfigMapping)?[key] as ConfigSequence ?? []).OfType<ConfigMapping>();
 
     /// <summary>Returns null for a missing value and for YAML's null.</summary>
-    public static string? GetText(ConfigNode? node) =>
-        node is ConfigScalar scalar && (scalar.IsText || scalar.Text is not ("" or "null" or "~")) ? scalar.Text : null;
+    public static string? GetText(ConfigNode? node)
+    {
+        if (node is not ConfigScalar scalar)
+        {
+            return null;
+        }
+
+        var isYamlNull = !scalar.IsText && scalar.Text is "" or "null" or "~";
+        return isYamlNull ? null : scalar.Text;
+    }
 
     public static TimeSpan? GetDuration(ConfigNode? node) => PrometheusDuration.TryParse(GetText(node), out var duration) ? duration : null;
 

@@ -7,7 +7,7 @@ namespace GitOpsOperator.Domains.Prometheus.Spec;
 /// <summary>Rejects field values that would become invalid flags and prevent Prometheus from starting.</summary>
 internal static class FlagFieldValidator
 {
-    private static readonly string[] Durations =
+    private static readonly string[] DurationFields =
     [
         "query.lookbackDelta",
         "rules.alert.forGracePeriod",
@@ -18,15 +18,15 @@ internal static class FlagFieldValidator
     /// <param name="parsedSpec">The spec with the API server's defaults applied.</param>
     public static void Check(Fields spec, SpecNode parsedSpec)
     {
-        var flags = new FlagValueValidator(spec, parsedSpec, "prometheus", PrometheusValidationRules.RefusedByPrometheus);
-        flags.ValidateField(
+        var flagValidator = new FlagValueValidator(spec, parsedSpec, "prometheus", PrometheusValidationRules.RefusedByPrometheus);
+        flagValidator.ValidateField(
             "externalUrl",
             url => !IsQuoted(url) && FlagValueValidator.MayBeUrl(url),
             "Specify a URL such as https://prometheus.example.org"
         );
-        foreach (var field in Durations)
+        foreach (var field in DurationFields)
         {
-            flags.ValidateField(field, text => PrometheusDuration.TryParse(text, out _), "Specify a duration such as 30s or 1h30m");
+            flagValidator.ValidateField(field, text => PrometheusDuration.TryParse(text, out _), "Specify a duration such as 30s or 1h30m");
         }
     }
 

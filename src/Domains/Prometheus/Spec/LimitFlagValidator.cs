@@ -11,44 +11,51 @@ internal static class LimitFlagValidator
 {
     private const long MaxLimit = long.MaxValue / 2;
 
-    private static readonly (string Section, string Field, string Flag, string? BlockedRequests, int Default)[] Limits =
+    private static readonly Limit[] Limits =
     [
-        ("query", "maxConcurrency", "query.max-concurrency", "every query", 20),
-        ("query", "maxSamples", "query.max-samples", null, 50_000_000),
-        ("web", "maxConnections", "web.max-connections", "every connection, including the kubelet's probes", 512),
+        new("query", "maxConcurrency", "query.max-concurrency", "every query", DefaultValue: 20),
+        new("query", "maxSamples", "query.max-samples", RequestsBlockedByZero: null, DefaultValue: 50_000_000),
+        new("web", "maxConnections", "web.max-connections", "every connection, including the kubelet's probes", DefaultValue: 512),
     ];
 
     public static void Check(Fields spec)
     {
-        var arguments = (spec.Mapping["additionalArgs"] as YamlSequence)?.Items ?? [];
-        foreach (var (section, field, flag, blockedRequests, defaultLimit) in Limits)
+        var additionalArgs = (spec.Mapping["additionalArgs"] as YamlSequence)?.Items ?? [];
+        foreach (var limit in Limits)
         {
-            CheckLimit((spec.Mapping[section] as YamlMapping)?[field], $"spec.{section}.{field}");
-            foreach (var (index, item) in arguments.Index())
+            var fieldValue = (spec.Mapping[limit.Section] as YamlMapping)?[limit.Field];
+            CheckLimitValue(spec, limit, fieldValue, $"spec.{limit.Section}.{limit.Field}");
+            foreach (var (index, argumentNode) in additionalArgs.Index())
             {
-                if (item is YamlMapping argument && GetText(argument["name"]) == flag)
+                if (argumentNode is YamlMapping argument && GetText(argument["name"]) == limit.Flag)
                 {
-                    CheckLimit(argument["value"], $"spec.additionalArgs[{index}].value");
-                }
-            }
-
-            void CheckLimit(YamlNode? limit, string path)
-            {
-                var problem = GetText(limit) switch
-                {
-                    "0" when blockedRequests is not null => $"a limit of 0 blocks {blockedRequests}. Specify at least 1",
-                    var text when long.TryParse(text, CultureInfo.InvariantCulture, out var value) && value > MaxLimit =>
-                        "the limit is too large, and Prometheus would read it as a negative number. Specify a smaller value",
-                    _ => null,
-                };
-                if (problem is not null)
-                {
-                    var message = $"{problem}, or remove the setting to use the default of {defaultLimit}";
-                    spec.Findings.AddError(limit!.Location, path, message, PrometheusValidationRules.RefusedByPrometheus);
+                    CheckLimitValue(spec, limit, argument["value"], $"spec.additionalArgs[{index}].value");
                 }
             }
         }
     }
 
+    private static void CheckLimitValue(Fields spec, Limit limit, YamlNode? valueNode, string path)
+    {
+        if (FindLimitError(limit, GetText(valueNode)) is { } error)
+        {
+            var message = $"{error}, or remove the setting to use the default of {limit.DefaultValue}";
+            spec.Findings.AddError(valueNode!.Location, path, message, PrometheusValidationRules.RefusedByPrometheus);
+        }
+    }
+
+    private static string? FindLimitError(Limit limit, string? valueText)
+    {
+        if (valueText == "0" && limit.RequestsBlockedByZero is not null)
+        {
+            return $"a limit of 0 blocks {limit.RequestsBlockedByZero}. Specify at least 1";
+        }
+
+        var isTooLarge = long.TryParse(valueText, CultureInfo.InvariantCulture, out var number) && number > MaxLimit;
+        return isTooLarge ? "the limit is too large, and Prometheus would read it as a negative number. Specify a smaller value" : null;
+    }
+
     private static string? GetText(YamlNode? node) => (node as YamlScalar)?.Text;
+
+    private sealed record Limit(string Section, string Field, string Flag, string? RequestsBlockedByZero, int DefaultValue);
 }

@@ -24,14 +24,14 @@ internal static class LogFiles
     /// The log file fields, each with the first Prometheus version that supports the field. Older versions get a configuration without the
     /// field.
     /// </summary>
-    private static readonly (string Name, PrometheusVersion Since)[] Files =
+    private static readonly (string Name, PrometheusVersion Since)[] LogFileFields =
     [
         (QueryLogField, PrometheusVersion.Parse("2.16.0")),
         ("scrapeFailureLogFile", PrometheusVersion.Parse("2.55.0")),
     ];
 
     /// <summary>The writable paths that the container runtime provides.</summary>
-    private static readonly string[] Devices = ["/dev", "/proc"];
+    private static readonly string[] RuntimeFolders = ["/dev", "/proc"];
 
     public static string GetPath(string file) => HasFolder(file) ? file : $"{Folder}/{file}";
 
@@ -42,17 +42,18 @@ internal static class LogFiles
     /// log file.
     /// </summary>
     public static bool MayNeedVolume(SpecNode spec) =>
-        !IsMounted(spec, Folder) && Files.Any(file => spec[file.Name].NonEmptyText is { } path && !HasFolder(path));
+        !IsMounted(spec, Folder) && LogFileFields.Any(file => spec[file.Name].NonEmptyText is { } path && !HasFolder(path));
 
-    public static bool IsMounted(SpecNode spec, string folder) =>
-        spec["volumeMounts"]
-            .Items.Concat(FindServerContainer(spec)["volumeMounts"].Items)
-            .Any(mount => mount["mountPath"].NonEmptyText is { } path && IsBelow(folder, path));
+    public static bool IsMounted(SpecNode spec, string folder)
+    {
+        var mounts = spec["volumeMounts"].Items.Concat(FindServerContainer(spec)["volumeMounts"].Items);
+        return mounts.Any(mount => mount["mountPath"].NonEmptyText is { } mountPath && IsInFolder(folder, mountPath));
+    }
 
     public static void Check(Fields spec, SpecNode parsedSpec)
     {
-        var segments = parsedSpec[QueryLogField].NonEmptyText?.Split('/') ?? [];
-        if (segments.Any(name => Encoding.UTF8.GetByteCount(name) > MaxFileNameBytes))
+        var pathSegments = parsedSpec[QueryLogField].NonEmptyText?.Split('/') ?? [];
+        if (pathSegments.Any(segment => Encoding.UTF8.GetByteCount(segment) > MaxFileNameBytes))
         {
             var message =
                 $"the file name is longer than {MaxFileNameBytes} bytes, so Prometheus cannot create the file. Use a shorter name";
@@ -60,42 +61,63 @@ internal static class LogFiles
             return;
         }
 
-        if (FindServerContainer(parsedSpec)["securityContext"]["readOnlyRootFilesystem"].Boolean == false)
+        var isRootWritable = FindServerContainer(parsedSpec)["securityContext"]["readOnlyRootFilesystem"].Boolean == false;
+        if (isRootWritable)
         {
             return;
         }
 
-        string[] writableFolders = [.. Devices, DataFolder, .. MayNeedVolume(parsedSpec) ? [Folder] : Array.Empty<string>()];
-        var release = PrometheusVersion.TryParse(parsedSpec["version"].Text, out var version) ? version : (PrometheusVersion?)null;
-        bool IsWritable(string path) =>
-            !HasFolder(path) || writableFolders.Any(folder => IsBelow(path, folder)) || IsMounted(parsedSpec, path);
-        foreach (var (field, _) in Files.Where(file => release is null || release >= file.Since))
+        var hasVersion = PrometheusVersion.TryParse(parsedSpec["version"].Text, out var version);
+        foreach (var (field, firstSupportedVersion) in LogFileFields)
         {
-            if (parsedSpec[field].NonEmptyText is not { } file || IsWritable(file))
+            var isFieldSupported = !hasVersion || version >= firstSupportedVersion;
+            var filePath = parsedSpec[field].NonEmptyText;
+            if (isFieldSupported && filePath is not null && !IsWritable(parsedSpec, filePath))
             {
-                continue;
+                ReportUnwritableFile(spec, parsedSpec, field, filePath);
             }
+        }
+    }
 
-            var problem =
-                $"Prometheus cannot write to {DisplayText.Quote(file)} and would reject the configuration. Specify a file name without a "
-                + "directory, such as query.log, or mount a volume at that path with spec.volumes and spec.volumeMounts";
+    private static bool IsWritable(SpecNode spec, string filePath)
+    {
+        if (!HasFolder(filePath))
+        {
+            return true;
+        }
 
-            // Report an error only if Prometheus will definitely fail to open the file, and a warning otherwise. Failure is not certain
-            // with a custom image, which may declare a writable volume. It is also not certain for the scrape failure log, which Prometheus
-            // opens only if jobs exist.
-            if (field == QueryLogField && parsedSpec["image"].NonEmptyText is null)
-            {
-                spec.AddError(field, problem, PrometheusValidationRules.RefusedByPrometheus);
-            }
-            else
-            {
-                spec.Warn(field, problem, PrometheusValidationRules.RefusedByPrometheus);
-            }
+        List<string> writableFolders = [.. RuntimeFolders, DataFolder];
+        if (MayNeedVolume(spec))
+        {
+            writableFolders.Add(Folder);
+        }
+
+        return writableFolders.Exists(folder => IsInFolder(filePath, folder)) || IsMounted(spec, filePath);
+    }
+
+    private static void ReportUnwritableFile(Fields spec, SpecNode parsedSpec, string field, string filePath)
+    {
+        var problem =
+            $"Prometheus cannot write to {DisplayText.Quote(filePath)} and would reject the configuration. Specify a file name without a "
+            + "directory, such as query.log, or mount a volume at that path with spec.volumes and spec.volumeMounts";
+
+        // Report an error only if Prometheus will definitely fail to open the file, and a warning otherwise. Failure is not certain
+        // with a custom image, which may declare a writable volume. It is also not certain for the scrape failure log, which Prometheus
+        // opens only if jobs exist.
+        var isFailureCertain = field == QueryLogField && parsedSpec["image"].NonEmptyText is null;
+        if (isFailureCertain)
+        {
+            spec.AddError(field, problem, PrometheusValidationRules.RefusedByPrometheus);
+        }
+        else
+        {
+            spec.Warn(field, problem, PrometheusValidationRules.RefusedByPrometheus);
         }
     }
 
     private static SpecNode FindServerContainer(SpecNode spec) =>
         spec["containers"].Items.FirstOrDefault(container => container["name"].Text == "prometheus");
 
-    private static bool IsBelow(string path, string folder) => $"{path}/".StartsWith($"{folder.TrimEnd('/')}/", StringComparison.Ordinal);
+    private static bool IsInFolder(string path, string folder) =>
+        $"{path}/".StartsWith($"{folder.TrimEnd('/')}/", StringComparison.Ordinal);
 }

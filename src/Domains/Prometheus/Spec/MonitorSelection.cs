@@ -6,7 +6,7 @@ namespace GitOpsOperator.Domains.Prometheus.Spec;
 /// <summary>Evaluates the selectors of a Prometheus for its monitors and rules (see <see cref="ResourceSelector"/>).</summary>
 public static class MonitorSelection
 {
-    private static readonly string[] TlsFiles = ["caFile", "certFile", "keyFile"];
+    private static readonly string[] TlsFileFields = ["caFile", "certFile", "keyFile"];
 
     /// <summary>
     /// The prefix of the selector fields for each selectable kind. For example, <c>serviceMonitor</c> is the prefix of
@@ -27,8 +27,13 @@ public static class MonitorSelection
         IReadOnlyDictionary<string, string>? namespaceLabels
     )
     {
-        var result = CreateSelector(prometheus, candidate.Kind).Evaluate(candidate.Key.Namespace, candidate.Labels, namespaceLabels);
-        return result.IsSelected && FindFileAccessError(prometheus, candidate) is { } error ? new(false, error) : result;
+        var selection = CreateSelector(prometheus, candidate.Kind).Evaluate(candidate.Key.Namespace, candidate.Labels, namespaceLabels);
+        if (selection.IsSelected && FindFileAccessError(prometheus, candidate) is { } error)
+        {
+            return new SelectionResult(IsSelected: false, error);
+        }
+
+        return selection;
     }
 
     public static ResourceSelector CreateSelector(MonitoringManifest prometheus, string kind) =>
@@ -37,18 +42,26 @@ public static class MonitorSelection
     /// <summary>Returns true if the resource might be selected, based only on the information in Git.</summary>
     public static bool MaySelect(MonitoringManifest prometheus, MonitoringManifest candidate)
     {
-        var field = GetSelectorPrefix(candidate.Kind);
+        var fieldPrefix = GetSelectorPrefix(candidate.Kind);
         return PossibleSelection.Includes(
-            prometheus.Spec[$"{field}Selector"],
-            prometheus.Spec[$"{field}NamespaceSelector"],
+            prometheus.Spec[$"{fieldPrefix}Selector"],
+            prometheus.Spec[$"{fieldPrefix}NamespaceSelector"],
             prometheus.Key.Namespace,
             candidate
         );
     }
 
     /// <summary>Returns true if the Prometheus can select resources of this kind. For example, agents cannot select rules.</summary>
-    public static bool IsCandidate(MonitoringManifest prometheus, MonitoringManifest item) =>
-        !item.DefinesCluster && !(PrometheusMode.FromKey(prometheus.Key).IsAgent && item.Kind == MonitoringKind.PrometheusRule.Name);
+    public static bool IsCandidate(MonitoringManifest prometheus, MonitoringManifest resource)
+    {
+        if (resource.DefinesCluster)
+        {
+            return false;
+        }
+
+        var isRuleForAgent = PrometheusMode.FromKey(prometheus.Key).IsAgent && resource.Kind == MonitoringKind.PrometheusRule.Name;
+        return !isRuleForAgent;
+    }
 
     public static IEnumerable<MonitoringKind> ListKinds(MonitoringManifest prometheus) =>
         MonitoringKind.InCluster.Where(kind => kind != MonitoringKind.PrometheusRule || !PrometheusMode.FromKey(prometheus.Key).IsAgent);
@@ -60,24 +73,35 @@ public static class MonitorSelection
     /// </summary>
     internal static string? FindFileAccessError(MonitoringManifest prometheus, MonitoringManifest candidate)
     {
-        if (prometheus.Spec["arbitraryFSAccessThroughSMs"]["deny"].Boolean != true || candidate.Kind != MonitoringKind.ServiceMonitor.Name)
+        var deniesFileAccess = prometheus.Spec["arbitraryFSAccessThroughSMs"]["deny"].Boolean == true;
+        if (!deniesFileAccess || candidate.Kind != MonitoringKind.ServiceMonitor.Name)
         {
             return null;
         }
 
-        var endpoints = candidate.Spec["endpoints"].Items;
-        var fileFields = endpoints.SelectMany((endpoint, index) => ListFileFields(endpoint).Select(file => $"endpoints[{index}].{file}"));
-        return fileFields.FirstOrDefault() is { } fieldPath
-            ? $"{fieldPath} cannot refer to a file in the Prometheus container, because arbitraryFSAccessThroughSMs.deny is true. "
-                + "Use a Secret instead"
-            : null;
+        foreach (var (index, endpoint) in candidate.Spec["endpoints"].Items.Index())
+        {
+            if (FindFileField(endpoint) is { } fileField)
+            {
+                var fieldPath = $"endpoints[{index}].{fileField}";
+                return $"{fieldPath} cannot refer to a file in the Prometheus container, because arbitraryFSAccessThroughSMs.deny is true. "
+                    + "Use a Secret instead";
+            }
+        }
+
+        return null;
     }
 
-    private static IEnumerable<string> ListFileFields(SpecNode endpoint) =>
-        [
-            .. endpoint["bearerTokenFile"].NonEmptyText is null ? Array.Empty<string>() : ["bearerTokenFile"],
-            .. TlsFiles.Where(file => endpoint["tlsConfig"][file].NonEmptyText is not null).Select(file => $"tlsConfig.{file}"),
-        ];
+    private static string? FindFileField(SpecNode endpoint)
+    {
+        if (endpoint["bearerTokenFile"].NonEmptyText is not null)
+        {
+            return "bearerTokenFile";
+        }
+
+        var tlsField = TlsFileFields.FirstOrDefault(field => endpoint["tlsConfig"][field].NonEmptyText is not null);
+        return tlsField is null ? null : $"tlsConfig.{tlsField}";
+    }
 
     private static string GetSelectorPrefix(string kind) =>
         kind switch

@@ -26,7 +26,7 @@ internal sealed class MonitorValidator(FindingList findings)
     private static readonly string[] AuthenticationFields = ["basicAuth", "authorization", "oauth2"];
 
     /// <summary>The lists whose entries must have unique names.</summary>
-    private static readonly string[] NamedEndpoints = ["remoteWrite", "remoteRead"];
+    private static readonly string[] EndpointListFields = ["remoteWrite", "remoteRead"];
 
     /// <param name="path">The field path, as it appears in findings.</param>
     public void Check(YamlNode node, string path)
@@ -36,10 +36,10 @@ internal sealed class MonitorValidator(FindingList findings)
             case YamlMapping mapping:
                 if (path != ServerTlsValidator.WebPath)
                 {
-                    CheckCertificate(mapping, path);
+                    CheckCertificateAndKeyArePaired(mapping, path);
                 }
 
-                CheckAuthentication(mapping, path);
+                CheckSingleAuthenticationMethod(mapping, path);
                 CheckTimeout(mapping, path);
                 foreach (var (key, value) in mapping.Entries)
                 {
@@ -48,9 +48,9 @@ internal sealed class MonitorValidator(FindingList findings)
 
                 break;
             case YamlSequence list:
-                foreach (var (index, item) in list.Items.Index())
+                foreach (var (index, child) in list.Items.Index())
                 {
-                    Check(item, $"{path}[{index}]");
+                    Check(child, $"{path}[{index}]");
                 }
 
                 break;
@@ -59,25 +59,26 @@ internal sealed class MonitorValidator(FindingList findings)
 
     public void CheckProber(YamlMapping spec)
     {
-        if ((spec["prober"] as YamlMapping)?["url"] is YamlScalar { Text: var url } node && url.Contains("://", StringComparison.Ordinal))
+        var prober = spec["prober"] as YamlMapping;
+        if (prober?["url"] is YamlScalar url && url.Text.Contains("://", StringComparison.Ordinal))
         {
             AddError(
-                node,
+                url,
                 "spec.prober.url",
-                $"{DisplayText.Quote(url)} must not include a scheme. Specify only the host and port, and set prober.scheme "
+                $"{DisplayText.Quote(url.Text)} must not include a scheme. Specify only the host and port, and set prober.scheme "
                     + $"to http or https"
             );
         }
     }
 
-    private void CheckField(string name, YamlNode value, string path)
+    private void CheckField(string fieldName, YamlNode value, string path)
     {
-        if (NamedEndpoints.Contains(name) && value is YamlSequence endpoints)
+        if (EndpointListFields.Contains(fieldName) && value is YamlSequence endpoints)
         {
             CheckEndpoints(endpoints, path);
         }
 
-        if (RelabelFields.Contains(name) && value is YamlSequence rules)
+        if (RelabelFields.Contains(fieldName) && value is YamlSequence rules)
         {
             foreach (var (index, rule) in rules.Items.Index())
             {
@@ -90,19 +91,25 @@ internal sealed class MonitorValidator(FindingList findings)
 
     private void CheckEndpoints(YamlSequence endpoints, string path)
     {
-        var names = new HashSet<string>(StringComparer.Ordinal);
-        foreach (var (index, endpoint) in endpoints.Items.Index())
+        var seenNames = new HashSet<string>(StringComparer.Ordinal);
+        foreach (var (index, endpointNode) in endpoints.Items.Index())
         {
-            if ((endpoint as YamlMapping)?["name"] is YamlScalar { Text.Length: > 0 } name && !names.Add(name.Text))
+            if (endpointNode is not YamlMapping endpoint)
             {
-                AddError(
-                    name,
-                    $"{path}[{index}].name",
-                    $"duplicate name {DisplayText.Quote(name.Text)}. Each entry must have a unique name"
-                );
+                continue;
             }
 
-            if ((endpoint as YamlMapping)?["url"] is YamlScalar url && !IsHttpUrl(url.Text))
+            if (endpoint["name"] is YamlScalar { Text.Length: > 0 } name)
+            {
+                var isDuplicate = !seenNames.Add(name.Text);
+                if (isDuplicate)
+                {
+                    var message = $"duplicate name {DisplayText.Quote(name.Text)}. Each entry must have a unique name";
+                    AddError(name, $"{path}[{index}].name", message);
+                }
+            }
+
+            if (endpoint["url"] is YamlScalar url && !IsHttpUrl(url.Text))
             {
                 AddError(url, $"{path}[{index}].url", $"invalid URL {DisplayText.Quote(url.Text)}: must start with http:// or https://");
             }
@@ -112,7 +119,7 @@ internal sealed class MonitorValidator(FindingList findings)
     private static bool IsHttpUrl(string url) =>
         url.StartsWith("http://", StringComparison.OrdinalIgnoreCase) || url.StartsWith("https://", StringComparison.OrdinalIgnoreCase);
 
-    private void CheckCertificate(YamlMapping mapping, string path)
+    private void CheckCertificateAndKeyArePaired(YamlMapping mapping, string path)
     {
         var cert = mapping["cert"];
         var key = mapping["keySecret"];
@@ -126,28 +133,28 @@ internal sealed class MonitorValidator(FindingList findings)
         }
     }
 
-    private void CheckAuthentication(YamlMapping mapping, string path)
+    private void CheckSingleAuthenticationMethod(YamlMapping mapping, string path)
     {
-        var methods = AuthenticationFields.Where(method => mapping[method] is YamlMapping { Entries.Count: > 0 }).ToArray();
-        if (methods.Length > 1)
+        var configuredMethods = AuthenticationFields.Where(method => mapping[method] is YamlMapping { Entries.Count: > 0 }).ToArray();
+        if (configuredMethods.Length > 1)
         {
             AddError(
-                mapping[methods[1]]!,
-                $"{path}.{methods[1]}",
-                $"cannot be combined with {methods[0]}. Use only one authentication method"
+                mapping[configuredMethods[1]]!,
+                $"{path}.{configuredMethods[1]}",
+                $"cannot be combined with {configuredMethods[0]}. Use only one authentication method"
             );
         }
     }
 
     private void CheckTimeout(YamlMapping mapping, string path)
     {
-        if (
-            mapping["scrapeTimeout"] is YamlScalar timeout
-            && (mapping["interval"] ?? mapping["scrapeInterval"]) is YamlScalar interval
-            && PrometheusDuration.TryParse(timeout.Text, out var timeoutDuration)
-            && PrometheusDuration.TryParse(interval.Text, out var intervalDuration)
-            && timeoutDuration > intervalDuration
-        )
+        if (mapping["scrapeTimeout"] is not YamlScalar timeout)
+        {
+            return;
+        }
+
+        var intervalNode = mapping["interval"] ?? mapping["scrapeInterval"];
+        if (intervalNode is YamlScalar interval && PrometheusDuration.IsLonger(timeout.Text, interval.Text))
         {
             AddError(
                 timeout,
@@ -167,7 +174,8 @@ internal sealed class MonitorValidator(FindingList findings)
 #pragma warning disable CA1308 // Prometheus uses lowercase action names.
         var action = (rule["action"] as YamlScalar)?.Text.ToLowerInvariant() ?? "replace";
 #pragma warning restore CA1308
-        if (ActionsWithTarget.Contains(action) && rule["targetLabel"] is not YamlScalar { Text.Length: > 0 })
+        var hasTargetLabel = rule["targetLabel"] is YamlScalar { Text.Length: > 0 };
+        if (ActionsWithTarget.Contains(action) && !hasTargetLabel)
         {
             AddError(rule, $"{path}.targetLabel", $"the {action} action requires a target label");
         }

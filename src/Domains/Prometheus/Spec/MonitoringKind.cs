@@ -22,13 +22,13 @@ public sealed class MonitoringKind : ManifestKind
         ]),
     };
 
-    private readonly UnsupportedFields _unsupported;
+    private readonly UnsupportedFields _unsupportedFields;
 
     private MonitoringKind(string name, string version, params IEnumerable<string> unsupported)
     {
         Name = name;
         Version = version;
-        _unsupported = new(unsupported);
+        _unsupportedFields = new(unsupported);
     }
 
     /// <summary>
@@ -90,7 +90,7 @@ public sealed class MonitoringKind : ManifestKind
     [
         .. All.Cast<MonitoringKind>()
             .Where(kind => !kind.DefinesCluster)
-            .Select(kind => new MonitoringKind(kind.Name, kind.Version) { UnknownFields = FindingSeverity.Warning }),
+            .Select(kind => new MonitoringKind(kind.Name, kind.Version) { UnknownFieldSeverity = FindingSeverity.Warning }),
     ];
 
     /// <summary>The other kinds in the same API group, which the Prometheus module does not manage.</summary>
@@ -106,10 +106,10 @@ public sealed class MonitoringKind : ManifestKind
     /// <summary>The plural resource name, as used in Kubernetes API paths.</summary>
     public string Resource => $"{Domain}s";
 
-    private FindingSeverity UnknownFields { get; init; } = FindingSeverity.Error;
+    private FindingSeverity UnknownFieldSeverity { get; init; } = FindingSeverity.Error;
 
     /// <summary>The fields that prometheus-operator defines but this operator ignores, including their nested fields.</summary>
-    public IReadOnlySet<string> Unsupported => _unsupported.Paths;
+    public IReadOnlySet<string> Unsupported => _unsupportedFields.Paths;
 
     public override string ApiGroup => "monitoring.coreos.com";
 
@@ -150,41 +150,20 @@ public sealed class MonitoringKind : ManifestKind
 
     public override ClusterManifest? Read(Metadata? metadata, Fields spec)
     {
-        var unknownFieldSeverity = DefinesCluster ? FindingSeverity.Warning : UnknownFields;
-        var parsedSpec = new SpecReader(spec.Findings, MonitoringFieldTable.Table, _unsupported.FindAdvice, unknownFieldSeverity)
-        {
-            Schema = UpstreamKinds.Release,
-            FindTextHint = PortNameValidator.FindNameHint,
-            FindFieldHint = this == PrometheusAgent ? AgentValidator.GetServerOnlyFieldError : null,
-        }.Read(spec.Mapping, $"{Name}Spec");
-        if (Name == PrometheusRule.Name)
-        {
-            new PrometheusRuleValidator(spec.Findings).Check(spec.Mapping);
-            PrometheusVariables.CheckRules(spec);
-        }
-        else
-        {
-            new MonitorValidator(spec.Findings).Check(spec.Mapping, "spec");
-            PortNameValidator.Check(spec);
-            PrometheusConflicts.CheckMonitor(spec, parsedSpec);
-        }
-
-        if (DefinesCluster)
-        {
-            PrometheusValidator.Check(metadata, spec, parsedSpec, isAgent: this == PrometheusAgent);
-        }
-        else if (Name == Probe.Name)
-        {
-            new MonitorValidator(spec.Findings).CheckProber(spec.Mapping);
-        }
-
+        var parsedSpec = ParseSpec(spec);
+        ValidateSpec(metadata, spec, parsedSpec);
         if (metadata is null)
         {
             return null;
         }
 
         // Objects from the API server are read without their Prometheus, so the definitions of their variables are unknown.
-        var isMonitorInGit = !DefinesCluster && Name != PrometheusRule.Name && All.Contains(this);
+        var isRule = Name == PrometheusRule.Name;
+        var isReadFromGit = All.Contains(this);
+        var isMonitorInGit = !DefinesCluster && !isRule && isReadFromGit;
+        var scrapeClassLocation = spec.Has("scrapeClass") ? spec.GetLocation("scrapeClass") : (SourceLocation?)null;
+        var variableReferences = isMonitorInGit ? ReloaderVariables.FindReferences(spec.Mapping, spec.Path) : [];
+        var expressionLocations = isRule ? RuleLocations.Read(spec.Mapping) : RuleLocations.None;
         return new MonitoringManifest(
             metadata.Key,
             metadata.Location,
@@ -195,10 +174,44 @@ public sealed class MonitoringKind : ManifestKind
             parsedSpec
         )
         {
-            ScrapeClassLocation = spec.Has("scrapeClass") ? spec.GetLocation("scrapeClass") : null,
-            VariableReferences = isMonitorInGit ? ReloaderVariables.FindReferences(spec.Mapping, spec.Path) : [],
-            ExpressionLocations = Name == PrometheusRule.Name ? RuleLocations.Read(spec.Mapping) : RuleLocations.None,
+            ScrapeClassLocation = scrapeClassLocation,
+            VariableReferences = variableReferences,
+            ExpressionLocations = expressionLocations,
         };
+    }
+
+    private SpecNode ParseSpec(Fields spec)
+    {
+        var unknownFieldSeverity = DefinesCluster ? FindingSeverity.Warning : UnknownFieldSeverity;
+        var reader = new SpecReader(spec.Findings, MonitoringFieldTable.Table, _unsupportedFields.FindAdvice, unknownFieldSeverity)
+        {
+            Schema = UpstreamKinds.Release,
+            FindTextHint = PortNameValidator.FindNameHint,
+            FindFieldHint = this == PrometheusAgent ? AgentValidator.GetServerOnlyFieldError : null,
+        };
+        return reader.Read(spec.Mapping, $"{Name}Spec");
+    }
+
+    private void ValidateSpec(Metadata? metadata, Fields spec, SpecNode parsedSpec)
+    {
+        if (Name == PrometheusRule.Name)
+        {
+            new PrometheusRuleValidator(spec.Findings).Check(spec.Mapping);
+            PrometheusVariables.CheckRules(spec);
+            return;
+        }
+
+        new MonitorValidator(spec.Findings).Check(spec.Mapping, "spec");
+        PortNameValidator.Check(spec);
+        PrometheusConflicts.CheckMonitor(spec, parsedSpec);
+        if (DefinesCluster)
+        {
+            PrometheusValidator.Check(metadata, spec, parsedSpec, isAgent: this == PrometheusAgent);
+        }
+        else if (Name == Probe.Name)
+        {
+            new MonitorValidator(spec.Findings).CheckProber(spec.Mapping);
+        }
     }
 
     public override IEnumerable<Finding> ValidateAcrossManifests(
@@ -216,15 +229,19 @@ public sealed class MonitoringKind : ManifestKind
     /// </summary>
     private static IEnumerable<Finding> FindUnknownScrapeClasses(ClusterManifest manifest, IReadOnlyCollection<ClusterManifest> manifests)
     {
-        if (
-            manifest is not MonitoringManifest { ScrapeClassLocation: { } location } monitor
-            || monitor.Spec["scrapeClass"].Text is not { } className
-        )
+        if (manifest is not MonitoringManifest { ScrapeClassLocation: { } location } monitor)
         {
             yield break;
         }
 
-        foreach (var prometheus in manifests.OfType<MonitoringManifest>().Where(other => other.DefinesCluster))
+        var className = monitor.Spec["scrapeClass"].Text;
+        if (className is null)
+        {
+            yield break;
+        }
+
+        var prometheusManifests = manifests.OfType<MonitoringManifest>().Where(candidate => candidate.DefinesCluster);
+        foreach (var prometheus in prometheusManifests)
         {
             var lacksClass = prometheus.Spec["scrapeClasses"].Items.All(scrapeClass => scrapeClass["name"].Text != className);
             if (lacksClass && MonitorSelection.Evaluate(prometheus, monitor, NamespaceLabels.GetBuiltIn(monitor.Key.Namespace)).IsSelected)

@@ -38,10 +38,13 @@ public sealed record MonitoringManifest(
     /// </summary>
     public override IEnumerable<string> SetNames => DefinesCluster ? ListFirstSetNames() : [];
 
-    private IEnumerable<string> ListFirstSetNames() =>
-        Enumerable.Range(0, Spec["shards"].WholeNumber > 1 ? 2 : 1).Select(shard => ShardNames.GetStatefulSetName(Key, shard));
+    private IEnumerable<string> ListFirstSetNames()
+    {
+        var listedShardCount = Spec["shards"].WholeNumber > 1 ? 2 : 1;
+        return Enumerable.Range(0, listedShardCount).Select(shard => ShardNames.GetStatefulSetName(Key, shard));
+    }
 
-    public override string ObjectName => DefinesCluster ? ShardNames.GetStatefulSetName(Key, 0) : Key.Name;
+    public override string ObjectName => DefinesCluster ? ShardNames.GetStatefulSetName(Key, shard: 0) : Key.Name;
 
     public override OwnObject? FindObject(string suffix) => DefinesCluster ? ShardNames.FindObject(suffix, Spec) : null;
 
@@ -54,16 +57,19 @@ public sealed record MonitoringManifest(
                 return [];
             }
 
-            return
+            List<(string Field, string Image)> images =
             [
                 ("spec.image", Spec["image"].NonEmptyText ?? PrometheusManifest.DefaultImageRepository),
-                .. Spec["thanos"].Exists
-                    ? new[] { ("spec.thanos.image", Spec["thanos"]["image"].NonEmptyText ?? DefaultThanosRepository) }
-                    : [],
-                .. ListImages("containers"),
-                .. ListImages("initContainers"),
-                .. VolumeImages.Find(Spec, "spec"),
             ];
+            if (Spec["thanos"].Exists)
+            {
+                images.Add(("spec.thanos.image", Spec["thanos"]["image"].NonEmptyText ?? DefaultThanosRepository));
+            }
+
+            images.AddRange(ListContainerImages("containers"));
+            images.AddRange(ListContainerImages("initContainers"));
+            images.AddRange(VolumeImages.Find(Spec, "spec"));
+            return images;
         }
     }
 
@@ -111,9 +117,14 @@ public sealed record MonitoringManifest(
             ? null
             : ("spec.serviceAccountName", Spec["serviceAccountName"].NonEmptyText ?? PodPrivileges.DefaultServiceAccount);
 
-    private IEnumerable<(string Field, string Image)> ListImages(string list) =>
-        Spec[list]
-            .Items.Select((container, index) => (Field: $"spec.{list}[{index}].image", Image: container["image"].NonEmptyText))
-            .Where(entry => entry.Image is not null)
-            .Select(entry => (entry.Field, entry.Image!));
+    private IEnumerable<(string Field, string Image)> ListContainerImages(string containersField)
+    {
+        foreach (var (index, container) in Spec[containersField].Items.Index())
+        {
+            if (container["image"].NonEmptyText is { } image)
+            {
+                yield return ($"spec.{containersField}[{index}].image", image);
+            }
+        }
+    }
 }

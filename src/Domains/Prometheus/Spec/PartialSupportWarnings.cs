@@ -18,7 +18,9 @@ internal static class PartialSupportWarnings
             );
         }
 
-        if (!parsedSpec["otlp"].IsBlank && parsedSpec["enableOTLPReceiver"].Boolean is null && !EnablesOtlpByFlag(parsedSpec))
+        var hasOtlpSettings = !parsedSpec["otlp"].IsBlank;
+        var isReceiverFieldSet = parsedSpec["enableOTLPReceiver"].Boolean is not null;
+        if (hasOtlpSettings && !isReceiverFieldSet && !EnablesOtlpByFlag(parsedSpec))
         {
             spec.Warn(
                 "otlp",

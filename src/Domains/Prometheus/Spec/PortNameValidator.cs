@@ -9,7 +9,7 @@ namespace GitOpsOperator.Domains.Prometheus.Spec;
 /// </summary>
 internal static class PortNameValidator
 {
-    private const string Unquote = "Remove the quotes to select the container port with this number";
+    private const string UnquoteFix = "Remove the quotes to select the container port with this number";
     private const string ServicePortFix =
         "Use the name of the port in the Service, or replace this field with targetPort and the unquoted number of the container port";
     private const string PodPortFix = "Use the name of the container port, or replace this field with portNumber and the unquoted number";
@@ -25,9 +25,9 @@ internal static class PortNameValidator
 
     public static void Check(Fields spec)
     {
-        Check(spec.Findings, spec.Mapping["endpoints"], "spec.endpoints", ServicePortFix);
-        Check(spec.Findings, spec.Mapping["podMetricsEndpoints"], "spec.podMetricsEndpoints", PodPortFix);
-        Check(
+        WarnAboutQuotedPorts(spec.Findings, spec.Mapping["endpoints"], "spec.endpoints", ServicePortFix);
+        WarnAboutQuotedPorts(spec.Findings, spec.Mapping["podMetricsEndpoints"], "spec.podMetricsEndpoints", PodPortFix);
+        WarnAboutQuotedPorts(
             spec.Findings,
             (spec.Mapping["alerting"] as YamlMapping)?["alertmanagers"],
             "spec.alerting.alertmanagers",
@@ -35,22 +35,20 @@ internal static class PortNameValidator
         );
     }
 
-    private static void Check(FindingList findings, YamlNode? endpoints, string path, string portFix)
+    private static void WarnAboutQuotedPorts(FindingList findings, YamlNode? endpoints, string path, string portFix)
     {
-        foreach (var (index, item) in ((endpoints as YamlSequence)?.Items ?? []).Index())
+        var endpointNodes = (endpoints as YamlSequence)?.Items ?? [];
+        foreach (var (index, endpointNode) in endpointNodes.Index())
         {
-            if (item is not YamlMapping endpoint)
+            if (endpointNode is not YamlMapping endpoint)
             {
                 continue;
             }
 
             // Prometheus ignores targetPort if the endpoint also has a port or a portNumber.
             var hasPort = endpoint["port"] is YamlScalar { Text.Length: > 0 } || endpoint["portNumber"] is not null;
-            var (field, fix) = hasPort ? ("port", portFix) : ("targetPort", Unquote);
-            if (
-                endpoint[field] is YamlScalar { Type: ScalarType.Text } port
-                && ushort.TryParse(port.Text, NumberStyles.None, CultureInfo.InvariantCulture, out _)
-            )
+            var (field, fix) = hasPort ? ("port", portFix) : ("targetPort", UnquoteFix);
+            if (endpoint[field] is YamlScalar port && IsQuotedPortNumber(port))
             {
                 findings.Warn(
                     port.Location,
@@ -62,4 +60,7 @@ internal static class PortNameValidator
             }
         }
     }
+
+    private static bool IsQuotedPortNumber(YamlScalar port) =>
+        port.Type == ScalarType.Text && ushort.TryParse(port.Text, NumberStyles.None, CultureInfo.InvariantCulture, out _);
 }

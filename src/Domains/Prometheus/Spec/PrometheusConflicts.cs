@@ -14,14 +14,28 @@ internal static class PrometheusConflicts
     {
         ServerConflicts.Check(spec, parsedSpec, "prometheus", SelectorPrefixes);
         CheckListenAddress(spec, parsedSpec);
+        CheckRetentionFitsVolume(spec, parsedSpec);
+    }
+
+    private static void CheckRetentionFitsVolume(Fields spec, SpecNode parsedSpec)
+    {
+        const double RecommendedShare = 0.8;
+        const long BytesPerMegabyte = 1024 * 1024;
+
         var volumeSize = parsedSpec["storage"]["volumeClaimTemplate"]["spec"]["resources"]["requests"]["storage"];
-        var hasLimit = PrometheusSize.TryParse(parsedSpec["retentionSize"].Text, out var limit);
-        if (hasLimit && volumeSize.Quantity is { } size && size > 0 && limit >= size)
+        if (!PrometheusSize.TryParse(parsedSpec["retentionSize"].Text, out var retentionBytes))
         {
+            return;
+        }
+
+        var volumeBytes = volumeSize.Quantity ?? 0;
+        if (volumeBytes > 0 && retentionBytes >= volumeBytes)
+        {
+            var recommendedMegabytes = (long)(volumeBytes * RecommendedShare) / BytesPerMegabyte;
             spec.Warn(
                 "retentionSize",
                 $"the limit is not smaller than the volume ({DisplayText.Shorten(volumeSize.ScalarText!)}), so the volume fills up before "
-                    + $"Prometheus deletes data. Use at most {(long)(size * 0.8) >> 20}MB, which leaves 20% of the volume for compaction",
+                    + $"Prometheus deletes data. Use at most {recommendedMegabytes}MB, which leaves 20% of the volume for compaction",
                 ServerValidationRules.ConflictingSettings
             );
         }
@@ -29,7 +43,8 @@ internal static class PrometheusConflicts
 
     public static void CheckMonitor(Fields spec, SpecNode parsedSpec)
     {
-        if (parsedSpec["namespaceSelector"]["any"].Boolean == true && parsedSpec["namespaceSelector"]["matchNames"].Count > 0)
+        var selectsAllNamespaces = parsedSpec["namespaceSelector"]["any"].Boolean == true;
+        if (selectsAllNamespaces && parsedSpec["namespaceSelector"]["matchNames"].Count > 0)
         {
             spec.Warn(
                 "namespaceSelector",
@@ -41,23 +56,32 @@ internal static class PrometheusConflicts
 
     private static void CheckListenAddress(Fields spec, SpecNode parsedSpec)
     {
-        var arguments = ServerConflicts.FindEntries(spec, "additionalArgs", "web.listen-address").ToList();
-        if (parsedSpec["listenLocal"].Boolean == true || arguments.Count == 0 || arguments.Exists(argument => IsReachable(argument.Entry)))
+        var addressArguments = ServerConflicts.FindEntries(spec, "additionalArgs", "web.listen-address").ToList();
+        var listensLocally = parsedSpec["listenLocal"].Boolean == true;
+        if (listensLocally || addressArguments.Count == 0 || addressArguments.Exists(argument => IsReachableAddress(argument.Entry)))
         {
             return;
         }
 
         spec.Findings.Warn(
-            arguments[0].Entry["name"]!.Location,
-            $"{arguments[0].Path}.name",
+            addressArguments[0].Entry["name"]!.Location,
+            $"{addressArguments[0].Path}.name",
             "the pods never become ready, because the probes and the operator connect to port 9090 of the pod's address. Remove the "
                 + "flag. To listen only on the loopback address, set spec.listenLocal",
             ServerValidationRules.ConflictingSettings
         );
+    }
 
-        static bool IsReachable(YamlMapping argument) =>
-            argument["value"] is YamlScalar { Text: var address }
-            && (address.EndsWith(":9090", StringComparison.Ordinal) || address.EndsWith(')'))
-            && address is not ("127.0.0.1:9090" or "localhost:9090" or "[::1]:9090");
+    private static bool IsReachableAddress(YamlMapping argument)
+    {
+        if (argument["value"] is not YamlScalar { Text: var address })
+        {
+            return false;
+        }
+
+        var endsWithVariable = address.EndsWith(')');
+        var mayUseWebPort = endsWithVariable || address.EndsWith(":9090", StringComparison.Ordinal);
+        var isLoopback = address is "127.0.0.1:9090" or "localhost:9090" or "[::1]:9090";
+        return mayUseWebPort && !isLoopback;
     }
 }

@@ -18,7 +18,8 @@ public static partial class PrometheusDuration
 
         var milliseconds = Duration.SumMilliseconds(text);
         // Prometheus stores a duration as a 64-bit count of nanoseconds.
-        if (milliseconds > long.MaxValue / 1_000_000)
+        const long NanosecondsPerMillisecond = 1_000_000;
+        if (milliseconds > long.MaxValue / NanosecondsPerMillisecond)
         {
             return false;
         }
@@ -26,6 +27,10 @@ public static partial class PrometheusDuration
         duration = TimeSpan.FromMilliseconds((long)milliseconds);
         return true;
     }
+
+    /// <summary>Returns false if either duration is invalid.</summary>
+    internal static bool IsLonger(string? left, string? right) =>
+        TryParse(left, out var leftDuration) && TryParse(right, out var rightDuration) && leftDuration > rightDuration;
 
     [GeneratedRegex(
         @"\A(?:0|(?:[0-9]{1,9}y)?(?:[0-9]{1,9}w)?(?:[0-9]{1,9}d)?"

@@ -61,37 +61,41 @@ public sealed partial record PrometheusManifest(
 
     public override ClusterManifest WithLastKnownGood(ClusterManifest before)
     {
-        var objects = Unread.KeepLastKnownGood(Objects, ((PrometheusManifest)before).Objects, BrokenObjects);
-        return objects == Objects
-            ? this
-            : this with
-            {
-                Objects = objects,
-                BrokenObjects = UnreadFiles.ListInvalidOrRetainedKeys(BrokenObjects, Objects, objects),
-                _fields = new(() => CollectFields(Prometheus, objects)),
-            };
+        var previousObjects = ((PrometheusManifest)before).Objects;
+        var mergedObjects = Unread.KeepLastKnownGood(Objects, previousObjects, BrokenObjects);
+        if (mergedObjects == Objects)
+        {
+            return this;
+        }
+
+        return this with
+        {
+            Objects = mergedObjects,
+            BrokenObjects = UnreadFiles.ListInvalidOrRetainedKeys(BrokenObjects, Objects, mergedObjects),
+            _fields = new(() => CollectFields(Prometheus, mergedObjects)),
+        };
     }
 
     public override ClusterManifest ShareFieldsWith(ClusterManifest before)
     {
         var currentFields = Fields;
         var previousFields = before.Fields;
-        var sharedFields = previousFields
-            .RemoveRange(previousFields.Keys.Where(path => !currentFields.ContainsKey(path)))
-            .SetItems(currentFields.Where(entry => previousFields.GetValueOrDefault(entry.Key) != entry.Value));
+        var removedPaths = previousFields.Keys.Where(path => !currentFields.ContainsKey(path));
+        var changedFields = currentFields.Where(field => previousFields.GetValueOrDefault(field.Key) != field.Value);
+        var sharedFields = previousFields.RemoveRange(removedPaths).SetItems(changedFields);
         return this with { _fields = new(sharedFields) };
     }
 
     public override ClusterManifest WithSpecFrom(ClusterManifest other)
     {
-        var withSpec = Prometheus with
+        var prometheusWithSpec = Prometheus with
         {
             Spec = ((PrometheusManifest)other).Prometheus.Spec,
             Fields = Prometheus.Fields.SetItems(other.DesiredFields),
             UnknownFields = other.UnknownFields,
             AwaitsSpec = false,
         };
-        return Create(withSpec, Objects, BrokenObjects) with { Unread = Unread, Policy = Policy, Origin = Origin };
+        return Create(prometheusWithSpec, Objects, BrokenObjects) with { Unread = Unread, Policy = Policy, Origin = Origin };
     }
 
     public override bool IsWording(string path) => AlertWordingRegex().IsMatch(path);
@@ -133,13 +137,14 @@ public sealed partial record PrometheusManifest(
     private static ImmutableSortedDictionary<string, string> CollectFields(
         MonitoringManifest prometheus,
         ImmutableArray<MonitoringManifest> objects
-    ) =>
-        PossibleSelection.MergeFields(
-            prometheus.Fields,
-            objects
-                .Where(candidate => prometheus.AwaitsSpec || MonitorSelection.MaySelect(prometheus, candidate))
-                .Select(candidate =>
-                    KeyValuePair.Create($"{candidate.Kind} {candidate.Key.Namespace}/{candidate.Key.Name}", (ClusterManifest)candidate)
-                )
+    )
+    {
+        var selectableResources = objects.Where(resource => prometheus.AwaitsSpec || MonitorSelection.MaySelect(prometheus, resource));
+        var resourcesByFullName = selectableResources.Select(resource =>
+            KeyValuePair.Create(GetFullName(resource), (ClusterManifest)resource)
         );
+        return PossibleSelection.MergeFields(prometheus.Fields, resourcesByFullName);
+    }
+
+    private static string GetFullName(MonitoringManifest resource) => $"{resource.Kind} {resource.Key.Namespace}/{resource.Key.Name}";
 }

@@ -14,7 +14,7 @@ internal static partial class PrometheusValidator
     /// The first Prometheus release whose builds may lack the cipher suites that have no forward secrecy. Go 1.22 removed those suites from
     /// its defaults.
     /// </summary>
-    private static readonly PrometheusVersion ForwardSecrecyOnly = PrometheusVersion.Parse("2.50.0");
+    private static readonly PrometheusVersion FirstWithForwardSecrecyOnly = PrometheusVersion.Parse("2.50.0");
 
     private static readonly PrometheusVersion FirstWithPercentage = PrometheusVersion.Parse("3.11.0");
 
@@ -30,10 +30,10 @@ internal static partial class PrometheusValidator
             spec.AddError("shardingStrategy", error, ManifestRules.FieldValue);
         }
 
-        string[] containers = [.. ListContainerNames(parsedSpec)];
-        new PodValidator(containers, [], PrometheusValidationRules.UnsupportedField).Check(spec, parsedSpec);
+        string[] containerNames = [.. ListContainerNames(parsedSpec)];
+        new PodValidator(containerNames, [], PrometheusValidationRules.UnsupportedField).Check(spec, parsedSpec);
         LogFiles.Check(spec, parsedSpec);
-        CheckTimeout(spec, parsedSpec);
+        CheckTimeoutAgainstDefaultInterval(spec, parsedSpec);
         CheckRetentionPercentage(spec, parsedSpec);
         CheckThanosSecrets(spec, parsedSpec["thanos"]);
         if (metadata is not null)
@@ -44,8 +44,13 @@ internal static partial class PrometheusValidator
 
         if (!spec.Findings.HasErrors)
         {
-            bool IsReserved(string volume) => IsReservedVolume(volume, parsedSpec, metadata?.Key);
-            new MountValidator(spec.Findings, parsedSpec, containers, IsReserved).Check(spec.Mapping);
+            var mountValidator = new MountValidator(
+                spec.Findings,
+                parsedSpec,
+                containerNames,
+                volumeName => IsReservedVolume(volumeName, parsedSpec, metadata?.Key)
+            );
+            mountValidator.Check(spec.Mapping);
         }
 
         CheckServiceAccount(spec, parsedSpec);
@@ -61,11 +66,13 @@ internal static partial class PrometheusValidator
     {
         const string Field = "retentionPercentage";
         var isSupported = PrometheusVersion.TryParse(parsedSpec["version"].Text, out var version) && version >= FirstWithPercentage;
-        if (parsedSpec[Field] is { Exists: true, Quantity: not (>= 0 and <= 100) })
+        var percentage = parsedSpec[Field].Quantity;
+        var isInRange = percentage is >= 0 and <= 100;
+        if (parsedSpec[Field].Exists && !isInRange)
         {
             spec.AddError(Field, "invalid percentage. Specify a number from 0 to 100, without a percent sign", ManifestRules.FieldValue);
         }
-        else if (parsedSpec[Field].Quantity > 0 && !isSupported)
+        else if (percentage > 0 && !isSupported)
         {
             spec.Warn(
                 Field,
@@ -78,9 +85,12 @@ internal static partial class PrometheusValidator
     /// <summary>The sidecar gets these Secrets as environment variables. Kubernetes rejects a reference without a name.</summary>
     private static void CheckThanosSecrets(Fields spec, SpecNode thanos)
     {
-        foreach (var field in (string[])["objectStorageConfig", "tracingConfig"])
+        string[] secretFields = ["objectStorageConfig", "tracingConfig"];
+        foreach (var field in secretFields)
         {
-            if (thanos[field].Exists && thanos[field]["name"].NonEmptyText is null && thanos[$"{field}File"].NonEmptyText is null)
+            var lacksSecretName = thanos[field].Exists && thanos[field]["name"].NonEmptyText is null;
+            var isReplacedByFile = thanos[$"{field}File"].NonEmptyText is not null;
+            if (lacksSecretName && !isReplacedByFile)
             {
                 spec.AddError("thanos", $"missing {field}.name. Set it to the name of the Secret", ManifestRules.FieldValue);
             }
@@ -97,8 +107,11 @@ internal static partial class PrometheusValidator
             LogFiles.Volume => LogFiles.MayNeedVolume(spec),
             "web-config" => !spec["web"].IsBlank,
             "config-out" => spec["mode"].Text == "DaemonSet",
-            _ => cluster is { } key && (name == $"{ShardNames.GetStatefulSetName(key, 0)}-db" || IsRuleVolume(name, key)),
+            _ => cluster is { } key && IsDataOrRuleVolume(name, key),
         };
+
+    private static bool IsDataOrRuleVolume(string name, ClusterKey cluster) =>
+        name == $"{ShardNames.GetStatefulSetName(cluster, shard: 0)}-db" || IsRuleVolume(name, cluster);
 
     /// <summary>
     /// Returns true if the name belongs to the volume of a rule ConfigMap. Such a volume name includes the name of the Prometheus, unless
@@ -106,8 +119,9 @@ internal static partial class PrometheusValidator
     /// </summary>
     private static bool IsRuleVolume(string name, ClusterKey cluster)
     {
-        var prefix = $"{ShardNames.GetStatefulSetName(cluster, 0)}-";
-        return RuleVolume().IsMatch(name.StartsWith(prefix, StringComparison.Ordinal) ? name[prefix.Length..] : name);
+        var prefix = $"{ShardNames.GetStatefulSetName(cluster, shard: 0)}-";
+        var nameWithoutPrefix = name.StartsWith(prefix, StringComparison.Ordinal) ? name[prefix.Length..] : name;
+        return RuleVolumeRegex().IsMatch(nameWithoutPrefix);
     }
 
     private static IEnumerable<string> ListContainerNames(SpecNode spec)
@@ -119,7 +133,8 @@ internal static partial class PrometheusValidator
             yield return "thanos-sidecar";
         }
 
-        if (runsOnEachNode || spec["listenLocal"].Boolean == true)
+        var listensLocally = spec["listenLocal"].Boolean == true;
+        if (runsOnEachNode || listensLocally)
         {
             yield return "config-reloader";
         }
@@ -134,7 +149,7 @@ internal static partial class PrometheusValidator
         new(
             "Prometheus",
             PrometheusValidationRules.RefusedByPrometheus,
-            HasOlderCiphers: PrometheusVersion.TryParse(version, out var release) && release < ForwardSecrecyOnly
+            HasOlderCiphers: PrometheusVersion.TryParse(version, out var release) && release < FirstWithForwardSecrecyOnly
         );
 
     /// <summary>Warns if no ServiceAccount is set. The default ServiceAccount normally lacks permission to discover targets.</summary>
@@ -156,14 +171,10 @@ internal static partial class PrometheusValidator
     /// Checks <c>scrapeTimeout</c> against the default scrape interval. If the manifest sets an interval, <see cref="MonitorValidator"/>
     /// performs the check.
     /// </summary>
-    private static void CheckTimeout(Fields spec, SpecNode parsedSpec)
+    private static void CheckTimeoutAgainstDefaultInterval(Fields spec, SpecNode parsedSpec)
     {
-        if (
-            !spec.Has("scrapeInterval")
-            && PrometheusDuration.TryParse(parsedSpec["scrapeTimeout"].Text, out var timeout)
-            && PrometheusDuration.TryParse(parsedSpec["scrapeInterval"].Text, out var interval)
-            && timeout > interval
-        )
+        var usesDefaultInterval = !spec.Has("scrapeInterval");
+        if (usesDefaultInterval && PrometheusDuration.IsLonger(parsedSpec["scrapeTimeout"].Text, parsedSpec["scrapeInterval"].Text))
         {
             spec.AddError(
                 "scrapeTimeout",
@@ -176,37 +187,19 @@ internal static partial class PrometheusValidator
 
     private static void CheckVersionsAndLabelNames(Fields spec, SpecNode parsedSpec)
     {
-        var isSupported = PrometheusVersion.TryParse(parsedSpec["version"].Text, out var release) && release.Major is 2 or 3;
-        if (!isSupported && parsedSpec["version"].NonEmptyText is { } text)
+        var isSupported = PrometheusVersion.TryParse(parsedSpec["version"].Text, out var version) && version.Major is 2 or 3;
+        if (!isSupported && parsedSpec["version"].NonEmptyText is { } versionText)
         {
             spec.AddError(
                 "version",
-                $"unsupported Prometheus version {DisplayText.Quote(text)}. Use a 2.x or 3.x release, such as v3.5.0",
+                $"unsupported Prometheus version {DisplayText.Quote(versionText)}. Use a 2.x or 3.x release, such as v3.5.0",
                 PrometheusValidationRules.PrometheusVersion
             );
         }
 
-        if (release.Major == 2)
+        if (version.Major == 2)
         {
-            var labels = parsedSpec["externalLabels"].SortedFields.Select(entry => entry.Key);
-            foreach (var label in labels.Where(name => !LegacyLabel().IsMatch(name)))
-            {
-                spec.AddError(
-                    "externalLabels",
-                    $"invalid label name {DisplayText.Quote(label)} for Prometheus 2. Use only letters, digits and underscores",
-                    PrometheusValidationRules.RefusedByPrometheus
-                );
-            }
-
-            if (parsedSpec["enforcedNamespaceLabel"].NonEmptyText is { } enforcedLabel && !LegacyLabel().IsMatch(enforcedLabel))
-            {
-                spec.Warn(
-                    "enforcedNamespaceLabel",
-                    $"{DisplayText.Quote(enforcedLabel)} is not a valid label name in Prometheus 2, so monitors and rules will "
-                        + "be skipped. Use only letters, digits and underscores",
-                    PrometheusValidationRules.RefusedByPrometheus
-                );
-            }
+            CheckLabelNamesForPrometheus2(spec, parsedSpec);
         }
 
         if (parsedSpec["thanos"]["version"].NonEmptyText is { } thanosVersion && !PrometheusVersion.TryParse(thanosVersion, out _))
@@ -219,9 +212,32 @@ internal static partial class PrometheusValidator
         }
     }
 
+    private static void CheckLabelNamesForPrometheus2(Fields spec, SpecNode parsedSpec)
+    {
+        var labelNames = parsedSpec["externalLabels"].SortedFields.Select(label => label.Key);
+        foreach (var invalidName in labelNames.Where(name => !LegacyLabelRegex().IsMatch(name)))
+        {
+            spec.AddError(
+                "externalLabels",
+                $"invalid label name {DisplayText.Quote(invalidName)} for Prometheus 2. Use only letters, digits and underscores",
+                PrometheusValidationRules.RefusedByPrometheus
+            );
+        }
+
+        if (parsedSpec["enforcedNamespaceLabel"].NonEmptyText is { } enforcedLabel && !LegacyLabelRegex().IsMatch(enforcedLabel))
+        {
+            spec.Warn(
+                "enforcedNamespaceLabel",
+                $"{DisplayText.Quote(enforcedLabel)} is not a valid label name in Prometheus 2, so monitors and rules will "
+                    + "be skipped. Use only letters, digits and underscores",
+                PrometheusValidationRules.RefusedByPrometheus
+            );
+        }
+    }
+
     [GeneratedRegex(@"\Arulefiles-[0-9]+\z", RegexOptions.CultureInvariant)]
-    private static partial Regex RuleVolume();
+    private static partial Regex RuleVolumeRegex();
 
     [GeneratedRegex(@"\A[a-zA-Z_][a-zA-Z0-9_]*\z", RegexOptions.CultureInvariant)]
-    private static partial Regex LegacyLabel();
+    private static partial Regex LegacyLabelRegex();
 }

@@ -7,7 +7,7 @@ namespace GitOpsOperator.Domains.Prometheus.Spec;
 /// <summary>Finds the <c>$(NAME)</c> references that reach a Prometheus as literal text.</summary>
 internal static class PrometheusVariables
 {
-    private const string PodName = "POD_NAME";
+    private const string PodNameVariable = "POD_NAME";
 
     /// <summary>The variables that the operator replaces separately for each shard.</summary>
     private static readonly string[] ShardVariables = ["SHARD", "TOPOLOGY_ZONE", "INZONE_SHARD"];
@@ -29,7 +29,7 @@ internal static class PrometheusVariables
         "scrapeFailureLogFile",
     ];
 
-    public static ReloaderVariables Read(SpecNode spec, string @namespace) => new(spec, @namespace, [PodName, .. ShardVariables]);
+    public static ReloaderVariables Read(SpecNode spec, string @namespace) => new(spec, @namespace, [PodNameVariable, .. ShardVariables]);
 
     /// <summary>Returns the cause and the fix if a variable is not expanded, or null if the variable is expanded.</summary>
     /// <param name="server">The kind and name of the Prometheus, as they appear in the message.</param>
@@ -41,7 +41,7 @@ internal static class PrometheusVariables
             return null;
         }
 
-        return name == PodName
+        return name == PodNameVariable
             ? "all replicas share one configuration file. Use the variable only in spec.externalLabels of the Prometheus"
             : variables.FindProblem(name, server, allowSecrets);
     }
@@ -53,29 +53,37 @@ internal static class PrometheusVariables
         {
             foreach (var reference in ReloaderVariables.FindReferences(spec.Mapping[field], spec.GetPath(field)))
             {
-                var problem = field == "externalLabels" ? FindLabelProblem(reference.Text) : FindFieldProblem(reference.Text);
+                var problem =
+                    field == "externalLabels"
+                        ? FindExternalLabelProblem(variables, parsedSpec, reference.Text)
+                        : FindServerFieldProblem(variables, parsedSpec, reference.Text);
                 if (problem is not null)
                 {
                     spec.Findings.Add(ReloaderVariables.CreateWarning(reference, problem));
                 }
             }
         }
+    }
 
-        string? FindFieldProblem(string name) => FindProblem(variables, parsedSpec, name, "this manifest", allowSecrets: true);
+    private static string? FindServerFieldProblem(ReloaderVariables variables, SpecNode spec, string variableName) =>
+        FindProblem(variables, spec, variableName, "this manifest", allowSecrets: true);
 
-        // Prometheus itself expands ${NAME} in external labels, so these labels can differ between replicas.
-        string? FindLabelProblem(string name)
+    /// <summary>Prometheus itself expands <c>${NAME}</c> in external labels, so these labels can differ between replicas.</summary>
+    private static string? FindExternalLabelProblem(ReloaderVariables variables, SpecNode spec, string variableName)
+    {
+        if (variableName == PodNameVariable)
         {
-            if (name == PodName || FindFieldProblem(name) is not { } problem)
-            {
-                return null;
-            }
-
-            return variables.FindPodField(name) is null
-                ? problem
-                : "its value is known only inside the pod. Define the variable in the env list of an entry named prometheus in "
-                    + "spec.containers, and replace the parentheses with braces";
+            return null;
         }
+
+        var problem = FindServerFieldProblem(variables, spec, variableName);
+        if (problem is not null && variables.FindPodField(variableName) is not null)
+        {
+            return "its value is known only inside the pod. Define the variable in the env list of an entry named prometheus in "
+                + "spec.containers, and replace the parentheses with braces";
+        }
+
+        return problem;
     }
 
     /// <summary>Checks the expressions and labels of rules. prometheus-operator does not expand variables in rule files either.</summary>
@@ -97,16 +105,34 @@ internal static class PrometheusVariables
             return [];
         }
 
-        var servers = manifests
+        var selectingServers = manifests
             .OfType<MonitoringManifest>()
             .Where(server => server.DefinesCluster && MonitorSelection.MaySelect(server, monitor))
-            .Select(server => (server.Spec, server.Key.Namespace, Name: $"{server.Kind} {server.Key.Namespace}/{server.Key.Name}"))
-            .DefaultIfEmpty((Spec: default, Namespace: "", Name: "this set of manifests"));
-        return from server in servers
-            let variables = Read(server.Spec, server.Namespace)
-            from reference in monitor.VariableReferences
-            let problem = FindProblem(variables, server.Spec, reference.Text, server.Name, allowSecrets: false)
-            where problem is not null
-            select ReloaderVariables.CreateWarning(reference, problem, monitor.Key);
+            .ToList();
+        if (selectingServers.Count == 0)
+        {
+            return ListVariableWarnings(monitor, serverSpec: default, serverNamespace: "", serverName: "this set of manifests");
+        }
+
+        return selectingServers.SelectMany(server =>
+            ListVariableWarnings(monitor, server.Spec, server.Key.Namespace, $"{server.Kind} {server.Key.Namespace}/{server.Key.Name}")
+        );
+    }
+
+    private static IEnumerable<Finding> ListVariableWarnings(
+        MonitoringManifest monitor,
+        SpecNode serverSpec,
+        string serverNamespace,
+        string serverName
+    )
+    {
+        var variables = Read(serverSpec, serverNamespace);
+        foreach (var reference in monitor.VariableReferences)
+        {
+            if (FindProblem(variables, serverSpec, reference.Text, serverName, allowSecrets: false) is { } problem)
+            {
+                yield return ReloaderVariables.CreateWarning(reference, problem, monitor.Key);
+            }
+        }
     }
 }

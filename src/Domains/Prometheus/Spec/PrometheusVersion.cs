@@ -35,21 +35,30 @@ public readonly partial record struct PrometheusVersion : IComparable<Prometheus
     public static bool TryParse([NotNullWhen(true)] string? text, out PrometheusVersion version)
     {
         version = default;
-        if (text is null || Pattern().Match(text) is not { Success: true } match)
+        if (text is null)
+        {
+            return false;
+        }
+
+        var match = Pattern().Match(text);
+        if (!match.Success)
         {
             return false;
         }
 
         version = new(
-            ParseNumber(match.Groups["major"]),
-            ParseNumber(match.Groups["minor"]),
-            ParseNumber(match.Groups["patch"]),
+            ParseNumberOrZero(match.Groups["major"]),
+            ParseNumberOrZero(match.Groups["minor"]),
+            ParseNumberOrZero(match.Groups["patch"]),
             match.Groups["suffix"].Value
         );
         return true;
-
-        static int ParseNumber(Group group) => group.Success ? int.Parse(group.ValueSpan, CultureInfo.InvariantCulture) : 0;
     }
+
+    private static int ParseNumberOrZero(Group group) => group.Success ? int.Parse(group.ValueSpan, CultureInfo.InvariantCulture) : 0;
+
+    /// <summary>Compares only the major and minor numbers, so a pre-release counts as its final release.</summary>
+    internal bool IsAtLeastRelease(int major, int minor) => (Major, Minor).CompareTo((major, minor)) >= 0;
 
     public override string ToString() => $"{Major}.{Minor}.{Patch}{(Suffix is { Length: > 0 } ? "-" + Suffix : "")}";
 
@@ -76,24 +85,17 @@ public readonly partial record struct PrometheusVersion : IComparable<Prometheus
     /// </summary>
     private static int ComparePreReleases(string left, string right)
     {
-        if (left.Length == 0 || right.Length == 0)
+        var isEitherFinalRelease = left.Length == 0 || right.Length == 0;
+        if (isEitherFinalRelease)
         {
             return right.Length.CompareTo(left.Length);
         }
 
         var leftParts = left.Split('.');
         var rightParts = right.Split('.');
-        for (var i = 0; i < Math.Min(leftParts.Length, rightParts.Length); i++)
+        foreach (var (leftPart, rightPart) in leftParts.Zip(rightParts))
         {
-            var isLeftNumeric = int.TryParse(leftParts[i], out var leftNumber);
-            var isRightNumeric = int.TryParse(rightParts[i], out var rightNumber);
-            var order = (isLeftNumeric, isRightNumeric) switch
-            {
-                (true, true) => leftNumber.CompareTo(rightNumber),
-                (true, false) => -1,
-                (false, true) => 1,
-                _ => string.CompareOrdinal(leftParts[i], rightParts[i]),
-            };
+            var order = ComparePreReleaseParts(leftPart, rightPart);
             if (order != 0)
             {
                 return order;
@@ -101,6 +103,23 @@ public readonly partial record struct PrometheusVersion : IComparable<Prometheus
         }
 
         return leftParts.Length.CompareTo(rightParts.Length);
+    }
+
+    private static int ComparePreReleaseParts(string left, string right)
+    {
+        var isLeftNumeric = int.TryParse(left, out var leftNumber);
+        var isRightNumeric = int.TryParse(right, out var rightNumber);
+        if (isLeftNumeric && isRightNumeric)
+        {
+            return leftNumber.CompareTo(rightNumber);
+        }
+
+        if (!isLeftNumeric && !isRightNumeric)
+        {
+            return string.CompareOrdinal(left, right);
+        }
+
+        return isLeftNumeric ? -1 : 1;
     }
 
     [GeneratedRegex(

@@ -8,16 +8,27 @@ public sealed record RuleLocations(ImmutableArray<ImmutableArray<SourceLocation>
     public static readonly RuleLocations None = new([]);
 
     /// <summary>Returns the location of a rule's expression, or null if the rule does not exist. Both indexes are zero-based.</summary>
-    public SourceLocation? Find(int group, int rule) =>
-        group >= 0 && group < Groups.Length && rule >= 0 && rule < Groups[group].Length ? Groups[group][rule] : null;
+    public SourceLocation? Find(int groupIndex, int rule)
+    {
+        if (groupIndex < 0 || groupIndex >= Groups.Length)
+        {
+            return null;
+        }
+
+        var groupLocations = Groups[groupIndex];
+        var ruleExists = rule >= 0 && rule < groupLocations.Length;
+        return ruleExists ? groupLocations[rule] : null;
+    }
 
     public bool Equals(RuleLocations? other) =>
         other is not null && Groups.SelectMany(group => group).SequenceEqual(other.Groups.SelectMany(group => group));
 
     public override int GetHashCode() => Groups.Length;
 
-    internal static RuleLocations Read(YamlMapping spec) =>
-        new([.. ListItems(spec, "groups").Select(group => ListItems(group, "rules").Select(LocateExpression).ToImmutableArray())]);
+    internal static RuleLocations Read(YamlMapping spec) => new([.. ListItems(spec, "groups").Select(LocateGroupExpressions)]);
+
+    private static ImmutableArray<SourceLocation> LocateGroupExpressions(YamlNode group) =>
+        [.. ListItems(group, "rules").Select(LocateExpression)];
 
     private static SourceLocation LocateExpression(YamlNode rule) => ((rule as YamlMapping)?["expr"] ?? rule).Location;
 

@@ -20,7 +20,9 @@ internal static partial class ShardNames
 
     public static void Check(Fields spec, SpecNode parsedSpec, ClusterKey cluster)
     {
-        var lastShard = (int)Math.Clamp(parsedSpec["shards"].WholeNumber ?? 1, 1, 1000) - 1;
+        const int MaxCheckedShards = 1000;
+        var shardCount = (int)Math.Clamp(parsedSpec["shards"].WholeNumber ?? 1, min: 1, MaxCheckedShards);
+        var lastShard = shardCount - 1;
         if (StatefulSetName.FindError(GetStatefulSetName(cluster, lastShard), cluster.Name) is { } error)
         {
             spec.Warn("shards", $"{error}, or use fewer shards", ManifestRules.Name);
@@ -33,15 +35,17 @@ internal static partial class ShardNames
     /// </summary>
     public static OwnObject? FindObject(string suffix, SpecNode spec)
     {
-        if (ShardSuffix().Match(suffix) is { Success: true } shard)
+        if (ShardSuffixRegex().Match(suffix) is { Success: true } shardMatch)
         {
-            var shardExists = int.Parse(shard.Groups["number"].ValueSpan, CultureInfo.InvariantCulture) < (spec["shards"].WholeNumber ?? 1);
+            var shardIndex = int.Parse(shardMatch.Groups["number"].ValueSpan, CultureInfo.InvariantCulture);
+            var shardCount = spec["shards"].WholeNumber ?? 1;
+            var shardExists = shardIndex < shardCount;
             return shardExists ? new(FindingSeverity.Error, "spec.shards") : null;
         }
 
         // Only the "confirmed" Secret always exists. The other Secrets exist only if the Prometheus was adopted from prometheus-operator or
         // has many monitors.
-        if (!SecretSuffix().IsMatch(suffix))
+        if (!SecretSuffixRegex().IsMatch(suffix))
         {
             return null;
         }
@@ -50,8 +54,8 @@ internal static partial class ShardNames
     }
 
     [GeneratedRegex(@"\Ashard-(?<number>[1-9][0-9]{0,3})\z", RegexOptions.CultureInvariant)]
-    private static partial Regex ShardSuffix();
+    private static partial Regex ShardSuffixRegex();
 
     [GeneratedRegex(@"\A(?:shard-[0-9]+-)?(?:confirmed(?:-[ab]-[0-9]+)?|configuration|jobs-[0-9]+)\z", RegexOptions.CultureInvariant)]
-    private static partial Regex SecretSuffix();
+    private static partial Regex SecretSuffixRegex();
 }

@@ -25,7 +25,7 @@ public sealed partial class UnsupportedFields(IEnumerable<string> fields)
     /// evaluates. It also takes effect in <c>additionalScrapeConfigs</c>, <c>additionalAlertRelabelConfigs</c> and
     /// <c>additionalAlertManagerConfigs</c>.
     /// </summary>
-    private const string Optional = ".optional";
+    private const string OptionalSuffix = ".optional";
 
     private static readonly ImmutableArray<string> PathsHonoringOptional =
     [
@@ -44,9 +44,10 @@ public sealed partial class UnsupportedFields(IEnumerable<string> fields)
     /// <param name="path">The field path, as it appears in findings.</param>
     public bool Contains(string path)
     {
-        var pattern = Index().Replace(path, "[]");
-        var honorsOptional = PathsHonoringOptional.Any(prefix => pattern.StartsWith(prefix, StringComparison.Ordinal));
-        return Paths.Contains(pattern) || (pattern.EndsWith(Optional, StringComparison.Ordinal) && !honorsOptional);
+        var pathPattern = ListIndexRegex().Replace(path, "[]");
+        var honorsOptional = PathsHonoringOptional.Any(prefix => pathPattern.StartsWith(prefix, StringComparison.Ordinal));
+        var isIgnoredOptionalField = pathPattern.EndsWith(OptionalSuffix, StringComparison.Ordinal) && !honorsOptional;
+        return Paths.Contains(pathPattern) || isIgnoredOptionalField;
     }
 
     /// <summary>Returns the message for a field that has no effect, or null if the field is supported.</summary>
@@ -75,5 +76,5 @@ public sealed partial class UnsupportedFields(IEnumerable<string> fields)
     }
 
     [GeneratedRegex(@"\[[0-9]+\]")]
-    private static partial Regex Index();
+    private static partial Regex ListIndexRegex();
 }

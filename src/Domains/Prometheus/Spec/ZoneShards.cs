@@ -15,14 +15,19 @@ public sealed record ZoneShards(ImmutableArray<string> Zones, long PerZone)
     /// </summary>
     public const string NodeLabel = "topology.kubernetes.io/zone";
 
-    private const string Mode = "Topology";
+    private const string TopologyMode = "Topology";
 
     /// <summary>Reads the settings from a spec. Returns null if targets are sharded by address only.</summary>
     public static ZoneShards? FromSpec(SpecNode spec)
     {
-        var strategy = spec["shardingStrategy"];
         var zones = GetZones(spec);
-        return strategy["mode"].Text == Mode && zones.Length > 0 ? new(zones, Math.Max(1, GetShardCount(spec) / zones.Length)) : null;
+        if (spec["shardingStrategy"]["mode"].Text != TopologyMode || zones.Length == 0)
+        {
+            return null;
+        }
+
+        var shardsPerZone = Math.Max(1, GetShardCount(spec) / zones.Length);
+        return new ZoneShards(zones, shardsPerZone);
     }
 
     /// <summary>
@@ -32,7 +37,13 @@ public sealed record ZoneShards(ImmutableArray<string> Zones, long PerZone)
     public static string GetExternalLabel(SpecNode spec)
     {
         var strategy = spec["shardingStrategy"];
-        return strategy["mode"].Text == Mode && strategy["topology"].Exists ? strategy["topology"]["externalLabelName"].Text ?? "zone" : "";
+        var shardsByZone = strategy["mode"].Text == TopologyMode && strategy["topology"].Exists;
+        if (!shardsByZone)
+        {
+            return "";
+        }
+
+        return strategy["topology"]["externalLabelName"].Text ?? "zone";
     }
 
     /// <summary>
@@ -42,8 +53,8 @@ public sealed record ZoneShards(ImmutableArray<string> Zones, long PerZone)
     public static string? FindError(SpecNode spec)
     {
         var zones = GetZones(spec);
-        var shards = GetShardCount(spec);
-        if (spec["shardingStrategy"]["mode"].Text != Mode)
+        var shardCount = GetShardCount(spec);
+        if (spec["shardingStrategy"]["mode"].Text != TopologyMode)
         {
             return null;
         }
@@ -58,8 +69,8 @@ public sealed record ZoneShards(ImmutableArray<string> Zones, long PerZone)
             return "duplicate zone in topology.values. The zone's targets would be scraped twice, so list each zone only once";
         }
 
-        return shards % zones.Length != 0
-            ? $"cannot divide {Plural.Format(shards, "shard")} evenly among {zones.Length} zones. Some targets would be "
+        return shardCount % zones.Length != 0
+            ? $"cannot divide {Plural.Format(shardCount, "shard")} evenly among {zones.Length} zones. Some targets would be "
                 + $"missed or scraped twice. Set spec.shards to a multiple of {zones.Length}"
             : null;
     }
