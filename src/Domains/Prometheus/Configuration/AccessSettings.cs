@@ -52,22 +52,28 @@ internal static class AccessSettings
         }
 
         var credentials = authorization["credentials"].Exists ? authorization["credentials"] : defaults["credentials"];
-        var file = credentials.Exists ? null : defaults["credentialsFile"].NonEmptyText;
-        target.AddAuthorization(context, namespaceName, authorization, credentials, file);
+        var credentialsFile = credentials.Exists ? null : defaults["credentialsFile"].NonEmptyText;
+        target.AddAuthorization(context, namespaceName, authorization, credentials, credentialsFile);
     }
 
     public static void AddOAuth2(this ConfigMapping target, RenderingContext context, string namespaceName, SpecNode oauth2)
     {
-        var id = oauth2.Exists ? context.ReadSecretOrConfigMap(namespaceName, oauth2["clientId"]) : null;
-        if (id is null || context.ReadSecret(namespaceName, oauth2["clientSecret"]) is not { } secret)
+        var clientId = oauth2.Exists ? context.ReadSecretOrConfigMap(namespaceName, oauth2["clientId"]) : null;
+        if (clientId is null)
+        {
+            return;
+        }
+
+        var clientSecret = context.ReadSecret(namespaceName, oauth2["clientSecret"]);
+        if (clientSecret is null)
         {
             return;
         }
 
         var rendered = new ConfigMapping
         {
-            { "client_id", id },
-            { "client_secret", secret },
+            { "client_id", clientId },
+            { "client_secret", clientSecret },
             { "token_url", oauth2["tokenUrl"].Text ?? "" },
         };
         rendered.CopyNonEmpty("scopes", oauth2["scopes"]);
@@ -100,9 +106,10 @@ internal static class AccessSettings
         if (owner["proxyConnectHeader"].Exists)
         {
             var headers = new ConfigMapping();
-            foreach (var (name, values) in owner["proxyConnectHeader"].SortedFields)
+            foreach (var (headerName, secretSelectors) in owner["proxyConnectHeader"].SortedFields)
             {
-                headers.Add(name, ConfigSequence.FromTexts(values.Items.Select(value => context.ReadSecret(namespaceName, value) ?? "")));
+                var headerValues = secretSelectors.Items.Select(selector => context.ReadSecret(namespaceName, selector) ?? "");
+                headers.Add(headerName, ConfigSequence.FromTexts(headerValues));
             }
 
             target.Add("proxy_connect_header", headers);
@@ -151,7 +158,7 @@ internal static class AccessSettings
         string namespaceName,
         SpecNode authorization,
         SpecNode credentials,
-        string? file
+        string? credentialsFile
     )
     {
         if (!authorization.Exists || !context.CheckSupport(VersionGates.Access.Authorization))
@@ -160,14 +167,14 @@ internal static class AccessSettings
         }
 
         var rendered = new ConfigMapping { { "type", authorization["type"].NonEmptyText?.Trim() ?? "Bearer" } };
-        if (credentials.Exists && context.ReadSecret(namespaceName, credentials) is { } value)
+        if (credentials.Exists && context.ReadSecret(namespaceName, credentials) is { } credentialsText)
         {
-            rendered.Add("credentials", value);
+            rendered.Add("credentials", credentialsText);
         }
 
-        if (file is not null)
+        if (credentialsFile is not null)
         {
-            rendered.Add("credentials_file", file);
+            rendered.Add("credentials_file", credentialsFile);
         }
 
         target.Add("authorization", rendered);

@@ -44,65 +44,72 @@ public static partial class ConfigurationSecrets
         StringComparison.Ordinal
     );
 
-    public static ConfigNode Mask(ConfigNode node) => Mask(node, inSecret: false);
+    public static ConfigNode Mask(ConfigNode node) => Mask(node, isInSecretField: false);
 
     /// <param name="configuration">The unmasked configuration text.</param>
     public static string MaskMessage(string message, string configuration)
     {
-        if (ConfigReader.ReadWithoutJobs(configuration, job => !job.ContainsAny(SecretNames)) is not { } node)
+        var parsedConfiguration = ConfigReader.ReadWithoutJobs(configuration, jobText => !jobText.ContainsAny(SecretNames));
+        if (parsedConfiguration is null)
         {
             return "(the error message is hidden, because it may contain secrets that could not be masked)";
         }
 
         var secrets = new HashSet<string>(StringComparer.Ordinal);
-        CollectSecrets(node, inSecret: false, secrets);
-
+        CollectSecrets(parsedConfiguration, isInSecretField: false, secrets);
         return MaskUserInfo(SecretMask.Redact(message, secrets));
     }
 
-    private static ConfigNode Mask(ConfigNode node, bool inSecret) =>
+    private static ConfigNode Mask(ConfigNode node, bool isInSecretField) =>
         node switch
         {
-            ConfigMapping mapping => MaskMapping(mapping, inSecret),
-            ConfigSequence sequence => new ConfigSequence(sequence.Select(item => Mask(item, inSecret))),
-            ConfigScalar scalar when inSecret => scalar.Text.Length == 0 ? scalar : Mark,
-            ConfigScalar scalar when scalar.Text.Contains("://", StringComparison.Ordinal) => new ConfigScalar(
-                MaskUserInfo(scalar.Text),
-                scalar.IsText
-            ),
+            ConfigMapping mapping => MaskMapping(mapping, isInSecretField),
+            ConfigSequence sequence => new ConfigSequence(sequence.Select(child => Mask(child, isInSecretField))),
+            ConfigScalar scalar => MaskScalar(scalar, isInSecretField),
             _ => node,
         };
 
-    private static ConfigMapping MaskMapping(ConfigMapping mapping, bool inSecret)
+    private static ConfigNode MaskScalar(ConfigScalar scalar, bool isInSecretField)
     {
-        var masked = new ConfigMapping();
-        foreach (var (key, value) in mapping)
+        if (isInSecretField)
         {
-            masked.Add(key, Mask(value, inSecret || IsSecret(key, value)));
+            return scalar.Text.Length == 0 ? scalar : Mark;
         }
 
-        return masked;
+        var containsUrl = scalar.Text.Contains("://", StringComparison.Ordinal);
+        return containsUrl ? new ConfigScalar(MaskUserInfo(scalar.Text), scalar.IsText) : scalar;
     }
 
-    private static void CollectSecrets(ConfigNode node, bool inSecret, HashSet<string> secrets)
+    private static ConfigMapping MaskMapping(ConfigMapping mapping, bool isInSecretField)
+    {
+        var maskedMapping = new ConfigMapping();
+        foreach (var (key, value) in mapping)
+        {
+            maskedMapping.Add(key, Mask(value, isInSecretField || IsSecretField(key, value)));
+        }
+
+        return maskedMapping;
+    }
+
+    private static void CollectSecrets(ConfigNode node, bool isInSecretField, HashSet<string> secrets)
     {
         switch (node)
         {
             case ConfigMapping mapping:
                 foreach (var (key, value) in mapping)
                 {
-                    CollectSecrets(value, inSecret || IsSecret(key, value), secrets);
+                    CollectSecrets(value, isInSecretField || IsSecretField(key, value), secrets);
                 }
 
                 break;
             case ConfigSequence sequence:
-                foreach (var item in sequence)
+                foreach (var child in sequence)
                 {
-                    CollectSecrets(item, inSecret, secrets);
+                    CollectSecrets(child, isInSecretField, secrets);
                 }
 
                 break;
-            case ConfigScalar scalar when inSecret:
+            case ConfigScalar scalar when isInSecretField:
                 secrets.Add(scalar.Text);
                 break;
         }
@@ -112,8 +119,16 @@ public static partial class ConfigurationSecrets
     /// Returns true if a field is sensitive. A field with a list value can also be sensitive, because the <c>params</c> of a job are lists
     /// and may contain a token.
     /// </summary>
-    private static bool IsSecret(string key, ConfigNode value) =>
-        SecretSections.Contains(key) || (value is ConfigScalar or ConfigSequence && SecretFields.Contains(key));
+    private static bool IsSecretField(string key, ConfigNode value)
+    {
+        if (SecretSections.Contains(key))
+        {
+            return true;
+        }
+
+        var isScalarOrList = value is ConfigScalar or ConfigSequence;
+        return isScalarOrList && SecretFields.Contains(key);
+    }
 
     private static string MaskUserInfo(string text) => UserInfoRegex().Replace(text, $"$1{Mark}@");
 

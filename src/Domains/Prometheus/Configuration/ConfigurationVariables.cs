@@ -18,39 +18,47 @@ internal sealed class ConfigurationVariables(RenderingContext context)
     public static IEnumerable<ValueUse> FindUses(RenderingInput input) =>
         PrometheusVariables
             .Read(input.Spec, input.Namespace)
-            .Sources.Select(source => new ValueUse(Section, ToReference(input, source), null));
+            .Sources.Select(source => new ValueUse(Section, ToReference(input, source), File: null));
 
     /// <summary>Expands a monitor's scrape jobs. An error affects only that monitor.</summary>
     public ImmutableArray<ConfigNode> ExpandJobs(ImmutableArray<ConfigNode> jobs) =>
-        _variables.IsEmpty ? jobs : [.. jobs.Select(job => Expand(job, JobText.GetName(job), allowSecrets: false).Node)];
+        _variables.IsEmpty ? jobs : [.. jobs.Select(job => ExpandAndReportErrors(job, JobText.GetName(job), allowSecrets: false).Node)];
 
     /// <summary>Expands a section that comes from the Prometheus manifest or from a Secret that the manifest references.</summary>
     public ConfigNode ExpandSection(ConfigNode section)
     {
-        var (expanded, unexpanded) = Expand(section, Section, allowSecrets: true);
-        foreach (var name in unexpanded)
+        var (expandedSection, unexpandedNames) = ExpandAndReportErrors(section, Section, allowSecrets: true);
+        foreach (var variableName in unexpandedNames)
         {
-            if (PrometheusVariables.FindProblem(_variables, context.Spec, name, "the Prometheus manifest", true) is { } problem)
+            var problem = PrometheusVariables.FindProblem(
+                _variables,
+                context.Spec,
+                variableName,
+                "the Prometheus manifest",
+                allowSecrets: true
+            );
+            if (problem is not null)
             {
-                context.Warn(ReloaderVariables.DescribeProblem(name, problem));
+                context.Warn(ReloaderVariables.DescribeProblem(variableName, problem));
             }
         }
 
-        return expanded;
+        return expandedSection;
     }
 
     /// <summary>Expands the <c>global</c> section, whose external labels contain a pod name that Prometheus expands.</summary>
-    public ConfigNode ExpandGlobal(ConfigNode section) => Expand(section, Section, allowSecrets: true).Node;
+    public ConfigNode ExpandGlobal(ConfigNode section) => ExpandAndReportErrors(section, Section, allowSecrets: true).Node;
 
     private static ValueReference ToReference(RenderingInput input, VariableSource source) =>
         new(source.IsSecret, input.Namespace, source.Name, source.Key);
 
-    private (ConfigNode Node, IEnumerable<string> Unexpanded) Expand(ConfigNode node, string job, bool allowSecrets)
+    private ExpandedNode ExpandAndReportErrors(ConfigNode node, string jobName, bool allowSecrets)
     {
-        context.Job = job;
+        context.Job = jobName;
         var expansion = new VariableExpansion(_variables, ReadValue, allowSecrets);
-        var expanded = expansion.Expand(node);
-        foreach (var source in expansion.Sources.Where(source => ReadValue(source) is null))
+        var expandedNode = expansion.Expand(node);
+        var missingSources = expansion.Sources.Where(source => ReadValue(source) is null);
+        foreach (var source in missingSources)
         {
             context.Refuse($"cannot expand a variable: {ToReference(context.Input, source)} is missing or unreadable");
         }
@@ -60,8 +68,10 @@ internal sealed class ConfigurationVariables(RenderingContext context)
             context.Refuse(error);
         }
 
-        return (expanded, expansion.Unexpanded);
+        return new ExpandedNode(expandedNode, expansion.Unexpanded);
     }
 
     private string? ReadValue(VariableSource source) => context.Input.Values.Find(ToReference(context.Input, source));
+
+    private readonly record struct ExpandedNode(ConfigNode Node, IEnumerable<string> UnexpandedNames);
 }

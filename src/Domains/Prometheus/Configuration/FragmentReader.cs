@@ -19,7 +19,7 @@ internal static class FragmentReader
             return ConfigParser.Parse(text) switch
             {
                 null => [],
-                ConfigSequence list when list.All(item => item is ConfigMapping) => [.. list.Cast<ConfigMapping>()],
+                ConfigSequence list when list.All(element => element is ConfigMapping) => [.. list.Cast<ConfigMapping>()],
                 ConfigScalar { IsText: false, Text: "" or "~" or "null" } => [],
                 _ => RejectFragment(context, field, "must be a list of mappings"),
             };

@@ -28,65 +28,83 @@ public static class PrometheusConfiguration
         RemoteReadSection.AddTo(configuration, context);
         OtlpSection.AddTo(configuration, context);
         TracingSection.AddTo(configuration, context);
-        var expanded = ExpandVariables(configuration, variables);
-        return new(context.IsRefused ? null : expanded, context.Notes) { Uses = context.Uses };
+        var expandedConfiguration = ExpandVariables(configuration, variables);
+        var validConfiguration = context.IsRefused ? null : expandedConfiguration;
+        return new RenderingResult(validConfiguration, context.Notes) { Uses = context.Uses };
     }
 
     private static ConfigMapping ExpandVariables(ConfigMapping configuration, ConfigurationVariables variables)
     {
-        var expanded = new ConfigMapping();
+        var expandedConfiguration = new ConfigMapping();
         foreach (var (key, section) in configuration)
         {
-            expanded.Add(
-                key,
-                key switch
-                {
-                    // The jobs are already expanded, each with the variables that its author may read.
-                    "scrape_configs" => section,
-                    "global" => variables.ExpandGlobal(section),
-                    _ => variables.ExpandSection(section),
-                }
-            );
+            var expandedSection = key switch
+            {
+                // The jobs are already expanded, each with the variables that its author may read.
+                "scrape_configs" => section,
+                "global" => variables.ExpandGlobal(section),
+                _ => variables.ExpandSection(section),
+            };
+            expandedConfiguration.Add(key, expandedSection);
         }
 
-        return expanded;
+        return expandedConfiguration;
     }
 
     private static ConfigSequence RenderJobs(RenderingContext context, ConfigurationVariables variables)
     {
         var input = context.Input;
-        var cache = RenderedJobs.Create(context.Input);
+        var cache = RenderedJobs.Create(input);
+        MonitorGroup[] monitorGroups =
+        [
+            new(MonitoringKind.ServiceMonitor, input.ServiceMonitors, ServiceMonitorJob.Render),
+            new(MonitoringKind.PodMonitor, input.PodMonitors, PodMonitorJob.Render),
+            new(MonitoringKind.Probe, input.Probes, (jobContext, probe) => [ProbeJob.Render(jobContext, probe)]),
+            new(MonitoringKind.ScrapeConfig, input.ScrapeConfigs, (jobContext, config) => [ScrapeConfigJob.Render(jobContext, config)]),
+        ];
+
         var jobs = new ConfigSequence();
-        AddJobs(MonitoringKind.ServiceMonitor, input.ServiceMonitors, ServiceMonitorJob.Render);
-        AddJobs(MonitoringKind.PodMonitor, input.PodMonitors, PodMonitorJob.Render);
-        AddJobs(MonitoringKind.Probe, input.Probes, (scope, probe) => [ProbeJob.Render(scope, probe)]);
-        AddJobs(MonitoringKind.ScrapeConfig, input.ScrapeConfigs, (scope, scrapeConfig) => [ScrapeConfigJob.Render(scope, scrapeConfig)]);
-        jobs.AddRange((ConfigSequence)variables.ExpandSection(new ConfigSequence(AdditionalJobs.Render(context))));
-        return jobs;
-
-        ImmutableArray<ConfigNode> ReshardJobs(KeptMonitor monitor) =>
-            [.. monitor.Jobs.Select(job => Sharding.UpdateSharding(job, context))];
-
-        void AddJobs(
-            MonitoringKind kind,
-            ImmutableSortedDictionary<string, MonitorObject> monitors,
-            Func<RenderingContext, MonitorObject, IEnumerable<ConfigNode>> render
-        )
+        foreach (var monitorGroup in monitorGroups)
         {
-            var rendered = monitors.Select(monitor =>
-                (monitor.Key, Jobs: variables.ExpandJobs(cache.GetOrRender(context, monitor.Value, render)))
-            );
-            var lastKnownGood = input
-                .LastKnownGood.Where(monitor => monitor.Kind == kind.Name)
-                .Select(monitor => (Key: monitor.Name, Jobs: ReshardJobs(monitor)))
-                .ToList();
-            var allMonitors =
-                lastKnownGood.Count == 0
-                    ? rendered
-                    : rendered.Concat(lastKnownGood).OrderBy(monitor => monitor.Key, StringComparer.Ordinal);
-            jobs.AddRange(allMonitors.SelectMany(monitor => monitor.Jobs));
+            jobs.AddRange(RenderMonitorJobs(context, variables, cache, monitorGroup));
         }
+
+        var additionalJobs = new ConfigSequence(AdditionalJobs.Render(context));
+        jobs.AddRange((ConfigSequence)variables.ExpandSection(additionalJobs));
+        return jobs;
     }
+
+    private static IEnumerable<ConfigNode> RenderMonitorJobs(
+        RenderingContext context,
+        ConfigurationVariables variables,
+        RenderedJobs cache,
+        MonitorGroup monitorGroup
+    )
+    {
+        var lastKnownGoodMonitors = context
+            .Input.LastKnownGood.Where(monitor => monitor.Kind == monitorGroup.Kind.Name)
+            .Select(monitor => ReshardJobs(monitor, context))
+            .ToList();
+        var currentMonitors = new List<MonitorJobs>();
+        foreach (var (monitorName, monitor) in monitorGroup.MonitorsByName)
+        {
+            var jobs = cache.GetOrRender(context, monitor, monitorGroup.RenderJobs);
+            currentMonitors.Add(new MonitorJobs(monitorName, variables.ExpandJobs(jobs)));
+        }
+
+        if (lastKnownGoodMonitors.Count == 0)
+        {
+            return currentMonitors.SelectMany(monitor => monitor.Jobs);
+        }
+
+        return currentMonitors
+            .Concat(lastKnownGoodMonitors)
+            .OrderBy(monitor => monitor.Name, StringComparer.Ordinal)
+            .SelectMany(monitor => monitor.Jobs);
+    }
+
+    private static MonitorJobs ReshardJobs(KeptMonitor monitor, RenderingContext context) =>
+        new(monitor.Name, [.. monitor.Jobs.Select(job => Sharding.UpdateSharding(job, context))]);
 
     private static void CheckGlobalSettings(RenderingContext context)
     {
@@ -117,4 +135,13 @@ public static class PrometheusConfiguration
             context.Refuse($"scrapeTimeout {timeout} is longer than scrapeInterval {interval}");
         }
     }
+
+    /// <summary>The selected monitors of one kind.</summary>
+    private sealed record MonitorGroup(
+        MonitoringKind Kind,
+        ImmutableSortedDictionary<string, MonitorObject> MonitorsByName,
+        Func<RenderingContext, MonitorObject, IEnumerable<ConfigNode>> RenderJobs
+    );
+
+    private readonly record struct MonitorJobs(string Name, ImmutableArray<ConfigNode> Jobs);
 }

@@ -11,18 +11,18 @@ public sealed class ReferencedValues
     /// </summary>
     public static readonly ReferencedValues Assumed = new(_ => ConfigurationSecrets.Mark);
 
-    private readonly Func<ValueReference, string?> _find;
+    private readonly Func<ValueReference, string?> _findValue;
 
     /// <summary>Maps each distinct file content to the name of the file that stores it. Null if this instance has no real values.</summary>
-    private readonly Dictionary<string, string>? _files;
+    private readonly Dictionary<string, string>? _fileNameByContent;
 
     public ReferencedValues(ImmutableDictionary<ValueReference, string> values)
         : this(reference => values.GetValueOrDefault(reference), new(StringComparer.Ordinal)) { }
 
-    private ReferencedValues(Func<ValueReference, string?> find, Dictionary<string, string>? files = null) =>
-        (_find, _files) = (find, files);
+    private ReferencedValues(Func<ValueReference, string?> findValue, Dictionary<string, string>? fileNameByContent = null) =>
+        (_findValue, _fileNameByContent) = (findValue, fileNameByContent);
 
-    public string? Find(ValueReference reference) => _find(reference);
+    public string? Find(ValueReference reference) => _findValue(reference);
 
     /// <summary>
     /// Returns the name of the file that stores a value. Identical content, such as a CA that many namespaces use, is stored only once.
@@ -30,31 +30,37 @@ public sealed class ReferencedValues
     /// <param name="defaultName">The file name to use if no other file has the same content.</param>
     public string GetOrAddFileName(ValueReference reference, string defaultName)
     {
-        if (Original is not null)
+        if (UnmaskedValues is not null)
         {
-            return Original.GetOrAddFileName(reference, defaultName);
+            return UnmaskedValues.GetOrAddFileName(reference, defaultName);
         }
 
-        if (_files is null || _find(reference) is not { } content)
+        if (_fileNameByContent is null)
         {
             return defaultName;
         }
 
-        _files.TryAdd(content, defaultName);
-        return _files[content];
+        var content = _findValue(reference);
+        if (content is null)
+        {
+            return defaultName;
+        }
+
+        _fileNameByContent.TryAdd(content, defaultName);
+        return _fileNameByContent[content];
     }
 
-    public ReferencedValues WithMaskedSecrets() => new(FindMasked) { Original = this };
+    public ReferencedValues WithMaskedSecrets() => new(FindMaskedValue) { UnmaskedValues = this };
 
     /// <summary>
     /// The instance from which this masked copy was made, or null if this instance is not masked. The masked copy takes its file names from
     /// the original, so that both instances use the same names.
     /// </summary>
-    private ReferencedValues? Original { get; init; }
+    private ReferencedValues? UnmaskedValues { get; init; }
 
-    private string? FindMasked(ValueReference reference)
+    private string? FindMaskedValue(ValueReference reference)
     {
-        var value = _find(reference);
+        var value = _findValue(reference);
         return reference.IsSecret && value is { Length: > 0 } ? ConfigurationSecrets.Mark : value;
     }
 }

@@ -31,8 +31,11 @@ internal sealed class RenderingContext(RenderingInput input)
 
     public ImmutableArray<ValueUse> Uses => [.. _uses];
 
-    /// <summary>The number of messages (warnings and errors) and the number of Secret or ConfigMap references recorded so far.</summary>
-    public (int Notes, int Uses) Counts => (_notes.Count, _uses.Count);
+    /// <summary>The number of warnings and errors recorded so far.</summary>
+    public int NoteCount => _notes.Count;
+
+    /// <summary>The number of Secret and ConfigMap references recorded so far.</summary>
+    public int UseCount => _uses.Count;
 
     public ImmutableArray<RenderingNote> GetNotesSince(int count) => [.. _notes.Skip(count)];
 
@@ -59,8 +62,10 @@ internal sealed class RenderingContext(RenderingInput input)
     public string? ReadConfigMap(string namespaceName, SpecNode selector) => ReadValue(isSecret: false, namespaceName, selector);
 
     /// <summary>Returns the value of a field that has the form <c>{secret: …}</c> or <c>{configMap: …}</c>.</summary>
-    public string? ReadSecretOrConfigMap(string namespaceName, SpecNode choice) =>
-        choice["secret"].Exists ? ReadSecret(namespaceName, choice["secret"]) : ReadConfigMap(namespaceName, choice["configMap"]);
+    public string? ReadSecretOrConfigMap(string namespaceName, SpecNode valueSource) =>
+        valueSource["secret"].Exists
+            ? ReadSecret(namespaceName, valueSource["secret"])
+            : ReadConfigMap(namespaceName, valueSource["configMap"]);
 
     /// <summary>
     /// Returns the name of the file that stores a Secret or ConfigMap value. The name follows prometheus-operator's convention, so that a
@@ -69,15 +74,17 @@ internal sealed class RenderingContext(RenderingInput input)
     public string RegisterFile(bool isSecret, string namespaceName, SpecNode selector)
     {
         var reference = CreateReference(isSecret, namespaceName, selector);
-        var name = input.Values.GetOrAddFileName(reference, $"{(isSecret ? 0 : 1)}_{namespaceName}_{reference.Name}_{reference.Key}");
-        _uses.Add(new(Job, reference, name));
-        return name;
+        var kindPrefix = isSecret ? "0" : "1";
+        var defaultFileName = $"{kindPrefix}_{namespaceName}_{reference.Name}_{reference.Key}";
+        var fileName = input.Values.GetOrAddFileName(reference, defaultFileName);
+        _uses.Add(new ValueUse(Job, reference, fileName));
+        return fileName;
     }
 
     private string? ReadValue(bool isSecret, string namespaceName, SpecNode selector)
     {
         var reference = CreateReference(isSecret, namespaceName, selector);
-        _uses.Add(new(Job, reference, null));
+        _uses.Add(new ValueUse(Job, reference, File: null));
         var value = input.Values.Find(reference);
         if (value is null)
         {

@@ -85,29 +85,37 @@ public sealed record RenderingInput
     public RenderingInput WithLastKnownGood(IEnumerable<KeptMonitor> monitors)
     {
         var replacements = monitors.ToImmutableArray();
-        var trimmed = WithoutMonitors(replacements.Select(monitor => monitor.FullName));
-        return trimmed with { LastKnownGood = trimmed.LastKnownGood.AddRange(replacements) };
+        var inputWithoutReplacedMonitors = WithoutMonitors(replacements.Select(monitor => monitor.FullName));
+        return inputWithoutReplacedMonitors with { LastKnownGood = inputWithoutReplacedMonitors.LastKnownGood.AddRange(replacements) };
     }
 
-    /// <param name="monitors">The monitors to remove, in the format <c>Kind namespace/name</c>.</param>
-    public RenderingInput WithoutMonitors(IEnumerable<string> monitors)
+    /// <param name="monitorNames">The monitors to remove, in the format <c>Kind namespace/name</c>.</param>
+    public RenderingInput WithoutMonitors(IEnumerable<string> monitorNames)
     {
-        var removedNames = monitors.ToHashSet();
-        return removedNames.Count == 0
-            ? this
-            : this with
-            {
-                ServiceMonitors = RemoveFrom(ServiceMonitors, MonitoringKind.ServiceMonitor),
-                PodMonitors = RemoveFrom(PodMonitors, MonitoringKind.PodMonitor),
-                Probes = RemoveFrom(Probes, MonitoringKind.Probe),
-                ScrapeConfigs = RemoveFrom(ScrapeConfigs, MonitoringKind.ScrapeConfig),
-                LastKnownGood = LastKnownGood.RemoveAll(monitor => removedNames.Contains(monitor.FullName)),
-            };
+        var removedNames = monitorNames.ToHashSet();
+        if (removedNames.Count == 0)
+        {
+            return this;
+        }
 
-        ImmutableSortedDictionary<string, MonitorObject> RemoveFrom(
-            ImmutableSortedDictionary<string, MonitorObject> byName,
-            MonitoringKind kind
-        ) => byName.RemoveRange(byName.Keys.Where(monitor => removedNames.Contains($"{kind.Name} {monitor}")));
+        return this with
+        {
+            ServiceMonitors = RemoveMonitors(ServiceMonitors, MonitoringKind.ServiceMonitor, removedNames),
+            PodMonitors = RemoveMonitors(PodMonitors, MonitoringKind.PodMonitor, removedNames),
+            Probes = RemoveMonitors(Probes, MonitoringKind.Probe, removedNames),
+            ScrapeConfigs = RemoveMonitors(ScrapeConfigs, MonitoringKind.ScrapeConfig, removedNames),
+            LastKnownGood = LastKnownGood.RemoveAll(monitor => removedNames.Contains(monitor.FullName)),
+        };
+    }
+
+    private static ImmutableSortedDictionary<string, MonitorObject> RemoveMonitors(
+        ImmutableSortedDictionary<string, MonitorObject> monitorsByName,
+        MonitoringKind kind,
+        HashSet<string> removedFullNames
+    )
+    {
+        var removedKeys = monitorsByName.Keys.Where(monitorName => removedFullNames.Contains($"{kind.Name} {monitorName}"));
+        return monitorsByName.RemoveRange(removedKeys);
     }
 }
 

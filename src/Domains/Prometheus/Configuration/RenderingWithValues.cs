@@ -54,65 +54,86 @@ internal sealed record RenderingWithValues(
 
         // While the last known good Prometheus settings are in use, the operator does not create or change pods. Secret values that are
         // needed only to start a pod may therefore be missing.
-        var isForPods = input.OwnValues is null;
-        var web = isForPods ? PrometheusServer.RenderWebConfig(input.Spec) : null;
-        ImmutableArray<ValueUse> uses =
-        [
-            .. configUses,
-            .. web?.Entries.Select(mount => CreateUse(input.Namespace, mount)) ?? [],
-            .. isForPods ? ThanosBlocks.ListSecretUses(input.Spec, input.Namespace) : [],
-        ];
-        var referringMonitors = uses.Select(use => FindMonitor(use.Job)).OfType<string>().ToHashSet();
+        var mayCreatePods = input.OwnValues is null;
+        var webConfig = mayCreatePods ? PrometheusServer.RenderWebConfig(input.Spec) : null;
+        var webUses = webConfig?.Entries.Select(mount => CreateMountUse(input.Namespace, mount)) ?? [];
+        var thanosUses = mayCreatePods ? ThanosBlocks.ListSecretUses(input.Spec, input.Namespace) : [];
+        ImmutableArray<ValueUse> allUses = [.. configUses, .. webUses, .. thanosUses];
 
-        // A plan for another version of a monitor may have started the monitor's grace period.
-        foreach (var monitor in ledger.ListResources(ResourceForm.Current).Where(monitor => !referringMonitors.Contains(monitor.Name)))
+        var referringMonitorNames = allUses.Select(use => FindMonitor(use.Job)).OfType<string>().ToHashSet();
+        EndGracePeriodsOfOtherResources(ledger, referringMonitorNames);
+        if (referenced is null || allUses.IsEmpty)
         {
-            ledger.RecordReferences(monitor.Name, reference: null);
+            return CreateWithoutValues(input, draft);
         }
 
-        if (referenced is null || uses.IsEmpty)
+        var (values, forbiddenReferences) = await ReadValuesAsync(allUses, input.OwnValues, referenced, cancellationToken);
+        var requiredUses = allUses.Where(use => IsRequired(use, fragments));
+        var missingValuesByMonitor = GroupMissingValuesByMonitor(requiredUses, values, forbiddenReferences);
+        foreach (var monitorName in referringMonitorNames)
         {
-            var redacted = input.LastKnownGood.IsEmpty ? draft.Configuration : RenderRedacted(input, input.Values);
-            return new(draft, redacted, CollectAssets([], ReferencedValues.None, input.LastKnownGood), Missing: null);
+            var missingReferences = missingValuesByMonitor[monitorName].Select(missingValue => missingValue.Reference);
+            ledger.RecordReferences(monitorName, CombineMissingReferences(missingReferences));
         }
 
-        var (values, forbidden) = await ReadValuesAsync(uses, input.OwnValues, referenced, cancellationToken);
-        var requiredUses = uses.Where(use => IsRequired(use, fragments));
-        var missingByMonitor = GroupMissingByMonitor(requiredUses, values, forbidden);
-        foreach (var monitor in referringMonitors)
+        var missingValuesWithoutMonitor = missingValuesByMonitor[null];
+        var globalErrors = missingValuesWithoutMonitor
+            .Select(missingValue => $"{missingValue.JobName}: {missingValue.Reference.Reason}")
+            .ToList();
+        var webConfigError = webConfig?.FindError(input.Namespace, mountedEntry => values.Find(ToReference(input.Namespace, mountedEntry)));
+        if (webConfigError is not null)
         {
-            ledger.RecordReferences(monitor, CombineMissing(missingByMonitor[monitor].Select(entry => entry.Reference)));
+            globalErrors.Add(webConfigError);
         }
 
-        var globalErrors = missingByMonitor[null].Select(entry => $"{entry.Job}: {entry.Reference.Reason}").ToList();
-        if (web?.FindError(input.Namespace, entry => values.Find(ToReference(input.Namespace, entry))) is { } error)
-        {
-            globalErrors.Add(error);
-        }
-
-        var missing = globalErrors.Count == 0 ? null : string.Join("; ", globalErrors);
+        var missingValuesMessage = globalErrors.Count == 0 ? null : string.Join("; ", globalErrors);
         var rendering = RenderWithValues(ledger.Apply(input), values, fragments);
-        return rendering with { Missing = missing, OwnValues = CollectOwnValues(configUses, values) };
+        return rendering with { Missing = missingValuesMessage, OwnValues = CollectPrometheusValues(configUses, values) };
+    }
+
+    /// <summary>A plan for another version of a monitor may have started the monitor's grace period.</summary>
+    private static void EndGracePeriodsOfOtherResources(PrometheusLedger ledger, HashSet<string> referringMonitorNames)
+    {
+        var resourcesWithoutReferences = ledger
+            .ListResources(ResourceForm.Current)
+            .Where(resource => !referringMonitorNames.Contains(resource.Name));
+        foreach (var resource in resourcesWithoutReferences)
+        {
+            ledger.RecordReferences(resource.Name, reference: null);
+        }
+    }
+
+    private static RenderingWithValues CreateWithoutValues(RenderingInput input, RenderingResult draft)
+    {
+        var redactedConfiguration = input.LastKnownGood.IsEmpty ? draft.Configuration : RenderRedactedConfiguration(input, input.Values);
+        var assets = CollectAssets(uses: [], ReferencedValues.None, input.LastKnownGood);
+        return new RenderingWithValues(draft, redactedConfiguration, assets, Missing: null);
     }
 
     private static bool IsRequired(ValueUse use, ImmutableArray<Fragment> fragments) =>
         use.Job != ConfigurationVariables.Section && !fragments.Any(fragment => fragment.IsOptional && fragment.Use == use);
 
-    private static ILookup<string?, (string Job, MissingReference Reference)> GroupMissingByMonitor(
+    private static ILookup<string?, MissingValue> GroupMissingValuesByMonitor(
         IEnumerable<ValueUse> uses,
         ReferencedValues values,
-        HashSet<ValueReference> forbidden
-    ) =>
-        uses.Where(use => FindError(use, values) is not null)
-            .DistinctBy(use => (use.Job, use.Reference))
-            .ToLookup(use => FindMonitor(use.Job), use => (use.Job, Reference: DescribeMissingReference(use, values, forbidden)));
+        HashSet<ValueReference> forbiddenReferences
+    )
+    {
+        var unusableUses = uses.Where(use => FindValueError(use, values) is not null).DistinctBy(use => (use.Job, use.Reference));
+        return unusableUses
+            .Select(use => new MissingValue(use.Job, DescribeMissingReference(use, values, forbiddenReferences)))
+            .ToLookup(missingValue => FindMonitor(missingValue.JobName));
+    }
 
-    private static ImmutableSortedDictionary<string, string> CollectOwnValues(ImmutableArray<ValueUse> uses, ReferencedValues values) =>
-        ListOwnReferences(uses)
+    private static ImmutableSortedDictionary<string, string> CollectPrometheusValues(
+        ImmutableArray<ValueUse> uses,
+        ReferencedValues values
+    ) =>
+        ListPrometheusReferences(uses)
             .Where(reference => values.Find(reference) is not null)
             .ToImmutableSortedDictionary(reference => reference.StoredName, reference => values.Find(reference)!, StringComparer.Ordinal);
 
-    private static ConfigMapping? RenderRedacted(RenderingInput input, ReferencedValues values)
+    private static ConfigMapping? RenderRedactedConfiguration(RenderingInput input, ReferencedValues values)
     {
         var maskedMonitors = input.LastKnownGood.Select(monitor => monitor.WithMaskedSecrets());
         return PrometheusConfiguration.Render(input with { Values = values, LastKnownGood = [.. maskedMonitors] }).Configuration;
@@ -120,20 +141,24 @@ internal sealed record RenderingWithValues(
 
     private static RenderingWithValues RenderWithValues(RenderingInput input, ReferencedValues values, ImmutableArray<Fragment> fragments)
     {
-        var completeInput = input.WithFragments(FindFragmentText) with { Values = values };
-        var result = PrometheusConfiguration.Render(completeInput);
-        var redacted = RenderRedacted(input, values.WithMaskedSecrets());
-        return new(result, redacted, CollectAssets(result.Uses, values, input.LastKnownGood), Missing: null);
+        var inputWithFragments = input.WithFragments(field => FindFragmentText(field, fragments, values));
+        var rendering = PrometheusConfiguration.Render(inputWithFragments with { Values = values });
+        var redactedConfiguration = RenderRedactedConfiguration(input, values.WithMaskedSecrets());
+        var assets = CollectAssets(rendering.Uses, values, input.LastKnownGood);
+        return new RenderingWithValues(rendering, redactedConfiguration, assets, Missing: null);
+    }
 
-        string? FindFragmentText(string field) =>
-            fragments.FirstOrDefault(fragment => fragment.Use.Job == field) is { } fragment ? values.Find(fragment.Use.Reference) : null;
+    private static string? FindFragmentText(string field, ImmutableArray<Fragment> fragments, ReferencedValues values)
+    {
+        var fragment = fragments.FirstOrDefault(candidate => candidate.Use.Job == field);
+        return fragment is null ? null : values.Find(fragment.Use.Reference);
     }
 
     /// <summary>
     /// Creates a reference to a value that a pod mounts. The value must exist before the pod is created, because a pod waits indefinitely
     /// for a missing Secret.
     /// </summary>
-    private static ValueUse CreateUse(string @namespace, NamedEntry mount) =>
+    private static ValueUse CreateMountUse(string @namespace, NamedEntry mount) =>
         new($"{mount.Section}.{mount.Field}", ToReference(@namespace, mount.Entry), mount.Path);
 
     private static ValueReference ToReference(string @namespace, MountedEntry entry) =>
@@ -143,104 +168,149 @@ internal sealed record RenderingWithValues(
     /// Returns the reason that a Secret or ConfigMap value is unusable, or null if the value is usable. Values that are stored as files
     /// must contain PEM data, because one invalid certificate or key makes Prometheus reject the whole configuration.
     /// </summary>
-    private static string? FindError(ValueUse use, ReferencedValues values)
+    private static string? FindValueError(ValueUse use, ReferencedValues values)
     {
         if (values.Find(use.Reference) is not { } value)
         {
             return "is missing";
         }
 
-        return use.File is not null && !PemEncoding.TryFind(value, out _) ? "does not contain a PEM certificate or key" : null;
+        var isStoredAsFile = use.File is not null;
+        return isStoredAsFile && !PemEncoding.TryFind(value, out _) ? "does not contain a PEM certificate or key" : null;
     }
 
-    private static MissingReference DescribeMissingReference(ValueUse use, ReferencedValues values, HashSet<ValueReference> forbidden)
+    private static MissingReference DescribeMissingReference(
+        ValueUse use,
+        ReferencedValues values,
+        HashSet<ValueReference> forbiddenReferences
+    )
     {
-        var (isSecret, @namespace, name, _) = use.Reference;
-        return forbidden.Contains(use.Reference)
-            ? new(DeniedRead.Describe(new(isSecret, @namespace, name), "gitops-operator-prometheus"), IsMissing: false)
-            : new($"{use.Reference} {FindError(use, values)}", IsMissing: true);
+        var reference = use.Reference;
+        if (forbiddenReferences.Contains(reference))
+        {
+            return new MissingReference(DeniedRead.Describe(ToObject(reference), "gitops-operator-prometheus"), IsMissing: false);
+        }
+
+        return new MissingReference($"{reference} {FindValueError(use, values)}", IsMissing: true);
     }
 
     /// <summary>Combines several missing references into one. Returns null if the sequence is empty.</summary>
-    private static MissingReference? CombineMissing(IEnumerable<MissingReference> references) =>
-        references.ToArray() is { Length: > 0 } items
-            ? new(string.Join("; ", items.Select(item => item.Reason).Distinct()), items.Any(item => item.IsMissing))
-            : null;
+    private static MissingReference? CombineMissingReferences(IEnumerable<MissingReference> references)
+    {
+        var missingReferences = references.ToArray();
+        if (missingReferences.Length == 0)
+        {
+            return null;
+        }
+
+        var reasons = missingReferences.Select(reference => reference.Reason).Distinct();
+        var isAnyMissing = missingReferences.Any(reference => reference.IsMissing);
+        return new MissingReference(string.Join("; ", reasons), isAnyMissing);
+    }
 
     private static ImmutableSortedDictionary<string, string> CollectAssets(
         IEnumerable<ValueUse> uses,
         ReferencedValues values,
         ImmutableArray<KeptMonitor> lastKnownGood
-    ) =>
-        uses.Where(use => use.File is not null)
-            .DistinctBy(use => use.File)
-            .Select(use => KeyValuePair.Create(use.File!, values.Find(use.Reference)!))
-            .Where(file => file.Value is not null)
-            .Concat(lastKnownGood.SelectMany(monitor => monitor.Assets))
-            .DistinctBy(file => file.Key)
-            .ToImmutableSortedDictionary(StringComparer.Ordinal);
+    )
+    {
+        var contentByFileName = new Dictionary<string, string>(StringComparer.Ordinal);
+        var fileUses = uses.Where(use => use.File is not null).DistinctBy(use => use.File);
+        foreach (var use in fileUses)
+        {
+            if (values.Find(use.Reference) is { } content)
+            {
+                contentByFileName.Add(use.File!, content);
+            }
+        }
 
-    private static IEnumerable<ValueReference> ListOwnReferences(IEnumerable<ValueUse> uses) =>
+        foreach (var (fileName, content) in lastKnownGood.SelectMany(monitor => monitor.Assets))
+        {
+            contentByFileName.TryAdd(fileName, content);
+        }
+
+        return contentByFileName.ToImmutableSortedDictionary(StringComparer.Ordinal);
+    }
+
+    private static IEnumerable<ValueReference> ListPrometheusReferences(IEnumerable<ValueUse> uses) =>
         uses.Where(use => FindMonitor(use.Job) is null).Select(use => use.Reference).Distinct();
 
     /// <param name="storedValues">See <see cref="RenderingInput.OwnValues"/>.</param>
-    private static async Task<(ReferencedValues Values, HashSet<ValueReference> Forbidden)> ReadValuesAsync(
+    private static async Task<ValueReadResult> ReadValuesAsync(
         ImmutableArray<ValueUse> uses,
         ImmutableSortedDictionary<string, string>? storedValues,
         IReferencedObjects referenced,
         CancellationToken cancellationToken
     )
     {
-        ValueReference[] storedReferences = storedValues is null ? [] : [.. ListOwnReferences(uses)];
-        var byObject = uses.Select(use => use.Reference)
-            .Except(storedReferences)
-            .ToLookup(reference => new ReferencedObject(reference.IsSecret, reference.Namespace, reference.Name));
-        var values = ImmutableDictionary.CreateBuilder<ValueReference, string>();
-        foreach (var reference in storedReferences.Where(reference => storedValues!.ContainsKey(reference.StoredName)))
+        var valuesByReference = ImmutableDictionary.CreateBuilder<ValueReference, string>();
+        ValueReference[] storedReferences = storedValues is null ? [] : [.. ListPrometheusReferences(uses)];
+        foreach (var reference in storedReferences)
         {
-            values[reference] = storedValues![reference.StoredName];
-        }
-
-        var forbidden = new HashSet<ValueReference>();
-        foreach (var batch in byObject.Chunk(MaxParallelReads))
-        {
-            var results = await Task.WhenAll(batch.Select(group => ReadObjectAsync(group.Key, referenced, cancellationToken)));
-            foreach (var (group, (entries, isForbidden)) in batch.Zip(results))
+            if (storedValues!.TryGetValue(reference.StoredName, out var storedValue))
             {
-                foreach (var reference in group)
-                {
-                    if (isForbidden)
-                    {
-                        forbidden.Add(reference);
-                    }
-                    else if (entries is not null && entries.TryGetValue(reference.Key, out var value))
-                    {
-                        values[reference] = value;
-                    }
-                }
+                valuesByReference[reference] = storedValue;
             }
         }
 
-        return (new(values.ToImmutable()), forbidden);
+        var referencesToRead = uses.Select(use => use.Reference).Except(storedReferences).ToList();
+        var contentByObject = await ReadObjectsAsync(referencesToRead.Select(ToObject).Distinct(), referenced, cancellationToken);
+        var forbiddenReferences = new HashSet<ValueReference>();
+        foreach (var reference in referencesToRead)
+        {
+            var content = contentByObject[ToObject(reference)];
+            if (content.IsForbidden)
+            {
+                forbiddenReferences.Add(reference);
+            }
+            else if (content.ValuesByKey is not null && content.ValuesByKey.TryGetValue(reference.Key, out var value))
+            {
+                valuesByReference[reference] = value;
+            }
+        }
+
+        return new ValueReadResult(new ReferencedValues(valuesByReference.ToImmutable()), forbiddenReferences);
+    }
+
+    private static ReferencedObject ToObject(ValueReference reference) => new(reference.IsSecret, reference.Namespace, reference.Name);
+
+    private static async Task<Dictionary<ReferencedObject, ObjectContent>> ReadObjectsAsync(
+        IEnumerable<ReferencedObject> objects,
+        IReferencedObjects referenced,
+        CancellationToken cancellationToken
+    )
+    {
+        var contentByObject = new Dictionary<ReferencedObject, ObjectContent>();
+        foreach (var batch in objects.Chunk(MaxParallelReads))
+        {
+            var contents = await Task.WhenAll(batch.Select(objectToRead => ReadObjectAsync(objectToRead, referenced, cancellationToken)));
+            foreach (var (referencedObject, content) in batch.Zip(contents))
+            {
+                contentByObject[referencedObject] = content;
+            }
+        }
+
+        return contentByObject;
     }
 
     /// <summary>
     /// Reads a Secret or ConfigMap. A permission error is returned instead of thrown, so that the operator can keep reconciling the other
     /// resources while access is denied.
     /// </summary>
-    private static async Task<(IReadOnlyDictionary<string, string>? Entries, bool IsForbidden)> ReadObjectAsync(
-        ReferencedObject reference,
+    private static async Task<ObjectContent> ReadObjectAsync(
+        ReferencedObject objectToRead,
         IReferencedObjects referenced,
         CancellationToken cancellationToken
     )
     {
         try
         {
-            return (await referenced.ReadAsync(reference, cancellationToken), false);
+            var valuesByKey = await referenced.ReadAsync(objectToRead, cancellationToken);
+            return new ObjectContent(valuesByKey, IsForbidden: false);
         }
         catch (KubernetesCallException exception) when (exception.StatusCode == HttpStatusCode.Forbidden)
         {
-            return (null, true);
+            return new ObjectContent(ValuesByKey: null, IsForbidden: true);
         }
     }
 
@@ -248,8 +318,8 @@ internal sealed record RenderingWithValues(
     /// Returns the monitor that a scrape job belongs to, as <c>Kind namespace/name</c>. Returns null if the name identifies a configuration
     /// section that comes from the Prometheus resource itself.
     /// </summary>
-    internal static string? FindMonitor(string job) =>
-        job.Split('/') switch
+    internal static string? FindMonitor(string jobName) =>
+        jobName.Split('/') switch
         {
             ["serviceMonitor", var namespaceName, var name, ..] => $"{MonitoringKind.ServiceMonitor.Name} {namespaceName}/{name}",
             ["podMonitor", var namespaceName, var name, ..] => $"{MonitoringKind.PodMonitor.Name} {namespaceName}/{name}",
@@ -258,14 +328,25 @@ internal sealed record RenderingWithValues(
             _ => null,
         };
 
+    private sealed record MissingValue(string JobName, MissingReference Reference);
+
+    private sealed record ValueReadResult(ReferencedValues Values, HashSet<ValueReference> ForbiddenReferences);
+
+    private sealed record ObjectContent(IReadOnlyDictionary<string, string>? ValuesByKey, bool IsForbidden);
+
     /// <summary>A configuration fragment that is stored in a Secret in the native Prometheus format.</summary>
     private sealed record Fragment(ValueUse Use, bool IsOptional)
     {
         public static Fragment? Read(RenderingInput input, string field)
         {
             var selector = input.Spec[field];
+            if (!selector.Exists)
+            {
+                return null;
+            }
+
             var reference = new ValueReference(IsSecret: true, input.Namespace, selector["name"].Text ?? "", selector["key"].Text ?? "");
-            return selector.Exists ? new(new ValueUse(field, reference, File: null), selector["optional"].Boolean == true) : null;
+            return new Fragment(new ValueUse(field, reference, File: null), IsOptional: selector["optional"].Boolean == true);
         }
     }
 }

@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using GitOpsOperator.Domains.Prometheus.Live;
 using GitOpsOperator.Domains.Prometheus.Live.Access;
+using GitOpsOperator.Domains.Prometheus.Spec;
 
 namespace GitOpsOperator.Domains.Prometheus.Configuration;
 
@@ -23,7 +24,7 @@ internal static class ResourceDigests
             .FromFiles(files)
             .Select(monitor => KeyValuePair.Create(monitor.Key, ComputeDigest(monitor.Value.Jobs, monitor.Value.Assets)));
         var ruleDigests = files
-            .Rules.SelectMany(map => map.Files)
+            .Rules.SelectMany(configMap => configMap.Files)
             .Where(file => file.Key != RuleFile.MarkerFile)
             .Select(file => KeyValuePair.Create(file.Key, ComputeRuleDigest(file.Value)));
         var settingsDigest = KeyValuePair.Create(SuspectResources.ManifestKey, ComputeSettingsDigest(files.Shards[0]));
@@ -40,11 +41,17 @@ internal static class ResourceDigests
     private static string ComputeSettingsDigest(MarkedText configuration)
     {
         var root = ConfigParser.Parse(configuration.Text) as ConfigMapping ?? [];
-        static bool IsAdditionalJob(string name) => RenderingWithValues.FindMonitor(name) is null && name != PrometheusMarkers.AgentJob;
-        var jobs = (root["scrape_configs"] as ConfigSequence ?? []).OfType<ConfigMapping>();
+        var additionalJobs = ConfigReader.ListItems(root, "scrape_configs").Where(IsAdditionalJob);
         var baseConfig = root.Without("scrape_configs").Without("scrape_config_files").Without("rule_files");
-        ImmutableArray<ConfigMapping> settings = [baseConfig, .. jobs.Where(job => IsAdditionalJob(JobText.GetName(job)))];
-        var text = string.Concat(settings.Select(ConfigWriter.Write));
-        return ComputeDigest(settings, configuration.Assets.Where(asset => text.Contains($"/{asset.Key}", StringComparison.Ordinal)));
+        ImmutableArray<ConfigMapping> settings = [baseConfig, .. additionalJobs];
+        var settingsYaml = string.Concat(settings.Select(ConfigWriter.Write));
+        var usedAssets = configuration.Assets.Where(asset => settingsYaml.Contains($"/{asset.Key}", StringComparison.Ordinal));
+        return ComputeDigest(settings, usedAssets);
+    }
+
+    private static bool IsAdditionalJob(ConfigMapping job)
+    {
+        var jobName = JobText.GetName(job);
+        return RenderingWithValues.FindMonitor(jobName) is null && jobName != PrometheusMarkers.AgentJob;
     }
 }

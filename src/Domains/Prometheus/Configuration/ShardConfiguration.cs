@@ -13,16 +13,16 @@ public static class ShardConfiguration
     /// <param name="spec">The Prometheus spec, which may assign shards to zones.</param>
     public static ConfigMapping ExpandForShard(ConfigMapping configuration, int shard, SpecNode spec)
     {
-        var replaced = (ConfigMapping)ReplacePlaceholders(configuration, GetPlaceholderValues(shard, spec));
+        var shardConfiguration = (ConfigMapping)ReplacePlaceholders(configuration, GetPlaceholderValues(shard, spec));
 
         // Prometheus expands variables only in external labels. A relabeling rule would read ${POD_NAME} as an empty capture group.
-        if (replaced["global"] is not ConfigMapping global || global["external_labels"] is not { } labels)
+        if (shardConfiguration["global"] is ConfigMapping global && global["external_labels"] is { } labels)
         {
-            return replaced;
+            var labelsWithPodName = ReplacePlaceholders(labels, [new(GlobalSection.PodNamePlaceholder, "${POD_NAME}")]);
+            return shardConfiguration.With("global", global.With("external_labels", labelsWithPodName));
         }
 
-        var labelsWithPodName = ReplacePlaceholders(labels, [(GlobalSection.PodNamePlaceholder, "${POD_NAME}")]);
-        return replaced.With("global", global.With("external_labels", labelsWithPodName));
+        return shardConfiguration;
     }
 
     /// <summary>
@@ -40,14 +40,14 @@ public static class ShardConfiguration
         return text;
     }
 
-    private static (string Placeholder, string Value)[] GetPlaceholderValues(int shard, SpecNode spec)
+    private static Replacement[] GetPlaceholderValues(int shard, SpecNode spec)
     {
         var zones = ZoneShards.FromSpec(spec);
         return
         [
-            (Sharding.ShardPlaceholder, shard.ToString(CultureInfo.InvariantCulture)),
-            (Sharding.ZonePlaceholder, zones?.GetZone(shard) ?? ""),
-            (Sharding.ZoneIndexPlaceholder, zones?.GetIndexInZone(shard).ToString(CultureInfo.InvariantCulture) ?? ""),
+            new(Sharding.ShardPlaceholder, shard.ToString(CultureInfo.InvariantCulture)),
+            new(Sharding.ZonePlaceholder, zones?.GetZone(shard) ?? ""),
+            new(Sharding.ZoneIndexPlaceholder, zones?.GetIndexInZone(shard).ToString(CultureInfo.InvariantCulture) ?? ""),
         ];
     }
 
@@ -57,27 +57,36 @@ public static class ShardConfiguration
     public static string RenderText(ConfigMapping configuration, int shard, SpecNode spec) =>
         ConfigWriter.Write(ExpandForShard(configuration, shard, spec));
 
-    private static ConfigNode ReplacePlaceholders(ConfigNode node, (string Placeholder, string Value)[] values)
-    {
-        switch (node)
+    private static ConfigNode ReplacePlaceholders(ConfigNode node, Replacement[] replacements) =>
+        node switch
         {
-            case ConfigMapping mapping:
-                var replaced = new ConfigMapping();
-                foreach (var (key, value) in mapping)
-                {
-                    replaced.Add(key, ReplacePlaceholders(value, values));
-                }
+            ConfigMapping mapping => ReplaceInMapping(mapping, replacements),
+            ConfigSequence sequence => new ConfigSequence(sequence.Select(child => ReplacePlaceholders(child, replacements))),
+            ConfigScalar scalar when scalar.Text.Contains("$(", StringComparison.Ordinal) => ReplaceInScalar(scalar, replacements),
+            _ => node,
+        };
 
-                return replaced;
-            case ConfigSequence sequence:
-                return new ConfigSequence(sequence.Select(item => ReplacePlaceholders(item, values)));
-            case ConfigScalar scalar when scalar.Text.Contains("$(", StringComparison.Ordinal):
-                return new ConfigScalar(
-                    values.Aggregate(scalar.Text, (text, pair) => text.Replace(pair.Placeholder, pair.Value, StringComparison.Ordinal)),
-                    isText: true
-                );
-            default:
-                return node;
+    private static ConfigMapping ReplaceInMapping(ConfigMapping mapping, Replacement[] replacements)
+    {
+        var expandedMapping = new ConfigMapping();
+        foreach (var (key, child) in mapping)
+        {
+            expandedMapping.Add(key, ReplacePlaceholders(child, replacements));
         }
+
+        return expandedMapping;
     }
+
+    private static ConfigScalar ReplaceInScalar(ConfigScalar scalar, Replacement[] replacements)
+    {
+        var expandedText = scalar.Text;
+        foreach (var (placeholder, value) in replacements)
+        {
+            expandedText = expandedText.Replace(placeholder, value, StringComparison.Ordinal);
+        }
+
+        return new ConfigScalar(expandedText, isText: true);
+    }
+
+    private readonly record struct Replacement(string Placeholder, string Value);
 }

@@ -12,10 +12,10 @@ internal static class Sharding
     public const string ShardPlaceholder = "$(SHARD)";
     public const string ZonePlaceholder = "$(TOPOLOGY_ZONE)";
     public const string ZoneIndexPlaceholder = "$(INZONE_SHARD)";
-    private const string Zone = "__tmp_topology";
-    private const string Hash = "__tmp_hash";
-    private const string EveryShard = "__tmp_disable_sharding";
-    private const string CurrentShard = "__tmp_current_shard";
+    private const string ZoneLabel = "__tmp_topology";
+    private const string HashLabel = "__tmp_hash";
+    private const string DisableShardingLabel = "__tmp_disable_sharding";
+    private const string CurrentShardLabel = "__tmp_current_shard";
 
     /// <summary>
     /// Adds zone-aware sharding rules if zones are configured, and ordinary sharding rules otherwise. A target's zone comes from its
@@ -30,11 +30,18 @@ internal static class Sharding
         }
 
         rules.AddActiveShardFilter(context);
-        var prefix = context.Input.Options.PodsHaveZones ? "__meta_kubernetes_pod" : "__meta_kubernetes_node";
-        var label = Relabeling.ToLabelName(ZoneShards.NodeLabel);
-        rules.Add(SetIfEmpty(Zone, "(.+);", "__meta_kubernetes_endpointslice_endpoint_zone"));
-        rules.Add(SetIfEmpty(Zone, "(.+);true;", $"{prefix}_label_{label}", $"{prefix}_labelpresent_{label}"));
-        rules.Add(KeepShardTargets(Zone, ZonePlaceholder));
+        var metaLabelPrefix = context.Input.Options.PodsHaveZones ? "__meta_kubernetes_pod" : "__meta_kubernetes_node";
+        var topologyKey = Relabeling.ToLabelName(ZoneShards.NodeLabel);
+        rules.Add(CreateSetIfEmptyRule(ZoneLabel, regex: "(.+);", "__meta_kubernetes_endpointslice_endpoint_zone"));
+        rules.Add(
+            CreateSetIfEmptyRule(
+                ZoneLabel,
+                regex: "(.+);true;",
+                $"{metaLabelPrefix}_label_{topologyKey}",
+                $"{metaLabelPrefix}_labelpresent_{topologyKey}"
+            )
+        );
+        rules.Add(CreateKeepShardTargetsRule(ZoneLabel, ZonePlaceholder));
         rules.AddHashFilter("__address__", zones.PerZone, ZoneIndexPlaceholder);
     }
 
@@ -47,34 +54,44 @@ internal static class Sharding
     /// <summary>Updates the sharding rules of a previously rendered job for the current number of shards.</summary>
     public static ConfigMapping UpdateSharding(ConfigMapping job, RenderingContext context)
     {
-        var (count, placeholder) = context.Zones is { } zones ? (zones.PerZone, ZoneIndexPlaceholder) : (context.Shards, ShardPlaceholder);
         if (job["relabel_configs"] is not ConfigSequence rules)
         {
             return job;
         }
 
-        var updatedRules = new ConfigSequence(rules.Select(rule => rule is ConfigMapping mapping ? UpdateRule(mapping) : rule));
+        var updatedRules = new ConfigSequence(rules.Select(rule => UpdateShardingRule(rule, context)));
         if (context.Shards != 1)
         {
             updatedRules.AddShardingIfMissing(context);
         }
 
         return job.With("relabel_configs", updatedRules);
+    }
 
-        ConfigMapping UpdateRule(ConfigMapping rule)
+    private static ConfigNode UpdateShardingRule(ConfigNode node, RenderingContext context)
+    {
+        if (node is not ConfigMapping rule)
         {
-            if (rule["action"] is ConfigScalar { Text: "hashmod" } && rule["target_label"] is ConfigScalar { Text: Hash })
-            {
-                return rule.With("modulus", count);
-            }
-
-            if (GetSourceLabels(rule).SequenceEqual([Hash, EveryShard]))
-            {
-                return KeepShardTargets(Hash, placeholder);
-            }
-
-            return GetSourceLabels(rule).SequenceEqual([Zone, EveryShard]) ? KeepShardTargets(Zone, ZonePlaceholder) : rule;
+            return node;
         }
+
+        var computesShardNumber =
+            rule["action"] is ConfigScalar { Text: "hashmod" } && rule["target_label"] is ConfigScalar { Text: HashLabel };
+        if (computesShardNumber)
+        {
+            long shardCount = context.Zones is { } zones ? zones.PerZone : context.Shards;
+            return rule.With("modulus", shardCount);
+        }
+
+        var filtersByShardNumber = GetSourceLabels(rule).SequenceEqual([HashLabel, DisableShardingLabel]);
+        if (filtersByShardNumber)
+        {
+            var placeholder = context.Zones is null ? ShardPlaceholder : ZoneIndexPlaceholder;
+            return CreateKeepShardTargetsRule(HashLabel, placeholder);
+        }
+
+        var filtersByZone = GetSourceLabels(rule).SequenceEqual([ZoneLabel, DisableShardingLabel]);
+        return filtersByZone ? CreateKeepShardTargetsRule(ZoneLabel, ZonePlaceholder) : rule;
     }
 
     private static IEnumerable<string> GetSourceLabels(ConfigMapping rule) =>
@@ -87,7 +104,7 @@ internal static class Sharding
             rules.Add(
                 new ConfigMapping
                 {
-                    { "target_label", CurrentShard },
+                    { "target_label", CurrentShardLabel },
                     { "replacement", ShardPlaceholder },
                     { "action", "replace" },
                 }
@@ -95,7 +112,7 @@ internal static class Sharding
             rules.Add(
                 new ConfigMapping
                 {
-                    { "source_labels", Relabeling.ToLabelList(CurrentShard) },
+                    { "source_labels", Relabeling.ToLabelList(CurrentShardLabel) },
                     { "regex", string.Join('|', Enumerable.Range(0, (int)context.Shards)) },
                     { "action", "keep" },
                 }
@@ -105,33 +122,33 @@ internal static class Sharding
 
     private static void AddHashFilter(this ConfigSequence rules, string hashedLabel, long modulus, string placeholder)
     {
-        rules.Add(SetIfEmpty(Hash, "(.+);", hashedLabel));
+        rules.Add(CreateSetIfEmptyRule(HashLabel, regex: "(.+);", hashedLabel));
         rules.Add(
             new ConfigMapping
             {
-                { "source_labels", Relabeling.ToLabelList(Hash) },
-                { "target_label", Hash },
+                { "source_labels", Relabeling.ToLabelList(HashLabel) },
+                { "target_label", HashLabel },
                 { "modulus", modulus },
                 { "action", "hashmod" },
             }
         );
-        rules.Add(KeepShardTargets(Hash, placeholder));
+        rules.Add(CreateKeepShardTargetsRule(HashLabel, placeholder));
     }
 
-    private static ConfigMapping SetIfEmpty(string label, string regex, params string[] sources) =>
+    private static ConfigMapping CreateSetIfEmptyRule(string label, string regex, params string[] sourceLabels) =>
         new()
         {
-            { "source_labels", Relabeling.ToLabelList([.. sources, label]) },
+            { "source_labels", Relabeling.ToLabelList([.. sourceLabels, label]) },
             { "target_label", label },
             { "regex", regex },
             { "replacement", "$1" },
             { "action", "replace" },
         };
 
-    private static ConfigMapping KeepShardTargets(string label, string placeholder) =>
+    private static ConfigMapping CreateKeepShardTargetsRule(string label, string placeholder) =>
         new()
         {
-            { "source_labels", Relabeling.ToLabelList(label, EveryShard) },
+            { "source_labels", Relabeling.ToLabelList(label, DisableShardingLabel) },
             { "regex", $"{placeholder};|.+;.+" },
             { "action", "keep" },
         };
@@ -141,7 +158,8 @@ internal static class Sharding
     /// </summary>
     public static void AddShardingIfMissing(this ConfigSequence rules, RenderingContext context)
     {
-        if (!rules.OfType<ConfigMapping>().Any(rule => rule["action"] is ConfigScalar { Text: "hashmod" }))
+        var hasShardingRule = rules.OfType<ConfigMapping>().Any(rule => rule["action"] is ConfigScalar { Text: "hashmod" });
+        if (!hasShardingRule)
         {
             rules.AddSharding(context);
         }

@@ -30,8 +30,15 @@ internal static class ThanosBlocks
     /// <summary>The chart sets only the image, so its tag stands in for a missing version.</summary>
     public static PrometheusVersion GetVersion(SpecNode spec)
     {
-        var text = spec["thanos"]["version"].NonEmptyText ?? spec["thanos"]["image"].Text?.Split('@')[0].Split(':')[^1];
-        return PrometheusVersion.TryParse(text, out var version) && version.Major == 0 ? version : DefaultVersion;
+        var versionText = spec["thanos"]["version"].NonEmptyText ?? GetImageTag(spec["thanos"]["image"].Text);
+        var isThanosVersion = PrometheusVersion.TryParse(versionText, out var version) && version.Major == 0;
+        return isThanosVersion ? version : DefaultVersion;
+    }
+
+    private static string? GetImageTag(string? image)
+    {
+        var imageWithoutDigest = image?.Split('@')[0];
+        return imageWithoutDigest?.Split(':')[^1];
     }
 
     public static bool AreUploaded(SpecNode spec) =>
@@ -39,8 +46,10 @@ internal static class ThanosBlocks
 
     public static Compaction GetCompaction(SpecNode spec)
     {
-        var prometheus = PrometheusVersion.TryParse(spec["version"].Text, out var version) ? version : SelectedObjects.DefaultVersion;
-        var thanos = GetVersion(spec);
+        var prometheusVersion = PrometheusVersion.TryParse(spec["version"].Text, out var version)
+            ? version
+            : SelectedObjects.DefaultVersion;
+        var thanosVersion = GetVersion(spec);
         if (spec["disableCompaction"].Boolean == true)
         {
             return Compaction.Never;
@@ -51,19 +60,25 @@ internal static class ThanosBlocks
             return Compaction.Always;
         }
 
-        var canPrometheusDelay = (prometheus.Major, prometheus.Minor).CompareTo((3, 9)) >= 0;
-        var canThanosDelay = (thanos.Major, thanos.Minor).CompareTo(ThanosReleases.FirstWithDelayedCompaction) >= 0;
+        var canPrometheusDelay = prometheusVersion.IsAtLeastRelease(3, 9);
+        var canThanosDelay = (thanosVersion.Major, thanosVersion.Minor).CompareTo(ThanosReleases.FirstWithDelayedCompaction) >= 0;
         return canPrometheusDelay && canThanosDelay ? Compaction.AfterUpload : Compaction.Never;
     }
 
     /// <summary>Returns the Secret values that must exist before the sidecar can start.</summary>
-    public static IEnumerable<ValueUse> ListSecretUses(SpecNode spec, string @namespace) =>
-        from field in (string[])["objectStorageConfig", "tracingConfig"]
-        let selector = spec["thanos"][field]
-        where selector.Exists && selector["optional"].Boolean != true && spec["thanos"][$"{field}File"].NonEmptyText is null
-        select new ValueUse(
-            $"thanos.{field}",
-            new(IsSecret: true, @namespace, selector["name"].Text ?? "", selector["key"].Text ?? ""),
-            File: null
-        );
+    public static IEnumerable<ValueUse> ListSecretUses(SpecNode spec, string @namespace)
+    {
+        string[] secretFields = ["objectStorageConfig", "tracingConfig"];
+        foreach (var field in secretFields)
+        {
+            var selector = spec["thanos"][field];
+            var isOptional = selector["optional"].Boolean == true;
+            var isReplacedByFile = spec["thanos"][$"{field}File"].NonEmptyText is not null;
+            if (selector.Exists && !isOptional && !isReplacedByFile)
+            {
+                var reference = new ValueReference(IsSecret: true, @namespace, selector["name"].Text ?? "", selector["key"].Text ?? "");
+                yield return new ValueUse($"thanos.{field}", reference, File: null);
+            }
+        }
+    }
 }

@@ -39,11 +39,11 @@ internal readonly record struct TlsSettings(SpecNode Tls, SpecNode Defaults, boo
 
         var rendered = new ConfigMapping();
         rendered.Copy("insecure_skip_verify", Tls["insecureSkipVerify"]);
-        AddAsset(rendered, context, namespaceName, "ca", Tls["ca"]);
-        AddAsset(rendered, context, namespaceName, "cert", Tls["cert"]);
+        AddCertificate(rendered, context, namespaceName, "ca", Tls["ca"]);
+        AddCertificate(rendered, context, namespaceName, "cert", Tls["cert"]);
         if (Tls["keySecret"].Exists)
         {
-            AddValue(rendered, context, "key", isSecret: true, namespaceName, Tls["keySecret"]);
+            AddInlineOrAsFile(rendered, context, "key", isSecret: true, namespaceName, Tls["keySecret"]);
         }
 
         rendered.CopyNonEmpty("server_name", Tls["serverName"]);
@@ -51,34 +51,41 @@ internal readonly record struct TlsSettings(SpecNode Tls, SpecNode Defaults, boo
         rendered.Copy(context, VersionGates.Access.TlsMaxVersion, Tls["maxVersion"]);
         if (AllowsFiles)
         {
-            AddFile(rendered, "ca_file", "caFile", hasAsset: !Tls["ca"].IsBlank);
-            AddFile(rendered, "cert_file", "certFile", hasAsset: !Tls["cert"].IsBlank);
-            AddFile(rendered, "key_file", "keyFile", hasAsset: Tls["keySecret"].Exists);
+            AddFilePath(rendered, "ca_file", "caFile", hasSecretOrConfigMap: !Tls["ca"].IsBlank);
+            AddFilePath(rendered, "cert_file", "certFile", hasSecretOrConfigMap: !Tls["cert"].IsBlank);
+            AddFilePath(rendered, "key_file", "keyFile", hasSecretOrConfigMap: Tls["keySecret"].Exists);
         }
 
         target.Add("tls_config", rendered);
     }
 
-    private void AddFile(ConfigMapping rendered, string key, string field, bool hasAsset)
+    private void AddFilePath(ConfigMapping rendered, string key, string field, bool hasSecretOrConfigMap)
     {
-        var defaultFile = hasAsset ? null : Defaults[field].NonEmptyText;
-        if ((Tls[field].NonEmptyText ?? defaultFile) is { } file)
+        var defaultFile = hasSecretOrConfigMap ? null : Defaults[field].NonEmptyText;
+        var filePath = Tls[field].NonEmptyText ?? defaultFile;
+        if (filePath is not null)
         {
-            rendered.Add(key, file);
+            rendered.Add(key, filePath);
         }
     }
 
-    private static void AddAsset(ConfigMapping rendered, RenderingContext context, string namespaceName, string key, SpecNode reference)
+    private static void AddCertificate(
+        ConfigMapping rendered,
+        RenderingContext context,
+        string namespaceName,
+        string key,
+        SpecNode reference
+    )
     {
         var isSecret = reference["secret"].Exists;
         var selector = isSecret ? reference["secret"] : reference["configMap"];
         if (selector.Exists)
         {
-            AddValue(rendered, context, key, isSecret, namespaceName, selector);
+            AddInlineOrAsFile(rendered, context, key, isSecret, namespaceName, selector);
         }
     }
 
-    private static void AddValue(
+    private static void AddInlineOrAsFile(
         ConfigMapping rendered,
         RenderingContext context,
         string key,
@@ -89,7 +96,8 @@ internal readonly record struct TlsSettings(SpecNode Tls, SpecNode Defaults, boo
     {
         if (!context.Input.Options.InlineTls)
         {
-            rendered.Add(key + "_file", $"{AssetFolder}/{context.RegisterFile(isSecret, namespaceName, selector)}");
+            var fileName = context.RegisterFile(isSecret, namespaceName, selector);
+            rendered.Add(key + "_file", $"{AssetFolder}/{fileName}");
             return;
         }
 

@@ -10,7 +10,11 @@ namespace GitOpsOperator.Domains.Prometheus.Configuration;
 /// <param name="Until">The first version that no longer supports the setting, or null if the setting is still supported.</param>
 public sealed record VersionGate(string Name, PrometheusVersion Since, PrometheusVersion? Until = null)
 {
-    public bool Supports(PrometheusVersion version) => version >= Since && (Until is null || version < Until);
+    public bool Supports(PrometheusVersion version)
+    {
+        var isBeforeRemoval = Until is null || version < Until;
+        return version >= Since && isBeforeRemoval;
+    }
 
     /// <summary>The range as text for messages, such as <c>3.4.0 or later</c>.</summary>
     public string Range => Until is { } until ? $"{Since} or later, but earlier than {until}" : $"{Since} or later";

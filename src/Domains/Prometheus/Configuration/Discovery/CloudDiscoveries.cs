@@ -9,7 +9,7 @@ internal static class CloudDiscoveries
     /// The minimum Prometheus version for some cloud discovery settings. prometheus-operator added these settings when it added support for
     /// this version. The settings are omitted for older versions, so that existing configurations do not change.
     /// </summary>
-    private static readonly PrometheusVersion LaterSettings = PrometheusVersion.Parse("3.8.0");
+    private static readonly PrometheusVersion FirstWithClientSettings = PrometheusVersion.Parse("3.8.0");
 
     public static readonly ServiceDiscovery Ec2 = new(
         "ec2SDConfigs",
@@ -29,10 +29,10 @@ internal static class CloudDiscoveries
     public static readonly ServiceDiscovery Azure = new(
         "azureSDConfigs",
         "azure_sd_configs",
-        RequireVersion(LaterSettings, BasicAuth, "basicAuth"),
-        RequireVersion(LaterSettings, Authorization, "authorization"),
-        RequireVersion(LaterSettings, OAuth2, "oauth2"),
-        RequireVersion(LaterSettings, Proxy, "proxyUrl", "noProxy", "proxyFromEnvironment", "proxyConnectHeader"),
+        RequireVersion(FirstWithClientSettings, BasicAuth, "basicAuth"),
+        RequireVersion(FirstWithClientSettings, Authorization, "authorization"),
+        RequireVersion(FirstWithClientSettings, OAuth2, "oauth2"),
+        RequireVersion(FirstWithClientSettings, Proxy, "proxyUrl", "noProxy", "proxyFromEnvironment", "proxyConnectHeader"),
         CopyField("environment", "environment"),
         CopyField("authenticationMethod", "authentication_method"),
         CopyNonEmpty("subscriptionID", "subscription_id"),
@@ -175,7 +175,7 @@ internal static class CloudDiscoveries
         "ionosSDConfigs",
         "ionos_sd_configs",
         Authorization,
-        RequireVersion(LaterSettings, OAuth2, "oauth2"),
+        RequireVersion(FirstWithClientSettings, OAuth2, "oauth2"),
         Proxy,
         Tls,
         CopyRequiredText("datacenterID", "datacenter_id"),

@@ -63,9 +63,9 @@ internal static class DiscoveryBuilders
                 return;
             }
 
-            if (entry.Context.ReadSecret(entry.Namespace, entry.Source[field]) is { } value)
+            if (entry.Context.ReadSecret(entry.Namespace, entry.Source[field]) is { } secretValue)
             {
-                entry.Rendered.Add(key, value);
+                entry.Rendered.Add(key, secretValue);
             }
             else
             {
@@ -111,18 +111,14 @@ internal static class DiscoveryBuilders
 
     private static void AddFilters(DiscoveryEntry entry)
     {
-        var filters = entry
-            .Source["filters"]
-            .Items.OrderBy(filter => filter["name"].Text, StringComparer.Ordinal)
-            .Select(filter => new ConfigMapping
-            {
-                { "name", filter["name"].Text ?? "" },
-                { "values", ConfigSequence.FromTexts(filter["values"].Texts) },
-            })
-            .ToArray();
-        if (filters.Length > 0)
+        var sortedFilters = entry.Source["filters"].Items.OrderBy(filter => filter["name"].Text, StringComparer.Ordinal);
+        var renderedFilters = new ConfigSequence(sortedFilters.Select(RenderFilter));
+        if (renderedFilters.Count > 0)
         {
-            entry.Rendered.Add("filters", new ConfigSequence(filters));
+            entry.Rendered.Add("filters", renderedFilters);
         }
     }
+
+    private static ConfigMapping RenderFilter(SpecNode filter) =>
+        new() { { "name", filter["name"].Text ?? "" }, { "values", ConfigSequence.FromTexts(filter["values"].Texts) } };
 }

@@ -59,12 +59,14 @@ internal static class KubernetesObjects
 
     private static void AddAttachedMetadata(DiscoveryEntry entry)
     {
-        if (entry.Source["attachMetadata"] is not { Exists: true } attachMetadata)
+        var attachMetadata = entry.Source["attachMetadata"];
+        if (!attachMetadata.Exists)
         {
             return;
         }
 
-        var gate = CopiedFields.ToLower(entry.Source["role"].Text ?? "") switch
+        var role = CopiedFields.ToLower(entry.Source["role"].Text ?? "");
+        var gate = role switch
         {
             "pod" => VersionGates.Discovery.AttachMetadataToPods,
             "endpoints" or "endpointslice" => VersionGates.Discovery.AttachMetadataToEndpoints,

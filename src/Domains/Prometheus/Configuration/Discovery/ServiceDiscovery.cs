@@ -43,19 +43,20 @@ internal sealed record ServiceDiscovery(string Field, string Key, params Immutab
         var entries = scrapeConfig.Spec[Field];
         if (entries.Count > 0)
         {
-            job.Add(Key, new ConfigSequence(entries.Items.Select(RenderEntry)));
+            var renderedEntries = entries.Items.Select(source => RenderEntry(context, scrapeConfig.Namespace, source));
+            job.Add(Key, new ConfigSequence(renderedEntries));
         }
+    }
 
-        ConfigMapping RenderEntry(SpecNode source)
+    private ConfigMapping RenderEntry(RenderingContext context, string namespaceName, SpecNode source)
+    {
+        var entry = new DiscoveryEntry(new ConfigMapping(), context, namespaceName, source);
+        foreach (var addSetting in Parts)
         {
-            var entry = new DiscoveryEntry(new(), context, scrapeConfig.Namespace, source);
-            foreach (var part in Parts)
-            {
-                part(entry);
-            }
-
-            return entry.Rendered;
+            addSetting(entry);
         }
+
+        return entry.Rendered;
     }
 
     private static ConfigNode RenderLabels(DiscoveryEntry entry) =>

@@ -13,11 +13,11 @@ internal static class AdditionalJobs
         context.Job = "additionalScrapeConfigs";
         foreach (var job in FragmentReader.ReadMappings(context, "additionalScrapeConfigs", context.Input.AdditionalScrapeConfigs))
         {
-            yield return context.Shards == 1 ? job : WithSharding(context, job);
+            yield return context.Shards == 1 ? job : WithShardingRules(context, job);
         }
     }
 
-    private static ConfigMapping WithSharding(RenderingContext context, ConfigMapping job)
+    private static ConfigMapping WithShardingRules(RenderingContext context, ConfigMapping job)
     {
         var rules = new ConfigSequence();
         var shardedJob = new ConfigMapping();

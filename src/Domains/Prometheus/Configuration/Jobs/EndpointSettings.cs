@@ -23,13 +23,13 @@ internal static class EndpointSettings
 
     public static IEnumerable<ConfigNode> RenderPortFilter(SpecNode port)
     {
-        if (port.NonEmptyText is { } name)
+        if (port.NonEmptyText is { } portName)
         {
-            yield return Relabeling.KeepMatching("__meta_kubernetes_pod_container_port_name", name);
+            yield return Relabeling.KeepMatching("__meta_kubernetes_pod_container_port_name", portName);
         }
-        else if (port.WholeNumber is { } number and not 0)
+        else if (port.WholeNumber is { } portNumber && portNumber != 0)
         {
-            yield return Relabeling.KeepMatching("__meta_kubernetes_pod_container_port_number", number);
+            yield return Relabeling.KeepMatching("__meta_kubernetes_pod_container_port_number", portNumber);
         }
     }
 
@@ -38,9 +38,10 @@ internal static class EndpointSettings
     /// </summary>
     public static IEnumerable<ConfigNode> RenderEndpointLabel(SpecNode endpoint)
     {
-        if ((endpoint["port"].NonEmptyText ?? endpoint["targetPort"].ScalarText) is { Length: > 0 } name)
+        var portNameOrNumber = endpoint["port"].NonEmptyText ?? endpoint["targetPort"].ScalarText;
+        if (!string.IsNullOrEmpty(portNameOrNumber))
         {
-            yield return Relabeling.SetLabel("endpoint", name);
+            yield return Relabeling.SetLabel("endpoint", portNameOrNumber);
         }
     }
 }

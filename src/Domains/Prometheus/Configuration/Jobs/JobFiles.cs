@@ -35,30 +35,48 @@ public static class JobFiles
     /// </returns>
     internal static ImmutableArray<MarkedJobs> Distribute(ConfigSequence jobs, int minCount, ImmutableArray<MarkedJobs> before)
     {
-        var texts = jobs.OfType<ConfigMapping>().Select(JobText.Render).ToList();
-        var firstCount = Math.Max(PrometheusLayout.FirstJobSecrets, minCount);
-        for (var count = firstCount; count <= PrometheusLayout.MaxJobSecrets; count *= PrometheusLayout.GrowthFactor)
+        var jobTexts = jobs.OfType<ConfigMapping>().Select(JobText.Render).ToList();
+        var minFileCount = Math.Max(PrometheusLayout.FirstJobSecrets, minCount);
+        for (var fileCount = minFileCount; fileCount <= PrometheusLayout.MaxJobSecrets; fileCount *= PrometheusLayout.GrowthFactor)
         {
-            var files = texts.ToLookup(job => (int)(job.MonitorHash % (uint)count));
-            var fileSizes = files.Select(fileJobs => fileJobs.Sum(job => (long)job.Bytes));
-            if (fileSizes.All(bytes => bytes <= PrometheusLimits.ConfigurationBytes))
+            var jobsByFileIndex = jobTexts.ToLookup(job => (int)(job.MonitorHash % (uint)fileCount));
+            if (jobsByFileIndex.All(FitsIntoSecret))
             {
-                return [.. Enumerable.Range(0, count).Select(index => ReuseOrCreate(index, count, files[index]))];
+                return ReuseOrCreateFiles(jobsByFileIndex, fileCount, before);
             }
         }
 
         return [];
-
-        MarkedJobs ReuseOrCreate(int index, int fileCount, IEnumerable<JobText> fileJobs) =>
-            before.Length == fileCount && JobsByFile.TryGetValue(before[index], out var oldJobs) && oldJobs.SequenceEqual(fileJobs)
-                ? before[index]
-                : CreateMarkedFile(index, [.. fileJobs]);
     }
+
+    private static bool FitsIntoSecret(IEnumerable<JobText> jobs) =>
+        jobs.Sum(job => (long)job.Bytes) <= PrometheusLimits.ConfigurationBytes;
+
+    private static ImmutableArray<MarkedJobs> ReuseOrCreateFiles(
+        ILookup<int, JobText> jobsByFileIndex,
+        int fileCount,
+        ImmutableArray<MarkedJobs> previousFiles
+    )
+    {
+        var files = new List<MarkedJobs>(fileCount);
+        for (var index = 0; index < fileCount; index++)
+        {
+            var jobs = jobsByFileIndex[index];
+            var canReuseFile = previousFiles.Length == fileCount && HasSameJobs(previousFiles[index], jobs);
+            var file = canReuseFile ? previousFiles[index] : CreateMarkedFile(index, [.. jobs]);
+            files.Add(file);
+        }
+
+        return [.. files];
+    }
+
+    private static bool HasSameJobs(MarkedJobs file, IEnumerable<JobText> jobs) =>
+        JobsByFile.TryGetValue(file, out var jobsInFile) && jobsInFile.SequenceEqual(jobs);
 
     /// <param name="generation">The generation marker that identifies this rewrite of the file, or null for the first write.</param>
     public static string Write(MarkedJobs jobs, int index, int shard, SpecNode spec, string? generation)
     {
-        var oldMarker = PrometheusMarkers.FormatJobName(index, jobs.Digest, null);
+        var oldMarker = PrometheusMarkers.FormatJobName(index, jobs.Digest, generation: null);
         var newMarker = PrometheusMarkers.FormatJobName(index, jobs.Digest, generation);
         return ShardConfiguration.ExpandForShard(jobs.Text.Replace(oldMarker, newMarker, StringComparison.Ordinal), shard, spec);
     }
@@ -70,14 +88,19 @@ public static class JobFiles
     /// <remarks>Prometheus does not expose the contents of job files, and it reports no error if a listed file is missing.</remarks>
     private static MarkedJobs CreateMarkedFile(int index, JobText[] jobs)
     {
-        var text = string.Concat(jobs.Select(job => job.Text));
-        var digest = Digests.Combine([text]);
-        var file = new MarkedJobs(digest, $"scrape_configs:\n- job_name: {PrometheusMarkers.FormatJobName(index, digest, null)}\n{text}");
+        var jobsYaml = string.Concat(jobs.Select(job => job.Text));
+        var digest = Digests.Combine([jobsYaml]);
+        var markerJobName = PrometheusMarkers.FormatJobName(index, digest, generation: null);
+        var file = new MarkedJobs(digest, $"scrape_configs:\n- job_name: {markerJobName}\n{jobsYaml}");
         JobsByFile.Add(file, jobs);
         return file;
     }
 
     /// <summary>Returns a hash that is identical for all jobs of one monitor.</summary>
-    internal static uint ComputeMonitorHash(string job) =>
-        BinaryPrimitives.ReadUInt32BigEndian(SHA256.HashData(Encoding.UTF8.GetBytes(RenderingWithValues.FindMonitor(job) ?? job)));
+    internal static uint ComputeMonitorHash(string jobName)
+    {
+        var monitorName = RenderingWithValues.FindMonitor(jobName) ?? jobName;
+        var hash = SHA256.HashData(Encoding.UTF8.GetBytes(monitorName));
+        return BinaryPrimitives.ReadUInt32BigEndian(hash);
+    }
 }

@@ -12,14 +12,15 @@ internal sealed class JobText
 {
     private const string SectionKey = "scrape_configs";
 
-    private static readonly ConditionalWeakTable<ConfigNode, JobText> Cache = [];
+    private static readonly ConditionalWeakTable<ConfigNode, JobText> TextByJob = [];
 
-    private (string Text, string Digest)? _firstShard;
+    private ShardText? _firstShardText;
 
     private JobText(ConfigNode job)
     {
-        var text = ConfigWriter.Write(new() { { SectionKey, new ConfigSequence([job]) } });
-        Text = text[(text.IndexOf('\n', StringComparison.Ordinal) + 1)..];
+        var sectionYaml = ConfigWriter.Write(new() { { SectionKey, new ConfigSequence([job]) } });
+        var secondLineStart = sectionYaml.IndexOf('\n', StringComparison.Ordinal) + 1;
+        Text = sectionYaml[secondLineStart..];
         Bytes = Encoding.UTF8.GetByteCount(Text);
         MonitorHash = JobFiles.ComputeMonitorHash(GetName(job));
     }
@@ -39,38 +40,42 @@ internal sealed class JobText
     public static string GetName(ConfigNode job) =>
         job is ConfigMapping mapping && mapping["job_name"] is ConfigScalar name ? name.Text : "";
 
-    public static JobText Render(ConfigNode job) => Cache.GetValue(job, node => new(node));
+    public static JobText Render(ConfigNode job) => TextByJob.GetValue(job, node => new(node));
 
     /// <summary>Returns the configuration text for the first shard, with the given jobs appended.</summary>
     /// <param name="baseConfig">The configuration without its jobs.</param>
     public static string RenderConfiguration(ConfigMapping baseConfig, IEnumerable<ConfigNode> jobs, SpecNode spec)
     {
-        var text = new StringBuilder(ShardConfiguration.RenderText(baseConfig, 0, spec)).Append(SectionKey).Append(":\n");
+        var configurationYaml = new StringBuilder(ShardConfiguration.RenderText(baseConfig, shard: 0, spec))
+            .Append(SectionKey)
+            .Append(":\n");
         foreach (var job in jobs)
         {
-            text.Append(Render(job).RenderForFirstShard(spec).Text);
+            configurationYaml.Append(Render(job).RenderForFirstShard(spec).Text);
         }
 
-        return text.ToString();
+        return configurationYaml.ToString();
     }
 
     /// <summary>Identifies the result of <see cref="RenderConfiguration"/> without building the full text.</summary>
     public static IEnumerable<string> GetCacheKey(ConfigMapping baseConfig, IEnumerable<ConfigNode> jobs, SpecNode spec) =>
-        ListDigests(jobs, spec).Prepend(ShardConfiguration.RenderText(baseConfig, 0, spec));
+        ListDigests(jobs, spec).Prepend(ShardConfiguration.RenderText(baseConfig, shard: 0, spec));
 
     public static IEnumerable<string> ListDigests(IEnumerable<ConfigNode> jobs, SpecNode spec) =>
         jobs.Select(job => Render(job).RenderForFirstShard(spec).Digest);
 
-    private (string Text, string Digest) RenderForFirstShard(SpecNode spec)
+    private ShardText RenderForFirstShard(SpecNode spec)
     {
-        if (_firstShard is { } result)
+        if (_firstShardText is { } cachedText)
         {
-            return result;
+            return cachedText;
         }
 
-        var text = ShardConfiguration.ExpandForShard(Text, 0, spec);
-        result = (text, Digests.Combine([text]));
-        _firstShard = result;
-        return result;
+        var expandedYaml = ShardConfiguration.ExpandForShard(Text, shard: 0, spec);
+        var shardText = new ShardText(expandedYaml, Digests.Combine([expandedYaml]));
+        _firstShardText = shardText;
+        return shardText;
     }
+
+    private readonly record struct ShardText(string Text, string Digest);
 }

@@ -14,9 +14,9 @@ internal static class KubernetesDiscovery
     /// Returns the discovery role that finds the endpoints of a Service. EndpointSlices are used only if the manifest requests them and
     /// both the API server and Prometheus support them.
     /// </summary>
-    public static string GetEndpointRole(RenderingContext context, SpecNode desired)
+    public static string GetEndpointRole(RenderingContext context, SpecNode requestedRole)
     {
-        var role = desired.Exists ? desired : context.Spec["serviceDiscoveryRole"];
+        var role = requestedRole.Exists ? requestedRole : context.Spec["serviceDiscoveryRole"];
         var wantsSlices = role.Text == "EndpointSlice" && context.Input.Options.EndpointSlices;
         return wantsSlices && context.CheckSupport(VersionGates.Discovery.EndpointSliceRole) ? EndpointSlice : Endpoints;
     }
@@ -57,7 +57,8 @@ internal static class KubernetesDiscovery
         var needsMetadata = attachMetadata.Exists || needsZone;
         if (needsMetadata && context.CheckSupport(gate))
         {
-            discovery.Add(gate.Name, new ConfigMapping { { "node", needsZone || attachMetadata["node"].Boolean == true } });
+            var isNodeRequested = attachMetadata["node"].Boolean == true;
+            discovery.Add(gate.Name, new ConfigMapping { { "node", needsZone || isNodeRequested } });
         }
     }
 
@@ -66,29 +67,31 @@ internal static class KubernetesDiscovery
     /// </summary>
     public static void AddSelectors(this ConfigMapping discovery, RenderingContext context, SpecNode monitor, params string[] roles)
     {
-        var query = ObjectSelection.IsServerSide(monitor) ? ObjectSelection.ToQuery(monitor["selector"]) : null;
-        if (query is not null || context.Input.OnEachNode)
+        var labelQuery = ObjectSelection.IsServerSide(monitor) ? ObjectSelection.ToQuery(monitor["selector"]) : null;
+        if (labelQuery is not null || context.Input.OnEachNode)
         {
-            discovery.Add("selectors", new ConfigSequence(roles.Select(RenderSelector)));
-        }
-
-        ConfigMapping RenderSelector(string role)
-        {
-            var selector = new ConfigMapping { { "role", role } };
-            if (query is not null)
-            {
-                selector.Add("label", query);
-            }
-
-            if (context.Input.OnEachNode)
-            {
-                selector.Add("field", $"spec.nodeName={NodePlaceholder}");
-            }
-
-            return selector;
+            var selectors = roles.Select(role => RenderSelector(context, role, labelQuery));
+            discovery.Add("selectors", new ConfigSequence(selectors));
         }
     }
 
+    private static ConfigMapping RenderSelector(RenderingContext context, string role, string? labelQuery)
+    {
+        var selector = new ConfigMapping { { "role", role } };
+        if (labelQuery is not null)
+        {
+            selector.Add("label", labelQuery);
+        }
+
+        if (context.Input.OnEachNode)
+        {
+            selector.Add("field", $"spec.nodeName={NodePlaceholder}");
+        }
+
+        return selector;
+    }
+
+    /// <summary>Returns an empty array if targets are discovered in all namespaces.</summary>
     private static string[] ListNamespaces(RenderingContext context, string monitorNamespace, SpecNode selector)
     {
         if (context.Spec["ignoreNamespaceSelectors"].Boolean == true)
@@ -96,27 +99,28 @@ internal static class KubernetesDiscovery
             return [monitorNamespace];
         }
 
-        var names = selector["matchNames"].Texts.ToArray();
-        if (selector["any"].Boolean == true)
+        var selectedNamespaces = selector["matchNames"].Texts.ToArray();
+        var selectsAllNamespaces = selector["any"].Boolean == true;
+        if (selectsAllNamespaces)
         {
             return [];
         }
 
-        return names.Length == 0 ? [monitorNamespace] : names;
+        return selectedNamespaces.Length == 0 ? [monitorNamespace] : selectedNamespaces;
     }
 
     private static void AddApiServer(ConfigMapping discovery, RenderingContext context, string namespaceName)
     {
-        var server = context.Spec["apiserverConfig"];
-        if (server.Exists)
+        var apiServer = context.Spec["apiserverConfig"];
+        if (apiServer.Exists)
         {
-            discovery.Add("api_server", server["host"].Text ?? "");
-            discovery.AddBasicAuth(context, namespaceName, server["basicAuth"]);
-            discovery.CopyNonEmpty("bearer_token", server["bearerToken"]);
-            discovery.CopyNonEmpty("bearer_token_file", server["bearerTokenFile"]);
-            discovery.AddAuthorization(context, namespaceName, server["authorization"]);
-            TlsSettings.WithFiles(server["tlsConfig"]).AddTo(discovery, context, namespaceName);
-            discovery.AddProxy(context, namespaceName, server);
+            discovery.Add("api_server", apiServer["host"].Text ?? "");
+            discovery.AddBasicAuth(context, namespaceName, apiServer["basicAuth"]);
+            discovery.CopyNonEmpty("bearer_token", apiServer["bearerToken"]);
+            discovery.CopyNonEmpty("bearer_token_file", apiServer["bearerTokenFile"]);
+            discovery.AddAuthorization(context, namespaceName, apiServer["authorization"]);
+            TlsSettings.WithFiles(apiServer["tlsConfig"]).AddTo(discovery, context, namespaceName);
+            discovery.AddProxy(context, namespaceName, apiServer);
         }
     }
 }

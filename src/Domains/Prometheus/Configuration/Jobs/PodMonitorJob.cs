@@ -46,7 +46,8 @@ internal static class PodMonitorJob
     {
         var spec = monitor.Spec;
         var rules = new ConfigSequence { Relabeling.SaveJobName };
-        if (endpoint["filterRunning"].Boolean != false)
+        var dropsTerminatedPods = endpoint["filterRunning"].Boolean ?? true;
+        if (dropsTerminatedPods)
         {
             rules.Add(Relabeling.DropTerminatedPods);
         }
@@ -69,9 +70,8 @@ internal static class PodMonitorJob
 
         rules.AddRange(EndpointSettings.RenderEndpointLabel(endpoint));
         rules.AddRange(Relabeling.FromManifest(scrapeClass["relabelings"]));
-        rules.AddRange(
-            Relabeling.WithEnforcedNamespace(context, monitor, MonitorKind.PodMonitor, Relabeling.FromManifest(endpoint["relabelings"]))
-        );
+        var userRules = Relabeling.FromManifest(endpoint["relabelings"]);
+        rules.AddRange(Relabeling.WithEnforcedNamespace(context, monitor, MonitorKind.PodMonitor, userRules));
         if (!context.Input.OnEachNode)
         {
             rules.AddShardingByZone(context);
@@ -87,8 +87,8 @@ internal static class PodMonitorJob
             return EndpointSettings.RenderPortFilter(endpoint["port"]);
         }
 
-        return endpoint["portNumber"].WholeNumber is not (null or 0)
-            ? EndpointSettings.RenderPortFilter(endpoint["portNumber"])
-            : EndpointSettings.RenderPortFilter(endpoint["targetPort"]);
+        var hasPortNumber = endpoint["portNumber"].WholeNumber is not (null or 0);
+        var port = hasPortNumber ? endpoint["portNumber"] : endpoint["targetPort"];
+        return EndpointSettings.RenderPortFilter(port);
     }
 }

@@ -5,7 +5,7 @@ namespace GitOpsOperator.Domains.Prometheus.Configuration;
 /// <summary>Renders the job of a Probe. Prometheus scrapes the prober and passes the target as a URL parameter.</summary>
 internal static class ProbeJob
 {
-    private const string Target = "__param_target";
+    private const string TargetParameterLabel = "__param_target";
 
     public static ConfigMapping Render(RenderingContext context, MonitorObject probe)
     {
@@ -24,14 +24,14 @@ internal static class ProbeJob
         job.AddLimits(context, spec);
         job.AddNativeHistograms(context, spec);
         job.AddProtocols(context, spec, scrapeClass);
-        job.AddBodySizeLimit(context, default);
+        job.AddBodySizeLimit(context, configuredLimit: default);
         job.AddProxy(context, namespaceName, prober);
         job.Copy(context, VersionGates.FollowRedirects, spec["followRedirects"]);
         job.Copy(context, VersionGates.EnableHttp2, spec["enableHttp2"]);
         var rules = new ConfigSequence { Relabeling.SaveJobName };
-        if (spec["jobName"].NonEmptyText is { } name)
+        if (spec["jobName"].NonEmptyText is { } jobName)
         {
-            rules.Add(Relabeling.SetLabel("job", name));
+            rules.Add(Relabeling.SetLabel("job", jobName));
         }
 
         // If a Probe defines both static targets and ingresses, only the static targets are probed.
@@ -44,7 +44,7 @@ internal static class ProbeJob
             AddIngresses(job, rules, context, probe, ingress, scrapeClass);
         }
 
-        rules.AddSharding(context, Target);
+        rules.AddSharding(context, TargetParameterLabel);
         job.Add("relabel_configs", rules);
         TlsSettings.ResolveForJobUnlessBlank(spec["tlsConfig"], scrapeClass).AddTo(job, context, namespaceName);
         job.AddBearerToken(context, namespaceName, spec["bearerTokenSecret"]);
@@ -65,9 +65,14 @@ internal static class ProbeJob
             parameters.Add("module", ConfigSequence.FromTexts([module]));
         }
 
-        foreach (var parameter in spec["params"].Items.Where(parameter => module is null || parameter["name"].Text != "module"))
+        foreach (var parameter in spec["params"].Items)
         {
-            parameters.Add(parameter["name"].Text ?? "", ConfigSequence.FromTexts(parameter["values"].Texts));
+            var parameterName = parameter["name"].Text ?? "";
+            var isOverriddenByModule = module is not null && parameterName == "module";
+            if (!isOverriddenByModule)
+            {
+                parameters.Add(parameterName, ConfigSequence.FromTexts(parameter["values"].Texts));
+            }
         }
 
         if (parameters.Count > 0)
@@ -87,20 +92,15 @@ internal static class ProbeJob
     {
         var labels = targets["labels"].Fields.Select(label => KeyValuePair.Create(label.Key, label.Value.Text ?? "")).ToDictionary();
         labels.TryAdd("namespace", probe.Namespace);
-        job.Add(
-            "static_configs",
-            new ConfigSequence
-            {
-                new ConfigMapping
-                {
-                    { "targets", ConfigSequence.FromTexts(targets["static"].Texts) },
-                    { "labels", ConfigMapping.FromTexts(labels.OrderBy(label => label.Key, StringComparer.Ordinal)) },
-                },
-            }
-        );
-        rules.Add(Relabeling.CopyLabel(Target, "__address__"));
-        rules.Add(Relabeling.CopyLabel("instance", Target));
-        AddProber(rules, probe);
+        var staticConfig = new ConfigMapping
+        {
+            { "targets", ConfigSequence.FromTexts(targets["static"].Texts) },
+            { "labels", ConfigMapping.FromTexts(labels.OrderBy(label => label.Key, StringComparer.Ordinal)) },
+        };
+        job.Add("static_configs", new ConfigSequence { staticConfig });
+        rules.Add(Relabeling.CopyLabel(TargetParameterLabel, "__address__"));
+        rules.Add(Relabeling.CopyLabel("instance", TargetParameterLabel));
+        AddProberAddressRule(rules, probe);
         AddUserRules(rules, context, probe, targets["relabelingConfigs"], scrapeClass);
     }
 
@@ -114,29 +114,20 @@ internal static class ProbeJob
     )
     {
         rules.AddRange(ObjectSelection.ToRelabelings("ingress", ingress["selector"]));
-        job.Add(
-            "kubernetes_sd_configs",
-            new ConfigSequence { KubernetesDiscovery.Render(context, "ingress", probe.Namespace, ingress["namespaceSelector"]) }
-        );
-        rules.Add(
-            CreateReplaceRule(
-                "${1}://${2}${3}",
-                "(.+);(.+);(.+)",
-                Target,
-                "__meta_kubernetes_ingress_scheme",
-                "__address__",
-                "__meta_kubernetes_ingress_path"
-            )
-        );
+        var discovery = KubernetesDiscovery.Render(context, "ingress", probe.Namespace, ingress["namespaceSelector"]);
+        job.Add("kubernetes_sd_configs", new ConfigSequence { discovery });
+
+        string[] urlPartLabels = ["__meta_kubernetes_ingress_scheme", "__address__", "__meta_kubernetes_ingress_path"];
+        rules.Add(CreateReplaceRule(replacement: "${1}://${2}${3}", regex: "(.+);(.+);(.+)", TargetParameterLabel, urlPartLabels));
         rules.Add(Relabeling.CopyLabel("namespace", "__meta_kubernetes_namespace"));
         rules.Add(Relabeling.CopyLabel("ingress", "__meta_kubernetes_ingress_name"));
-        rules.Add(CreateReplaceRule("$1", "(.*)", "__tmp_ingress_address", "__address__"));
-        rules.Add(Relabeling.CopyLabel("instance", Target));
-        AddProber(rules, probe);
+        rules.Add(CreateReplaceRule(replacement: "$1", regex: "(.*)", targetLabel: "__tmp_ingress_address", "__address__"));
+        rules.Add(Relabeling.CopyLabel("instance", TargetParameterLabel));
+        AddProberAddressRule(rules, probe);
         AddUserRules(rules, context, probe, ingress["relabelingConfigs"], scrapeClass);
     }
 
-    private static void AddProber(ConfigSequence rules, MonitorObject probe) =>
+    private static void AddProberAddressRule(ConfigSequence rules, MonitorObject probe) =>
         rules.Add(Relabeling.SetLabel("__address__", probe.Spec["prober"]["url"].Text ?? ""));
 
     private static void AddUserRules(
@@ -151,13 +142,13 @@ internal static class ProbeJob
         rules.AddRange(Relabeling.WithEnforcedNamespace(context, probe, MonitorKind.Probe, Relabeling.FromManifest(userRules)));
     }
 
-    private static ConfigMapping CreateReplaceRule(string replacement, string regex, string target, params string[] sources) =>
+    private static ConfigMapping CreateReplaceRule(string replacement, string regex, string targetLabel, params string[] sourceLabels) =>
         new()
         {
-            { "source_labels", Relabeling.ToLabelList(sources) },
+            { "source_labels", Relabeling.ToLabelList(sourceLabels) },
             { "separator", ";" },
             { "regex", regex },
-            { "target_label", target },
+            { "target_label", targetLabel },
             { "replacement", replacement },
             { "action", "replace" },
         };

@@ -94,14 +94,17 @@ internal static partial class Relabeling
     /// <summary>Returns the name of the namespace label that is enforced for a resource, or null if no label is enforced.</summary>
     public static string? FindEnforcedLabel(SpecNode spec, string @namespace, string name, MonitorKind kind)
     {
-        return spec["excludedFromEnforcement"].Items.Any(MatchesResource) ? null : spec["enforcedNamespaceLabel"].NonEmptyText;
+        var isExcluded = spec["excludedFromEnforcement"].Items.Any(exclusion => ExcludesResource(exclusion, @namespace, name, kind));
+        return isExcluded ? null : spec["enforcedNamespaceLabel"].NonEmptyText;
+    }
 
-        bool MatchesResource(SpecNode exclusion)
-        {
-            var matchesKind = exclusion["group"].Text is null or "" or MonitorKind.Group && exclusion["resource"].Text == kind.Resource;
-            var matchesName = exclusion["name"].NonEmptyText is not { } excludedName || excludedName == name;
-            return exclusion["namespace"].Text == @namespace && matchesKind && matchesName;
-        }
+    private static bool ExcludesResource(SpecNode exclusion, string @namespace, string name, MonitorKind kind)
+    {
+        var matchesGroup = exclusion["group"].Text is null or "" or MonitorKind.Group;
+        var matchesKind = matchesGroup && exclusion["resource"].Text == kind.Resource;
+        var excludedName = exclusion["name"].NonEmptyText;
+        var matchesName = excludedName is null || excludedName == name;
+        return exclusion["namespace"].Text == @namespace && matchesKind && matchesName;
     }
 
     [GeneratedRegex("[^a-zA-Z0-9_]", RegexOptions.CultureInvariant)]

@@ -16,10 +16,10 @@ internal sealed class RenderedJobs
     private const int MaxInstances = 32;
 
     private static readonly Lock CacheLock = new();
-    private static ImmutableList<(JobCacheKey Key, RenderedJobs Jobs)> _instances = [];
+    private static ImmutableList<(JobCacheKey Key, RenderedJobs Jobs)> _recentInstances = [];
 
-    private readonly ConditionalWeakTable<MonitorObject, Entry> _entries = [];
-    private readonly ConditionalWeakTable<MonitorObject, string> _errors = [];
+    private readonly ConditionalWeakTable<MonitorObject, CachedMonitor> _jobsByMonitor = [];
+    private readonly ConditionalWeakTable<MonitorObject, string> _errorsByMonitor = [];
     private ImmutableArray<WeakReference<MarkedJobs>> _files = [];
 
     private RenderedJobs() { }
@@ -29,10 +29,11 @@ internal sealed class RenderedJobs
         var key = new JobCacheKey(input.Namespace, input.Name, input.Spec.ToString(), input.Version, input.Options, input.IsAgent);
         lock (CacheLock)
         {
-            var jobs = _instances.Find(item => item.Key == key).Jobs ?? new RenderedJobs();
+            var jobs = _recentInstances.Find(instance => instance.Key == key).Jobs ?? new RenderedJobs();
 
             // Move the entry to the front, so that the least recently used entry is evicted first.
-            _instances = [(key, jobs), .. _instances.Where(item => item.Key != key).Take(MaxInstances - 1)];
+            var otherInstances = _recentInstances.Where(instance => instance.Key != key).Take(MaxInstances - 1);
+            _recentInstances = [(key, jobs), .. otherInstances];
             return jobs;
         }
     }
@@ -40,17 +41,20 @@ internal sealed class RenderedJobs
     /// <summary>
     /// Returns the cached validation errors of a monitor for this Prometheus, or an empty string if the monitor is valid.
     /// </summary>
-    public string FindErrors(MonitorObject monitor, Func<MonitorObject, IEnumerable<string>> find) =>
-        _errors.GetValue(monitor, item => string.Join("; ", find(item)));
+    public string FindErrors(MonitorObject monitor, Func<MonitorObject, IEnumerable<string>> validate) =>
+        _errorsByMonitor.GetValue(monitor, uncachedMonitor => string.Join("; ", validate(uncachedMonitor)));
 
     /// <inheritdoc cref="JobFiles.Distribute"/>
     public ImmutableArray<MarkedJobs> SplitIntoFiles(ConfigSequence jobs, int minCount)
     {
-        var before = _files.Select(file => file.TryGetTarget(out var target) ? target : MarkedJobs.None).ToImmutableArray();
-        var files = JobFiles.Distribute(jobs, minCount, before);
+        var previousFiles = _files.Select(GetFileOrNone).ToImmutableArray();
+        var files = JobFiles.Distribute(jobs, minCount, previousFiles);
         _files = [.. files.Select(file => new WeakReference<MarkedJobs>(file))];
         return files;
     }
+
+    private static MarkedJobs GetFileOrNone(WeakReference<MarkedJobs> reference) =>
+        reference.TryGetTarget(out var file) ? file : MarkedJobs.None;
 
     /// <summary>
     /// Returns the scrape jobs of a monitor, rendering them on a cache miss. Jobs that use a Secret or ConfigMap are never cached, because
@@ -62,17 +66,19 @@ internal sealed class RenderedJobs
         Func<RenderingContext, MonitorObject, IEnumerable<ConfigNode>> render
     )
     {
-        if (_entries.TryGetValue(monitor, out var entry))
+        if (_jobsByMonitor.TryGetValue(monitor, out var cachedMonitor))
         {
-            context.AddNotes(entry.Notes);
-            return entry.Jobs;
+            context.AddNotes(cachedMonitor.Notes);
+            return cachedMonitor.Jobs;
         }
 
-        var (noteCount, useCount) = context.Counts;
+        var initialNoteCount = context.NoteCount;
+        var initialUseCount = context.UseCount;
         ImmutableArray<ConfigNode> jobs = [.. render(context, monitor)];
-        if (context.Counts.Uses == useCount)
+        var usesSecretOrConfigMap = context.UseCount != initialUseCount;
+        if (!usesSecretOrConfigMap)
         {
-            _entries.AddOrUpdate(monitor, new(jobs, context.GetNotesSince(noteCount)));
+            _jobsByMonitor.AddOrUpdate(monitor, new CachedMonitor(jobs, context.GetNotesSince(initialNoteCount)));
         }
 
         return jobs;
@@ -87,5 +93,5 @@ internal sealed class RenderedJobs
         bool IsAgent
     );
 
-    private sealed record Entry(ImmutableArray<ConfigNode> Jobs, ImmutableArray<RenderingNote> Notes);
+    private sealed record CachedMonitor(ImmutableArray<ConfigNode> Jobs, ImmutableArray<RenderingNote> Notes);
 }

@@ -61,14 +61,14 @@ internal static class ScrapeConfigJob
         var spec = scrapeConfig.Spec;
         var rules = new ConfigSequence { Relabeling.SaveJobName };
         rules.AddRange(Relabeling.FromManifest(scrapeClass["relabelings"]));
-        if (spec["jobName"].Text is { } name)
+        if (spec["jobName"].Text is { } jobName)
         {
             rules.Add(
                 new ConfigMapping
                 {
                     { "target_label", "job" },
                     { "action", "replace" },
-                    { "replacement", name },
+                    { "replacement", jobName },
                 }
             );
         }

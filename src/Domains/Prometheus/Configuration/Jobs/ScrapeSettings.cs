@@ -1,3 +1,4 @@
+using GitOpsOperator.Domains.Prometheus.Spec;
 using GitOpsOperator.Monitoring.Spec;
 using GitOpsOperator.Specs.Kubernetes;
 
@@ -6,7 +7,7 @@ namespace GitOpsOperator.Domains.Prometheus.Configuration;
 internal static class ScrapeSettings
 {
     /// <summary>The first Prometheus version that applies the global limits to jobs without limits of their own.</summary>
-    private static readonly VersionGate GlobalLimits = VersionGates.FromVersion("global limits", "2.45.0");
+    private static readonly VersionGate GlobalLimitsGate = VersionGates.FromVersion("global limits", "2.45.0");
 
     private static readonly (string Field, string Enforced, VersionGate Gate)[] Limits =
     [
@@ -18,16 +19,21 @@ internal static class ScrapeSettings
         ("keepDroppedTargets", "enforcedKeepDroppedTargets", VersionGates.FromVersion("keep_dropped_targets", "2.47.0")),
     ];
 
-    public static void AddHonorLabels(this ConfigMapping job, RenderingContext context, SpecNode honorLabels) =>
-        job.Add("honor_labels", honorLabels.Boolean == true && context.Spec["overrideHonorLabels"].Boolean != true);
+    public static void AddHonorLabels(this ConfigMapping job, RenderingContext context, SpecNode honorLabels)
+    {
+        var isRequested = honorLabels.Boolean == true;
+        var isOverridden = context.Spec["overrideHonorLabels"].Boolean == true;
+        job.Add("honor_labels", isRequested && !isOverridden);
+    }
 
     public static void AddHonorTimestamps(this ConfigMapping job, RenderingContext context, bool? honorTimestamps)
     {
-        var overridden = context.Spec["overrideHonorTimestamps"].Boolean == true;
-        var isSet = honorTimestamps is not null || overridden;
-        if (isSet && context.CheckSupport(VersionGates.HonorTimestamps))
+        var isRequested = honorTimestamps == true;
+        var isOverridden = context.Spec["overrideHonorTimestamps"].Boolean == true;
+        var isConfigured = honorTimestamps is not null || isOverridden;
+        if (isConfigured && context.CheckSupport(VersionGates.HonorTimestamps))
         {
-            job.Add("honor_timestamps", honorTimestamps == true && !overridden);
+            job.Add("honor_timestamps", isRequested && !isOverridden);
         }
     }
 
@@ -35,10 +41,10 @@ internal static class ScrapeSettings
     {
         if (protocols.Count > 0 && context.CheckSupport(VersionGates.ScrapeProtocols))
         {
-            var supportedNames = protocols.Texts.Where(protocol =>
+            var supportedProtocols = protocols.Texts.Where(protocol =>
                 protocol != "PrometheusText1.0.0" || context.CheckSupport(VersionGates.TextProtocol1)
             );
-            target.Add("scrape_protocols", ConfigSequence.FromTexts(supportedNames));
+            target.Add("scrape_protocols", ConfigSequence.FromTexts(supportedProtocols));
         }
     }
 
@@ -48,18 +54,30 @@ internal static class ScrapeSettings
         foreach (var (field, enforcedField, gate) in Limits)
         {
             var configuredLimit = monitor[field].WholeNumber;
-            var enforced = context.Spec[enforcedField].WholeNumber ?? 0;
-            var limit = (Configured: configuredLimit ?? 0, Enforced: enforced) switch
+            var enforcedLimit = context.Spec[enforcedField].WholeNumber ?? 0;
+            var jobLimit = ComputeJobLimit(configuredLimit, enforcedLimit, context.Version);
+            if (jobLimit is not null && context.CheckSupport(gate))
             {
-                { Enforced: 0 } => configuredLimit,
-                { Configured: 0 } => GlobalLimits.Supports(context.Version) ? null : enforced,
-                { Configured: var desired } => Math.Min(desired, enforced),
-            };
-            if (limit is { } value && context.CheckSupport(gate))
-            {
-                job.Add(gate.Name, value);
+                job.Add(gate.Name, jobLimit.Value);
             }
         }
+    }
+
+    /// <summary>Returns null if the job needs no limit of its own.</summary>
+    private static long? ComputeJobLimit(long? configuredLimit, long enforcedLimit, PrometheusVersion version)
+    {
+        if (enforcedLimit == 0)
+        {
+            return configuredLimit;
+        }
+
+        if (configuredLimit is null or 0)
+        {
+            var inheritsGlobalLimit = GlobalLimitsGate.Supports(version);
+            return inheritsGlobalLimit ? null : enforcedLimit;
+        }
+
+        return Math.Min(configuredLimit.Value, enforcedLimit);
     }
 
     public static void AddNativeHistograms(this ConfigMapping job, RenderingContext context, SpecNode monitor)
@@ -82,17 +100,18 @@ internal static class ScrapeSettings
     public static void AddProtocols(this ConfigMapping job, RenderingContext context, SpecNode monitor, SpecNode scrapeClass)
     {
         job.AddScrapeProtocols(context, monitor["scrapeProtocols"]);
-        var fallback = monitor["fallbackScrapeProtocol"];
-        job.Copy(context, VersionGates.FallbackScrapeProtocol, fallback.Exists ? fallback : scrapeClass["fallbackScrapeProtocol"]);
+        var monitorFallback = monitor["fallbackScrapeProtocol"];
+        var fallbackProtocol = monitorFallback.Exists ? monitorFallback : scrapeClass["fallbackScrapeProtocol"];
+        job.Copy(context, VersionGates.FallbackScrapeProtocol, fallbackProtocol);
     }
 
     public static void AddBodySizeLimit(this ConfigMapping job, RenderingContext context, SpecNode configuredLimit)
     {
         var limit = configuredLimit.NonEmptyText;
-        var enforced = context.Spec["enforcedBodySizeLimit"].NonEmptyText;
-        if (enforced is not null && !IsWithinLimit(limit, enforced))
+        var enforcedLimit = context.Spec["enforcedBodySizeLimit"].NonEmptyText;
+        if (enforcedLimit is not null && !IsWithinLimit(limit, enforcedLimit))
         {
-            limit = enforced;
+            limit = enforcedLimit;
         }
 
         if (limit is not null && context.CheckSupport(VersionGates.BodySizeLimit))
@@ -120,12 +139,12 @@ internal static class ScrapeSettings
 
     public static void AddNameSchemes(this ConfigMapping target, RenderingContext context, SpecNode owner)
     {
-        if (owner["nameValidationScheme"].Text is { } validation && context.CheckSupport(VersionGates.NameValidationScheme))
+        if (owner["nameValidationScheme"].Text is { } validationScheme && context.CheckSupport(VersionGates.NameValidationScheme))
         {
-            target.Add(VersionGates.NameValidationScheme.Name, CopiedFields.ToLower(validation));
+            target.Add(VersionGates.NameValidationScheme.Name, CopiedFields.ToLower(validationScheme));
         }
 
-        var escaping = owner["nameEscapingScheme"].Text switch
+        var escapingScheme = owner["nameEscapingScheme"].Text switch
         {
             "AllowUTF8" => "allow-utf-8",
             "Underscores" => "underscores",
@@ -133,24 +152,25 @@ internal static class ScrapeSettings
             "Values" => "values",
             _ => null,
         };
-        if (escaping is not null && context.CheckSupport(VersionGates.NameEscapingScheme))
+        if (escapingScheme is not null && context.CheckSupport(VersionGates.NameEscapingScheme))
         {
-            target.Add(VersionGates.NameEscapingScheme.Name, escaping);
+            target.Add(VersionGates.NameEscapingScheme.Name, escapingScheme);
         }
     }
 
     /// <summary>Adds the global limits, which apply to every job without limits of its own.</summary>
     public static void AddGlobalLimits(this ConfigMapping global, RenderingContext context)
     {
-        var size = context.Spec["bodySizeLimit"];
-        global.Copy(context, VersionGates.Global.BodySizeLimit, size.Exists ? size : context.Spec["enforcedBodySizeLimit"]);
+        var configuredBodySize = context.Spec["bodySizeLimit"];
+        var bodySizeLimit = configuredBodySize.Exists ? configuredBodySize : context.Spec["enforcedBodySizeLimit"];
+        global.Copy(context, VersionGates.Global.BodySizeLimit, bodySizeLimit);
         foreach (var (field, enforcedField, gate) in Limits)
         {
             var configuredLimit = context.Spec[field].WholeNumber ?? 0;
-            var enforced = context.Spec[enforcedField].WholeNumber ?? 0;
-            var areBothSet = configuredLimit > 0 && enforced > 0;
-            var limit = areBothSet ? Math.Min(configuredLimit, enforced) : Math.Max(configuredLimit, enforced);
-            var globalGate = gate.Since > GlobalLimits.Since ? gate : gate with { Since = GlobalLimits.Since };
+            var enforcedLimit = context.Spec[enforcedField].WholeNumber ?? 0;
+            var areBothSet = configuredLimit > 0 && enforcedLimit > 0;
+            var limit = areBothSet ? Math.Min(configuredLimit, enforcedLimit) : Math.Max(configuredLimit, enforcedLimit);
+            var globalGate = gate.Since > GlobalLimitsGate.Since ? gate : gate with { Since = GlobalLimitsGate.Since };
             if (limit > 0 && context.CheckSupport(globalGate))
             {
                 global.Add(gate.Name, limit);
@@ -161,10 +181,10 @@ internal static class ScrapeSettings
     /// <summary>
     /// Returns true if a job's body size limit does not exceed the enforced limit. A limit that is 0 or invalid is treated as unlimited.
     /// </summary>
-    private static bool IsWithinLimit(string? configuredLimit, string enforced)
+    private static bool IsWithinLimit(string? configuredLimit, string enforcedLimit)
     {
         var isJobLimited = PrometheusSize.TryParse(configuredLimit, out var bytes) && bytes > 0;
-        var exceedsEnforced = PrometheusSize.TryParse(enforced, out var maxBytes) && maxBytes != 0 && bytes > maxBytes;
+        var exceedsEnforced = PrometheusSize.TryParse(enforcedLimit, out var maxBytes) && maxBytes != 0 && bytes > maxBytes;
         return isJobLimited && !exceedsEnforced;
     }
 }

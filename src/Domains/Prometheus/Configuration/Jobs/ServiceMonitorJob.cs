@@ -54,23 +54,24 @@ internal static class ServiceMonitorJob
             rules.AddRange(ObjectSelection.ToRelabelings("service", spec["selector"]));
         }
 
-        var label = KubernetesDiscovery.GetEndpointLabelPrefix(role);
-        if (endpoint["port"].NonEmptyText is { } port)
+        var labelPrefix = KubernetesDiscovery.GetEndpointLabelPrefix(role);
+        if (endpoint["port"].NonEmptyText is { } portName)
         {
-            rules.Add(Relabeling.KeepMatching($"{label}_port_name", port));
+            rules.Add(Relabeling.KeepMatching($"{labelPrefix}_port_name", portName));
         }
         else
         {
             rules.AddRange(EndpointSettings.RenderPortFilter(endpoint["targetPort"]));
         }
 
-        rules.Add(CreateTargetNameRule(label, "Node", "node"));
-        rules.Add(CreateTargetNameRule(label, "Pod", "pod"));
+        rules.Add(CreateTargetNameRule(labelPrefix, "Node", "node"));
+        rules.Add(CreateTargetNameRule(labelPrefix, "Pod", "pod"));
         rules.Add(Relabeling.CopyLabel("namespace", "__meta_kubernetes_namespace"));
         rules.Add(Relabeling.CopyLabel("service", "__meta_kubernetes_service_name"));
         rules.Add(Relabeling.CopyLabel("pod", "__meta_kubernetes_pod_name"));
         rules.Add(Relabeling.CopyLabel("container", "__meta_kubernetes_pod_container_name"));
-        if (endpoint["filterRunning"].Boolean != false)
+        var dropsTerminatedPods = endpoint["filterRunning"].Boolean ?? true;
+        if (dropsTerminatedPods)
         {
             rules.Add(Relabeling.DropTerminatedPods);
         }
@@ -94,20 +95,19 @@ internal static class ServiceMonitorJob
 
         rules.AddRange(EndpointSettings.RenderEndpointLabel(endpoint));
         rules.AddRange(Relabeling.FromManifest(scrapeClass["relabelings"]));
-        rules.AddRange(
-            Relabeling.WithEnforcedNamespace(context, monitor, MonitorKind.ServiceMonitor, Relabeling.FromManifest(endpoint["relabelings"]))
-        );
+        var userRules = Relabeling.FromManifest(endpoint["relabelings"]);
+        rules.AddRange(Relabeling.WithEnforcedNamespace(context, monitor, MonitorKind.ServiceMonitor, userRules));
         rules.AddShardingByZone(context);
         return rules;
     }
 
-    private static ConfigMapping CreateTargetNameRule(string label, string kind, string target) =>
+    private static ConfigMapping CreateTargetNameRule(string labelPrefix, string kind, string targetLabel) =>
         new()
         {
-            { "source_labels", Relabeling.ToLabelList($"{label}_address_target_kind", $"{label}_address_target_name") },
+            { "source_labels", Relabeling.ToLabelList($"{labelPrefix}_address_target_kind", $"{labelPrefix}_address_target_name") },
             { "separator", ";" },
             { "regex", $"{kind};(.*)" },
             { "replacement", "${1}" },
-            { "target_label", target },
+            { "target_label", targetLabel },
         };
 }

@@ -18,30 +18,38 @@ internal static partial class PromqlTokenizer
     public static (PromqlToken Kind, int End) Read(string text, int start) =>
         text.AsSpan(start) switch
         {
-            ['#', ..] => (PromqlToken.Blank, FindEnd(CommentRegex(), text, start)),
-            ['"' or '\'' or '`', ..] => ReadQuoted(text, start),
-            [>= '0' and <= '9', ..] or ['.', >= '0' and <= '9', ..] => (PromqlToken.NumberOrDuration, FindEnd(NumberRegex(), text, start)),
-            [var first, ..] when StartsWord(first) => (PromqlToken.Word, FindEnd(WordRegex(), text, start)),
-            [var first, ..] when char.IsWhiteSpace(first) => (PromqlToken.Blank, start + 1),
-            ['=' or '!', '=' or '~', ..] or ['<' or '>', '=' or '/', ..] => (PromqlToken.Symbol, start + 2),
+            ['#', ..] => (PromqlToken.Blank, FindMatchEnd(CommentRegex(), text, start)),
+            ['"' or '\'' or '`', ..] => ReadQuotedString(text, start),
+            var rest when StartsWithNumber(rest) => (PromqlToken.NumberOrDuration, FindMatchEnd(NumberRegex(), text, start)),
+            [var firstCharacter, ..] when StartsWord(firstCharacter) => (PromqlToken.Word, FindMatchEnd(WordRegex(), text, start)),
+            [var firstCharacter, ..] when char.IsWhiteSpace(firstCharacter) => (PromqlToken.Blank, start + 1),
+            var rest when StartsWithTwoCharacterOperator(rest) => (PromqlToken.Symbol, start + 2),
             _ => (PromqlToken.Symbol, Math.Min(start + 1, text.Length)),
         };
 
-    public static bool StartsWord(char letter) => char.IsAsciiLetter(letter) || letter is '_' or ':';
+    private static bool StartsWithNumber(ReadOnlySpan<char> text) => text is [>= '0' and <= '9', ..] or ['.', >= '0' and <= '9', ..];
 
-    private static (PromqlToken Kind, int End) ReadQuoted(string text, int start)
+    private static bool StartsWithTwoCharacterOperator(ReadOnlySpan<char> text) =>
+        text is ['=' or '!', '=' or '~', ..] or ['<' or '>', '=' or '/', ..];
+
+    public static bool StartsWord(char character) => char.IsAsciiLetter(character) || character is '_' or ':';
+
+    private static (PromqlToken Kind, int End) ReadQuotedString(string text, int start)
     {
-        var end = start + 1;
-        while (end < text.Length && text[end] != text[start])
+        var quote = text[start];
+        var supportsEscapes = quote != '`';
+        var position = start + 1;
+        while (position < text.Length && text[position] != quote)
         {
-            var startsEscape = text[end] == '\\' && text[start] != '`';
-            end += startsEscape ? 2 : 1;
+            var startsEscape = supportsEscapes && text[position] == '\\';
+            position += startsEscape ? 2 : 1;
         }
 
-        return end < text.Length ? (PromqlToken.Quoted, end + 1) : (PromqlToken.UnclosedQuote, text.Length);
+        var isClosed = position < text.Length;
+        return isClosed ? (PromqlToken.Quoted, position + 1) : (PromqlToken.UnclosedQuote, text.Length);
     }
 
-    private static int FindEnd(Regex token, string text, int start) => start + token.Match(text, start).Length;
+    private static int FindMatchEnd(Regex tokenRegex, string text, int start) => start + tokenRegex.Match(text, start).Length;
 
     /// <summary>PromQL ends a comment at a carriage return as well as at a line feed.</summary>
     [GeneratedRegex(@"\G#[^\r\n]*")]

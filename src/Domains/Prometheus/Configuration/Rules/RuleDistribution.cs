@@ -21,51 +21,77 @@ public static class RuleDistribution
         int mountedCount
     )
     {
-        var configMaps = new List<Map> { new() };
-        var oldIndexes = before
-            .SelectMany((rules, index) => rules.Files.Keys.Select(name => (name, index)))
-            .ToLookup(file => file.name, file => file.index);
+        var configMaps = new List<ConfigMapBuilder> { new() };
+        var previousIndexByFileName = MapFileNamesToIndexes(before);
         var unassignedFiles = new List<(string Name, string Text)>();
-        foreach (var (name, text) in files)
+        foreach (var (fileName, fileText) in files)
         {
-            var index = oldIndexes[name].FirstOrDefault(-1);
-            while (configMaps.Count <= index)
-            {
-                configMaps.Add(new());
-            }
-
-            var staysInPlace = index >= 0 && configMaps[index].TryAdd(name, text, PrometheusLimits.MaxRuleMapBytes);
+            var staysInPlace =
+                previousIndexByFileName.TryGetValue(fileName, out var previousIndex)
+                && GetOrAddConfigMap(configMaps, previousIndex).TryAdd(fileName, fileText, PrometheusLimits.MaxRuleMapBytes);
             if (!staysInPlace)
             {
-                unassignedFiles.Add((name, text));
+                unassignedFiles.Add((fileName, fileText));
             }
         }
 
-        foreach (var (name, text) in unassignedFiles)
+        foreach (var (fileName, fileText) in unassignedFiles)
         {
-            var isPlaced = configMaps.Exists(map => map.TryAdd(name, text, map.LimitForNew));
-            if (!isPlaced && configMaps.Count >= mountedCount)
-            {
-                isPlaced = configMaps.Exists(map => map.TryAdd(name, text, PrometheusLimits.MaxRuleMapBytes));
-            }
+            AddToFirstConfigMapWithRoom(configMaps, fileName, fileText, mountedCount);
+        }
 
-            if (!isPlaced)
+        var lastUsedIndex = configMaps.FindLastIndex(configMap => configMap.Files.Count > 0);
+        var usedCount = Math.Max(1, lastUsedIndex + 1);
+        return [.. configMaps.Take(usedCount).Select(configMap => configMap.Files.ToImmutable())];
+    }
+
+    private static Dictionary<string, int> MapFileNamesToIndexes(ImmutableArray<MarkedRules> configMaps)
+    {
+        var indexByFileName = new Dictionary<string, int>();
+        foreach (var (index, configMap) in configMaps.Index())
+        {
+            foreach (var fileName in configMap.Files.Keys)
             {
-                configMaps.Add(new());
-                configMaps[^1].TryAdd(name, text, PrometheusLimits.MaxRuleMapBytes);
+                indexByFileName.TryAdd(fileName, index);
             }
         }
 
-        var usedCount = Math.Max(1, configMaps.FindLastIndex(map => map.Files.Count > 0) + 1);
-        return [.. configMaps.Take(usedCount).Select(map => map.Files.ToImmutable())];
+        return indexByFileName;
+    }
+
+    private static ConfigMapBuilder GetOrAddConfigMap(List<ConfigMapBuilder> configMaps, int index)
+    {
+        while (configMaps.Count <= index)
+        {
+            configMaps.Add(new ConfigMapBuilder());
+        }
+
+        return configMaps[index];
+    }
+
+    private static void AddToFirstConfigMapWithRoom(List<ConfigMapBuilder> configMaps, string fileName, string fileText, int mountedCount)
+    {
+        var isPlaced = configMaps.Exists(configMap => configMap.TryAdd(fileName, fileText, configMap.MaxBytesForNewFiles));
+        var areAllMountsUsed = configMaps.Count >= mountedCount;
+        if (!isPlaced && areAllMountsUsed)
+        {
+            isPlaced = configMaps.Exists(configMap => configMap.TryAdd(fileName, fileText, PrometheusLimits.MaxRuleMapBytes));
+        }
+
+        if (!isPlaced)
+        {
+            var newConfigMap = new ConfigMapBuilder();
+            newConfigMap.TryAdd(fileName, fileText, PrometheusLimits.MaxRuleMapBytes);
+            configMaps.Add(newConfigMap);
+        }
     }
 
     /// <summary>Returns the number of bytes that a file occupies in a ConfigMap.</summary>
     public static int GetSize(string name, string text) => Encoding.UTF8.GetByteCount(text) + name.Length;
 
-    private sealed class Map
+    private sealed class ConfigMapBuilder
     {
-        private int _bytes;
+        private int _usedBytes;
 
         public ImmutableSortedDictionary<string, string>.Builder Files { get; } =
             ImmutableSortedDictionary.CreateBuilder<string, string>(StringComparer.Ordinal);
@@ -74,18 +100,18 @@ public static class RuleDistribution
         /// The size up to which this ConfigMap accepts new files. The limit leaves room for existing files to grow. If the ConfigMap is
         /// empty, the limit is the maximum size of a ConfigMap.
         /// </summary>
-        public int LimitForNew => _bytes == 0 ? PrometheusLimits.MaxRuleMapBytes : PrometheusLimits.RuleMapBytes;
+        public int MaxBytesForNewFiles => _usedBytes == 0 ? PrometheusLimits.MaxRuleMapBytes : PrometheusLimits.RuleMapBytes;
 
         public bool TryAdd(string name, string text, int limit)
         {
             var size = GetSize(name, text);
-            if (_bytes + size > limit)
+            if (_usedBytes + size > limit)
             {
                 return false;
             }
 
             Files[name] = text;
-            _bytes += size;
+            _usedBytes += size;
             return true;
         }
     }

@@ -13,11 +13,11 @@ public static class RuleFile
     public const string MarkerFile = PrometheusMarkers.RuleFile;
 
     /// <summary>Caches the rule file texts of each PrometheusRule, keyed by the enforced namespace label and the omitted fields.</summary>
-    private static readonly ConditionalWeakTable<MonitoringManifest, ConcurrentDictionary<string, string>> Texts = [];
+    private static readonly ConditionalWeakTable<MonitoringManifest, ConcurrentDictionary<string, string>> TextsByRule = [];
 
     private static readonly HashSet<string> ThanosOnlyFields = ["partial_response_strategy"];
 
-    private static readonly VersionGate[] NewFields = [VersionGates.RuleGroups.Labels, VersionGates.RuleGroups.QueryOffset];
+    private static readonly VersionGate[] VersionedGroupFields = [VersionGates.RuleGroups.Labels, VersionGates.RuleGroups.QueryOffset];
 
     /// <summary>
     /// Returns the file name of each PrometheusRule. Prometheus tracks alert state by file name and group name, so the file name never
@@ -25,13 +25,22 @@ public static class RuleFile
     /// with the longer namespace gets an underscore between its namespace and name. Kubernetes names cannot contain underscores, so the
     /// result is unique.
     /// </summary>
-    public static IReadOnlyDictionary<ClusterKey, string> AssignFileNames(IEnumerable<ClusterKey> rules) =>
-        rules.GroupBy(GetName).SelectMany(ResolveNameConflict).ToDictionary(file => file.Rule, file => file.Name);
+    public static IReadOnlyDictionary<ClusterKey, string> AssignFileNames(IEnumerable<ClusterKey> rules)
+    {
+        var fileNameByRule = new Dictionary<ClusterKey, string>();
+        foreach (var rulesWithSameFileName in rules.GroupBy(GetName))
+        {
+            var normalFileName = rulesWithSameFileName.Key;
+            foreach (var (rank, rule) in rulesWithSameFileName.OrderBy(rule => rule.Namespace.Length).Index())
+            {
+                var getsNormalName = rank == 0 && normalFileName != MarkerFile;
+                var fileName = getsNormalName ? normalFileName : GetAlternativeName(rule);
+                fileNameByRule.Add(rule, fileName);
+            }
+        }
 
-    private static IEnumerable<(ClusterKey Rule, string Name)> ResolveNameConflict(IGrouping<string, ClusterKey> sameName) =>
-        sameName
-            .OrderBy(rule => rule.Namespace.Length)
-            .Select((rule, index) => (rule, index == 0 && sameName.Key != MarkerFile ? sameName.Key : GetAlternativeName(rule)));
+        return fileNameByRule;
+    }
 
     /// <summary>Returns the file name of a PrometheusRule whose normal file name is taken.</summary>
     public static string GetAlternativeName(ClusterKey rule) => $"{rule.Namespace}_{rule.Name}.yaml";
@@ -39,7 +48,7 @@ public static class RuleFile
     /// <summary>Returns the file name of a PrometheusRule, assuming that no other rule has the same file name.</summary>
     public static string GetName(ClusterKey rule) => $"{rule.Namespace}-{rule.Name}.yaml";
 
-    public static string Render(MonitoringManifest rule, PrometheusVersion version) => Render(rule, version, label: null);
+    public static string Render(MonitoringManifest rule, PrometheusVersion version) => Render(rule, version, namespaceLabel: null);
 
     public static string Render(MonitoringManifest rule, RenderingInput input) =>
         Render(
@@ -48,45 +57,67 @@ public static class RuleFile
             Relabeling.FindEnforcedLabel(input.Spec, rule.Key.Namespace, rule.Key.Name, MonitorKind.PrometheusRule)
         );
 
-    public static string EnforceNamespace(string text, ClusterKey rule, RenderingInput input)
+    public static string EnforceNamespace(string ruleFileText, ClusterKey rule, RenderingInput input)
     {
-        var label = Relabeling.FindEnforcedLabel(input.Spec, rule.Namespace, rule.Name, MonitorKind.PrometheusRule);
-        if (label is null || ConfigParser.Parse(text) is not ConfigMapping root || root["groups"] is not ConfigSequence groups)
+        var namespaceLabel = Relabeling.FindEnforcedLabel(input.Spec, rule.Namespace, rule.Name, MonitorKind.PrometheusRule);
+        if (namespaceLabel is null)
         {
-            return text;
+            return ruleFileText;
         }
 
-        var scopedGroups = groups.OfType<ConfigMapping>().Select(group => ScopeGroup(group, label, rule.Namespace));
-        return ConfigWriter.Write(root.With("groups", new ConfigSequence(scopedGroups)));
+        if (ConfigParser.Parse(ruleFileText) is ConfigMapping root && root["groups"] is ConfigSequence groups)
+        {
+            var scopedGroups = groups
+                .OfType<ConfigMapping>()
+                .Select(group => RestrictGroupToNamespace(group, namespaceLabel, rule.Namespace));
+            return ConfigWriter.Write(root.With("groups", new ConfigSequence(scopedGroups)));
+        }
+
+        return ruleFileText;
     }
 
-    private static string Render(MonitoringManifest rule, PrometheusVersion version, string? label)
+    private static string Render(MonitoringManifest rule, PrometheusVersion version, string? namespaceLabel)
     {
         var omittedFields = FindUnsupportedFields(version, rule).Select(gate => gate.Name).ToHashSet();
-        return Texts
-            .GetValue(rule, _ => new(StringComparer.Ordinal))
-            .GetOrAdd($"{label} {string.Join(' ', omittedFields)}", _ => Write(rule, omittedFields, label));
+        var textByCacheKey = TextsByRule.GetValue(rule, _ => new(StringComparer.Ordinal));
+        var cacheKey = $"{namespaceLabel} {string.Join(' ', omittedFields)}";
+        return textByCacheKey.GetOrAdd(cacheKey, _ => WriteYaml(rule, omittedFields, namespaceLabel));
     }
 
     public static IEnumerable<VersionGate> FindUnsupportedFields(PrometheusVersion version, MonitoringManifest rule) =>
-        NewFields.Where(gate => !gate.Supports(version) && rule.Spec["groups"].Items.Any(group => group[gate.Name].Exists));
+        VersionedGroupFields.Where(gate => !gate.Supports(version) && HasGroupWithField(rule, gate.Name));
 
-    private static string Write(MonitoringManifest rule, IReadOnlySet<string> omittedFields, string? label)
+    private static bool HasGroupWithField(MonitoringManifest rule, string fieldName) =>
+        rule.Spec["groups"].Items.Any(group => group[fieldName].Exists);
+
+    private static string WriteYaml(MonitoringManifest rule, IReadOnlySet<string> omittedFields, string? namespaceLabel)
     {
         var groups = rule.Spec["groups"].Items.Select(group => ConvertGroup(group, omittedFields));
-        var scopedGroups = label is null ? groups : groups.Select(group => ScopeGroup(group, label, rule.Key.Namespace));
+        var scopedGroups = namespaceLabel is null
+            ? groups
+            : groups.Select(group => RestrictGroupToNamespace(group, namespaceLabel, rule.Key.Namespace));
         return ConfigWriter.Write(new ConfigMapping { { "groups", new ConfigSequence(scopedGroups) } });
     }
 
     /// <summary>Restricts a group's rules to the series of one namespace and adds the namespace label to their output.</summary>
-    private static ConfigMapping ScopeGroup(ConfigMapping group, string label, string @namespace) =>
-        group["rules"] is ConfigSequence rules
-            ? group.With("rules", new ConfigSequence(rules.OfType<ConfigMapping>().Select(rule => ScopeRule(rule, label, @namespace))))
-            : group;
+    private static ConfigMapping RestrictGroupToNamespace(ConfigMapping group, string namespaceLabel, string @namespace)
+    {
+        if (group["rules"] is not ConfigSequence rules)
+        {
+            return group;
+        }
 
-    private static ConfigMapping ScopeRule(ConfigMapping rule, string label, string @namespace) =>
-        rule.With("expr", ScopedExpression.Rewrite((rule["expr"] as ConfigScalar)?.Text ?? "", label, @namespace))
-            .With("labels", (rule["labels"] as ConfigMapping ?? []).With(label, @namespace));
+        var scopedRules = rules.OfType<ConfigMapping>().Select(rule => RestrictRuleToNamespace(rule, namespaceLabel, @namespace));
+        return group.With("rules", new ConfigSequence(scopedRules));
+    }
+
+    private static ConfigMapping RestrictRuleToNamespace(ConfigMapping rule, string namespaceLabel, string @namespace)
+    {
+        var expression = (rule["expr"] as ConfigScalar)?.Text ?? "";
+        var scopedExpression = ScopedExpression.Rewrite(expression, namespaceLabel, @namespace);
+        var labels = rule["labels"] as ConfigMapping ?? [];
+        return rule.With("expr", scopedExpression).With("labels", labels.With(namespaceLabel, @namespace));
+    }
 
     /// <summary>Distributes rule files across ConfigMaps and adds a digest marker to each ConfigMap.</summary>
     /// <inheritdoc cref="RuleDistribution.Distribute"/>
@@ -125,23 +156,23 @@ public static class RuleFile
         return mapping;
     }
 
-    private static ConfigNode ConvertNode(SpecNode value)
+    private static ConfigNode ConvertNode(SpecNode node)
     {
-        if (value.IsList)
+        if (node.IsList)
         {
-            return new ConfigSequence(value.Items.Select(ConvertNode));
+            return new ConfigSequence(node.Items.Select(ConvertNode));
         }
 
-        if (!value.IsMapping)
+        if (!node.IsMapping)
         {
             // An expression can be a bare number. Prometheus expects a string there, but it accepts an unquoted number as a string.
-            return new ConfigScalar(value.ScalarText ?? "", isText: value.IsText);
+            return new ConfigScalar(node.ScalarText ?? "", isText: node.IsText);
         }
 
         var mapping = new ConfigMapping();
-        foreach (var (key, item) in value.Fields)
+        foreach (var (key, child) in node.Fields)
         {
-            mapping.Add(key, ConvertNode(item));
+            mapping.Add(key, ConvertNode(child));
         }
 
         return mapping;

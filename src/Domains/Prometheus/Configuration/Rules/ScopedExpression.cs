@@ -29,17 +29,18 @@ internal sealed partial class ScopedExpression
     /// <summary>The keywords that appear between two operands.</summary>
     private static readonly HashSet<string> Operators = new(StringComparer.OrdinalIgnoreCase) { "and", "or", "unless", "atan2", "offset" };
 
-    private readonly string _text;
-    private readonly string _label;
-    private readonly string _matcher;
+    private readonly string _expression;
+    private readonly string _enforcedLabel;
+    private readonly string _enforcedMatcher;
     private readonly StringBuilder _output = new();
     private int _position;
 
     private ScopedExpression(string text, string label, string value)
     {
-        _text = text;
-        _label = label;
-        _matcher = $"{(NameRegex().IsMatch(label) ? label : Quote(label))}={Quote(value)}";
+        _expression = text;
+        _enforcedLabel = label;
+        var labelInPromql = NameRegex().IsMatch(label) ? label : Quote(label);
+        _enforcedMatcher = $"{labelInPromql}={Quote(value)}";
     }
 
     public static string Rewrite(string expression, string label, string value) =>
@@ -49,85 +50,94 @@ internal sealed partial class ScopedExpression
     {
         // The preceding token determines whether a word is a metric name or an operator.
         var isAfterOperand = false;
-        while (_position < _text.Length)
+        while (_position < _expression.Length)
         {
-            var letter = _text[_position];
-            var (kind, end) = PromqlTokenizer.Read(_text, _position);
-            if (kind == PromqlToken.Blank)
+            var firstCharacter = _expression[_position];
+            var (tokenKind, tokenEnd) = PromqlTokenizer.Read(_expression, _position);
+            if (tokenKind == PromqlToken.Blank)
             {
-                CopyUpTo(end);
+                CopyUpTo(tokenEnd);
             }
-            else if (kind == PromqlToken.Word)
+            else if (tokenKind == PromqlToken.Word)
             {
-                var word = _text[_position..end];
-                isAfterOperand = isAfterOperand ? CopyKeyword(word) : RewriteOperand(word);
+                var word = _expression[_position..tokenEnd];
+                CopyUpTo(tokenEnd);
+                if (isAfterOperand)
+                {
+                    CopyModifierArguments(word);
+                    isAfterOperand = !Operators.Contains(word);
+                }
+                else if (IsFunctionOrModifier(word))
+                {
+                    CopyModifierArguments(word);
+                }
+                else
+                {
+                    AddMatcherIfMetricName(word);
+                    isAfterOperand = true;
+                }
             }
-            else if (letter == '{')
+            else if (firstCharacter == '{')
             {
                 RewriteMatchers();
                 isAfterOperand = true;
             }
-            else if (letter == '[')
+            else if (firstCharacter == '[')
             {
                 CopyUpTo(FindBracketEnd(_position, ']'));
             }
             else
             {
-                CopyUpTo(end);
-                isAfterOperand = kind != PromqlToken.Symbol || letter == ')';
+                CopyUpTo(tokenEnd);
+                isAfterOperand = tokenKind != PromqlToken.Symbol || firstCharacter == ')';
             }
         }
 
         return _output.ToString();
     }
 
-    private bool CopyKeyword(string word)
+    /// <param name="word">The word that ends at the current position.</param>
+    private bool IsFunctionOrModifier(string word)
     {
-        CopyUpTo(_position + word.Length);
-        CopyModifierArguments(word);
-        return !Operators.Contains(word);
+        var nextTokenStart = FindNextTokenStart(_position);
+        var nextToken = _expression[nextTokenStart..FindTokenEnd(nextTokenStart)].ToLowerInvariant();
+        var isFunctionCall = HasCharacterAt(nextTokenStart, '(');
+        var isAggregation = nextToken is "by" or "without";
+        return isFunctionCall || isAggregation || BareModifiers.Contains(word);
     }
 
-    /// <returns>True if the word is a complete operand. False if it is a function or modifier that precedes an operand.</returns>
-    private bool RewriteOperand(string word)
+    /// <param name="operand">The word that ends at the current position.</param>
+    private void AddMatcherIfMetricName(string operand)
     {
-        var end = _position + word.Length;
-        var next = FindBlankEnd(end);
-        var isCalled = next < _text.Length && _text[next] == '(';
-        var nextWord = _text[next..FindTokenEnd(next)].ToLowerInvariant();
-        CopyUpTo(end);
-        if (isCalled || BareModifiers.Contains(word) || nextWord is "by" or "without")
+        var isNumber =
+            operand.Equals("inf", StringComparison.OrdinalIgnoreCase) || operand.Equals("nan", StringComparison.OrdinalIgnoreCase);
+        if (isNumber)
         {
-            CopyModifierArguments(word);
-            return false;
+            return;
         }
 
-        if (word.Equals("inf", StringComparison.OrdinalIgnoreCase) || word.Equals("nan", StringComparison.OrdinalIgnoreCase))
+        var nextTokenStart = FindNextTokenStart(_position);
+        if (HasCharacterAt(nextTokenStart, '{'))
         {
-            return true;
-        }
-
-        if (next < _text.Length && _text[next] == '{')
-        {
-            CopyUpTo(next);
+            CopyUpTo(nextTokenStart);
             RewriteMatchers();
         }
         else
         {
-            _output.Append('{').Append(_matcher).Append('}');
+            _output.Append('{').Append(_enforcedMatcher).Append('}');
         }
-
-        return true;
     }
 
     private void CopyModifierArguments(string word)
     {
-        var next = FindBlankEnd(_position);
-        if (Modifiers.Contains(word) && next < _text.Length && _text[next] == '(')
+        var nextTokenStart = FindNextTokenStart(_position);
+        if (Modifiers.Contains(word) && HasCharacterAt(nextTokenStart, '('))
         {
-            CopyUpTo(FindBracketEnd(next, ')'));
+            CopyUpTo(FindBracketEnd(nextTokenStart, ')'));
         }
     }
+
+    private bool HasCharacterAt(int position, char character) => position < _expression.Length && _expression[position] == character;
 
     /// <summary>
     /// Rewrites the matchers in braces. Comments are removed, because a matcher appended after a comment would become part of the comment.
@@ -135,48 +145,51 @@ internal sealed partial class ScopedExpression
     private void RewriteMatchers()
     {
         var matchers = new List<string>();
-        var matcher = new StringBuilder();
+        var currentMatcher = new StringBuilder();
         var position = _position + 1;
-        while (position < _text.Length && _text[position] != '}')
+        while (position < _expression.Length && _expression[position] != '}')
         {
-            var end = FindTokenEnd(position);
-            if (_text[position] == ',')
+            var tokenEnd = FindTokenEnd(position);
+            if (_expression[position] == ',')
             {
-                matchers.Add(matcher.ToString());
-                matcher.Clear();
+                matchers.Add(currentMatcher.ToString());
+                currentMatcher.Clear();
             }
-            else if (_text[position] != '#')
+            else if (_expression[position] != '#')
             {
-                matcher.Append(_text, position, end - position);
+                currentMatcher.Append(_expression, position, tokenEnd - position);
             }
 
-            position = end;
+            position = tokenEnd;
         }
 
-        if (position == _text.Length)
+        if (position == _expression.Length)
         {
             // Copy an unclosed brace unchanged, so that Prometheus reports the original syntax error.
             CopyUpTo(position);
             return;
         }
 
-        matchers.Add(matcher.ToString());
-        var otherMatchers = matchers.Select(text => text.Trim()).Where(text => text.Length > 0 && !MatchesLabel(text));
-        _output.Append('{').AppendJoin(',', otherMatchers.Append(_matcher)).Append('}');
+        matchers.Add(currentMatcher.ToString());
+        var otherMatchers = matchers
+            .Select(matcher => matcher.Trim())
+            .Where(matcher => matcher.Length > 0 && !IsMatcherForEnforcedLabel(matcher));
+        _output.Append('{').AppendJoin(',', otherMatchers.Append(_enforcedMatcher)).Append('}');
         _position = position + 1;
     }
 
-    private bool MatchesLabel(string matcher) => LabelRegex().Match(matcher).Groups["name"].Value.Trim('"', '\'', '`') == _label;
+    private bool IsMatcherForEnforcedLabel(string matcher) =>
+        LabelRegex().Match(matcher).Groups["name"].Value.Trim('"', '\'', '`') == _enforcedLabel;
 
     private void CopyUpTo(int end)
     {
-        _output.Append(_text, _position, end - _position);
+        _output.Append(_expression, _position, end - _position);
         _position = end;
     }
 
-    private int FindBlankEnd(int start)
+    private int FindNextTokenStart(int start)
     {
-        while (start < _text.Length && PromqlTokenizer.Read(_text, start).Kind == PromqlToken.Blank)
+        while (start < _expression.Length && PromqlTokenizer.Read(_expression, start).Kind == PromqlToken.Blank)
         {
             start = FindTokenEnd(start);
         }
@@ -184,17 +197,17 @@ internal sealed partial class ScopedExpression
         return start;
     }
 
-    private int FindTokenEnd(int start) => PromqlTokenizer.Read(_text, start).End;
+    private int FindTokenEnd(int start) => PromqlTokenizer.Read(_expression, start).End;
 
-    private int FindBracketEnd(int start, char closing)
+    private int FindBracketEnd(int start, char closingBracket)
     {
         var end = start + 1;
-        while (end < _text.Length && _text[end] != closing)
+        while (end < _expression.Length && _expression[end] != closingBracket)
         {
             end = FindTokenEnd(end);
         }
 
-        return Math.Min(end + 1, _text.Length);
+        return Math.Min(end + 1, _expression.Length);
     }
 
     private static string Quote(string text) =>

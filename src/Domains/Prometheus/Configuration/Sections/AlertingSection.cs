@@ -16,7 +16,9 @@ internal static class AlertingSection
             return;
         }
 
-        var alertmanagers = new ConfigSequence(alerting["alertmanagers"].Items.Select(alertmanager => Render(context, alertmanager)));
+        var alertmanagers = new ConfigSequence(
+            alerting["alertmanagers"].Items.Select(alertmanager => RenderAlertmanager(context, alertmanager))
+        );
         alertmanagers.AddRange(FragmentReader.ReadMappings(context, "additionalAlertManagerConfigs", input.AdditionalAlertManagerConfigs));
         var rules = new ConfigSequence();
         if (GlobalSection.GetReplicaLabel(context.Spec) is { Length: > 0 } replicaLabel)
@@ -29,7 +31,7 @@ internal static class AlertingSection
         configuration.Add("alerting", new ConfigMapping { { "alert_relabel_configs", rules }, { "alertmanagers", alertmanagers } });
     }
 
-    private static ConfigMapping Render(RenderingContext context, SpecNode alertmanager)
+    private static ConfigMapping RenderAlertmanager(RenderingContext context, SpecNode alertmanager)
     {
         var namespaceName = context.Input.Namespace;
         var rendered = new ConfigMapping();
@@ -39,8 +41,15 @@ internal static class AlertingSection
         rendered.Copy(context, VersionGates.EnableHttp2, alertmanager["enableHttp2"]);
         TlsSettings.WithFiles(alertmanager["tlsConfig"]).AddTo(rendered, context, namespaceName);
         rendered.AddProxy(context, namespaceName, alertmanager);
-        var role = KubernetesDiscovery.GetEndpointRole(context, default);
-        var discovery = KubernetesDiscovery.Render(context, role, alertmanager["namespace"].Text ?? namespaceName, default, namespaceName);
+        var role = KubernetesDiscovery.GetEndpointRole(context, requestedRole: default);
+        var alertmanagerNamespace = alertmanager["namespace"].Text ?? namespaceName;
+        var discovery = KubernetesDiscovery.Render(
+            context,
+            role,
+            alertmanagerNamespace,
+            namespaceSelector: default,
+            secretNamespace: namespaceName
+        );
         rendered.Add("kubernetes_sd_configs", new ConfigSequence { discovery });
         rendered.CopyNonEmpty("bearer_token_file", alertmanager["bearerTokenFile"]);
         if (alertmanager["basicAuth"].Exists && context.CheckSupport(VersionGates.Alerting.BasicAuth))
@@ -78,9 +87,9 @@ internal static class AlertingSection
     private static ConfigSequence RenderRelabelings(SpecNode alertmanager, string role)
     {
         var rules = new ConfigSequence { Relabeling.KeepMatching("__meta_kubernetes_service_name", alertmanager["name"].Text ?? "") };
-        if (alertmanager["port"].NonEmptyText is { } name)
+        if (alertmanager["port"].NonEmptyText is { } portName)
         {
-            rules.Add(Relabeling.KeepMatching($"{KubernetesDiscovery.GetEndpointLabelPrefix(role)}_port_name", name));
+            rules.Add(Relabeling.KeepMatching($"{KubernetesDiscovery.GetEndpointLabelPrefix(role)}_port_name", portName));
         }
         else if (alertmanager["port"].WholeNumber is not (null or 0))
         {

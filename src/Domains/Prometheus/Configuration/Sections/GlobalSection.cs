@@ -58,7 +58,8 @@ internal static partial class GlobalSection
         var labels = new SortedDictionary<string, string>(StringComparer.Ordinal);
         var input = context.Input;
         var spec = context.Spec;
-        if ((spec["prometheusExternalLabelName"].Text ?? "prometheus") is { Length: > 0 } prometheusLabel)
+        var prometheusLabel = spec["prometheusExternalLabelName"].Text ?? "prometheus";
+        if (prometheusLabel.Length > 0)
         {
             labels[prometheusLabel] = $"{input.Namespace}/{input.Name}";
         }
@@ -75,8 +76,9 @@ internal static partial class GlobalSection
 
         foreach (var (label, value) in spec["externalLabels"].Fields)
         {
-            var text = context.Version.Major < 3 ? WithLiteralDollars(value.Text ?? "") : value.Text ?? "";
-            if (!labels.TryAdd(label, text))
+            var configuredValue = value.Text ?? "";
+            var escapedValue = context.Version.Major < 3 ? EscapeLiteralDollars(configuredValue) : configuredValue;
+            if (!labels.TryAdd(label, escapedValue))
             {
                 context.Warn($"external label {label} is ignored, because the operator already sets that label. Use a different name");
             }
@@ -89,7 +91,7 @@ internal static partial class GlobalSection
     /// Escapes each dollar sign that does not start a variable. The operator enables variable expansion in the external labels of
     /// Prometheus 2, and the expansion must not alter literal dollar signs.
     /// </summary>
-    private static string WithLiteralDollars(string value) => LiteralDollarRegex().Replace(value, "$$$$");
+    private static string EscapeLiteralDollars(string value) => LiteralDollarRegex().Replace(value, "$$$$");
 
     /// <summary>Returns the name of the replica label, or an empty string if the label is disabled.</summary>
     public static string GetReplicaLabel(SpecNode spec) => spec["replicaExternalLabelName"].Text ?? "prometheus_replica";

@@ -38,8 +38,8 @@ internal static class OtlpSection
     {
         var strategy = settings["translationStrategy"].Text;
         RequireSupport(context, VersionGates.Otlp.Section, isUsed: true);
-        RequireSupport(context, VersionGates.Otlp.NoTranslation, strategy == "NoTranslation");
-        RequireSupport(context, VersionGates.Otlp.UnderscoresWithoutSuffixes, strategy == "UnderscoreEscapingWithoutSuffixes");
+        RequireSupport(context, VersionGates.Otlp.NoTranslation, isUsed: strategy == "NoTranslation");
+        RequireSupport(context, VersionGates.Otlp.UnderscoresWithoutSuffixes, isUsed: strategy == "UnderscoreEscapingWithoutSuffixes");
         if (strategy == "NoUTF8EscapingWithSuffixes" && context.Spec["nameValidationScheme"].Text == "Legacy")
         {
             context.Refuse(

@@ -9,11 +9,14 @@ internal static class RemoteReadSection
         var sources = context.Spec["remoteRead"];
         if (sources.Count > 0)
         {
-            configuration.Add("remote_read", new ConfigSequence(sources.Items.Select((source, index) => Render(context, source, index))));
+            configuration.Add(
+                "remote_read",
+                new ConfigSequence(sources.Items.Select((source, index) => RenderSource(context, source, index)))
+            );
         }
     }
 
-    private static ConfigMapping Render(RenderingContext context, SpecNode source, int index)
+    private static ConfigMapping RenderSource(RenderingContext context, SpecNode source, int index)
     {
         context.Job = $"remoteRead[{index}]";
         var rendered = new ConfigMapping { { "url", source["url"].Text ?? "" } };

@@ -9,11 +9,14 @@ internal static class RemoteWriteSection
         var targets = context.Spec["remoteWrite"];
         if (targets.Count > 0)
         {
-            configuration.Add("remote_write", new ConfigSequence(targets.Items.Select((target, index) => Render(context, target, index))));
+            configuration.Add(
+                "remote_write",
+                new ConfigSequence(targets.Items.Select((target, index) => RenderTarget(context, target, index)))
+            );
         }
     }
 
-    private static ConfigMapping Render(RenderingContext context, SpecNode target, int index)
+    private static ConfigMapping RenderTarget(RenderingContext context, SpecNode target, int index)
     {
         var namespaceName = context.Input.Namespace;
         context.Job = $"remoteWrite[{index}]";
@@ -21,9 +24,9 @@ internal static class RemoteWriteSection
         rendered.Copy("remote_timeout", target["remoteTimeout"]);
         rendered.CopyNonEmpty(context, VersionGates.RemoteWrite.Headers, target["headers"]);
         rendered.CopyNonEmpty(context, VersionGates.RemoteWrite.Name, target["name"]);
-        if (target["messageVersion"].Text is { } message && context.CheckSupport(VersionGates.RemoteWrite.ProtobufMessage))
+        if (target["messageVersion"].Text is { } messageVersion && context.CheckSupport(VersionGates.RemoteWrite.ProtobufMessage))
         {
-            var messageType = message == "V2.0" ? "io.prometheus.write.v2.Request" : "prometheus.WriteRequest";
+            var messageType = messageVersion == "V2.0" ? "io.prometheus.write.v2.Request" : "prometheus.WriteRequest";
             rendered.Add(VersionGates.RemoteWrite.ProtobufMessage.Name, messageType);
         }
 
@@ -56,42 +59,45 @@ internal static class RemoteWriteSection
         rendered.AddProxy(context, namespaceName, target);
     }
 
-    private static void AddAzureAd(ConfigMapping rendered, RenderingContext context, string namespaceName, SpecNode azure)
+    private static void AddAzureAd(ConfigMapping rendered, RenderingContext context, string namespaceName, SpecNode settings)
     {
-        if (!azure.Exists || !context.CheckSupport(VersionGates.RemoteWrite.AzureAd))
+        if (!settings.Exists || !context.CheckSupport(VersionGates.RemoteWrite.AzureAd))
         {
             return;
         }
 
         var azureAd = new ConfigMapping();
-        if (azure["managedIdentity"] is { Exists: true } managedIdentity)
+        if (settings["managedIdentity"] is { Exists: true } managedIdentity)
         {
             var identity = new ConfigMapping();
             identity.CopyNonEmpty("client_id", managedIdentity["clientId"]);
             azureAd.Add("managed_identity", identity);
         }
 
-        var oauth = azure["oauth"];
-        var secret = oauth.Exists ? context.ReadSecret(namespaceName, oauth["clientSecret"]) : null;
-        if (secret is not null && context.CheckSupport(VersionGates.RemoteWrite.AzureOAuth))
+        var oauth = settings["oauth"];
+        var clientSecret = oauth.Exists ? context.ReadSecret(namespaceName, oauth["clientSecret"]) : null;
+        if (clientSecret is not null && context.CheckSupport(VersionGates.RemoteWrite.AzureOAuth))
         {
             azureAd.Add(
                 "oauth",
                 new ConfigMapping
                 {
                     { "client_id", oauth["clientId"].Text ?? "" },
-                    { "client_secret", secret },
+                    { "client_secret", clientSecret },
                     { "tenant_id", oauth["tenantId"].Text ?? "" },
                 }
             );
         }
 
-        if (azure["sdk"] is { Exists: true } sdk && context.CheckSupport(VersionGates.RemoteWrite.AzureSdk))
+        if (settings["sdk"] is { Exists: true } sdk && context.CheckSupport(VersionGates.RemoteWrite.AzureSdk))
         {
             azureAd.Add("sdk", new ConfigMapping { { "tenant_id", sdk["tenantId"].Text ?? "" } });
         }
 
-        if (azure["workloadIdentity"] is { Exists: true } workload && context.CheckSupport(VersionGates.RemoteWrite.AzureWorkloadIdentity))
+        if (
+            settings["workloadIdentity"] is { Exists: true } workload
+            && context.CheckSupport(VersionGates.RemoteWrite.AzureWorkloadIdentity)
+        )
         {
             azureAd.Add(
                 "workload_identity",
@@ -99,8 +105,8 @@ internal static class RemoteWriteSection
             );
         }
 
-        azureAd.Copy("cloud", azure["cloud"]);
-        azureAd.CopyNonEmpty(context, VersionGates.RemoteWrite.AzureScope, azure["scope"]);
+        azureAd.Copy("cloud", settings["cloud"]);
+        azureAd.CopyNonEmpty(context, VersionGates.RemoteWrite.AzureScope, settings["scope"]);
         rendered.Add(VersionGates.RemoteWrite.AzureAd.Name, azureAd);
     }
 
@@ -133,7 +139,8 @@ internal static class RemoteWriteSection
     {
         if (settings.Exists && context.CheckSupport(VersionGates.RemoteWrite.MetadataConfig))
         {
-            var metadata = new ConfigMapping { { "send", !hasInlineMetadata && settings["send"].Boolean == true } };
+            var isSendRequested = settings["send"].Boolean == true;
+            var metadata = new ConfigMapping { { "send", isSendRequested && !hasInlineMetadata } };
             metadata.CopyNonEmpty("send_interval", settings["sendInterval"]);
             metadata.Copy(context, VersionGates.RemoteWrite.MetadataMaxSamples, settings["maxSamplesPerSend"]);
             rendered.Add(VersionGates.RemoteWrite.MetadataConfig.Name, metadata);

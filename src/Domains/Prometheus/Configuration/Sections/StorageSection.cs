@@ -15,9 +15,9 @@ internal static class StorageSection
         context.Job = "storage";
         var spec = context.Spec;
         var storage = new ConfigMapping();
-        if (spec["exemplars"]["maxSize"] is { Exists: true } exemplars && context.CheckSupport(VersionGates.Storage.Exemplars))
+        if (spec["exemplars"]["maxSize"] is { Exists: true } maxExemplars && context.CheckSupport(VersionGates.Storage.Exemplars))
         {
-            storage.Add("exemplars", new ConfigMapping { { "max_exemplars", CopiedFields.Copy(exemplars) } });
+            storage.Add("exemplars", new ConfigMapping { { "max_exemplars", CopiedFields.Copy(maxExemplars) } });
         }
 
         var tsdb = RenderTsdb(context, spec["tsdb"]);
@@ -50,9 +50,9 @@ internal static class StorageSection
             tsdb.Add(VersionGates.Storage.StaleSeriesCompaction.Name, threshold);
         }
 
-        if (settings["chunkEncoding"]["floats"].Text is { } floats)
+        if (settings["chunkEncoding"]["floats"].Text is { } floatEncoding)
         {
-            if (floats == "Xor" && context.Spec["enableFeatures"].Texts.Contains("st-storage"))
+            if (floatEncoding == "Xor" && context.Spec["enableFeatures"].Texts.Contains("st-storage"))
             {
                 context.Refuse(
                     "the st-storage feature requires start timestamps, which the Xor chunk encoding does not store. "
@@ -62,7 +62,7 @@ internal static class StorageSection
 
             if (context.CheckSupport(VersionGates.Storage.ChunkEncoding))
             {
-                tsdb.Add(VersionGates.Storage.ChunkEncoding.Name, new ConfigMapping { { "floats", CopiedFields.ToLower(floats) } });
+                tsdb.Add(VersionGates.Storage.ChunkEncoding.Name, new ConfigMapping { { "floats", CopiedFields.ToLower(floatEncoding) } });
             }
         }
 

@@ -13,11 +13,13 @@ internal static class LastKnownGoodMonitors
     private static readonly ImmutableDictionary<string, KeptMonitor> None = ImmutableDictionary<string, KeptMonitor>.Empty;
 
     /// <summary>Caches the monitors, so that each set of files is parsed only once.</summary>
-    private static readonly ConditionalWeakTable<PrometheusFiles, ImmutableDictionary<string, KeptMonitor>> Cache = [];
+    private static readonly ConditionalWeakTable<PrometheusFiles, ImmutableDictionary<string, KeptMonitor>> MonitorsByFiles = [];
 
     /// <summary>Returns the monitors, keyed by <c>Kind namespace/name</c>.</summary>
     public static ImmutableDictionary<string, KeptMonitor> FromFiles(PrometheusFiles? files) =>
-        files is null ? None : Cache.GetValue(files, source => ReadMonitors(source).ToImmutableDictionary(monitor => monitor.FullName));
+        files is null
+            ? None
+            : MonitorsByFiles.GetValue(files, source => ReadMonitors(source).ToImmutableDictionary(monitor => monitor.FullName));
 
     private static IEnumerable<KeptMonitor> ReadMonitors(PrometheusFiles files)
     {
@@ -26,23 +28,24 @@ internal static class LastKnownGoodMonitors
             .ListJobTexts()
             .SelectMany(ParseJobs)
             .GroupBy(job => RenderingWithValues.FindMonitor(JobText.GetName(job)))
-            .Where(jobs => jobs.Key is not null)
-            .Select(jobs => CreateMonitor(jobs.Key!, [.. jobs], firstShard.Assets));
+            .Where(monitorJobs => monitorJobs.Key is not null)
+            .Select(monitorJobs => CreateMonitor(fullName: monitorJobs.Key!, [.. monitorJobs], firstShard.Assets));
     }
 
-    private static IEnumerable<ConfigMapping> ParseJobs(string text) =>
-        ConfigReader.Read(text) is ConfigMapping root && root["scrape_configs"] is ConfigSequence jobs ? jobs.OfType<ConfigMapping>() : [];
+    private static IEnumerable<ConfigMapping> ParseJobs(string configurationYaml) =>
+        ConfigReader.ListItems(ConfigReader.Read(configurationYaml), "scrape_configs");
 
     private static KeptMonitor CreateMonitor(
-        string name,
+        string fullName,
         ImmutableArray<ConfigMapping> jobs,
         ImmutableSortedDictionary<string, string> assets
     )
     {
-        var text = string.Concat(jobs.Select(ConfigWriter.Write));
-        var kind = name[..name.IndexOf(' ')];
-        var namespacedName = name[(name.IndexOf(' ') + 1)..];
-        var usedAssets = assets.Where(asset => text.Contains($"/{asset.Key}", StringComparison.Ordinal));
+        var jobsYaml = string.Concat(jobs.Select(ConfigWriter.Write));
+        var separatorIndex = fullName.IndexOf(' ');
+        var kind = fullName[..separatorIndex];
+        var namespacedName = fullName[(separatorIndex + 1)..];
+        var usedAssets = assets.Where(asset => jobsYaml.Contains($"/{asset.Key}", StringComparison.Ordinal));
         return new(kind, namespacedName, jobs, usedAssets.ToImmutableSortedDictionary(StringComparer.Ordinal));
     }
 }

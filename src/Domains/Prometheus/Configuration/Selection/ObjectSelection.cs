@@ -12,38 +12,44 @@ internal static class ObjectSelection
     {
         foreach (var (label, value) in selector["matchLabels"].SortedFields)
         {
-            yield return CreateRule("keep", $"({value.Text});true", GetValueLabel(label), GetPresenceLabel(label));
+            yield return CreateRule("keep", $"({value.Text});true", GetValueLabel(kind, label), GetPresenceLabel(kind, label));
         }
 
         foreach (var expression in selector["matchExpressions"].Items)
         {
-            var label = expression["key"].Text ?? "";
-            var anyOf = $"({string.Join('|', expression["values"].Texts)});true";
-            switch (expression["operator"].Text)
+            if (ConvertExpression(kind, expression) is { } rule)
             {
-                case "In":
-                    yield return CreateRule("keep", anyOf, GetValueLabel(label), GetPresenceLabel(label));
-                    break;
-                case "NotIn":
-                    yield return CreateRule("drop", anyOf, GetValueLabel(label), GetPresenceLabel(label));
-                    break;
-                case "Exists":
-                    yield return CreateRule("keep", "true", GetPresenceLabel(label));
-                    break;
-                case "DoesNotExist":
-                    yield return CreateRule("drop", "true", GetPresenceLabel(label));
-                    break;
+                yield return rule;
             }
         }
-
-        string GetValueLabel(string label) => $"__meta_kubernetes_{kind}_label_{Relabeling.ToLabelName(label)}";
-        string GetPresenceLabel(string label) => $"__meta_kubernetes_{kind}_labelpresent_{Relabeling.ToLabelName(label)}";
     }
+
+    private static ConfigMapping? ConvertExpression(string kind, SpecNode expression)
+    {
+        var label = expression["key"].Text ?? "";
+        var valueLabel = GetValueLabel(kind, label);
+        var presenceLabel = GetPresenceLabel(kind, label);
+        var anyValueRegex = $"({string.Join('|', expression["values"].Texts)});true";
+        return expression["operator"].Text switch
+        {
+            "In" => CreateRule("keep", anyValueRegex, valueLabel, presenceLabel),
+            "NotIn" => CreateRule("drop", anyValueRegex, valueLabel, presenceLabel),
+            "Exists" => CreateRule("keep", regex: "true", presenceLabel),
+            "DoesNotExist" => CreateRule("drop", regex: "true", presenceLabel),
+            _ => null,
+        };
+    }
+
+    private static string GetValueLabel(string kind, string label) => $"__meta_kubernetes_{kind}_label_{Relabeling.ToLabelName(label)}";
+
+    private static string GetPresenceLabel(string kind, string label) =>
+        $"__meta_kubernetes_{kind}_labelpresent_{Relabeling.ToLabelName(label)}";
 
     /// <summary>Formats a selector for the API server, sorted by label. An example is <c>app=web,tier in (a,b)</c>.</summary>
     public static string ToQuery(SpecNode selector)
     {
-        var equalities = selector["matchLabels"].SortedFields.Select(pair => (Label: pair.Key, Query: $"{pair.Key}={pair.Value.Text}"));
+        var equalities = selector["matchLabels"]
+            .SortedFields.Select(matchLabel => (Label: matchLabel.Key, Query: $"{matchLabel.Key}={matchLabel.Value.Text}"));
         var expressions = selector["matchExpressions"]
             .Items.Select(expression => (Label: expression["key"].Text ?? "", Query: FormatExpression(expression)));
         var sortedParts = equalities.Concat(expressions).OrderBy(part => part.Label, StringComparer.Ordinal);

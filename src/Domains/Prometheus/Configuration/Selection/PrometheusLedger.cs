@@ -9,7 +9,7 @@ namespace GitOpsOperator.Domains.Prometheus.Configuration;
 internal sealed class PrometheusLedger(ClusterKey prometheus, PrometheusFiles? confirmed, IncompleteResources incomplete)
     : ResourceLedger(prometheus, incomplete)
 {
-    private readonly LoadedRuleFiles _ruleFiles = new(confirmed, (confirmed?.Sources?.Keys ?? []).Select(ParseName).Where(IsRule));
+    private readonly LoadedRuleFiles _ruleFiles = new(confirmed, (confirmed?.Sources?.Keys ?? []).Select(ParseResourceKey).Where(IsRule));
 
     /// <summary>The value of <see cref="PrometheusFiles.Sources"/> for the included resources.</summary>
     public ImmutableSortedDictionary<string, string> Sources =>
@@ -17,13 +17,14 @@ internal sealed class PrometheusLedger(ClusterKey prometheus, PrometheusFiles? c
             .Where(resource => resource.Path is not null)
             .ToImmutableSortedDictionary(resource => resource.Name, resource => resource.Path!, StringComparer.Ordinal);
 
-    private ImmutableDictionary<string, KeptMonitor> Monitors => LastKnownGoodMonitors.FromFiles(confirmed);
+    private ImmutableDictionary<string, KeptMonitor> LastKnownGoodMonitorsByName => LastKnownGoodMonitors.FromFiles(confirmed);
 
     public static bool IsRule(Candidate resource) => resource.Kind == MonitoringKind.PrometheusRule.Name;
 
-    public void SelectResources(PrometheusManifest document, ISelectableObjects? cluster)
+    public void SelectResources(PrometheusManifest manifest, ISelectableObjects? cluster)
     {
-        if (cluster is { WatchesObjects: false } && document.SelectsFromCluster == true)
+        var requestsClusterObjects = manifest.SelectsFromCluster == true;
+        if (requestsClusterObjects && cluster is { WatchesObjects: false })
         {
             AddWarnings([
                 $"{PrometheusManifest.ObjectsFromAnnotation} requests monitors and rules from the Kubernetes cluster, but the "
@@ -31,70 +32,83 @@ internal sealed class PrometheusLedger(ClusterKey prometheus, PrometheusFiles? c
             ]);
         }
 
-        var kinds = MonitorSelection.ListKinds(document.Prometheus).ToDictionary(kind => kind.Domain, kind => kind.Name);
-        var selectors = kinds.Values.ToDictionary(kind => kind, kind => MonitorSelection.CreateSelector(document.Prometheus, kind));
-        var sources = new CandidateSources(document, cluster)
+        var kindByDomain = MonitorSelection.ListKinds(manifest.Prometheus).ToDictionary(kind => kind.Domain, kind => kind.Name);
+        var selectorByKind = kindByDomain.Values.ToDictionary(
+            kind => kind,
+            kind => MonitorSelection.CreateSelector(manifest.Prometheus, kind)
+        );
+        var sources = new CandidateSources(manifest, cluster)
         {
-            GitManifests = document.Objects,
-            InvalidKeys = document.BrokenObjects,
-            Unread = document.Unread,
-            ListLoaded = () => MapLoadedPaths(document),
-            FindKind = key => kinds.GetValueOrDefault(key.Domain),
-            IncludesCluster = document.SelectsFromCluster != false,
+            GitManifests = manifest.Objects,
+            InvalidKeys = manifest.BrokenObjects,
+            Unread = manifest.Unread,
+            ListLoaded = () => MapLoadedResourcesToPaths(manifest),
+            FindKind = key => kindByDomain.GetValueOrDefault(key.Domain),
+            IncludesCluster = manifest.SelectsFromCluster ?? true,
         };
+        var candidates = WithoutGuessedDuplicates([.. sources.CollectCandidates()]);
         AddCandidates(
             sources,
-            WithoutGuessedDuplicates([.. sources.CollectCandidates()]),
-            selectors.Values,
+            candidates,
+            selectorByKind.Values,
             (candidate, namespaceLabels) =>
-                candidate.Manifest is MonitoringManifest manifest
-                    ? MonitorSelection.Evaluate(document.Prometheus, manifest, namespaceLabels)
-                    : selectors[candidate.Kind].Evaluate(candidate.Key.Namespace, candidate.Labels!, namespaceLabels)
+                candidate.Manifest is MonitoringManifest candidateManifest
+                    ? MonitorSelection.Evaluate(manifest.Prometheus, candidateManifest, namespaceLabels)
+                    : selectorByKind[candidate.Kind].Evaluate(candidate.Key.Namespace, candidate.Labels!, namespaceLabels)
         );
     }
 
     /// <summary>Removes the skipped monitors from an input, and replaces the rejected monitors with their last known good jobs.</summary>
-    public RenderingInput Apply(RenderingInput input) =>
-        input
-            .WithoutMonitors(ListResources(ResourceForm.Skipped).Select(resource => resource.Name))
-            .WithLastKnownGood(
-                ListResources(ResourceForm.LastKnownGood).Where(resource => !IsRule(resource)).Select(resource => Monitors[resource.Name])
-            );
+    public RenderingInput Apply(RenderingInput input)
+    {
+        var skippedNames = ListResources(ResourceForm.Skipped).Select(resource => resource.Name);
+        var lastKnownGoodMonitors = ListResources(ResourceForm.LastKnownGood)
+            .Where(resource => !IsRule(resource))
+            .Select(resource => LastKnownGoodMonitorsByName[resource.Name]);
+        return input.WithoutMonitors(skippedNames).WithLastKnownGood(lastKnownGoodMonitors);
+    }
 
     public string? FindRuleFile(Candidate rule) => _ruleFiles.FindText(rule.Key);
 
     protected override bool HasLastKnownGood(Candidate resource) =>
-        IsRule(resource) ? FindRuleFile(resource) is not null : Monitors.ContainsKey(resource.Name);
+        IsRule(resource) ? FindRuleFile(resource) is not null : LastKnownGoodMonitorsByName.ContainsKey(resource.Name);
 
-    private Dictionary<ClusterKey, string?> MapLoadedPaths(PrometheusManifest manifest)
+    private Dictionary<ClusterKey, string?> MapLoadedResourcesToPaths(PrometheusManifest manifest)
     {
-        var loadedPaths = Monitors.Keys.ToDictionary(ParseName, string? (_) => null);
+        var pathByResource = LastKnownGoodMonitorsByName.Keys.ToDictionary(ParseResourceKey, string? (_) => null);
         foreach (var (name, path) in confirmed?.Sources ?? ImmutableSortedDictionary<string, string>.Empty)
         {
-            loadedPaths[ParseName(name)] = path;
+            pathByResource[ParseResourceKey(name)] = path;
         }
 
         foreach (var rule in _ruleFiles.GuessUnlisted(manifest.BrokenObjects.Where(IsRule), manifest.Key.Namespace))
         {
-            loadedPaths[rule] = null;
+            pathByResource[rule] = null;
         }
 
-        return loadedPaths;
+        return pathByResource;
     }
 
-    private static ClusterKey ParseName(string name)
+    private static ClusterKey ParseResourceKey(string fullName)
     {
-        var parts = name.Split(' ', '/');
-        return new(MonitoringKind.All.First(kind => kind.Name == parts[0]).Domain, parts[1], parts[2]);
+        var parts = fullName.Split(' ', '/');
+        var (kindName, namespaceName, resourceName) = (parts[0], parts[1], parts[2]);
+        var domain = MonitoringKind.All.First(kind => kind.Name == kindName).Domain;
+        return new ClusterKey(domain, namespaceName, resourceName);
     }
 
     private static bool IsRule(ClusterKey key) => key.Domain == MonitoringKind.PrometheusRule.Domain;
 
     private IEnumerable<Candidate> WithoutGuessedDuplicates(Candidate[] candidates)
     {
-        var rulesWithPath = candidates.Where(item => IsRule(item) && item.Path is not null);
-        var files = rulesWithPath.Select(rule => _ruleFiles.GetFileName(rule.Key)).ToHashSet();
-        bool IsGuessedDuplicate(Candidate item) => IsRule(item) && item.Path is null && files.Contains(_ruleFiles.GetFileName(item.Key));
-        return candidates.Where(item => !IsGuessedDuplicate(item));
+        var rulesWithPath = candidates.Where(candidate => IsRule(candidate) && candidate.Path is not null);
+        var takenFileNames = rulesWithPath.Select(rule => _ruleFiles.GetFileName(rule.Key)).ToHashSet();
+        return candidates.Where(candidate => !IsGuessedDuplicate(candidate, takenFileNames));
+    }
+
+    private bool IsGuessedDuplicate(Candidate candidate, HashSet<string> takenFileNames)
+    {
+        var isGuessedRule = IsRule(candidate) && candidate.Path is null;
+        return isGuessedRule && takenFileNames.Contains(_ruleFiles.GetFileName(candidate.Key));
     }
 }

@@ -11,7 +11,7 @@ public static class SelectedObjects
     public static readonly PrometheusVersion DefaultVersion = PrometheusVersion.Parse("3.5.3");
 
     /// <summary>Caches one <c>MonitorObject</c> for each manifest. That object is the cache key for the monitor's rendered jobs.</summary>
-    private static readonly ConditionalWeakTable<MonitoringManifest, MonitorObject> Monitors = [];
+    private static readonly ConditionalWeakTable<MonitoringManifest, MonitorObject> MonitorByManifest = [];
 
     /// <param name="resources">
     /// The selected resources (see <see cref="MonitorSelection"/>). Rules are ignored, because they have separate files.
@@ -21,27 +21,32 @@ public static class SelectedObjects
         MonitoringManifest prometheus,
         IReadOnlyCollection<MonitoringManifest> resources,
         PrometheusVersion? liveVersion = null
-    ) =>
-        new()
+    )
+    {
+        var fallbackVersion = liveVersion ?? DefaultVersion;
+        var version = PrometheusVersion.TryParse(prometheus.Spec["version"].Text, out var specifiedVersion)
+            ? specifiedVersion
+            : fallbackVersion;
+        var isAgent = PrometheusMode.FromKey(prometheus.Key).IsAgent;
+        return new RenderingInput
         {
             Namespace = prometheus.Key.Namespace,
             Name = prometheus.Key.Name,
             Spec = prometheus.Spec,
-            Version = PrometheusVersion.TryParse(prometheus.Spec["version"].Text, out var version)
-                ? version
-                : liveVersion ?? DefaultVersion,
-            IsAgent = PrometheusMode.FromKey(prometheus.Key).IsAgent,
-            OnEachNode = PrometheusMode.FromKey(prometheus.Key).IsAgent && prometheus.Spec["mode"].Text == NodeSet.Kind,
-            ServiceMonitors = CollectByKind(resources, MonitoringKind.ServiceMonitor),
-            PodMonitors = CollectByKind(resources, MonitoringKind.PodMonitor),
-            Probes = CollectByKind(resources, MonitoringKind.Probe),
-            ScrapeConfigs = CollectByKind(resources, MonitoringKind.ScrapeConfig),
+            Version = version,
+            IsAgent = isAgent,
+            OnEachNode = isAgent && prometheus.Spec["mode"].Text == NodeSet.Kind,
+            ServiceMonitors = CollectMonitorsOfKind(resources, MonitoringKind.ServiceMonitor),
+            PodMonitors = CollectMonitorsOfKind(resources, MonitoringKind.PodMonitor),
+            Probes = CollectMonitorsOfKind(resources, MonitoringKind.Probe),
+            ScrapeConfigs = CollectMonitorsOfKind(resources, MonitoringKind.ScrapeConfig),
 
             // EndpointSlices are available in Kubernetes 1.21 and later.
             Options = new() { EndpointSlices = true },
         };
+    }
 
-    private static ImmutableSortedDictionary<string, MonitorObject> CollectByKind(
+    private static ImmutableSortedDictionary<string, MonitorObject> CollectMonitorsOfKind(
         IReadOnlyCollection<MonitoringManifest> manifests,
         MonitoringKind kind
     ) =>
@@ -49,7 +54,10 @@ public static class SelectedObjects
             .Where(manifest => manifest.Kind == kind.Name)
             .ToImmutableSortedDictionary(
                 manifest => $"{manifest.Key.Namespace}/{manifest.Key.Name}",
-                document => Monitors.GetValue(document, manifest => new(manifest.Key.Namespace, manifest.Key.Name, manifest.Spec)),
+                manifest => MonitorByManifest.GetValue(manifest, CreateMonitor),
                 StringComparer.Ordinal
             );
+
+    private static MonitorObject CreateMonitor(MonitoringManifest manifest) =>
+        new(manifest.Key.Namespace, manifest.Key.Name, manifest.Spec);
 }
