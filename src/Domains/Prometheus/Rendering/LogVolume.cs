@@ -1,6 +1,7 @@
 using GitOpsOperator.Domains.Prometheus.Configuration;
 using GitOpsOperator.Domains.Prometheus.Live;
 using GitOpsOperator.Domains.Prometheus.Spec;
+using GitOpsOperator.Specs.Kubernetes;
 using k8s.Models;
 
 namespace GitOpsOperator.Domains.Prometheus.Rendering;
@@ -16,12 +17,13 @@ internal static class LogVolume
 
     public static bool IsNeeded(PrometheusDesired desired)
     {
+        var spec = desired.Spec;
         var version = PrometheusRendering.GetVersion(desired);
-        var logsQueries = IsInFolder("queryLogFile", VersionGates.Global.QueryLogFile) && !desired.IsAgent;
-        var writesLogs = logsQueries || IsInFolder("scrapeFailureLogFile", VersionGates.Global.ScrapeFailureLogFile);
-        return writesLogs && !LogFiles.IsMounted(desired.Spec, LogFiles.Folder);
-
-        bool IsInFolder(string field, VersionGate gate) =>
-            desired.Spec[field].NonEmptyText is { } file && !LogFiles.HasFolder(file) && gate.Supports(version);
+        var logsQueries = !desired.IsAgent && IsBareFileName(spec["queryLogFile"]) && VersionGates.Global.QueryLogFile.Supports(version);
+        var logsScrapeFailures = IsBareFileName(spec["scrapeFailureLogFile"]) && VersionGates.Global.ScrapeFailureLogFile.Supports(version);
+        var writesToLogFolder = logsQueries || logsScrapeFailures;
+        return writesToLogFolder && !LogFiles.IsMounted(spec, LogFiles.Folder);
     }
+
+    private static bool IsBareFileName(SpecNode logFile) => logFile.NonEmptyText is { } path && !LogFiles.HasFolder(path);
 }

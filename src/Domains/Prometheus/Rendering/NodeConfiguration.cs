@@ -17,7 +17,7 @@ internal static class NodeConfiguration
     public const string Folder = "/etc/prometheus/config_out";
 
     private const string VolumeName = "config-out";
-    private const string Variable = "NODE_NAME";
+    private const string NodeNameVariableName = "NODE_NAME";
 
     /// <summary>
     /// The volume that holds the per-node configuration. The volume is backed by memory, because the configuration may contain passwords.
@@ -37,7 +37,7 @@ internal static class NodeConfiguration
             ReadOnlyProperty = readOnly ? true : null,
         };
 
-    public static V1EnvVar NodeName => ServerContainer.RenderPodVariable(Variable, "spec.nodeName");
+    public static V1EnvVar NodeName => ServerContainer.RenderPodVariable(NodeNameVariableName, "spec.nodeName");
 
     /// <summary>
     /// Returns a shell command that substitutes the node name and atomically replaces the output file. The dollar sign is in brackets so
@@ -45,7 +45,7 @@ internal static class NodeConfiguration
     /// </summary>
     /// <param name="folder">The folder that contains the configuration shared by all nodes.</param>
     public static string RenderCommand(string folder) =>
-        $"sed \"s/[$]{KubernetesDiscovery.NodePlaceholder[1..]}/${Variable}/g\" {folder}/{PrometheusNames.ConfigurationKey} "
+        $"sed \"s/[$]{KubernetesDiscovery.NodePlaceholder[1..]}/${NodeNameVariableName}/g\" {folder}/{PrometheusNames.ConfigurationKey} "
         + $"> {Folder}/new && mv -f {Folder}/new {Folder}/{PrometheusNames.ConfigurationKey}";
 
     public static V1Container CreateInitContainer(V1Container prometheus, string folder, IEnumerable<V1VolumeMount> mounts) =>
@@ -76,11 +76,11 @@ internal static class NodeConfiguration
         IEnumerable<V1VolumeMount> mounts
     )
     {
-        string[] files = [$"{Folder}/{PrometheusNames.ConfigurationKey}"];
+        string[] watchedFiles = [$"{Folder}/{PrometheusNames.ConfigurationKey}"];
         var container = PrometheusServer.Local.RenderReloader(
             prometheus,
             reloadPath,
-            files,
+            watchedFiles,
             [.. mounts, CreateMount(readOnly: false)],
             RenderCommand(folder)
         );

@@ -59,14 +59,14 @@ internal static class PrometheusArguments
         if (spec["enableRemoteWriteReceiver"].Boolean == true)
         {
             yield return "--web.enable-remote-write-receiver";
-            if ((version.Major, version.Minor).CompareTo((2, 54)) >= 0)
+            if (version.IsAtLeastRelease(2, 54))
             {
                 // Prometheus expects protobuf message names, one per flag
                 // (https://prometheus.io/docs/prometheus/latest/command-line/prometheus/).
-                foreach (var message in spec["remoteWriteReceiverMessageVersions"].Texts.Distinct())
+                foreach (var messageVersion in spec["remoteWriteReceiverMessageVersions"].Texts.Distinct())
                 {
-                    yield return "--web.remote-write-receiver.accepted-protobuf-messages="
-                        + (message == "V2.0" ? "io.prometheus.write.v2.Request" : "prometheus.WriteRequest");
+                    var messageType = messageVersion == "V2.0" ? "io.prometheus.write.v2.Request" : "prometheus.WriteRequest";
+                    yield return $"--web.remote-write-receiver.accepted-protobuf-messages={messageType}";
                 }
             }
         }
@@ -80,12 +80,7 @@ internal static class PrometheusArguments
     private static IEnumerable<string> RenderProcessFlags(PrometheusDesired desired, PrometheusVersion version)
     {
         var spec = desired.Spec;
-        var features = spec["enableFeatures"]
-            .Texts.Concat(ListRequiredFeatures(spec, version))
-            .Concat(version.Major < 3 ? [ShardConfiguration.ExpandFeature] : [])
-            .Concat(version.Major < 3 && desired.IsAgent ? ["agent"] : [])
-            .Distinct()
-            .ToArray();
+        var features = spec["enableFeatures"].Texts.Concat(ListRequiredFeatures(desired, version)).Distinct().ToArray();
         if (features.Length > 0)
         {
             yield return $"--enable-feature={string.Join(',', features)}";
@@ -121,23 +116,24 @@ internal static class PrometheusArguments
     private static IEnumerable<string> RenderStorageFlags(PrometheusDesired desired, PrometheusVersion version, string dataFolder)
     {
         var spec = desired.Spec;
-        if (!desired.IsAgent && (version.Major, version.Minor).CompareTo((3, 11)) < 0)
+        var readsRetentionFromFlags = !version.IsAtLeastRelease(3, 11);
+        if (!desired.IsAgent && readsRetentionFromFlags)
         {
-            var time = spec["retention"].NonEmptyText;
-            var size = spec["retentionSize"].NonEmptyText;
-            if (time is not null || size is null)
+            var retentionTime = spec["retention"].NonEmptyText;
+            var retentionSize = spec["retentionSize"].NonEmptyText;
+            if (retentionTime is not null || retentionSize is null)
             {
-                yield return $"--storage.tsdb.retention.time={time ?? DefaultRetention}";
+                yield return $"--storage.tsdb.retention.time={retentionTime ?? DefaultRetention}";
             }
 
-            if (size is not null)
+            if (retentionSize is not null)
             {
-                yield return $"--storage.tsdb.retention.size={size}";
+                yield return $"--storage.tsdb.retention.size={retentionSize}";
             }
         }
 
-        var storage = desired.IsAgent ? "storage.agent" : "storage.tsdb";
-        yield return $"--{storage}.path={dataFolder}";
+        var storageFlagPrefix = desired.IsAgent ? "storage.agent" : "storage.tsdb";
+        yield return $"--{storageFlagPrefix}.path={dataFolder}";
         foreach (var flag in RenderCompactionFlags(spec, version, dataFolder))
         {
             yield return flag;
@@ -148,37 +144,47 @@ internal static class PrometheusArguments
             yield return "--web.enable-admin-api";
         }
 
-        if (spec["walCompression"].Boolean is { } compressed)
+        if (spec["walCompression"].Boolean is { } isWalCompressed)
         {
-            yield return $"--{(compressed ? "" : "no-")}{storage}.wal-compression";
+            yield return isWalCompressed ? $"--{storageFlagPrefix}.wal-compression" : $"--no-{storageFlagPrefix}.wal-compression";
         }
     }
 
     private static IEnumerable<string> RenderWebConfigAndAdditionalArgs(SpecNode spec)
     {
-        if (PrometheusServer.RenderWebConfig(spec) is { } web)
+        if (PrometheusServer.RenderWebConfig(spec) is { } webConfig)
         {
-            yield return $"--web.config.file={web.Path}";
+            yield return $"--web.config.file={webConfig.Path}";
         }
 
         foreach (var argument in spec["additionalArgs"].Items)
         {
-            yield return argument["value"].NonEmptyText is { } value ? $"--{argument["name"].Text}={value}" : $"--{argument["name"].Text}";
+            var flag = $"--{argument["name"].Text}";
+            yield return argument["value"].NonEmptyText is { } value ? $"{flag}={value}" : flag;
         }
     }
 
-    private static IEnumerable<string> ListRequiredFeatures(SpecNode spec, PrometheusVersion version)
+    private static IEnumerable<string> ListRequiredFeatures(PrometheusDesired desired, PrometheusVersion version)
     {
-        var release = (version.Major, version.Minor);
+        var spec = desired.Spec;
         var usesRemoteWriteV2 = spec["remoteWrite"].Items.Any(target => target["messageVersion"].Text == "V2.0");
-        if (usesRemoteWriteV2 && release.CompareTo((2, 54)) >= 0 && release.CompareTo((3, 3)) < 0)
+        if (usesRemoteWriteV2 && version.IsAtLeastRelease(2, 54) && !version.IsAtLeastRelease(3, 3))
         {
             yield return "metadata-wal-records";
         }
 
-        if (spec["tsdb"]["chunkEncoding"]["floats"].Text == "Xor2" && release.CompareTo((3, 13)) >= 0)
+        if (spec["tsdb"]["chunkEncoding"]["floats"].Text == "Xor2" && version.IsAtLeastRelease(3, 13))
         {
             yield return "xor2-encoding";
+        }
+
+        if (version.Major < 3)
+        {
+            yield return ShardConfiguration.ExpandFeature;
+            if (desired.IsAgent)
+            {
+                yield return "agent";
+            }
         }
     }
 
@@ -200,7 +206,7 @@ internal static class PrometheusArguments
 
         var uploadsOutOfOrderSamples = ThanosBlocks.AreUploaded(spec) && spec["tsdb"]["outOfOrderTimeWindow"].Exists;
         // Disable overlapping compaction. Otherwise, blocks with out-of-order samples would be compacted before they are uploaded.
-        if (uploadsOutOfOrderSamples && (version.Major, version.Minor).CompareTo((2, 55)) >= 0)
+        if (uploadsOutOfOrderSamples && version.IsAtLeastRelease(2, 55))
         {
             yield return "--no-storage.tsdb.allow-overlapping-compaction";
         }
@@ -212,9 +218,15 @@ internal static class PrometheusArguments
     /// </summary>
     private static bool IsNoLimit(string field, string value) => field == "maxSamples" && value == "0";
 
-    private static IEnumerable<string> RenderFlags(SpecNode section, (string Field, string Flag)[] flags) =>
-        from entry in flags
-        let value = section[entry.Field].ScalarText ?? ""
-        where value.Length > 0 && !IsNoLimit(entry.Field, value)
-        select $"--{entry.Flag}={value}";
+    private static IEnumerable<string> RenderFlags(SpecNode section, (string Field, string Flag)[] flags)
+    {
+        foreach (var (field, flag) in flags)
+        {
+            var value = section[field].ScalarText ?? "";
+            if (value.Length > 0 && !IsNoLimit(field, value))
+            {
+                yield return $"--{flag}={value}";
+            }
+        }
+    }
 }

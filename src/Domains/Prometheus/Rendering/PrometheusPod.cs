@@ -16,10 +16,10 @@ internal sealed class PrometheusPod(PrometheusDesired desired, int shard, Dictio
     public const string ConfigurationFolder = "/etc/prometheus/config";
     public const string RuleFolder = "/etc/prometheus/rules";
 
-    private readonly ServerContainer _server = new(desired, PrometheusServer.Container);
-    private readonly PodFile? _web = PrometheusServer.RenderWebConfig(desired.Spec);
+    private readonly ServerContainer _serverContainer = new(desired, PrometheusServer.Container);
+    private readonly PodFile? _webConfig = PrometheusServer.RenderWebConfig(desired.Spec);
 
-    private V1VolumeMount DataMount => _server.RenderDataMount(PrometheusNames.DataFolder);
+    private V1VolumeMount DataMount => _serverContainer.RenderDataMount(PrometheusNames.DataFolder);
 
     public ServerPod Render()
     {
@@ -35,28 +35,31 @@ internal sealed class PrometheusPod(PrometheusDesired desired, int shard, Dictio
         pod.TopologySpreadConstraints = RenderSpreadConstraints();
         if (desired.OnEachNode)
         {
-            var initContainer = NodeConfiguration.CreateInitContainer(RenderContainer(), ConfigurationFolder, RenderFileMounts());
+            var initContainer = NodeConfiguration.CreateInitContainer(RenderPrometheusContainer(), ConfigurationFolder, RenderFileMounts());
             pod.InitContainers = [.. ContainerPatches.Apply([initContainer], desired.Spec["initContainers"])];
         }
 
         pod.Containers = [.. ContainerPatches.Apply(RenderContainers(), desired.Spec["containers"])];
         pod.Volumes = [.. RenderVolumes()];
-        return new(pod, PrometheusRendering.GetVersion(desired).ToString(), _web is null ? [] : [_web]);
+        var version = PrometheusRendering.GetVersion(desired).ToString();
+        return new ServerPod(pod, version, _webConfig is null ? [] : [_webConfig]);
     }
 
     private List<V1Container> RenderContainers()
     {
-        var prometheus = RenderContainer();
+        var prometheus = RenderPrometheusContainer();
         List<V1Container> containers = [prometheus];
         if (desired is { ListensLocally: true, OnEachNode: true })
         {
-            var reloadPath = _server.GetUrlPath("-/reload");
+            var reloadPath = _serverContainer.GetUrlPath("-/reload");
             containers.Add(NodeConfiguration.CreateReloadingSidecar(prometheus, ConfigurationFolder, reloadPath, RenderFileMounts()));
         }
         else if (desired.ListensLocally)
         {
-            string[] files = [$"{ConfigurationFolder}/*", $"{RuleFolder}/*/*"];
-            containers.Add(PrometheusServer.Local.RenderReloader(prometheus, _server.GetUrlPath("-/reload"), files, RenderFileMounts()));
+            string[] watchedFiles = [$"{ConfigurationFolder}/*", $"{RuleFolder}/*/*"];
+            containers.Add(
+                PrometheusServer.Local.RenderReloader(prometheus, _serverContainer.GetUrlPath("-/reload"), watchedFiles, RenderFileMounts())
+            );
         }
         else if (desired.OnEachNode)
         {
@@ -71,33 +74,63 @@ internal sealed class PrometheusPod(PrometheusDesired desired, int shard, Dictio
         return containers;
     }
 
-    private V1Container RenderContainer()
+    private V1Container RenderPrometheusContainer()
     {
-        var configuration = $"{(desired.OnEachNode ? NodeConfiguration.Folder : ConfigurationFolder)}/{PrometheusNames.ConfigurationKey}";
-        var container = _server.Create($"{PrometheusManifest.DefaultImageRepository}:v{PrometheusRendering.GetVersion(desired)}");
-        container.Args = [.. PrometheusArguments.Render(desired, configuration, PrometheusNames.DataFolder)];
+        var configurationFolder = desired.OnEachNode ? NodeConfiguration.Folder : ConfigurationFolder;
+        var configurationPath = $"{configurationFolder}/{PrometheusNames.ConfigurationKey}";
+        var container = _serverContainer.Create($"{PrometheusManifest.DefaultImageRepository}:v{PrometheusRendering.GetVersion(desired)}");
+        container.Args = [.. PrometheusArguments.Render(desired, configurationPath, PrometheusNames.DataFolder)];
 
         // Prometheus expands POD_NAME in its external labels.
         container.Env = [ServerContainer.RenderPodVariable("POD_NAME", "metadata.name")];
-        container.Ports = desired.ListensLocally ? null : [.. _server.WebPorts];
+        container.Ports = desired.ListensLocally ? null : [.. _serverContainer.WebPorts];
         container.Resources.Claims = ReadAs<List<Corev1ResourceClaim>>(desired.Spec["resources"]["claims"]);
-
-        // Replaying the write-ahead log can be slow. This probe allows the same total startup time as prometheus-operator's probe, but it
-        // runs more often.
-        var startupSeconds = Math.Max(60, desired.Spec["maximumStartupDurationSeconds"].WholeNumber ?? 900);
-        container.StartupProbe = _server.RenderProbe("-/ready", failures: (int)((startupSeconds + 4) / 5));
-        container.ReadinessProbe = _server.RenderProbe("-/ready", failures: 3);
-        container.LivenessProbe = _server.RenderProbe("-/healthy", failures: 6);
-        container.VolumeMounts =
-        [
-            .. RenderFileMounts(),
-            .. desired.OnEachNode ? [NodeConfiguration.CreateMount(readOnly: true)] : Array.Empty<V1VolumeMount>(),
-            .. _web is null ? Array.Empty<V1VolumeMount>() : [_web.RenderMount(WebConfiguration.VolumeName)],
-            DataMount,
-            .. LogVolume.IsNeeded(desired) ? [LogVolume.Mount] : Array.Empty<V1VolumeMount>(),
-            .. PodFields.RenderMounts(desired.Spec, "/etc/prometheus"),
-        ];
+        container.StartupProbe = _serverContainer.RenderProbe("-/ready", failures: ComputeStartupFailureThreshold());
+        container.ReadinessProbe = _serverContainer.RenderProbe("-/ready", failures: 3);
+        container.LivenessProbe = _serverContainer.RenderProbe("-/healthy", failures: 6);
+        container.VolumeMounts = RenderPrometheusMounts();
         return container;
+    }
+
+    /// <summary>
+    /// Replaying the write-ahead log can be slow. The startup probe allows the same total time as prometheus-operator's probe, but it runs
+    /// more often.
+    /// </summary>
+    private int ComputeStartupFailureThreshold()
+    {
+        const int MinStartupSeconds = 60;
+        const int DefaultStartupSeconds = 900;
+        const int ProbePeriodSeconds = 5;
+
+        var startupSeconds = Math.Max(
+            MinStartupSeconds,
+            desired.Spec["maximumStartupDurationSeconds"].WholeNumber ?? DefaultStartupSeconds
+        );
+        var periodsRoundedUp = (startupSeconds + ProbePeriodSeconds - 1) / ProbePeriodSeconds;
+        return (int)periodsRoundedUp;
+    }
+
+    private List<V1VolumeMount> RenderPrometheusMounts()
+    {
+        var mounts = RenderFileMounts().ToList();
+        if (desired.OnEachNode)
+        {
+            mounts.Add(NodeConfiguration.CreateMount(readOnly: true));
+        }
+
+        if (_webConfig is not null)
+        {
+            mounts.Add(_webConfig.RenderMount(WebConfiguration.VolumeName));
+        }
+
+        mounts.Add(DataMount);
+        if (LogVolume.IsNeeded(desired))
+        {
+            mounts.Add(LogVolume.Mount);
+        }
+
+        mounts.AddRange(PodFields.RenderMounts(desired.Spec, "/etc/prometheus"));
+        return mounts;
     }
 
     private IEnumerable<V1VolumeMount> RenderFileMounts()
@@ -151,12 +184,12 @@ internal sealed class PrometheusPod(PrometheusDesired desired, int shard, Dictio
             yield return NodeConfiguration.Volume;
         }
 
-        if (_web is not null)
+        if (_webConfig is not null)
         {
-            yield return _web.RenderVolume(WebConfiguration.VolumeName);
+            yield return _webConfig.RenderVolume(WebConfiguration.VolumeName);
         }
 
-        foreach (var volume in _server.DataVolumes)
+        foreach (var volume in _serverContainer.DataVolumes)
         {
             yield return volume;
         }
@@ -176,18 +209,20 @@ internal sealed class PrometheusPod(PrometheusDesired desired, int shard, Dictio
     {
         var constraintSpecs = desired.Spec["topologySpreadConstraints"];
         var constraints = ReadAs<List<V1TopologySpreadConstraint>>(constraintSpecs);
-        foreach (var (constraint, field) in (constraints ?? []).Zip(constraintSpecs.Items))
+        foreach (var (constraint, constraintSpec) in (constraints ?? []).Zip(constraintSpecs.Items))
         {
-            if (field["additionalLabelSelectors"].Text is not { } scope)
+            if (constraintSpec["additionalLabelSelectors"].Text is not { } selectorScope)
             {
                 continue;
             }
 
             constraint.LabelSelector ??= new();
             constraint.LabelSelector.MatchLabels ??= new Dictionary<string, string>();
-            foreach (var (label, value) in selector.Where(entry => scope == "OnShard" || entry.Key != ShardLabel))
+            var includesShardLabel = selectorScope == "OnShard";
+            var addedLabels = selector.Where(label => includesShardLabel || label.Key != ShardLabel);
+            foreach (var (labelName, labelValue) in addedLabels)
             {
-                constraint.LabelSelector.MatchLabels[label] = value;
+                constraint.LabelSelector.MatchLabels[labelName] = labelValue;
             }
         }
 

@@ -49,26 +49,33 @@ public static class PrometheusRendering
     public static V1Service RenderGoverningService(PrometheusDesired desired, string? liveHash)
     {
         var portName = desired.Spec["portName"].NonEmptyText;
-        var variant = liveHash is null ? null : FindServiceVariant(desired, liveHash);
-        return RenderGoverningService(
-            desired,
-            WebPortNames.From(liveHash, portName, ThanosSidecar.GrpcPortName),
-            byNumber: variant is { ByNumber: true } || portName is not (null or WebPortNames.Default),
-            hasSidecars: variant is { HasSidecars: true } || desired.Spec["thanos"].Exists
+        var hasCustomPortName = portName is not (null or WebPortNames.Default);
+        var liveVariant = liveHash is null ? null : FindServiceVariant(desired, liveHash);
+        var variant = new ServiceVariant(
+            TargetsPortByNumber: liveVariant is { TargetsPortByNumber: true } || hasCustomPortName,
+            HasSidecars: liveVariant is { HasSidecars: true } || desired.Spec["thanos"].Exists
         );
+        var portNames = WebPortNames.From(liveHash, portName, ThanosSidecar.GrpcPortName);
+        return RenderServiceVariant(desired, portNames, variant);
     }
 
     /// <summary>Returns true if the hash matches any variant of the governing Service that this operator renders.</summary>
     public static bool IsGoverningService(PrometheusDesired desired, string? hash) =>
         hash is not null && FindServiceVariant(desired, hash) is not null;
 
-    private static (bool ByNumber, bool HasSidecars)? FindServiceVariant(PrometheusDesired desired, string hash)
+    private static ServiceVariant? FindServiceVariant(PrometheusDesired desired, string hash)
     {
         var portNames = WebPortNames.From(hash, portName: null, ThanosSidecar.GrpcPortName);
-        (bool ByNumber, bool HasSidecars)[] variants = [(false, false), (false, true), (true, false), (true, true)];
+        ServiceVariant[] variants =
+        [
+            new(TargetsPortByNumber: false, HasSidecars: false),
+            new(TargetsPortByNumber: false, HasSidecars: true),
+            new(TargetsPortByNumber: true, HasSidecars: false),
+            new(TargetsPortByNumber: true, HasSidecars: true),
+        ];
         foreach (var variant in variants)
         {
-            var service = RenderGoverningService(desired, portNames, variant.ByNumber, variant.HasSidecars);
+            var service = RenderServiceVariant(desired, portNames, variant);
             if (service.GetAnnotation(ObjectLabels.SpecHashAnnotation) == hash)
             {
                 return variant;
@@ -78,11 +85,11 @@ public static class PrometheusRendering
         return null;
     }
 
-    /// <param name="byNumber">True to target the port by number, because some pods use a different port name.</param>
-    private static V1Service RenderGoverningService(PrometheusDesired desired, WebPortNames portNames, bool byNumber, bool hasSidecars)
+    private static V1Service RenderServiceVariant(PrometheusDesired desired, WebPortNames portNames, ServiceVariant variant)
     {
-        var ports = portNames.ToPorts(PrometheusNames.WebPort, byNumber ? PrometheusNames.WebPort : WebPortNames.Default).ToList();
-        if (hasSidecars)
+        IntOrString targetPort = variant.TargetsPortByNumber ? PrometheusNames.WebPort : WebPortNames.Default;
+        var ports = portNames.ToPorts(PrometheusNames.WebPort, targetPort).ToList();
+        if (variant.HasSidecars)
         {
             // Pods without a sidecar have no port with this name, so Kubernetes does not route this port's traffic to them.
             ports.Add(
@@ -100,16 +107,16 @@ public static class PrometheusRendering
     /// <param name="generation">The generation marker, or null for the first write.</param>
     public static V1Secret RenderConfiguration(PrometheusDesired desired, PrometheusFiles files, int shard, string? generation = null)
     {
-        var file = files.Shards[shard];
-        var secret = ServerObjects.RenderSecret(
-            CreateMetadata(desired, desired.Names.GetSecretName(shard), file.Digest, generation),
-            file.Assets.Append(new(PrometheusNames.ConfigurationKey, PrometheusMarkers.WithGeneration(file.Text, file.Digest, generation)))
-                .ToDictionary(entry => entry.Key, entry => Encoding.UTF8.GetBytes(entry.Value))
-        );
-        if (files.GetJobs(shard) is { IsEmpty: false } jobs)
+        var configuration = files.Shards[shard];
+        var metadata = CreateMetadata(desired, desired.Names.GetSecretName(shard), configuration.Digest, generation);
+        var configurationText = PrometheusMarkers.WithGeneration(configuration.Text, configuration.Digest, generation);
+        var secretFiles = configuration.Assets.Append(new(PrometheusNames.ConfigurationKey, configurationText));
+        var bytesByFileName = secretFiles.ToDictionary(file => file.Key, file => Encoding.UTF8.GetBytes(file.Value));
+        var secret = ServerObjects.RenderSecret(metadata, bytesByFileName);
+        if (files.GetJobs(shard) is { IsEmpty: false } jobFiles)
         {
-            secret.Metadata.Annotations[PrometheusLimits.JobsAnnotation] =
-                $"{FormatInteger(jobs.Length)} {Digests.Combine(jobs.Select(jobFile => jobFile.Digest))}";
+            var jobsDigest = Digests.Combine(jobFiles.Select(jobFile => jobFile.Digest));
+            secret.Metadata.Annotations[PrometheusLimits.JobsAnnotation] = $"{FormatInteger(jobFiles.Length)} {jobsDigest}";
         }
 
         return secret;
@@ -120,11 +127,11 @@ public static class PrometheusRendering
     {
         // Determine the shard's zone from the spec that was used to render the configuration. That spec may differ from the spec in Git.
         var spec = files.Settings is { } manifest && !files.IsNewShard(shard) ? manifest.Spec : desired.Spec;
-        var jobs = files.GetJobs(shard);
-        var text = JobFiles.Write(jobs[index], index, shard, spec, generation);
+        var jobFiles = files.GetJobs(shard);
+        var jobsYaml = JobFiles.Write(jobFiles[index], index, shard, spec, generation);
         return ServerObjects.RenderSecret(
-            CreateMetadata(desired, desired.Names.GetJobSecret(shard, index), jobs[index].Digest, generation),
-            new() { [JobFiles.GetFileName(index, jobs.Length)] = Encoding.UTF8.GetBytes(text) }
+            CreateMetadata(desired, desired.Names.GetJobSecret(shard, index), jobFiles[index].Digest, generation),
+            new() { [JobFiles.GetFileName(index, jobFiles.Length)] = Encoding.UTF8.GetBytes(jobsYaml) }
         );
     }
 
@@ -132,33 +139,38 @@ public static class PrometheusRendering
     public static V1ConfigMap RenderRules(PrometheusDesired desired, PrometheusFiles files, int index, string? generation = null)
     {
         var rules = files.Rules[index];
-        string RenderFile(string name, string text) =>
-            name == RuleFile.MarkerFile ? PrometheusMarkers.WithGeneration(text, rules.Digest, generation) : text;
+        var textByFileName = rules.Files.ToDictionary(file => file.Key, file => file.Value);
+        if (textByFileName.TryGetValue(RuleFile.MarkerFile, out var markerText))
+        {
+            textByFileName[RuleFile.MarkerFile] = PrometheusMarkers.WithGeneration(markerText, rules.Digest, generation);
+        }
+
         return new()
         {
             ApiVersion = "v1",
             Kind = "ConfigMap",
             Metadata = CreateMetadata(desired, desired.Names.GetRuleMap(index), rules.Digest, generation),
-            Data = rules.Files.ToDictionary(file => file.Key, file => RenderFile(file.Key, file.Value)),
+            Data = textByFileName,
         };
     }
 
     public static V1Secret RenderConfirmed(PrometheusDesired desired, PrometheusLive live)
     {
-        var data = ConfirmedFiles.CreateSecretData(live.Confirmed, live.Rejected, live.ReportedDigests);
-        data[StoredManifest.Entry] = StoredManifest.Create(desired.Kind, desired.Manifest, desired.Spec, desired.Commit).Write();
+        var secretData = ConfirmedFiles.CreateSecretData(live.Confirmed, live.Rejected, live.ReportedDigests);
+        secretData[StoredManifest.Entry] = StoredManifest.Create(desired.Kind, desired.Manifest, desired.Spec, desired.Commit).Write();
         if (live.Suspects.Serialize() is { } suspects)
         {
-            data[SuspectResources.SecretKey] = suspects;
+            secretData[SuspectResources.SecretKey] = suspects;
         }
 
+        var removedShards = live.Removed.IsEmpty ? null : ShardRetention.Write(live.Removed);
         return ServerObjects.RenderStateSecret(
             desired,
             live,
-            data,
+            secretData,
             (ApprovalLive.Annotation, live.Approval.Serialize()),
             (KeptHistory.Annotation, live.KeptHistory?.Write()),
-            (ShardRetention.Annotation, live.Removed.IsEmpty ? null : ShardRetention.Write(live.Removed))
+            (ShardRetention.Annotation, removedShards)
         );
     }
 
@@ -196,4 +208,7 @@ public static class PrometheusRendering
     }
 
     private static string FormatInteger(long number) => number.ToString(CultureInfo.InvariantCulture);
+
+    /// <param name="TargetsPortByNumber">True if some pods use a different port name.</param>
+    private sealed record ServiceVariant(bool TargetsPortByNumber, bool HasSidecars);
 }

@@ -33,10 +33,13 @@ internal static class ThanosSidecar
             return null;
         }
 
-        var mounts = (ReadAs<List<V1VolumeMount>>(thanos["volumeMounts"]) ?? [])
-            .Concat(ThanosBlocks.AreUploaded(desired.Spec) ? [dataMount] : [])
-            .ToList();
-        var canProbe = !IsLocal(thanos, "httpListenLocal") && !HasExtraFlag(thanos, "http.config");
+        List<V1VolumeMount> mounts = [.. ReadAs<List<V1VolumeMount>>(thanos["volumeMounts"]) ?? []];
+        if (ThanosBlocks.AreUploaded(desired.Spec))
+        {
+            mounts.Add(dataMount);
+        }
+
+        var canProbe = !ListensOnLoopback(thanos, "httpListenLocal") && !HasExtraFlag(thanos, "http.config");
         return new()
         {
             Name = ContainerName,
@@ -56,14 +59,14 @@ internal static class ThanosSidecar
                 ReadOnlyRootFilesystem = true,
                 Capabilities = new V1Capabilities { Drop = ["ALL"] },
             },
-            ReadinessProbe = canProbe ? Probe : null,
+            ReadinessProbe = canProbe ? HttpReadinessProbe : null,
             TerminationMessagePolicy = "FallbackToLogsOnError",
             VolumeMounts = ToNullIfEmpty(mounts),
         };
     }
 
     /// <summary>The readiness probe. The sidecar is ready if Prometheus responds and has external labels.</summary>
-    private static V1Probe Probe =>
+    private static V1Probe HttpReadinessProbe =>
         new()
         {
             HttpGet = new V1HTTPGetAction
@@ -78,73 +81,94 @@ internal static class ThanosSidecar
             SuccessThreshold = 1,
         };
 
-    private static IEnumerable<string> RenderArguments(PrometheusDesired desired, SpecNode thanos)
+    private static List<string> RenderArguments(PrometheusDesired desired, SpecNode thanos)
     {
         var spec = desired.Spec;
         var version = ThanosBlocks.GetVersion(spec);
         var isEncrypted = WebConfiguration.IsEncrypted(spec);
-        yield return $"--prometheus.url={(isEncrypted ? "https" : "http")}://localhost:{PrometheusNames.WebPort}/{desired.RoutePrefix}";
-        yield return $"--grpc-address={(IsLocal(thanos, "grpcListenLocal") ? Loopback : "")}:{GrpcPort}";
-        yield return $"--http-address={(IsLocal(thanos, "httpListenLocal") ? Loopback : "")}:{HttpPort}";
-        foreach (var argument in RenderGrpcTlsFlags(thanos["grpcServerTlsConfig"], version).Concat(RenderObjectStoreFlags(spec)))
+        var scheme = isEncrypted ? "https" : "http";
+        var grpcHost = ListensOnLoopback(thanos, "grpcListenLocal") ? Loopback : "";
+        var httpHost = ListensOnLoopback(thanos, "httpListenLocal") ? Loopback : "";
+        List<string> arguments =
+        [
+            $"--prometheus.url={scheme}://localhost:{PrometheusNames.WebPort}/{desired.RoutePrefix}",
+            $"--grpc-address={grpcHost}:{GrpcPort}",
+            $"--http-address={httpHost}:{HttpPort}",
+        ];
+        AddGrpcTlsFlags(arguments, thanos["grpcServerTlsConfig"], version);
+        arguments.AddRange(RenderObjectStoreFlags(spec));
+        if (thanos["tracingConfigFile"].NonEmptyText is { } tracingFile)
         {
-            yield return argument;
-        }
-
-        if (thanos["tracingConfigFile"].NonEmptyText is { } tracing)
-        {
-            yield return $"--tracing.config-file={tracing}";
+            arguments.Add($"--tracing.config-file={tracingFile}");
         }
         else if (thanos["tracingConfig"].Exists)
         {
-            yield return $"--tracing.config=$({TracingVariable})";
+            arguments.Add($"--tracing.config=$({TracingVariable})");
         }
 
-        (string Flag, string? Value)[] optionalFlags =
-        [
-            ("log.level", thanos["logLevel"].NonEmptyText ?? spec["logLevel"].NonEmptyText),
-            ("log.format", thanos["logFormat"].NonEmptyText ?? spec["logFormat"].NonEmptyText),
-            ("min-time", thanos["minTime"].NonEmptyText),
-            ("prometheus.ready_timeout", thanos["readyTimeout"].NonEmptyText),
-            ("prometheus.get_config_timeout", GetIfSupported(29, thanos["getConfigTimeout"])),
-            ("prometheus.get_config_interval", GetIfSupported(29, thanos["getConfigInterval"])),
+        AddFlagIfSet(arguments, "log.level", thanos["logLevel"].NonEmptyText ?? spec["logLevel"].NonEmptyText);
+        AddFlagIfSet(arguments, "log.format", thanos["logFormat"].NonEmptyText ?? spec["logFormat"].NonEmptyText);
+        AddFlagIfSet(arguments, "min-time", thanos["minTime"].NonEmptyText);
+        AddFlagIfSet(arguments, "prometheus.ready_timeout", thanos["readyTimeout"].NonEmptyText);
+        if (version.IsAtLeastRelease(0, 29))
+        {
+            AddFlagIfSet(arguments, "prometheus.get_config_timeout", thanos["getConfigTimeout"].NonEmptyText);
+            AddFlagIfSet(arguments, "prometheus.get_config_interval", thanos["getConfigInterval"].NonEmptyText);
+        }
+
+        if (isEncrypted)
+        {
             // Skip certificate verification. The sidecar connects to localhost, and the certificate of Prometheus may not be valid
             // for that name.
-            ("prometheus.http-client", isEncrypted ? "{tls_config: {insecure_skip_verify: true}}" : null),
-        ];
-        foreach (var (flag, value) in optionalFlags.Where(entry => entry.Value is not null))
-        {
-            yield return $"--{flag}={value}";
+            arguments.Add("--prometheus.http-client={tls_config: {insecure_skip_verify: true}}");
         }
 
         foreach (var argument in thanos["additionalArgs"].Items)
         {
-            yield return argument["value"].NonEmptyText is { } value ? $"--{argument["name"].Text}={value}" : $"--{argument["name"].Text}";
+            var flag = $"--{argument["name"].Text}";
+            var flagWithValue = argument["value"].NonEmptyText is { } value ? $"{flag}={value}" : flag;
+            arguments.Add(flagWithValue);
         }
 
-        string? GetIfSupported(int minor, SpecNode value) =>
-            (version.Major, version.Minor).CompareTo((0, minor)) >= 0 ? value.NonEmptyText : null;
+        return arguments;
+    }
+
+    private static void AddFlagIfSet(List<string> arguments, string flagName, string? value)
+    {
+        if (value is not null)
+        {
+            arguments.Add($"--{flagName}={value}");
+        }
     }
 
     /// <summary>
-    /// Returns the gRPC TLS flags. As in prometheus-operator, only file paths are supported. Validation rejects references to Secrets.
+    /// Adds the gRPC TLS flags. As in prometheus-operator, only file paths are supported. Validation rejects references to Secrets.
     /// </summary>
-    private static IEnumerable<string> RenderGrpcTlsFlags(SpecNode tls, PrometheusVersion version)
+    private static void AddGrpcTlsFlags(List<string> arguments, SpecNode tls, PrometheusVersion version)
     {
-        (string Flag, int Since, string? Value)[] flags =
-        [
-            ("cert", 0, tls["certFile"].NonEmptyText),
-            ("key", 0, tls["keyFile"].NonEmptyText),
-            ("client-ca", 0, tls["caFile"].NonEmptyText),
-            // Convert TLS12 to 1.2, which is the format that Thanos expects.
-            ("min-version", 37, tls["minVersion"].NonEmptyText is { } minVersion ? $"{minVersion[3]}.{minVersion[4]}" : null),
+        AddFlagIfSet(arguments, "grpc-server-tls-cert", tls["certFile"].NonEmptyText);
+        AddFlagIfSet(arguments, "grpc-server-tls-key", tls["keyFile"].NonEmptyText);
+        AddFlagIfSet(arguments, "grpc-server-tls-client-ca", tls["caFile"].NonEmptyText);
+
+        var minTlsVersion = ToDottedTlsVersion(tls["minVersion"].NonEmptyText);
+        if (version.IsAtLeastRelease(0, 37))
+        {
+            AddFlagIfSet(arguments, "grpc-server-tls-min-version", minTlsVersion);
+        }
+
+        if (version.IsAtLeastRelease(0, 42))
+        {
             // Thanos accepts one value per flag.
-            .. tls["cipherSuites"].Texts.Select(cipher => ("ciphers", 42, cipher)),
-            .. tls["curves"].Texts.Select(curve => ("curves", 42, curve)),
-        ];
-        return flags
-            .Where(flag => flag.Value is not null && (version.Major, version.Minor).CompareTo((0, flag.Since)) >= 0)
-            .Select(flag => $"--grpc-server-tls-{flag.Flag}={flag.Value}");
+            arguments.AddRange(tls["cipherSuites"].Texts.Select(cipher => $"--grpc-server-tls-ciphers={cipher}"));
+            arguments.AddRange(tls["curves"].Texts.Select(curve => $"--grpc-server-tls-curves={curve}"));
+        }
+    }
+
+    /// <summary>Converts TLS12 to 1.2, which is the format that Thanos expects.</summary>
+    private static string? ToDottedTlsVersion(string? tlsVersion)
+    {
+        var digits = tlsVersion?["TLS".Length..];
+        return digits is null ? null : $"{digits[0]}.{digits[1]}";
     }
 
     private static IEnumerable<string> RenderObjectStoreFlags(SpecNode spec)
@@ -165,22 +189,22 @@ internal static class ThanosSidecar
         }
     }
 
-    private static bool IsLocal(SpecNode thanos, string field) => thanos["listenLocal"].Boolean == true || thanos[field].Boolean == true;
+    private static bool ListensOnLoopback(SpecNode thanos, string field) =>
+        thanos["listenLocal"].Boolean == true || thanos[field].Boolean == true;
 
     private static bool HasExtraFlag(SpecNode thanos, string flag) =>
         thanos["additionalArgs"].Items.Any(argument => argument["name"].Text == flag);
 
-    private static IEnumerable<V1EnvVar> RenderSecretVariable(string name, SpecNode thanos, string field) =>
-        thanos[field] is { Exists: true } selector && thanos[$"{field}File"].NonEmptyText is null
-            ?
-            [
-                new V1EnvVar
-                {
-                    Name = name,
-                    ValueFrom = new V1EnvVarSource { SecretKeyRef = ReadAs<V1SecretKeySelector>(selector) },
-                },
-            ]
-            : [];
+    private static IEnumerable<V1EnvVar> RenderSecretVariable(string variableName, SpecNode thanos, string field)
+    {
+        var secretSelector = thanos[field];
+        var isReplacedByFile = thanos[$"{field}File"].NonEmptyText is not null;
+        if (secretSelector.Exists && !isReplacedByFile)
+        {
+            var source = new V1EnvVarSource { SecretKeyRef = ReadAs<V1SecretKeySelector>(secretSelector) };
+            yield return new V1EnvVar { Name = variableName, ValueFrom = source };
+        }
+    }
 
     private static List<T>? ToNullIfEmpty<T>(List<T> list) => list.Count == 0 ? null : list;
 }

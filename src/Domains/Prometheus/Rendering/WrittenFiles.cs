@@ -9,15 +9,16 @@ internal static class WrittenFiles
     /// <summary>
     /// Returns a shard's configuration Secret as the operator wrote it, or null if the Secret is missing or its content is unknown.
     /// </summary>
-    public static V1Secret? RenderConfiguration(
-        PrometheusDesired desired,
-        PrometheusLive live,
-        ShardLive shard,
-        string? generation = null
-    ) =>
-        FindPublishedFiles(shard, live) is { } files
-            ? PrometheusRendering.RenderConfiguration(desired, files, shard.Index, generation ?? shard.ConfigurationGeneration)
-            : null;
+    public static V1Secret? RenderConfiguration(PrometheusDesired desired, PrometheusLive live, ShardLive shard, string? generation = null)
+    {
+        var publishedFiles = FindPublishedFiles(shard, live);
+        if (publishedFiles is null)
+        {
+            return null;
+        }
+
+        return PrometheusRendering.RenderConfiguration(desired, publishedFiles, shard.Index, generation ?? shard.ConfigurationGeneration);
+    }
 
     /// <summary>Returns a job Secret as the operator wrote it, or null if the Secret is missing or its content is unknown.</summary>
     public static V1Secret? RenderJobs(
@@ -26,10 +27,17 @@ internal static class WrittenFiles
         ShardLive shard,
         int index,
         string? generation = null
-    ) =>
-        FindPublishedFiles(shard, live) is { } files && index < files.GetJobs(shard.Index).Length
-            ? PrometheusRendering.RenderJobs(desired, files, shard.Index, index, generation ?? shard.AdditionalFiles[index].Generation)
-            : null;
+    )
+    {
+        var publishedFiles = FindPublishedFiles(shard, live);
+        if (publishedFiles is null || index >= publishedFiles.GetJobs(shard.Index).Length)
+        {
+            return null;
+        }
+
+        generation ??= shard.AdditionalFiles[index].Generation;
+        return PrometheusRendering.RenderJobs(desired, publishedFiles, shard.Index, index, generation);
+    }
 
     /// <summary>Returns the values on which the content of a job Secret depends, or null if the content is unknown.</summary>
     public static object? FindJobInputs(PrometheusLive live, ShardLive shard, int index)
@@ -45,40 +53,59 @@ internal static class WrittenFiles
     }
 
     /// <summary>Returns a rule ConfigMap as the operator wrote it, or null if the ConfigMap is missing or its content is unknown.</summary>
-    public static V1ConfigMap? RenderRules(PrometheusDesired desired, PrometheusLive live, int index, string? generation = null) =>
-        live.RuleDigests[index] is { } digest
-        && live.KnownFiles.FirstOrDefault(files => files.Rules.ElementAtOrDefault(index)?.Digest == digest) is { } files
-            ? PrometheusRendering.RenderRules(desired, files, index, generation ?? live.RuleGenerations.ElementAtOrDefault(index))
-            : null;
+    public static V1ConfigMap? RenderRules(PrometheusDesired desired, PrometheusLive live, int index, string? generation = null)
+    {
+        var liveDigest = live.RuleDigests[index];
+        if (liveDigest is null)
+        {
+            return null;
+        }
+
+        var publishedFiles = live.KnownFiles.FirstOrDefault(files => files.Rules.ElementAtOrDefault(index)?.Digest == liveDigest);
+        if (publishedFiles is null)
+        {
+            return null;
+        }
+
+        generation ??= live.RuleGenerations.ElementAtOrDefault(index);
+        return PrometheusRendering.RenderRules(desired, publishedFiles, index, generation);
+    }
 
     /// <summary>Returns the expected live state after the operator rewrites a Secret or ConfigMap with a new generation marker.</summary>
     public static PrometheusLive WithGeneration(PrometheusLive live, string target, string generation)
     {
         var names = live.Names;
-        return live with
+        var ruleGenerations = new List<string?>();
+        for (var index = 0; index < live.RuleDigests.Length; index++)
         {
-            Shards = [.. live.Shards.Select(UpdateShard)],
-            RuleGenerations = [.. Enumerable.Range(0, live.RuleDigests.Length).Select(GetRuleGeneration)],
-        };
-
-        string? GetRuleGeneration(int index) =>
-            target == $"ConfigMap/{names.GetRuleMap(index)}" ? generation : live.RuleGenerations.ElementAtOrDefault(index);
-
-        ShardLive UpdateShard(ShardLive shard)
-        {
-            if (target == $"Secret/{names.GetSecretName(shard.Index)}")
-            {
-                return shard with { ConfigurationGeneration = generation };
-            }
-
-            return shard with
-            {
-                AdditionalFiles = [.. shard.AdditionalFiles.Select((jobs, index) => UpdateJobs(jobs, shard, index))],
-            };
+            var isTarget = target == $"ConfigMap/{names.GetRuleMap(index)}";
+            var ruleGeneration = isTarget ? generation : live.RuleGenerations.ElementAtOrDefault(index);
+            ruleGenerations.Add(ruleGeneration);
         }
 
-        AdditionalFilesLive UpdateJobs(AdditionalFilesLive jobs, ShardLive shard, int index) =>
-            target == $"Secret/{names.GetJobSecret(shard.Index, index)}" ? jobs with { Generation = generation } : jobs;
+        var shards = live.Shards.Select(shard => WithSecretGeneration(shard, names, target, generation));
+        return live with { Shards = [.. shards], RuleGenerations = [.. ruleGenerations] };
+    }
+
+    private static ShardLive WithSecretGeneration(ShardLive shard, PrometheusNames names, string target, string generation)
+    {
+        if (target == $"Secret/{names.GetSecretName(shard.Index)}")
+        {
+            return shard with { ConfigurationGeneration = generation };
+        }
+
+        var jobSecrets = new List<AdditionalFilesLive>();
+        foreach (var (index, jobSecret) in shard.AdditionalFiles.Index())
+        {
+            var isTarget = target == $"Secret/{names.GetJobSecret(shard.Index, index)}";
+            var updatedSecret = isTarget ? jobSecret with { Generation = generation } : jobSecret;
+            jobSecrets.Add(updatedSecret);
+        }
+
+        return shard with
+        {
+            AdditionalFiles = [.. jobSecrets],
+        };
     }
 
     private static PrometheusFiles? FindPublishedFiles(ShardLive shard, PrometheusLive live) =>
