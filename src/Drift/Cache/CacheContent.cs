@@ -38,9 +38,16 @@ public sealed record CacheContent
         {
             OwnedObjects = OwnedObjects || other.OwnedObjects,
             AllNames = AllNames || other.AllNames,
-            Desired =
-                Desired is { } filter && other.Desired is { } otherFilter
-                    ? metadata => filter(metadata) || otherFilter(metadata)
-                    : Desired ?? other.Desired,
+            Desired = CombineWithOr(Desired, other.Desired),
         };
+
+    private static Predicate<V1ObjectMeta>? CombineWithOr(Predicate<V1ObjectMeta>? first, Predicate<V1ObjectMeta>? second)
+    {
+        if (first is null || second is null)
+        {
+            return first ?? second;
+        }
+
+        return metadata => first(metadata) || second(metadata);
+    }
 }

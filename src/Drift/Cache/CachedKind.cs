@@ -14,7 +14,7 @@ public sealed class CachedKind<T> : ICachedKind
     /// How long the watch continues after the kind was last used. Without this delay, occasional callers would have to list all objects of
     /// the kind every time.
     /// </summary>
-    private static readonly TimeSpan Linger = TimeSpan.FromMinutes(10);
+    private static readonly TimeSpan EvictionDelay = TimeSpan.FromMinutes(10);
 
     private readonly Lock _lock = new();
     private readonly ChangeSignal _usesChanged = new();
@@ -31,7 +31,7 @@ public sealed class CachedKind<T> : ICachedKind
     private volatile ObjectsByName<T> _objects = ObjectsByName<T>.Empty;
     private volatile TaskCompletionSource _synced = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile IReadOnlyList<IObjectSource>? _sources;
-    private int _uses;
+    private int _useCount;
     private int _generation;
 
     /// <param name="openSources">
@@ -57,7 +57,7 @@ public sealed class CachedKind<T> : ICachedKind
     /// <summary>Keeps the watch running until the returned handle is disposed of.</summary>
     public IDisposable Watch()
     {
-        AddUses(1);
+        AdjustUseCount(1);
         return new Usage(this);
     }
 
@@ -90,7 +90,7 @@ public sealed class CachedKind<T> : ICachedKind
         {
             lock (_lock)
             {
-                return _uses > 0;
+                return _useCount > 0;
             }
         }
     }
@@ -99,17 +99,13 @@ public sealed class CachedKind<T> : ICachedKind
     {
         while (true)
         {
-            await WaitForUseAsync(isUsed: true, cancellationToken);
+            await WaitUntilUsageIsAsync(isUsed: true, cancellationToken);
             using var cancellation = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
             var sources = OpenSources();
-            List<Task> tasks =
-            [
-                .. sources.Select(source => source.RunAsync(cancellation.Token)),
-                CloseWhenReleasedAsync(cancellation.Token),
-            ];
-            var synced = Task.WhenAll(sources.Select(source => source.Synced));
-            var completedTask = await Task.WhenAny([.. tasks, synced]);
-            if (completedTask == synced)
+            List<Task> tasks = [.. sources.Select(source => source.RunAsync(cancellation.Token)), EvictWhenUnusedAsync(cancellation.Token)];
+            var allSourcesSynced = Task.WhenAll(sources.Select(source => source.Synced));
+            var completedTask = await Task.WhenAny([.. tasks, allSourcesSynced]);
+            if (completedTask == allSourcesSynced)
             {
                 _synced.TrySetResult();
                 completedTask = await Task.WhenAny(tasks);
@@ -121,19 +117,26 @@ public sealed class CachedKind<T> : ICachedKind
         }
     }
 
-    /// <summary>Waits until the kind has been unused for the duration of <c>Linger</c>, and then evicts the cached objects.</summary>
-    private async Task CloseWhenReleasedAsync(CancellationToken cancellationToken)
+    /// <summary>Waits until the kind has been unused for <c>EvictionDelay</c>, and then evicts the cached objects.</summary>
+    private async Task EvictWhenUnusedAsync(CancellationToken cancellationToken)
     {
         while (true)
         {
-            await WaitForUseAsync(isUsed: false, cancellationToken);
+            await WaitUntilUsageIsAsync(isUsed: false, cancellationToken);
             var changeCount = _usesChanged.Count;
             using var cancellation = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-            var linger = Task.Delay(Linger, _time, cancellation.Token);
-            await Task.WhenAny(linger, _usesChanged.WaitAsync(changeCount, cancellation.Token));
+            var evictionDelay = Task.Delay(EvictionDelay, _time, cancellation.Token);
+            var usesChanged = _usesChanged.WaitAsync(changeCount, cancellation.Token);
+            await Task.WhenAny(evictionDelay, usesChanged);
             await cancellation.CancelAsync();
             cancellationToken.ThrowIfCancellationRequested();
-            if (linger.IsCompletedSuccessfully && TryClose())
+            if (!evictionDelay.IsCompletedSuccessfully)
+            {
+                continue;
+            }
+
+            var wasEvicted = TryEvictObjects();
+            if (wasEvicted)
             {
                 return;
             }
@@ -143,7 +146,8 @@ public sealed class CachedKind<T> : ICachedKind
     private List<IObjectSource> OpenSources()
     {
         var generation = ++_generation;
-        var sources = _openSources((key, item, lastKnown) => ApplyChange(generation, key, item, lastKnown)).ToList();
+        var sources = _openSources((key, currentObject, lastKnownObject) => ApplyChange(generation, key, currentObject, lastKnownObject))
+            .ToList();
         _sources = sources;
         return sources;
     }
@@ -151,12 +155,12 @@ public sealed class CachedKind<T> : ICachedKind
     /// <summary>
     /// Evicts the objects unless the kind is in use. After an eviction, the next caller must wait until the objects have been listed again.
     /// </summary>
-    private bool TryClose()
+    private bool TryEvictObjects()
     {
         ObjectsByName<T> evictedObjects;
         lock (_lock)
         {
-            if (_uses > 0)
+            if (_useCount > 0)
             {
                 return false;
             }
@@ -168,15 +172,15 @@ public sealed class CachedKind<T> : ICachedKind
             _objects = ObjectsByName<T>.Empty;
         }
 
-        foreach (var item in evictedObjects.Values)
+        foreach (var evictedObject in evictedObjects.Values)
         {
-            NotifySubscribers(item);
+            NotifySubscribers(evictedObject);
         }
 
         return true;
     }
 
-    private async Task WaitForUseAsync(bool isUsed, CancellationToken cancellationToken)
+    private async Task WaitUntilUsageIsAsync(bool isUsed, CancellationToken cancellationToken)
     {
         while (true)
         {
@@ -190,17 +194,17 @@ public sealed class CachedKind<T> : ICachedKind
         }
     }
 
-    private void AddUses(int delta)
+    private void AdjustUseCount(int delta)
     {
         lock (_lock)
         {
-            _uses += delta;
+            _useCount += delta;
         }
 
         _usesChanged.Notify();
     }
 
-    private void ApplyChange(int generation, ObjectKey key, T? item, T lastKnown)
+    private void ApplyChange(int generation, ObjectKey key, T? currentObject, T lastKnownObject)
     {
         lock (_lock)
         {
@@ -209,33 +213,33 @@ public sealed class CachedKind<T> : ICachedKind
                 return;
             }
 
-            _objects = item is null ? _objects.Without(key) : _objects.With(key, item);
+            _objects = currentObject is null ? _objects.Without(key) : _objects.With(key, currentObject);
         }
 
-        NotifySubscribers(item ?? lastKnown);
+        NotifySubscribers(currentObject ?? lastKnownObject);
     }
 
-    private void NotifySubscribers(T item)
+    private void NotifySubscribers(T changedObject)
     {
         foreach (var subscriber in _subscribers)
         {
-            subscriber(item);
+            subscriber(changedObject);
         }
 
-        GetChangeSignal(ObjectKey.From(item)).Notify();
+        GetChangeSignal(ObjectKey.From(changedObject)).Notify();
     }
 
     private ChangeSignal GetChangeSignal(ObjectKey key) => _signals[(int)((uint)key.GetHashCode() % (uint)_signals.Length)];
 
     private sealed class Usage(CachedKind<T> kind) : IDisposable
     {
-        private int _released;
+        private int _disposedFlag;
 
         public void Dispose()
         {
-            if (Interlocked.Exchange(ref _released, 1) == 0)
+            if (Interlocked.Exchange(ref _disposedFlag, 1) == 0)
             {
-                kind.AddUses(-1);
+                kind.AdjustUseCount(-1);
             }
         }
     }

@@ -32,7 +32,8 @@ public sealed class CachedKinds(IReadOnlyList<ICachedKind> kinds, TimeSpan maxAg
         catch (TimeoutException)
         {
             var kindNames = string.Join(", ", kinds.Select(kind => kind.Kind));
-            throw new StaleViewException(Oldest ?? new(kindNames, maxAge, "the initial list request has not completed"));
+            var cacheAge = Oldest ?? new ViewAge(kindNames, maxAge, "the initial list request has not completed");
+            throw new StaleViewException(cacheAge);
         }
 
         EnsureFresh();

@@ -43,18 +43,17 @@ public sealed class ChangeSignal
             _waiters.Add(waiter);
         }
 
-        await using var registration = cancellationToken.UnsafeRegister(
-            (_, token) =>
-            {
-                lock (_lock)
-                {
-                    _waiters.Remove(waiter);
-                }
-
-                waiter.TrySetCanceled(token);
-            },
-            null
-        );
+        await using var registration = cancellationToken.UnsafeRegister((_, token) => CancelWaiter(waiter, token), state: null);
         await waiter.Task;
+    }
+
+    private void CancelWaiter(TaskCompletionSource waiter, CancellationToken cancellationToken)
+    {
+        lock (_lock)
+        {
+            _waiters.Remove(waiter);
+        }
+
+        waiter.TrySetCanceled(cancellationToken);
     }
 }

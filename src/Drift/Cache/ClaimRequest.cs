@@ -18,24 +18,31 @@ public static class ClaimRequest
     /// </summary>
     public static string? FindExpansionError(V1PersistentVolumeClaim claim)
     {
-        var error = claim.Status?.Conditions?.FirstOrDefault(condition =>
+        var errorCondition = claim.Status?.Conditions?.FirstOrDefault(condition =>
             condition is { Type: "ControllerResizeError" or "NodeResizeError", Status: "True" }
         );
-        if (error is not null)
+        if (errorCondition is not null)
         {
-            return error.Message ?? error.Reason ?? error.Type;
+            return errorCondition.Message ?? errorCondition.Reason ?? errorCondition.Type;
         }
 
-        return
-            claim.Status?.AllocatedResourceStatuses is { } states
-            && states.TryGetValue(Storage, out var state)
-            && state.EndsWith("Infeasible", StringComparison.Ordinal)
-            ? $"Kubernetes reports the resize status {state}"
-            : null;
+        var statusByResource = claim.Status?.AllocatedResourceStatuses;
+        if (statusByResource is null || !statusByResource.TryGetValue(Storage, out var resizeStatus))
+        {
+            return null;
+        }
+
+        var isInfeasible = resizeStatus.EndsWith("Infeasible", StringComparison.Ordinal);
+        return isInfeasible ? $"Kubernetes reports the resize status {resizeStatus}" : null;
     }
 
-    private static Quantity? ReadStorageSize(IDictionary<string, ResourceQuantity>? quantities) =>
-        quantities is not null && quantities.TryGetValue(Storage, out var quantity) && Quantity.TryParse(quantity.ToString(), out var size)
-            ? size
-            : null;
+    private static Quantity? ReadStorageSize(IDictionary<string, ResourceQuantity>? quantityByResource)
+    {
+        if (quantityByResource is null || !quantityByResource.TryGetValue(Storage, out var quantity))
+        {
+            return null;
+        }
+
+        return Quantity.TryParse(quantity.ToString(), out var size) ? size : null;
+    }
 }

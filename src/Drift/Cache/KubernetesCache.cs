@@ -13,12 +13,12 @@ namespace GitOpsOperator.Drift.Cache;
 /// <remarks>The operator needs the metadata of other objects to detect that a name is already in use.</remarks>
 public sealed class KubernetesCache
 {
-    private readonly Dictionary<string, CacheContent> _contents = [];
-    private readonly Dictionary<string, ICachedKind> _kinds = [];
+    private readonly Dictionary<string, CacheContent> _contentByKind = [];
+    private readonly Dictionary<string, ICachedKind> _cachedKindsByName = [];
     private readonly ReflectorFactory _reflectors;
     private readonly ApiProbe _probe;
     private readonly CacheOptions _options;
-    private bool _running;
+    private bool _hasStarted;
 
     public KubernetesCache(ApiConnection connection, OwnerId owner, CacheOptions options, TimeProvider time, ILoggerFactory loggers)
     {
@@ -35,20 +35,28 @@ public sealed class KubernetesCache
 
     public TimeSpan MaxAge => _options.MaxAge;
 
-    public IEnumerable<ICachedKind> Kinds => _kinds.Values;
+    public IEnumerable<ICachedKind> Kinds => _cachedKindsByName.Values;
 
     /// <summary>Registers a kind to cache. The kind is watched for as long as the cache runs.</summary>
     /// <param name="onChanged">Called on any thread for each added, changed or deleted object.</param>
     public CachedKind<T> Request<T>(ApiResource resource, CacheContent content, Action<T> onChanged)
         where T : class, IKubernetesObject<V1ObjectMeta>, new()
     {
-        _contents[resource.Kind] = _contents.TryGetValue(resource.Kind, out var existing) ? existing.Combine(content) : content;
-        return RegisterKind(resource, onChanged, isAlwaysWatched: true, OpenSource);
+        var registeredContent = _contentByKind.GetValueOrDefault(resource.Kind);
+        _contentByKind[resource.Kind] = registeredContent?.Combine(content) ?? content;
+        return RegisterKind(resource, onChanged, isAlwaysWatched: true, CreateSourceForRegisteredContent<T>);
+    }
 
-        IObjectSource OpenSource(ApiCollection collection, Action<ObjectKey, T?, T> publish) =>
-            _contents[resource.Kind] is { AllNames: true } mergedContent
-                ? new JoinedSource<T>(_reflectors, collection, Owner, mergedContent, publish)
-                : new CollectionSource<T>(_reflectors, collection.WithOwner(Owner), Pruning.KeepFullObject, publish);
+    private IObjectSource CreateSourceForRegisteredContent<T>(ApiCollection collection, Action<ObjectKey, T?, T> publish)
+        where T : class, IKubernetesObject<V1ObjectMeta>, new()
+    {
+        var content = _contentByKind[collection.Resource.Kind];
+        if (content.AllNames)
+        {
+            return new JoinedSource<T>(_reflectors, collection, Owner, content, publish);
+        }
+
+        return new CollectionSource<T>(_reflectors, collection.WithOwner(Owner), Pruning.KeepFullObject, publish);
     }
 
     /// <summary>
@@ -58,10 +66,13 @@ public sealed class KubernetesCache
     public CachedKind<T> RequestLabelled<T>(ApiResource resource, string label, Action<T> onChanged)
         where T : class, IKubernetesObject<V1ObjectMeta>, new()
     {
-        return RegisterKind(resource, onChanged, isAlwaysWatched: true, OpenSource);
+        CollectionSource<T> OpenSource(ApiCollection collection, Action<ObjectKey, T?, T> publish)
+        {
+            var labelledCollection = collection with { LabelSelector = label };
+            return new(_reflectors, labelledCollection, liveObject => Pruning.PruneUnlessOwned(liveObject, Owner), publish);
+        }
 
-        CollectionSource<T> OpenSource(ApiCollection collection, Action<ObjectKey, T?, T> publish) =>
-            new(_reflectors, collection with { LabelSelector = label }, item => Pruning.PruneUnlessOwned(item, Owner), publish);
+        return RegisterKind(resource, onChanged, isAlwaysWatched: true, OpenSource);
     }
 
     /// <summary>Registers a kind whose objects are cached regardless of their owner. The kind is watched only while it is in use.</summary>
@@ -85,9 +96,13 @@ public sealed class KubernetesCache
     /// </summary>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
-        _running = true;
+        _hasStarted = true;
         using var cancellation = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        List<Task> tasks = [.. _kinds.Values.Select(kind => kind.RunAsync(cancellation.Token)), _probe.RunAsync(cancellation.Token)];
+        List<Task> tasks =
+        [
+            .. _cachedKindsByName.Values.Select(kind => kind.RunAsync(cancellation.Token)),
+            _probe.RunAsync(cancellation.Token),
+        ];
         var completedTask = await Task.WhenAny(tasks);
         await cancellation.CancelAsync();
         await Task.WhenAll(tasks).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -102,35 +117,34 @@ public sealed class KubernetesCache
     )
         where T : class, IKubernetesObject<V1ObjectMeta>
     {
-        if (_running)
+        if (_hasStarted)
         {
             throw new InvalidOperationException($"Cannot register {resource.Kind} after the cache has started");
         }
 
-        if (!_kinds.TryGetValue(resource.Kind, out var cachedKind))
+        if (!_cachedKindsByName.TryGetValue(resource.Kind, out var cachedKind))
         {
-            var newKind = new CachedKind<T>(
-                resource.Kind,
-                publish => ListScopes(resource).Select(scope => openSource(new(resource, scope), publish)),
-                _reflectors.Time
-            );
+            IEnumerable<IObjectSource> OpenSources(Action<ObjectKey, T?, T> publish) =>
+                ListWatchedNamespaces(resource).Select(@namespace => openSource(new ApiCollection(resource, @namespace), publish));
+
+            var newKind = new CachedKind<T>(resource.Kind, OpenSources, _reflectors.Time);
             if (isAlwaysWatched)
             {
                 // The handle is never disposed of, so the kind is watched for as long as the cache runs.
                 newKind.Watch();
             }
 
-            _kinds.Add(resource.Kind, newKind);
+            _cachedKindsByName.Add(resource.Kind, newKind);
             cachedKind = newKind;
         }
 
-        var kind = (CachedKind<T>)cachedKind;
-        kind.Subscribe(onChanged);
-        return kind;
+        var typedKind = (CachedKind<T>)cachedKind;
+        typedKind.Subscribe(onChanged);
+        return typedKind;
     }
 
     /// <summary>Returns the namespaces to watch. A null entry means a cluster-wide watch.</summary>
-    private ImmutableArray<string?> ListScopes(ApiResource resource)
+    private ImmutableArray<string?> ListWatchedNamespaces(ApiResource resource)
     {
         if (!IsNamespaced)
         {

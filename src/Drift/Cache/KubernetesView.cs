@@ -12,8 +12,8 @@ namespace GitOpsOperator.Drift.Cache;
 /// </summary>
 public sealed class KubernetesView
 {
-    private readonly ConcurrentDictionary<ObjectKey, ChangeSignal> _changes = [];
-    private readonly ConcurrentDictionary<(Type Kind, ObjectKey Key), IKubernetesObject<V1ObjectMeta>> _unreadable = [];
+    private readonly ConcurrentDictionary<ObjectKey, ChangeSignal> _signalsByCluster = [];
+    private readonly ConcurrentDictionary<(Type Kind, ObjectKey Key), IKubernetesObject<V1ObjectMeta>> _unreadableObjects = [];
     private readonly CachedKinds _kinds;
     private readonly OwnerId _owner;
 
@@ -107,20 +107,26 @@ public sealed class KubernetesView
     /// <exception cref="UnreadableObjectException">One of the cluster's objects cannot be deserialized.</exception>
     public void EnsureReadable(string @namespace, string cluster, string application)
     {
-        foreach (var ((kind, key), item) in _unreadable)
+        foreach (var ((kind, key), cachedObject) in _unreadableObjects)
         {
-            if (key.Namespace == @namespace && FindClusterName(item) == cluster && item.GetLabel(ObjectLabels.Application) == application)
+            var belongsToCluster =
+                key.Namespace == @namespace
+                && FindClusterName(cachedObject) == cluster
+                && cachedObject.GetLabel(ObjectLabels.Application) == application;
+            if (belongsToCluster)
             {
-                throw new UnreadableObjectException(kind.Name["V1".Length..], key, ObjectReading.FindError(item)!);
+                var kindName = kind.Name["V1".Length..];
+                throw new UnreadableObjectException(kindName, key, ObjectReading.FindError(cachedObject)!);
             }
         }
     }
 
     public Task WaitSyncedAsync(CancellationToken cancellationToken) => _kinds.WaitSyncedAsync(cancellationToken);
 
-    public ChangeSignal GetChangeSignal(string @namespace, string cluster) => _changes.GetOrAdd(new(@namespace, cluster), _ => new());
+    public ChangeSignal GetChangeSignal(string @namespace, string cluster) =>
+        _signalsByCluster.GetOrAdd(new(@namespace, cluster), _ => new());
 
-    internal int SignalCount => _changes.Count;
+    internal int SignalCount => _signalsByCluster.Count;
 
     /// <summary>The StatefulSets and DaemonSets that this operator owns.</summary>
     public IEnumerable<IKubernetesObject<V1ObjectMeta>> Sets =>
@@ -136,23 +142,26 @@ public sealed class KubernetesView
         Services
             .Objects.Values.Cast<IKubernetesObject<V1ObjectMeta>>()
             .Concat(ConfigMaps.Objects.Values)
-            .Where(item => Ownership.IsOwned(item.Metadata, _owner));
+            .Where(cachedObject => Ownership.IsOwned(cachedObject.Metadata, _owner));
 
     public void NotifyAll()
     {
-        foreach (var signal in _changes.Values)
+        foreach (var signal in _signalsByCluster.Values)
         {
             signal.Notify();
         }
     }
 
-    private void OnChanged(IKubernetesObject<V1ObjectMeta> item)
+    private void OnChanged(IKubernetesObject<V1ObjectMeta> cachedObject)
     {
-        TrackUnreadable(item);
+        UpdateUnreadableObjects(cachedObject);
 
         // Do not create a signal here, because unrelated objects can have the same labels. A cluster's signal is created only when a task
         // waits for changes to that cluster.
-        if (FindClusterName(item) is { } cluster && _changes.TryGetValue(new(item.Metadata.NamespaceProperty, cluster), out var signal))
+        if (
+            FindClusterName(cachedObject) is { } cluster
+            && _signalsByCluster.TryGetValue(new(cachedObject.Metadata.NamespaceProperty, cluster), out var signal)
+        )
         {
             signal.Notify();
         }
@@ -162,19 +171,19 @@ public sealed class KubernetesView
     /// Returns the name of the cluster that an object belongs to. If the operator's cluster label is missing,
     /// <c>app.kubernetes.io/instance</c> is used, so that changes to the object still wake the reconcile loop.
     /// </summary>
-    private static string? FindClusterName(IKubernetesObject<V1ObjectMeta> item) =>
-        item.GetLabel(ObjectLabels.Cluster) ?? item.GetLabel(ObjectLabels.Instance);
+    private static string? FindClusterName(IKubernetesObject<V1ObjectMeta> cachedObject) =>
+        cachedObject.GetLabel(ObjectLabels.Cluster) ?? cachedObject.GetLabel(ObjectLabels.Instance);
 
-    private void TrackUnreadable(IKubernetesObject<V1ObjectMeta> item)
+    private void UpdateUnreadableObjects(IKubernetesObject<V1ObjectMeta> cachedObject)
     {
-        var id = (item.GetType(), ObjectKey.From(item));
-        if (ObjectReading.FindError(item) is not null && IsCached(item))
+        var id = (cachedObject.GetType(), ObjectKey.From(cachedObject));
+        if (ObjectReading.FindError(cachedObject) is not null && IsCached(cachedObject))
         {
-            _unreadable[id] = item;
+            _unreadableObjects[id] = cachedObject;
         }
         else
         {
-            _unreadable.TryRemove(id, out _);
+            _unreadableObjects.TryRemove(id, out _);
         }
     }
 
@@ -182,11 +191,11 @@ public sealed class KubernetesView
     /// Returns true if the object still exists in the cache. The lookup is needed because a notification for a deleted object carries the
     /// object's last known state and looks like an update.
     /// </summary>
-    private bool IsCached(IKubernetesObject<V1ObjectMeta> item)
+    private bool IsCached(IKubernetesObject<V1ObjectMeta> cachedObject)
     {
-        var @namespace = item.Metadata.NamespaceProperty;
-        var name = item.Metadata.Name;
-        return item switch
+        var @namespace = cachedObject.Metadata.NamespaceProperty;
+        var name = cachedObject.Metadata.Name;
+        return cachedObject switch
         {
             V1StatefulSet => StatefulSets.Find(@namespace, name) is not null,
             V1Pod => Pods.Find(@namespace, name) is not null,

@@ -10,12 +10,12 @@ namespace GitOpsOperator.Drift.Cache;
 public sealed partial class MissingKinds(ILogger logger)
 {
     private readonly ILogger _logger = logger;
-    private readonly ConcurrentDictionary<ApiResource, bool> _missing = [];
+    private readonly ConcurrentDictionary<ApiResource, bool> _missingResources = [];
 
     /// <param name="pause">The delay before the kind is requested again.</param>
     internal void Report(ApiResource resource, TimeSpan pause)
     {
-        if (_missing.TryAdd(resource, true))
+        if (_missingResources.TryAdd(resource, true))
         {
             LogMissing(resource.Kind, resource.Group, pause.TotalMinutes);
         }
@@ -23,7 +23,7 @@ public sealed partial class MissingKinds(ILogger logger)
 
     internal void ReportServed(ApiResource resource)
     {
-        if (_missing.TryRemove(resource, out _))
+        if (_missingResources.TryRemove(resource, out _))
         {
             LogServed(resource.Kind, resource.Group);
         }

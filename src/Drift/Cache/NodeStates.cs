@@ -30,7 +30,8 @@ public sealed class NodeStates(IKubernetes client, bool canReadNodes = true)
 
         try
         {
-            return Read(await client.CoreV1.ReadNodeAsync(name, cancellationToken: cancellationToken));
+            var node = await client.CoreV1.ReadNodeAsync(name, cancellationToken: cancellationToken);
+            return Read(node);
         }
         catch (HttpOperationException exception) when (exception.Response.StatusCode == HttpStatusCode.NotFound)
         {
@@ -56,7 +57,8 @@ public sealed class NodeStates(IKubernetes client, bool canReadNodes = true)
 
         try
         {
-            return (await client.CoreV1.ReadNodeAsync(name, cancellationToken: cancellationToken)).GetLabel(ZoneLabel);
+            var node = await client.CoreV1.ReadNodeAsync(name, cancellationToken: cancellationToken);
+            return node.GetLabel(ZoneLabel);
         }
         catch (Exception exception) when (exception is HttpOperationException or HttpRequestException)
         {
@@ -66,20 +68,21 @@ public sealed class NodeStates(IKubernetes client, bool canReadNodes = true)
 
     internal static NodeState Read(V1Node node)
     {
-        var ready = node.Status?.Conditions?.FirstOrDefault(condition => condition.Type == "Ready");
-        return ToState(node, ready) with { Uid = node.Metadata.Uid };
+        var readyCondition = node.Status?.Conditions?.FirstOrDefault(condition => condition.Type == "Ready");
+        return ToNodeState(node, readyCondition) with { Uid = node.Metadata.Uid };
     }
 
-    private static NodeState ToState(V1Node node, V1NodeCondition? ready) =>
-        ready switch
+    private static NodeState ToNodeState(V1Node node, V1NodeCondition? readyCondition) =>
+        readyCondition switch
         {
-            { Status: "True" } => new(null, ready.LastTransitionTime),
+            { Status: "True" } => new(NotReadyReason: null, readyCondition.LastTransitionTime),
             null => new($"node {node.Metadata.Name} has never reported a Ready condition"),
             { LastTransitionTime: { } since } => new(
-                $"node {node.Metadata.Name} has not been ready since {since.ToUniversalTime():yyyy-MM-dd HH:mm} UTC: {ready.Reason}",
+                $"node {node.Metadata.Name} has not been ready since {since.ToUniversalTime():yyyy-MM-dd HH:mm} UTC: "
+                    + readyCondition.Reason,
                 since
             ),
-            _ => new($"node {node.Metadata.Name} is not ready: {ready.Reason}"),
+            _ => new($"node {node.Metadata.Name} is not ready: {readyCondition.Reason}"),
         };
 }
 

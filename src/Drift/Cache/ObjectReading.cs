@@ -27,13 +27,13 @@ public static class ObjectReading
         {
             return RequireMetadata(KubernetesJson.Deserialize<T>(item.GetRawText()));
         }
-        catch (Exception error)
-            when (IsUnreadable(error) && item.ValueKind == JsonValueKind.Object && item.TryGetProperty("metadata", out var metadata))
+        catch (Exception error) when (IsDeserializationError(error) && HasMetadata(item))
         {
-            var metadataOnly = RequireMetadata(KubernetesJson.Deserialize<T>($$"""{"metadata":{{metadata.GetRawText()}}}"""));
-            metadataOnly.Metadata.Annotations ??= new Dictionary<string, string>();
-            metadataOnly.Metadata.Annotations[ErrorAnnotation] = error.Message;
-            return metadataOnly;
+            var metadataJson = item.GetProperty("metadata").GetRawText();
+            var metadataOnlyObject = RequireMetadata(KubernetesJson.Deserialize<T>($$"""{"metadata":{{metadataJson}}}"""));
+            metadataOnlyObject.Metadata.Annotations ??= new Dictionary<string, string>();
+            metadataOnlyObject.Metadata.Annotations[ErrorAnnotation] = error.Message;
+            return metadataOnlyObject;
         }
     }
 
@@ -45,7 +45,7 @@ public static class ObjectReading
         {
             return CreatePage(KubernetesJson.Deserialize<ListBody<T>>(body), page => page.Items);
         }
-        catch (Exception error) when (IsUnreadable(error))
+        catch (Exception error) when (IsDeserializationError(error))
         {
             body.Position = 0;
             return CreatePage(KubernetesJson.Deserialize<ListBody<JsonElement>>(body), page => page.Items?.ConvertAll(Read<T>));
@@ -59,19 +59,22 @@ public static class ObjectReading
             throw new JsonException("The API server's response is null");
         }
 
-        var continueToken = page.Metadata?.ContinueProperty;
-        return new(getItems(page) ?? [], page.Metadata?.ResourceVersion, continueToken is { Length: > 0 } ? continueToken : null);
+        var isLastPage = string.IsNullOrEmpty(page.Metadata?.ContinueProperty);
+        var continueToken = isLastPage ? null : page.Metadata?.ContinueProperty;
+        return new(getItems(page) ?? [], page.Metadata?.ResourceVersion, continueToken);
     }
 
-    private static T RequireMetadata<T>(T? item)
+    private static bool HasMetadata(JsonElement json) => json.ValueKind == JsonValueKind.Object && json.TryGetProperty("metadata", out _);
+
+    private static T RequireMetadata<T>(T? liveObject)
         where T : class, IKubernetesObject<V1ObjectMeta> =>
-        item is { Metadata: not null } ? item : throw new JsonException("The API server returned an object without metadata");
+        liveObject is { Metadata: not null } ? liveObject : throw new JsonException("The API server returned an object without metadata");
 
     /// <summary>
     /// Returns whether an exception indicates malformed content. The client's converters for quantities, times and numbers throw several
     /// exception types.
     /// </summary>
-    private static bool IsUnreadable(Exception error) =>
+    private static bool IsDeserializationError(Exception error) =>
         error
             is JsonException
                 or FormatException

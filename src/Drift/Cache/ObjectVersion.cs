@@ -6,16 +6,20 @@ namespace GitOpsOperator.Drift.Cache;
 /// </summary>
 public static class ObjectVersion
 {
-    public static bool IsNewer(string? version, string? other) => TryParseBoth(version, other, out var left, out var right) && left > right;
+    public static bool IsNewer(string? version, string? other) =>
+        ParseVersion(version) is { } versionNumber && versionNumber > ParseVersion(other);
 
-    /// <summary>Returns true if the resource version <c>version</c> is equal to or newer than <c>desired</c>.</summary>
-    public static bool IsAtLeast(string? version, string? desired) =>
-        TryParseBoth(version, desired, out var left, out var right) ? left >= right : version is not null && version == desired;
-
-    private static bool TryParseBoth(string? version, string? other, out ulong left, out ulong right)
+    /// <summary>Returns true if the first resource version is equal to or newer than the second.</summary>
+    public static bool IsAtLeast(string? version, string? desired)
     {
-        right = 0;
-        return ulong.TryParse(version, NumberStyles.None, CultureInfo.InvariantCulture, out left)
-            && ulong.TryParse(other, NumberStyles.None, CultureInfo.InvariantCulture, out right);
+        if (ParseVersion(version) is { } versionNumber && ParseVersion(desired) is { } minimumNumber)
+        {
+            return versionNumber >= minimumNumber;
+        }
+
+        return version is not null && version == desired;
     }
+
+    private static ulong? ParseVersion(string? version) =>
+        ulong.TryParse(version, NumberStyles.None, CultureInfo.InvariantCulture, out var number) ? number : null;
 }

@@ -26,7 +26,7 @@ public sealed class ObjectsByName<T>
 
     public bool TryGetValue(ObjectKey key, [MaybeNullWhen(false)] out T value)
     {
-        var exists = _entries.TryGetValue(new(key, null), out var entry);
+        var exists = _entries.TryGetValue(new Entry(key, Item: null), out var entry);
         value = exists ? entry.Item : null;
         return exists;
     }
@@ -36,8 +36,10 @@ public sealed class ObjectsByName<T>
     /// <summary>Returns the objects in a namespace whose names start with the prefix, sorted by name.</summary>
     public IEnumerable<KeyValuePair<ObjectKey, T>> ListByPrefix(string @namespace, string prefix)
     {
-        var position = _entries.IndexOf(new(new(@namespace, prefix), null));
-        for (var index = position < 0 ? ~position : position; index < _entries.Count; index++)
+        var searchResult = _entries.IndexOf(new Entry(new ObjectKey(@namespace, prefix), Item: null));
+        var hasExactMatch = searchResult >= 0;
+        var firstIndex = hasExactMatch ? searchResult : ~searchResult;
+        for (var index = firstIndex; index < _entries.Count; index++)
         {
             var (key, item) = _entries[index];
             if (key.Namespace != @namespace || !key.Name.StartsWith(prefix, StringComparison.Ordinal))

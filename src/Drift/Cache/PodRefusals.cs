@@ -20,9 +20,9 @@ public sealed class PodRefusals(IKubernetes client, TimeProvider time, string ev
     /// The delay between Event queries for one StatefulSet. The delay grows while the queries return the same error, because a resource
     /// quota can block the pods of many clusters for days.
     /// </summary>
-    private static readonly Backoff Pause = new(TimeSpan.FromSeconds(1), TimeSpan.FromMinutes(10));
+    private static readonly Backoff QueryBackoff = new(TimeSpan.FromSeconds(1), TimeSpan.FromMinutes(10));
 
-    private readonly BackoffTable<string, string?> _errors = new(Pause, time);
+    private readonly BackoffTable<string, string?> _errorsByUid = new(QueryBackoff, time);
 
     /// <returns>
     /// The StatefulSet controller's last error. The text has no trailing period. Null if no error exists or Events cannot be read. Repeated
@@ -30,23 +30,23 @@ public sealed class PodRefusals(IKubernetes client, TimeProvider time, string ev
     /// </returns>
     public async Task<string?> ReadAsync(string @namespace, string objectUid, CancellationToken cancellationToken)
     {
-        if (_errors.FindActive(objectUid) is { } cachedError)
+        if (_errorsByUid.FindActive(objectUid) is { } cachedError)
         {
             return cachedError.Reason;
         }
 
         var error = await QueryLastErrorAsync(@namespace, objectUid, cancellationToken);
-        if (_errors.Count >= MaxCachedErrors)
+        if (_errorsByUid.Count >= MaxCachedErrors)
         {
-            _errors.KeepOnly(_ => false);
+            _errorsByUid.KeepOnly(_ => false);
         }
 
-        if (error != _errors.FindLast(objectUid)?.Reason)
+        if (error != _errorsByUid.FindLast(objectUid)?.Reason)
         {
-            _errors.Reset(objectUid);
+            _errorsByUid.Reset(objectUid);
         }
 
-        _errors.RecordFailure(objectUid, error);
+        _errorsByUid.RecordFailure(objectUid, error);
         return error;
     }
 
@@ -60,7 +60,8 @@ public sealed class PodRefusals(IKubernetes client, TimeProvider time, string ev
                 limit: MaxEvents,
                 cancellationToken: cancellationToken
             );
-            return events.Items.MaxBy(GetLastOccurrence)?.Message is { Length: > 0 } message ? Shorten(message) : null;
+            var latestMessage = events.Items.MaxBy(GetLastOccurrence)?.Message;
+            return string.IsNullOrEmpty(latestMessage) ? null : ShortenToOneLine(latestMessage);
         }
         catch (Exception exception) when (exception is HttpOperationException or HttpRequestException)
         {
@@ -75,9 +76,10 @@ public sealed class PodRefusals(IKubernetes client, TimeProvider time, string ev
     private static DateTime? GetLastOccurrence(Corev1Event failure) =>
         failure.Series?.LastObservedTime ?? failure.LastTimestamp ?? failure.EventTime ?? failure.Metadata.CreationTimestamp;
 
-    private static string Shorten(string message)
+    private static string ShortenToOneLine(string message)
     {
-        var line = string.Concat(message.Select(character => char.IsControl(character) ? ' ' : character)).TrimEnd('.', ' ');
+        var printableCharacters = message.Select(character => char.IsControl(character) ? ' ' : character);
+        var line = string.Concat(printableCharacters).TrimEnd('.', ' ');
         return line.Length <= MaxLength ? line : line[..MaxLength] + "…";
     }
 }

@@ -9,7 +9,7 @@ namespace GitOpsOperator.Drift.Cache;
 /// </summary>
 public static class Pruning
 {
-    private const string OwnPrefix = "gitops-operator.dev/";
+    private const string OperatorLabelPrefix = "gitops-operator.dev/";
 
     /// <summary>
     /// Keeps the full object, but removes the <c>managedFields</c> entries for the status subresource. The remaining entries show which
@@ -44,14 +44,16 @@ public static class Pruning
                 DeletionTimestamp = metadata.DeletionTimestamp,
                 Labels = SelectOperatorLabels(metadata.Labels),
                 OwnerReferences = metadata.OwnerReferences is { Count: > 0 } references ? references : null,
-
-                // Keep the operator's managedFields entry. If the owner label was removed, this entry still shows that the operator owns
-                // the object.
-                ManagedFields = Ownership.HasLostOwnerLabel(metadata)
-                    ? metadata.ManagedFields?.Where(entry => entry.Manager == ObjectLabels.FieldManager).Take(1).ToList()
-                    : null,
             },
         };
+
+        // If the owner label was removed, the operator's managedFields entry still shows that the operator owns the object.
+        if (Ownership.HasLostOwnerLabel(metadata))
+        {
+            var operatorEntries = metadata.ManagedFields?.Where(entry => entry.Manager == ObjectLabels.FieldManager);
+            stub.Metadata.ManagedFields = operatorEntries?.Take(1).ToList();
+        }
+
         SharedParts.ShareMetadata(stub.Metadata);
         return stub;
     }
@@ -62,7 +64,7 @@ public static class Pruning
         foreach (var (label, value) in labels ?? new Dictionary<string, string>())
         {
             var isRecommendedLabel = label is ObjectLabels.Instance or ObjectLabels.Application or ObjectLabels.ManagedBy;
-            if (isRecommendedLabel || label.StartsWith(OwnPrefix, StringComparison.Ordinal))
+            if (isRecommendedLabel || label.StartsWith(OperatorLabelPrefix, StringComparison.Ordinal))
             {
                 operatorLabels ??= new(StringComparer.Ordinal);
                 operatorLabels[label] = value;

@@ -13,31 +13,31 @@ namespace GitOpsOperator.Drift.Cache;
 /// </summary>
 internal static class SharedParts
 {
-    private const int MinCleanupCount = 1_000;
+    private const int MinCleanupThreshold = 1_000;
 
     private static readonly Lock PoolLock = new();
 
     /// <summary>The parts by the digest of their type and content. An entry does not keep its part alive.</summary>
     private static readonly Dictionary<UInt128, WeakReference> Pool = [];
 
-    private static int _cleanupCount = MinCleanupCount;
+    private static int _cleanupThreshold = MinCleanupThreshold;
 
     public static void ShareParts(IKubernetesObject<V1ObjectMeta> item)
     {
         ShareMetadata(item.Metadata);
         switch (item)
         {
-            case V1Pod { Spec: { } pod }:
-                SharePodSpec(pod);
+            case V1Pod { Spec: { } podSpec }:
+                InternPodSpec(podSpec);
                 break;
-            case V1StatefulSet { Spec: { Template.Spec: { } pod } set }:
-                set.Selector = Share(set.Selector);
-                set.VolumeClaimTemplates = Share(set.VolumeClaimTemplates);
-                ShareMetadata(set.Template.Metadata);
-                SharePodSpec(pod);
+            case V1StatefulSet { Spec: { Template.Spec: { } podSpec } statefulSetSpec }:
+                statefulSetSpec.Selector = Intern(statefulSetSpec.Selector);
+                statefulSetSpec.VolumeClaimTemplates = Intern(statefulSetSpec.VolumeClaimTemplates);
+                ShareMetadata(statefulSetSpec.Template.Metadata);
+                InternPodSpec(podSpec);
                 break;
-            case V1PersistentVolumeClaim { Spec: { } claim }:
-                claim.Resources = Share(claim.Resources);
+            case V1PersistentVolumeClaim { Spec: { } claimSpec }:
+                claimSpec.Resources = Intern(claimSpec.Resources);
                 break;
         }
     }
@@ -49,33 +49,33 @@ internal static class SharedParts
             return;
         }
 
-        metadata.Labels = Share(metadata.Labels)?.AsReadOnly();
-        metadata.Annotations = Share(metadata.Annotations)?.AsReadOnly();
+        metadata.Labels = Intern(metadata.Labels)?.AsReadOnly();
+        metadata.Annotations = Intern(metadata.Annotations)?.AsReadOnly();
         foreach (var entry in metadata.ManagedFields ?? [])
         {
-            entry.FieldsV1 = Share(entry.FieldsV1);
+            entry.FieldsV1 = Intern(entry.FieldsV1);
         }
     }
 
-    private static void SharePodSpec(V1PodSpec pod)
+    private static void InternPodSpec(V1PodSpec podSpec)
     {
-        pod.Affinity = Share(pod.Affinity);
-        pod.SecurityContext = Share(pod.SecurityContext);
-        pod.Volumes = pod.Volumes?.Select(Share).ToList();
-        foreach (var container in pod.Containers ?? [])
+        podSpec.Affinity = Intern(podSpec.Affinity);
+        podSpec.SecurityContext = Intern(podSpec.SecurityContext);
+        podSpec.Volumes = podSpec.Volumes?.Select(Intern).ToList();
+        foreach (var container in podSpec.Containers ?? [])
         {
-            container.Args = Share(container.Args);
-            container.Env = Share(container.Env);
-            container.Ports = Share(container.Ports);
-            container.Resources = Share(container.Resources);
-            container.VolumeMounts = Share(container.VolumeMounts);
-            container.SecurityContext = Share(container.SecurityContext);
-            container.LivenessProbe = Share(container.LivenessProbe);
-            container.ReadinessProbe = Share(container.ReadinessProbe);
+            container.Args = Intern(container.Args);
+            container.Env = Intern(container.Env);
+            container.Ports = Intern(container.Ports);
+            container.Resources = Intern(container.Resources);
+            container.VolumeMounts = Intern(container.VolumeMounts);
+            container.SecurityContext = Intern(container.SecurityContext);
+            container.LivenessProbe = Intern(container.LivenessProbe);
+            container.ReadinessProbe = Intern(container.ReadinessProbe);
         }
     }
 
-    private static T? Share<T>(T? part)
+    private static T? Intern<T>(T? part)
         where T : class
     {
         if (part is null)
@@ -87,9 +87,9 @@ internal static class SharedParts
         var digest = BinaryPrimitives.ReadUInt128LittleEndian(SHA256.HashData(content));
         lock (PoolLock)
         {
-            if (Pool.GetValueOrDefault(digest)?.Target is T shared)
+            if (Pool.GetValueOrDefault(digest)?.Target is T pooledPart)
             {
-                return shared;
+                return pooledPart;
             }
 
             RemoveCollectedParts();
@@ -100,16 +100,19 @@ internal static class SharedParts
 
     private static void RemoveCollectedParts()
     {
-        if (Pool.Count < _cleanupCount)
+        if (Pool.Count < _cleanupThreshold)
         {
             return;
         }
 
-        foreach (var (digest, _) in Pool.Where(entry => !entry.Value.IsAlive))
+        foreach (var (digest, partReference) in Pool)
         {
-            Pool.Remove(digest);
+            if (!partReference.IsAlive)
+            {
+                Pool.Remove(digest);
+            }
         }
 
-        _cleanupCount = Math.Max(MinCleanupCount, Pool.Count + (Pool.Count / 2));
+        _cleanupThreshold = Math.Max(MinCleanupThreshold, Pool.Count + (Pool.Count / 2));
     }
 }

@@ -51,7 +51,8 @@ public sealed class StringDeduplicator : JsonConverter<string>
             return reader.GetString()!;
         }
 
-        Span<char> text = stackalloc char[MaxLength];
-        return _pool.GetOrAdd(text[..reader.CopyString(text)]);
+        Span<char> buffer = stackalloc char[MaxLength];
+        var charCount = reader.CopyString(buffer);
+        return _pool.GetOrAdd(buffer[..charCount]);
     }
 }

@@ -31,8 +31,12 @@ public sealed record ApiCollection(ApiResource Resource, string? Namespace = nul
             ("timeoutSeconds", FormatNumber((int)timeout.TotalSeconds))
         );
 
-    public override string ToString() =>
-        $"{Resource.Kind}{(MetadataOnly ? " (metadata)" : "")}{(Namespace is null ? "" : $" in {Namespace}")}";
+    public override string ToString()
+    {
+        var metadataSuffix = MetadataOnly ? " (metadata)" : "";
+        var namespaceSuffix = Namespace is null ? "" : $" in {Namespace}";
+        return $"{Resource.Kind}{metadataSuffix}{namespaceSuffix}";
+    }
 
     private string BuildPath(params ReadOnlySpan<(string Name, string? Value)> parameters)
     {

@@ -8,6 +8,8 @@ namespace GitOpsOperator.Drift.Cache;
 /// </summary>
 public sealed class ApiConnection : IDisposable
 {
+    private const int StreamWindowBytes = 4 * 1024 * 1024;
+
     private static readonly TimeSpan MinPingDelay = TimeSpan.FromSeconds(1);
 
     private ApiConnection(Kubernetes client, string? serverName, ApiLiveness liveness) =>
@@ -26,7 +28,7 @@ public sealed class ApiConnection : IDisposable
         TimeSpan maxAge,
         TimeProvider time,
         params DelegatingHandler[] handlers
-    ) => Open(configuration, maxAge, time, handlers, []);
+    ) => Open(configuration, maxAge, time, handlers, innerHandlers: []);
 
     /// <param name="innerHandlers">
     /// The inner HTTP handlers, which receive each request just before it is sent. They run after the handler that enforces time and size
@@ -44,30 +46,35 @@ public sealed class ApiConnection : IDisposable
         var limitHandler = new BoundedCalls(time, liveness);
         var client = new Kubernetes(configuration, [.. handlers, limitHandler, .. innerHandlers]);
         var innermostHandler = innerHandlers.LastOrDefault() ?? limitHandler;
-        if (innermostHandler.InnerHandler is SocketsHttpHandler sockets)
+        if (innermostHandler.InnerHandler is SocketsHttpHandler socketsHandler)
         {
-            // An idle connection is pinged after a third of the maximum cache age, and the ping times out after another third. The watches
-            // on a dead connection are therefore closed before the cache becomes stale.
-            var pingDelay = maxAge / 3;
-            sockets.KeepAlivePingPolicy = HttpKeepAlivePingPolicy.WithActiveRequests;
-            sockets.KeepAlivePingDelay = pingDelay > MinPingDelay ? pingDelay : MinPingDelay;
-            sockets.KeepAlivePingTimeout = sockets.KeepAlivePingDelay;
-            sockets.ConnectTimeout = maxAge > MinPingDelay ? maxAge : MinPingDelay;
-
-            // Like kubectl, ignore the system's CAs if the client configuration has its own.
-            if (configuration is { SkipTlsVerify: false, SslCaCerts: { Count: > 0 } caCertificates })
-            {
-                new TrustedAuthorities(caCertificates).ApplyTo(sockets.SslOptions);
-            }
-
-            // A server allows about 100 streams per connection, and each watch uses one stream.
-            sockets.EnableMultipleHttp2Connections = true;
-
-            // The operator disables dynamic window sizing, so a large list needs a large window from the start.
-            sockets.InitialHttp2StreamWindowSize = 4 << 20;
+            ConfigureSocketsHandler(socketsHandler, configuration, maxAge);
         }
 
         return new(client, configuration.TlsServerName, liveness);
+    }
+
+    private static void ConfigureSocketsHandler(SocketsHttpHandler handler, KubernetesClientConfiguration configuration, TimeSpan maxAge)
+    {
+        // An idle connection is pinged after a third of the maximum cache age, and the ping times out after another third. The watches
+        // on a dead connection are therefore closed before the cache becomes stale.
+        var pingDelay = maxAge / 3;
+        handler.KeepAlivePingPolicy = HttpKeepAlivePingPolicy.WithActiveRequests;
+        handler.KeepAlivePingDelay = pingDelay > MinPingDelay ? pingDelay : MinPingDelay;
+        handler.KeepAlivePingTimeout = handler.KeepAlivePingDelay;
+        handler.ConnectTimeout = maxAge > MinPingDelay ? maxAge : MinPingDelay;
+
+        // Like kubectl, ignore the system's CAs if the client configuration has its own.
+        if (configuration is { SkipTlsVerify: false, SslCaCerts: { Count: > 0 } caCertificates })
+        {
+            new TrustedAuthorities(caCertificates).ApplyTo(handler.SslOptions);
+        }
+
+        // A server allows about 100 streams per connection, and each watch uses one stream.
+        handler.EnableMultipleHttp2Connections = true;
+
+        // The operator disables dynamic window sizing, so a large list needs a large window from the start.
+        handler.InitialHttp2StreamWindowSize = StreamWindowBytes;
     }
 
     public void Dispose() => Client.Dispose();

@@ -1,3 +1,4 @@
+using System.Net;
 using Microsoft.Extensions.Logging;
 
 namespace GitOpsOperator.Drift.Cache;
@@ -8,22 +9,25 @@ namespace GitOpsOperator.Drift.Cache;
 /// </summary>
 public sealed class ApiProbe(ApiReader reader, ApiLiveness liveness, TimeSpan maxAge, TimeProvider time, ILogger logger)
 {
-    private bool _failing;
+    private bool _isFailing;
 
     public async Task RunAsync(CancellationToken cancellationToken)
     {
+        var probeInterval = maxAge / 2;
+        var retryDelay = maxAge / 10;
         while (true)
         {
-            var delay = (maxAge / 2) - liveness.TimeSinceResponse;
-            if (delay > TimeSpan.Zero)
+            var timeUntilProbe = probeInterval - liveness.TimeSinceResponse;
+            if (timeUntilProbe > TimeSpan.Zero)
             {
-                await Task.Delay(delay, time, cancellationToken);
+                await Task.Delay(timeUntilProbe, time, cancellationToken);
                 continue;
             }
 
-            if (!await TryProbeAsync(cancellationToken))
+            var hasResponded = await TryProbeAsync(cancellationToken);
+            if (!hasResponded)
             {
-                await Task.Delay(maxAge / 10, time, cancellationToken);
+                await Task.Delay(retryDelay, time, cancellationToken);
             }
         }
     }
@@ -36,27 +40,27 @@ public sealed class ApiProbe(ApiReader reader, ApiLiveness liveness, TimeSpan ma
         {
             await reader.ProbeAsync(cancellation.Token);
         }
-        catch (ApiResponseException exception) when ((int)exception.Code < 500)
+        catch (ApiResponseException exception) when (exception.Code < HttpStatusCode.InternalServerError)
         {
             // A client error (4xx) still proves that the server is alive.
         }
         catch (Exception error) when (!cancellationToken.IsCancellationRequested && ApiErrors.IsTransient(error))
         {
-            if (!_failing)
+            if (!_isFailing)
             {
                 logger.LogWarning("The API server is not responding: {Reason}", error.Message);
             }
 
-            _failing = true;
+            _isFailing = true;
             return false;
         }
 
-        if (_failing)
+        if (_isFailing)
         {
             logger.LogInformation("The API server is responding again");
         }
 
-        _failing = false;
+        _isFailing = false;
         return true;
     }
 }

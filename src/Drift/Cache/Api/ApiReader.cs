@@ -18,19 +18,19 @@ public sealed record ApiPage<T>(IReadOnlyList<T> Items, string? Version, string?
 /// <param name="serverName">The <c>tls-server-name</c> of the kubeconfig, or null if the certificate matches the server's URL.</param>
 public sealed class ApiReader(Kubernetes client, string? serverName, ApiLiveness liveness)
 {
-    private const string Json = "application/json";
+    private const string JsonMediaType = "application/json";
 
     /// <summary>
     /// Returns the Accept header that requests only metadata (https://kubernetes.io/docs/reference/using-api/api-concepts/). A server that
     /// does not support this format returns full objects.
     /// </summary>
-    private static string GetMetadataMediaType(string kind) => $"{Json};as={kind};g=meta.k8s.io;v=v1,{Json}";
+    private static string GetMetadataMediaType(string kind) => $"{JsonMediaType};as={kind};g=meta.k8s.io;v=v1,{JsonMediaType}";
 
     public async Task<ApiPage<T>> ListAsync<T>(ApiCollection collection, string? continueToken, CancellationToken cancellationToken)
         where T : class, IKubernetesObject<V1ObjectMeta>
     {
-        var accept = collection.MetadataOnly ? GetMetadataMediaType("PartialObjectMetadataList") : Json;
-        using var response = await SendAsync(collection.BuildListPath(continueToken), accept, cancellationToken);
+        var accept = collection.MetadataOnly ? GetMetadataMediaType("PartialObjectMetadataList") : JsonMediaType;
+        using var response = await SendGetRequestAsync(collection.BuildListPath(continueToken), accept, cancellationToken);
         await using var body = await ReadBodyAsync(response, cancellationToken);
         return ObjectReading.ReadPage<T>(body);
     }
@@ -41,11 +41,12 @@ public sealed class ApiReader(Kubernetes client, string? serverName, ApiLiveness
     {
         try
         {
-            var path = resource.GetPath(key.Namespace.Length == 0 ? null : key.Namespace, key.Name);
-            using var response = await SendAsync(path, Json, cancellationToken);
+            var @namespace = key.Namespace.Length == 0 ? null : key.Namespace;
+            var path = resource.GetPath(@namespace, key.Name);
+            using var response = await SendGetRequestAsync(path, JsonMediaType, cancellationToken);
             await using var body = await ReadBodyAsync(response, cancellationToken);
-            using var item = await JsonDocument.ParseAsync(body, default, cancellationToken);
-            return ObjectReading.Read<T>(item.RootElement);
+            using var document = await JsonDocument.ParseAsync(body, options: default, cancellationToken);
+            return ObjectReading.Read<T>(document.RootElement);
         }
         catch (ApiResponseException exception) when (exception.Code == HttpStatusCode.NotFound)
         {
@@ -65,11 +66,11 @@ public sealed class ApiReader(Kubernetes client, string? serverName, ApiLiveness
     )
         where T : class, IKubernetesObject<V1ObjectMeta>
     {
-        var accept = collection.MetadataOnly ? GetMetadataMediaType("PartialObjectMetadata") : Json;
-        using var response = await SendAsync(collection.BuildWatchPath(version, timeout), accept, cancellationToken);
+        var accept = collection.MetadataOnly ? GetMetadataMediaType("PartialObjectMetadata") : JsonMediaType;
+        using var response = await SendGetRequestAsync(collection.BuildWatchPath(version, timeout), accept, cancellationToken);
         onOpened(response.Version);
-        using var lines = new StreamReader(await response.Content.ReadAsStreamAsync(cancellationToken));
-        while (await lines.ReadLineAsync(cancellationToken) is { } line)
+        using var lineReader = new StreamReader(await response.Content.ReadAsStreamAsync(cancellationToken));
+        while (await lineReader.ReadLineAsync(cancellationToken) is { } line)
         {
             if (line.Length > 0)
             {
@@ -81,10 +82,10 @@ public sealed class ApiReader(Kubernetes client, string? serverName, ApiLiveness
     /// <summary>Probes the API server by requesting a path that needs no special permission.</summary>
     public async Task ProbeAsync(CancellationToken cancellationToken)
     {
-        using var response = await SendAsync("livez", "*/*", cancellationToken);
+        using var response = await SendGetRequestAsync("livez", "*/*", cancellationToken);
     }
 
-    private async Task<HttpResponseMessage> SendAsync(string path, string accept, CancellationToken cancellationToken)
+    private async Task<HttpResponseMessage> SendGetRequestAsync(string path, string accept, CancellationToken cancellationToken)
     {
         using var request = new HttpRequestMessage(HttpMethod.Get, new Uri(client.BaseUri, path)) { Version = HttpVersion.Version20 };
         request.Headers.TryAddWithoutValidation("Accept", accept);
@@ -108,7 +109,7 @@ public sealed class ApiReader(Kubernetes client, string? serverName, ApiLiveness
                 return response;
             }
 
-            var reason = await ReadErrorAsync(response, cancellationToken);
+            var reason = await ReadErrorMessageAsync(response, cancellationToken);
             throw new ApiResponseException(response.StatusCode, $"{path.Split('?')[0]}: {(int)response.StatusCode}: {reason}");
         }
         catch
@@ -125,19 +126,20 @@ public sealed class ApiReader(Kubernetes client, string? serverName, ApiLiveness
         return await response.Content.ReadAsStreamAsync(cancellationToken);
     }
 
-    private static async Task<string> ReadErrorAsync(HttpResponseMessage response, CancellationToken cancellationToken)
+    private static async Task<string> ReadErrorMessageAsync(HttpResponseMessage response, CancellationToken cancellationToken)
     {
         const int MaxLength = 500;
-        var text = await response.Content.ReadAsStringAsync(cancellationToken);
+        var message = await response.Content.ReadAsStringAsync(cancellationToken);
         try
         {
-            text = KubernetesJson.Deserialize<V1Status>(text)?.Message ?? text;
+            message = KubernetesJson.Deserialize<V1Status>(message)?.Message ?? message;
         }
         catch (JsonException)
         {
             // The response may come from a proxy that does not send JSON, so use the raw response text.
         }
 
-        return (text.Length > MaxLength ? text[..MaxLength] : text).Trim();
+        var truncatedMessage = message.Length > MaxLength ? message[..MaxLength] : message;
+        return truncatedMessage.Trim();
     }
 }

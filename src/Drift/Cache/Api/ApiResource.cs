@@ -24,7 +24,8 @@ public sealed record ApiResource(string Kind, string Group, string Version, stri
     {
         var root = Group.Length == 0 ? $"api/{Version}" : $"apis/{Group}/{Version}";
         var scope = @namespace is null ? "" : $"/namespaces/{Uri.EscapeDataString(@namespace)}";
-        return $"{root}{scope}/{Plural}{(name is null ? "" : $"/{Uri.EscapeDataString(name)}")}";
+        var nameSuffix = name is null ? "" : $"/{Uri.EscapeDataString(name)}";
+        return $"{root}{scope}/{Plural}{nameSuffix}";
     }
 }
 

@@ -16,7 +16,7 @@ public sealed class BoundedCalls(TimeProvider time, ApiLiveness liveness) : Dele
     /// The maximum response size. The limit is large enough for a page of <see cref="ApiCollection.PageSize"/> objects of 1.5 MB each,
     /// which is etcd's maximum object size.
     /// </summary>
-    private const long MaxBytes = 64 * 1024 * 1024;
+    private const long MaxResponseBytes = 64 * 1024 * 1024;
 
     /// <exception cref="HttpRequestException">The response is too large or did not complete within <see cref="Limit"/>.</exception>
     protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
@@ -33,7 +33,7 @@ public sealed class BoundedCalls(TimeProvider time, ApiLiveness liveness) : Dele
         try
         {
             response = await base.SendAsync(request, cancellation.Token);
-            await response.Content.LoadIntoBufferAsync(MaxBytes, cancellation.Token);
+            await response.Content.LoadIntoBufferAsync(MaxResponseBytes, cancellation.Token);
             liveness.RecordResponse(response.StatusCode);
             return response;
         }

@@ -11,15 +11,15 @@ namespace GitOpsOperator.Drift.Cache;
 public sealed partial class BodyReader<T>(ReflectorFactory reflectors, ApiResource resource, Action<ObjectKey, T> onFetched)
     where T : class, IKubernetesObject<V1ObjectMeta>
 {
-    private static readonly Backoff Pause = new(TimeSpan.FromMilliseconds(200), TimeSpan.FromSeconds(30));
+    private static readonly Backoff RetryBackoff = new(TimeSpan.FromMilliseconds(200), TimeSpan.FromSeconds(30));
 
     private readonly ILogger _logger = reflectors.Logger;
     private readonly Lock _lock = new();
-    private readonly ChangeSignal _changed = new();
-    private readonly Dictionary<ObjectKey, Body> _bodies = [];
+    private readonly ChangeSignal _requestsChanged = new();
+    private readonly Dictionary<ObjectKey, Body> _bodiesByKey = [];
 
     /// <summary>The objects to fetch, each with its minimum acceptable resource version and the time of the first request.</summary>
-    private readonly Dictionary<ObjectKey, (string Version, long Since)> _requests = [];
+    private readonly Dictionary<ObjectKey, (string Version, long Since)> _requestsByKey = [];
     private (long Since, string Reason)? _error;
 
     /// <summary>
@@ -32,13 +32,18 @@ public sealed partial class BodyReader<T>(ReflectorFactory reflectors, ApiResour
         {
             lock (_lock)
             {
-                var delay = _error;
-                if (delay is null && _requests.Count > 0)
+                if (_error is { } error)
                 {
-                    delay = (_requests.Values.Min(request => request.Since), "some objects have not been fetched yet");
+                    return new(resource.Kind, reflectors.Time.GetElapsedTime(error.Since), error.Reason);
                 }
 
-                return delay is var (since, reason) ? new(resource.Kind, reflectors.Time.GetElapsedTime(since), reason) : null;
+                if (_requestsByKey.Count == 0)
+                {
+                    return null;
+                }
+
+                var firstRequestedAt = _requestsByKey.Values.Min(request => request.Since);
+                return new(resource.Kind, reflectors.Time.GetElapsedTime(firstRequestedAt), "some objects have not been fetched yet");
             }
         }
     }
@@ -48,71 +53,75 @@ public sealed partial class BodyReader<T>(ReflectorFactory reflectors, ApiResour
     {
         lock (_lock)
         {
-            if (_bodies.TryGetValue(key, out var body) && body.CoversVersion(version))
+            if (_bodiesByKey.TryGetValue(key, out var body) && body.CoversVersion(version))
             {
                 return body.Item;
             }
 
-            var requestedAt = _requests.TryGetValue(key, out var pending) ? pending.Since : reflectors.Time.GetTimestamp();
-            _requests[key] = (version, requestedAt);
+            var requestedAt = _requestsByKey.TryGetValue(key, out var pendingRequest)
+                ? pendingRequest.Since
+                : reflectors.Time.GetTimestamp();
+            _requestsByKey[key] = (version, requestedAt);
         }
 
-        _changed.Notify();
+        _requestsChanged.Notify();
         return null;
     }
 
     public void Forget(ObjectKey key)
     {
+        bool wasRequested;
         lock (_lock)
         {
-            _bodies.Remove(key);
-            if (!_requests.Remove(key))
-            {
-                return;
-            }
+            _bodiesByKey.Remove(key);
+            wasRequested = _requestsByKey.Remove(key);
         }
 
-        _changed.Notify();
+        if (wasRequested)
+        {
+            _requestsChanged.Notify();
+        }
     }
 
     public async Task WaitForReadsAsync()
     {
         while (true)
         {
-            var changeCount = _changed.Count;
+            var changeCount = _requestsChanged.Count;
             lock (_lock)
             {
-                if (_requests.Count == 0)
+                if (_requestsByKey.Count == 0)
                 {
                     return;
                 }
             }
 
-            await _changed.WaitAsync(changeCount, CancellationToken.None);
+            await _requestsChanged.WaitAsync(changeCount, CancellationToken.None);
         }
     }
 
     public async Task RunAsync(CancellationToken cancellationToken)
     {
-        var failures = 0;
+        var failureCount = 0;
         while (true)
         {
-            var changeCount = _changed.Count;
-            var requests = ListRequests();
-            var isAllRead = true;
+            var changeCount = _requestsChanged.Count;
+            var requests = ListPendingFetches();
+            var haveAllSucceeded = true;
             foreach (var (key, version) in requests)
             {
                 // Continue after a failure, so that one unreadable object does not delay the rest.
-                isAllRead &= await TryReadAsync(key, version, cancellationToken);
+                haveAllSucceeded &= await TryFetchAndPublishAsync(key, version, cancellationToken);
             }
 
-            if (!isAllRead)
+            if (!haveAllSucceeded)
             {
-                await Task.Delay(Pause.GetDelay(++failures), reflectors.Time, cancellationToken);
+                failureCount++;
+                await Task.Delay(RetryBackoff.GetDelay(failureCount), reflectors.Time, cancellationToken);
                 continue;
             }
 
-            failures = 0;
+            failureCount = 0;
             lock (_lock)
             {
                 _error = null;
@@ -120,24 +129,34 @@ public sealed partial class BodyReader<T>(ReflectorFactory reflectors, ApiResour
 
             if (requests.Count == 0)
             {
-                await _changed.WaitAsync(changeCount, cancellationToken);
+                await _requestsChanged.WaitAsync(changeCount, cancellationToken);
             }
         }
     }
 
-    private List<(ObjectKey Key, string Version)> ListRequests()
+    private List<PendingFetch> ListPendingFetches()
     {
         lock (_lock)
         {
-            return [.. _requests.Select(request => (request.Key, request.Value.Version))];
+            return [.. _requestsByKey.Select(request => new PendingFetch(request.Key, request.Value.Version))];
         }
     }
 
-    private async Task<bool> TryReadAsync(ObjectKey key, string version, CancellationToken cancellationToken)
+    private async Task<bool> TryFetchAndPublishAsync(ObjectKey key, string version, CancellationToken cancellationToken)
     {
         try
         {
-            StoreBody(key, version, await reflectors.Reader.FindAsync<T>(resource, key, cancellationToken));
+            var fetchedObject = await reflectors.Reader.FindAsync<T>(resource, key, cancellationToken);
+
+            // A missing object was deleted, and the watch reports the deletion.
+            if (fetchedObject is not null)
+            {
+                StoreIfStillRequested(key, version, fetchedObject);
+                onFetched(key, fetchedObject);
+            }
+
+            // Mark the object as fetched only after the callback has published it.
+            RemoveFulfilledRequest(key, version);
             return true;
         }
         catch (Exception exception) when (!cancellationToken.IsCancellationRequested && ApiErrors.IsTransient(exception))
@@ -145,44 +164,47 @@ public sealed partial class BodyReader<T>(ReflectorFactory reflectors, ApiResour
             LogFailed(resource.Kind, key, exception.Message);
             lock (_lock)
             {
-                _error = (_error?.Since ?? reflectors.Time.GetTimestamp(), $"cannot read {key}: {exception.Message}");
+                var failingSince = _error?.Since ?? reflectors.Time.GetTimestamp();
+                _error = (failingSince, $"cannot read {key}: {exception.Message}");
             }
 
             return false;
         }
     }
 
-    /// <param name="item">
-    /// The fetched object, or null if the object was deleted. This method does not report deletions, because the watch reports them.
-    /// </param>
-    private void StoreBody(ObjectKey key, string version, T? item)
+    /// <summary>Stores a fetched object, unless its request was withdrawn during the fetch.</summary>
+    private void StoreIfStillRequested(ObjectKey key, string version, T fetchedObject)
     {
         lock (_lock)
         {
-            if (item is not null && _requests.ContainsKey(key))
+            if (_requestsByKey.ContainsKey(key))
             {
-                _bodies[key] = new(Pruning.KeepFullObject(item), version);
+                _bodiesByKey[key] = new(Pruning.KeepFullObject(fetchedObject), version);
             }
         }
+    }
 
-        if (item is not null)
-        {
-            onFetched(key, item);
-        }
-
-        // Mark the object as fetched only after the callback has published it.
+    private void RemoveFulfilledRequest(ObjectKey key, string fetchedVersion)
+    {
         lock (_lock)
         {
-            bool IsFetched(string requestedVersion) =>
-                requestedVersion == version || _bodies.GetValueOrDefault(key)?.CoversVersion(requestedVersion) == true;
-            if (_requests.TryGetValue(key, out var request) && IsFetched(request.Version))
+            if (_requestsByKey.TryGetValue(key, out var request))
             {
-                _requests.Remove(key);
+                var isFulfilled = request.Version == fetchedVersion || HasBodyForVersion(key, request.Version);
+                if (isFulfilled)
+                {
+                    _requestsByKey.Remove(key);
+                }
             }
         }
 
-        _changed.Notify();
+        _requestsChanged.Notify();
     }
+
+    private bool HasBodyForVersion(ObjectKey key, string version) =>
+        _bodiesByKey.TryGetValue(key, out var body) && body.CoversVersion(version);
+
+    private readonly record struct PendingFetch(ObjectKey Key, string Version);
 
     /// <param name="Version">The resource version that the watch reported. The fetched object has this version or a newer one.</param>
     private sealed record Body(T Item, string Version)

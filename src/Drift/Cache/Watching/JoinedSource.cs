@@ -19,9 +19,9 @@ public sealed class JoinedSource<T> : IObjectSource
 {
     private readonly Lock _lock = new();
     private readonly Dictionary<ObjectKey, T> _publishedObjects = [];
-    private readonly Reflector<T> _names;
-    private readonly Reflector<T>? _owned;
-    private readonly BodyReader<T> _bodies;
+    private readonly Reflector<T> _metadataWatch;
+    private readonly Reflector<T>? _ownedObjectsWatch;
+    private readonly BodyReader<T> _bodyReader;
     private readonly string _ownerLabel;
     private readonly CacheContent _content;
     private readonly Action<ObjectKey, T?, T> _publish;
@@ -38,26 +38,28 @@ public sealed class JoinedSource<T> : IObjectSource
         _content = content;
         _publish = publish;
         var metadataCollection = collection with { MetadataOnly = true };
-        void OnChanged(T item) => PublishIfChanged(ObjectKey.From(item), item);
-        _names = reflectors.Create<T>(metadataCollection, Pruning.KeepNameAndOwner, OnChanged);
-        _owned = content.OwnedObjects ? reflectors.Create<T>(collection.WithOwner(owner), Pruning.KeepFullObject, OnChanged) : null;
-        _bodies = new(reflectors, collection.Resource, (key, item) => PublishIfChanged(key, item));
+        void OnChanged(T changedObject) => PublishIfChanged(ObjectKey.From(changedObject), changedObject);
+        _metadataWatch = reflectors.Create<T>(metadataCollection, Pruning.KeepNameAndOwner, OnChanged);
+        _ownedObjectsWatch = content.OwnedObjects
+            ? reflectors.Create<T>(collection.WithOwner(owner), Pruning.KeepFullObject, OnChanged)
+            : null;
+        _bodyReader = new(reflectors, collection.Resource, (key, changedObject) => PublishIfChanged(key, changedObject));
         Synced = WaitSyncedAsync();
     }
 
     public Task Synced { get; }
 
-    public bool Served => _names.Served && _owned is not { Served: false };
+    public bool Served => _metadataWatch.Served && _ownedObjectsWatch is not { Served: false };
 
-    public ViewAge Age => new[] { _names.Age, _owned?.Age, _bodies.Age }.OfType<ViewAge>().MaxBy(age => age.Age)!;
+    public ViewAge Age => new[] { _metadataWatch.Age, _ownedObjectsWatch?.Age, _bodyReader.Age }.OfType<ViewAge>().MaxBy(age => age.Age)!;
 
     public async Task RunAsync(CancellationToken cancellationToken)
     {
         using var cancellation = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        List<Task> tasks = [_names.RunAsync(cancellation.Token), _bodies.RunAsync(cancellation.Token)];
-        if (_owned is not null)
+        List<Task> tasks = [_metadataWatch.RunAsync(cancellation.Token), _bodyReader.RunAsync(cancellation.Token)];
+        if (_ownedObjectsWatch is not null)
         {
-            tasks.Add(_owned.RunAsync(cancellation.Token));
+            tasks.Add(_ownedObjectsWatch.RunAsync(cancellation.Token));
         }
 
         var completedTask = await Task.WhenAny(tasks);
@@ -68,71 +70,82 @@ public sealed class JoinedSource<T> : IObjectSource
 
     private async Task WaitSyncedAsync()
     {
-        await _names.Synced;
-        await (_owned?.Synced ?? Task.CompletedTask);
-        await _bodies.WaitForReadsAsync();
+        await _metadataWatch.Synced;
+        await (_ownedObjectsWatch?.Synced ?? Task.CompletedTask);
+        await _bodyReader.WaitForReadsAsync();
     }
 
-    private void PublishIfChanged(ObjectKey key, T item)
+    private void PublishIfChanged(ObjectKey key, T changedObject)
     {
         lock (_lock)
         {
-            var before = _publishedObjects.GetValueOrDefault(key);
-            var after = ResolveObject(key, before);
-            if (ReferenceEquals(after, before))
+            var previousObject = _publishedObjects.GetValueOrDefault(key);
+            var currentObject = ResolveObjectAndUpdateFetches(key, previousObject);
+            if (ReferenceEquals(currentObject, previousObject))
             {
                 return;
             }
 
-            if (after is null)
+            if (currentObject is null)
             {
                 _publishedObjects.Remove(key);
             }
             else
             {
-                _publishedObjects[key] = after;
+                _publishedObjects[key] = currentObject;
             }
 
-            _publish(key, after, item);
+            _publish(key, currentObject, changedObject);
         }
     }
 
-    private T? ResolveObject(ObjectKey key, T? before)
+    private T? ResolveObjectAndUpdateFetches(ObjectKey key, T? publishedObject)
     {
-        var names = _names.Snapshot;
-        var owned = _owned?.Snapshot;
-        var stub = names.Objects.GetValueOrDefault(key);
-        var fullObject = owned?.Objects.GetValueOrDefault(key);
-        bool IsFullObjectNewerThan(string? version) => ObjectVersion.IsNewer(fullObject?.Metadata.ResourceVersion, version);
-        if (stub is null)
+        var metadataSnapshot = _metadataWatch.Snapshot;
+        var fullObject = _ownedObjectsWatch?.Snapshot.Objects.GetValueOrDefault(key);
+        var metadataOnlyObject = metadataSnapshot.Objects.GetValueOrDefault(key);
+        if (metadataOnlyObject is null)
         {
             // The metadata watch does not have the object, but the full watch might. If the full watch's copy is newer than the metadata
             // watch's resource version, the object was just created. Otherwise, the object was deleted.
-            _bodies.Forget(key);
-            return IsFullObjectNewerThan(names.Version) ? fullObject : null;
+            _bodyReader.Forget(key);
+            var wasJustCreated = ObjectVersion.IsNewer(fullObject?.Metadata.ResourceVersion, metadataSnapshot.Version);
+            return wasJustCreated ? fullObject : null;
         }
 
-        var isOwned = stub.GetLabel(ObjectLabels.Owner) == _ownerLabel;
-        var prefersFullObject = isOwned || IsFullObjectNewerThan(stub.Metadata.ResourceVersion);
+        var isOwned = metadataOnlyObject.GetLabel(ObjectLabels.Owner) == _ownerLabel;
+        var prefersFullObject =
+            isOwned || ObjectVersion.IsNewer(fullObject?.Metadata.ResourceVersion, metadataOnlyObject.Metadata.ResourceVersion);
         if (prefersFullObject && fullObject is not null)
         {
-            _bodies.Forget(key);
+            _bodyReader.Forget(key);
             return fullObject;
         }
 
-        if (isOwned && owned is not null)
+        var isFullWatchBehind = isOwned && _ownedObjectsWatch is not null;
+        if (isFullWatchBehind)
         {
             // Keep the previous state until the full watch delivers the object or the metadata watch reports its deletion.
-            return before;
+            return publishedObject;
         }
 
-        bool HasLeftFullWatch() => owned is not null && Ownership.HasLostOwnerLabel(stub.Metadata);
-        if (_content.Desired?.Invoke(stub.Metadata) == true || HasLeftFullWatch())
+        if (NeedsIndividualFetch(metadataOnlyObject.Metadata))
         {
-            return _bodies.FindOrRequest(key, stub.Metadata.ResourceVersion) ?? before;
+            return _bodyReader.FindOrRequest(key, metadataOnlyObject.Metadata.ResourceVersion) ?? publishedObject;
         }
 
-        _bodies.Forget(key);
-        return stub;
+        _bodyReader.Forget(key);
+        return metadataOnlyObject;
+    }
+
+    private bool NeedsIndividualFetch(V1ObjectMeta metadata)
+    {
+        if (_content.Desired is { } shouldFetch && shouldFetch(metadata))
+        {
+            return true;
+        }
+
+        // The full watch selects objects by their owner label.
+        return _ownedObjectsWatch is not null && Ownership.HasLostOwnerLabel(metadata);
     }
 }

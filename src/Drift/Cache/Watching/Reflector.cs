@@ -26,19 +26,19 @@ public sealed partial class Reflector<T>(
 )
     where T : class, IKubernetesObject<V1ObjectMeta>
 {
-    private static readonly TimeSpan MissingPause = TimeSpan.FromMinutes(5);
-    private static readonly Backoff Pause = new(TimeSpan.FromMilliseconds(200), TimeSpan.FromSeconds(30));
+    private static readonly TimeSpan MissingKindRetryDelay = TimeSpan.FromMinutes(5);
+    private static readonly Backoff RetryBackoff = new(TimeSpan.FromMilliseconds(200), TimeSpan.FromSeconds(30));
 
     private readonly ILogger _logger = logger;
     private readonly TaskCompletionSource _synced = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly WatchTimeouts _timeouts = new(maxAge);
     private readonly StreamFreshness _freshness = new(liveness, time);
     private volatile CollectionSnapshot _snapshot = new(ImmutableDictionary<ObjectKey, T>.Empty, null);
-    private volatile bool _served = true;
+    private volatile bool _isKindServed = true;
 
     /// <summary>The resource version from which to resume the watch, or null if the collection must be listed first.</summary>
     private string? _resumeVersion;
-    private bool _receivedEvent;
+    private bool _hasReceivedEvent;
 
     /// <summary>
     /// Completes after the collection has been listed for the first time, or when the API server reports that it does not serve the kind.
@@ -46,7 +46,7 @@ public sealed partial class Reflector<T>(
     public Task Synced => _synced.Task;
 
     /// <summary>False if this optional kind is unavailable, because its CRD or the permission to list it is missing.</summary>
-    public bool Served => _served;
+    public bool Served => _isKindServed;
 
     public CollectionSnapshot Snapshot => _snapshot;
 
@@ -56,57 +56,57 @@ public sealed partial class Reflector<T>(
         get
         {
             var (age, reason) = _freshness.Current;
-            return _served ? new(collection.ToString(), age, reason) : new(collection.ToString(), TimeSpan.Zero, null);
+            return _isKindServed ? new(collection.ToString(), age, reason) : new(collection.ToString(), TimeSpan.Zero, null);
         }
     }
 
     /// <summary>Watches the collection until canceled.</summary>
     public async Task RunAsync(CancellationToken cancellationToken)
     {
-        var failures = 0;
+        var failureCount = 0;
         while (true)
         {
-            _receivedEvent = false;
+            _hasReceivedEvent = false;
 
             // List again after a long outage. A resumed watch would replay the missed changes without signaling when it has caught up.
-            _resumeVersion = _freshness.Current.Age < maxAge ? _resumeVersion : null;
+            if (_freshness.Current.Age >= maxAge)
+            {
+                _resumeVersion = null;
+            }
+
             try
             {
-                if (_resumeVersion is null)
+                if (NeedsList)
                 {
-                    await ListAsync(cancellationToken);
-                    failures = 0;
+                    await ListAndReplaceSnapshotAsync(cancellationToken);
+                    failureCount = 0;
                 }
 
                 await WatchAsync(cancellationToken);
-                _freshness.RecordClosed(null);
-                failures = _receivedEvent ? 0 : failures;
-
-                // Avoid a tight loop if the server closes every watch immediately.
-                await PauseAsync(_receivedEvent ? 0 : 1, cancellationToken);
-            }
-            catch (ApiResponseException exception)
-                when (exception.Code == HttpStatusCode.NotFound && collection.Resource.MayBeMissing && _resumeVersion is null)
-            {
-                // A list request returns 404 only if the API server does not serve the kind. If there are no objects, the response is an
-                // empty list, even for a namespace that does not exist.
-                missingKinds.Report(collection.Resource, MissingPause);
-                MarkKindMissing();
-                failures = 0;
-                await Task.Delay(MissingPause, time, cancellationToken);
-            }
-            catch (ApiResponseException exception)
-                when (exception.Code == HttpStatusCode.Forbidden && collection.Resource.MayBeForbidden && _resumeVersion is null)
-            {
-                if (_served)
+                _freshness.RecordClosed(reason: null);
+                if (_hasReceivedEvent)
                 {
-                    LogOptionalForbidden(collection, exception.Message);
+                    failureCount = 0;
                 }
-
-                // The permission often follows within seconds, because an installation applies its objects one at a time.
+                else
+                {
+                    // Avoid a tight loop if the server closes every watch immediately.
+                    await BackOffAsync(failureCount: 1, cancellationToken);
+                }
+            }
+            catch (ApiResponseException exception) when (IsOptionalKindNotFound(exception))
+            {
+                missingKinds.Report(collection.Resource, MissingKindRetryDelay);
                 MarkKindMissing();
-                failures++;
-                await PauseAsync(failures, cancellationToken);
+                failureCount = 0;
+                await Task.Delay(MissingKindRetryDelay, time, cancellationToken);
+            }
+            catch (ApiResponseException exception) when (IsOptionalKindForbidden(exception))
+            {
+                // The permission often follows within seconds, because an installation applies its objects one at a time.
+                MarkKindForbidden(exception.Message);
+                failureCount++;
+                await BackOffAsync(failureCount, cancellationToken);
             }
             catch (Exception exception) when (cancellationToken.IsCancellationRequested && ApiErrors.IsTransient(exception))
             {
@@ -118,47 +118,73 @@ public sealed partial class Reflector<T>(
                 LogExpired(collection, _resumeVersion);
                 _freshness.RecordClosed("the watch expired");
                 _resumeVersion = null;
-                await PauseAsync(failures, cancellationToken);
-                failures++;
+                await BackOffAsync(failureCount, cancellationToken);
+                failureCount++;
             }
             catch (Exception exception) when (ApiErrors.IsTransient(exception))
             {
-                failures = _receivedEvent ? 1 : failures + 1;
-                _freshness.RecordClosed(exception.Message);
-                if (exception is ApiResponseException { Code: HttpStatusCode.Forbidden })
-                {
-                    LogForbidden(collection, exception.Message);
-                }
-                else
-                {
-                    LogFailed(collection, failures, exception.Message);
-                }
-
-                await PauseAsync(failures, cancellationToken);
+                failureCount = _hasReceivedEvent ? 1 : failureCount + 1;
+                RecordWatchFailure(exception, failureCount);
+                await BackOffAsync(failureCount, cancellationToken);
             }
         }
+    }
+
+    private bool NeedsList => _resumeVersion is null;
+
+    /// <summary>
+    /// A list request returns 404 only if the API server does not serve the kind. If there are no objects, the response is an empty list,
+    /// even for a namespace that does not exist.
+    /// </summary>
+    private bool IsOptionalKindNotFound(ApiResponseException exception) =>
+        exception.Code == HttpStatusCode.NotFound && collection.Resource.MayBeMissing && NeedsList;
+
+    private bool IsOptionalKindForbidden(ApiResponseException exception) =>
+        exception.Code == HttpStatusCode.Forbidden && collection.Resource.MayBeForbidden && NeedsList;
+
+    private void RecordWatchFailure(Exception exception, int failureCount)
+    {
+        _freshness.RecordClosed(exception.Message);
+        if (exception is ApiResponseException { Code: HttpStatusCode.Forbidden })
+        {
+            LogForbidden(collection, exception.Message);
+        }
+        else
+        {
+            LogFailed(collection, failureCount, exception.Message);
+        }
+    }
+
+    private void MarkKindForbidden(string reason)
+    {
+        if (_isKindServed)
+        {
+            LogOptionalForbidden(collection, reason);
+        }
+
+        MarkKindMissing();
     }
 
     private void MarkKindMissing()
     {
         // During startup, an API server returns 404 until it has loaded the CRDs. Discard the cached objects only after a second 404.
-        var wasMissing = !_served;
-        // Set _served before the collection is marked as synced, because waiting tasks read _served as soon as they resume.
-        _served = false;
+        var wasMissing = !_isKindServed;
+        // Set the flag before the collection is marked as synced, because waiting tasks read the flag as soon as they resume.
+        _isKindServed = false;
         if (wasMissing || _snapshot.Objects.IsEmpty)
         {
-            ReplaceSnapshot(new(ImmutableDictionary<ObjectKey, T>.Empty, null));
+            ReplaceSnapshot(new(ImmutableDictionary<ObjectKey, T>.Empty, Version: null));
         }
     }
 
-    private Task PauseAsync(int failures, CancellationToken cancellationToken) =>
-        failures <= 0 ? Task.CompletedTask : Task.Delay(Pause.GetDelay(failures), time, cancellationToken);
+    private Task BackOffAsync(int failureCount, CancellationToken cancellationToken) =>
+        failureCount <= 0 ? Task.CompletedTask : Task.Delay(RetryBackoff.GetDelay(failureCount), time, cancellationToken);
 
     /// <summary>
     /// Lists the collection. If the continue token expires (410), listing restarts from the first page, because pages from different
     /// resource versions are inconsistent.
     /// </summary>
-    private async Task ListAsync(CancellationToken cancellationToken)
+    private async Task ListAndReplaceSnapshotAsync(CancellationToken cancellationToken)
     {
         var objects = ImmutableDictionary.CreateBuilder<ObjectKey, T>();
         string? continueToken = null;
@@ -179,28 +205,29 @@ public sealed partial class Reflector<T>(
             version
             ?? throw new ApiResponseException(HttpStatusCode.OK, $"Cannot watch {collection}: the list response has no resourceVersion");
         missingKinds.ReportServed(collection.Resource);
-        _served = true;
+        _isKindServed = true;
         _freshness.RecordListed();
         ReplaceSnapshot(new(objects.ToImmutable(), version));
     }
 
     private void ReplaceSnapshot(CollectionSnapshot snapshot)
     {
-        var before = _snapshot.Objects;
+        var previousObjects = _snapshot.Objects;
         _snapshot = snapshot;
-        foreach (var (key, item) in snapshot.Objects)
+        foreach (var (key, cachedObject) in snapshot.Objects)
         {
-            if (!before.TryGetValue(key, out var old) || old.Metadata.ResourceVersion != item.Metadata.ResourceVersion)
+            var previousObject = previousObjects.GetValueOrDefault(key);
+            if (previousObject is null || previousObject.Metadata.ResourceVersion != cachedObject.Metadata.ResourceVersion)
             {
-                onChanged(item);
+                onChanged(cachedObject);
             }
         }
 
-        foreach (var (key, item) in before)
+        foreach (var (key, cachedObject) in previousObjects)
         {
             if (!snapshot.Objects.ContainsKey(key))
             {
-                onChanged(item);
+                onChanged(cachedObject);
             }
         }
 
@@ -211,45 +238,48 @@ public sealed partial class Reflector<T>(
     {
         using var idleTimeout = new CancellationTokenSource(_timeouts.OpenTimeout, time);
         using var cancellation = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, idleTimeout.Token);
-        var hasPings = _freshness.IsPinged;
+
+        void RestartIdleTimeout() => idleTimeout.CancelAfter(_timeouts.GetIdleTimeout(_freshness.IsPinged));
+
+        void OnOpened(Version protocol)
+        {
+            _freshness.RecordOpened(protocol);
+            RestartIdleTimeout();
+        }
+
         try
         {
-            var lines = reader.WatchAsync<T>(collection, _resumeVersion!, _timeouts.GetDuration(hasPings), OnOpened, cancellation.Token);
-            await foreach (var line in lines)
+            var watchDuration = _timeouts.GetDuration(_freshness.IsPinged);
+            var watchEvents = reader.WatchAsync<T>(collection, _resumeVersion!, watchDuration, OnOpened, cancellation.Token);
+            await foreach (var watchEvent in watchEvents)
             {
-                idleTimeout.CancelAfter(_timeouts.GetIdleTimeout(hasPings));
+                RestartIdleTimeout();
                 _freshness.RecordResponse();
-                ApplyEvent(line);
+                ApplyEvent(watchEvent);
             }
         }
         catch (OperationCanceledException) when (idleTimeout.IsCancellationRequested && !cancellationToken.IsCancellationRequested)
         {
             throw new TimeoutException("the watch timed out without receiving data");
         }
-
-        void OnOpened(Version protocol)
-        {
-            _freshness.RecordOpened(protocol);
-            hasPings = _freshness.IsPinged;
-            idleTimeout.CancelAfter(_timeouts.GetIdleTimeout(hasPings));
-        }
     }
 
-    private void ApplyEvent(WatchLine<T> line)
+    private void ApplyEvent(WatchLine<T> watchEvent)
     {
-        _receivedEvent = true;
-        _resumeVersion = line.Item.Metadata.ResourceVersion ?? _resumeVersion;
-        if (line.Type == WatchEventType.Bookmark)
+        _hasReceivedEvent = true;
+        _resumeVersion = watchEvent.Item.Metadata.ResourceVersion ?? _resumeVersion;
+        if (watchEvent.Type == WatchEventType.Bookmark)
         {
             _snapshot = _snapshot with { Version = _resumeVersion };
             return;
         }
 
-        var key = ObjectKey.From(line.Item);
-        var item = prune(line.Item);
+        var key = ObjectKey.From(watchEvent.Item);
+        var prunedObject = prune(watchEvent.Item);
         var objects = _snapshot.Objects;
-        _snapshot = new(line.Type == WatchEventType.Deleted ? objects.Remove(key) : objects.SetItem(key, item), _resumeVersion);
-        onChanged(item);
+        var updatedObjects = watchEvent.Type == WatchEventType.Deleted ? objects.Remove(key) : objects.SetItem(key, prunedObject);
+        _snapshot = new(updatedObjects, _resumeVersion);
+        onChanged(prunedObject);
     }
 
     /// <param name="Version">The resource version of the last event, or null if the collection has never been listed.</param>

@@ -9,12 +9,12 @@ public sealed class StreamFreshness(ApiLiveness liveness, TimeProvider time)
 {
     private readonly Lock _lock = new();
     private long _lastResponseAt = time.GetTimestamp();
-    private bool _open;
-    private bool _pinged;
-    private string? _reason = "the initial list request has not completed";
+    private bool _isOpen;
+    private bool _hasPings;
+    private string? _staleReason = "the initial list request has not completed";
 
     /// <summary>True if the watch was last opened over HTTP/2, which supports pings.</summary>
-    public bool IsPinged => Volatile.Read(ref _pinged);
+    public bool IsPinged => Volatile.Read(ref _hasPings);
 
     public (TimeSpan Age, string? Reason) Current
     {
@@ -22,7 +22,7 @@ public sealed class StreamFreshness(ApiLiveness liveness, TimeProvider time)
         {
             lock (_lock)
             {
-                return (ComputeAge(), _reason);
+                return (ComputeAge(), _staleReason);
             }
         }
     }
@@ -32,7 +32,7 @@ public sealed class StreamFreshness(ApiLiveness liveness, TimeProvider time)
         lock (_lock)
         {
             _lastResponseAt = time.GetTimestamp();
-            _reason = null;
+            _staleReason = null;
         }
     }
 
@@ -40,9 +40,9 @@ public sealed class StreamFreshness(ApiLiveness liveness, TimeProvider time)
     {
         lock (_lock)
         {
-            _open = true;
-            _pinged = protocol.Major >= 2;
-            _reason = null;
+            _isOpen = true;
+            _hasPings = protocol.Major >= 2;
+            _staleReason = null;
             _lastResponseAt = time.GetTimestamp();
         }
     }
@@ -61,15 +61,17 @@ public sealed class StreamFreshness(ApiLiveness liveness, TimeProvider time)
         lock (_lock)
         {
             // Preserve the current age. While the watch is closed, responses to other requests must not reset the age.
-            _lastResponseAt = time.GetTimestamp() - (long)(ComputeAge().TotalSeconds * time.TimestampFrequency);
-            _open = false;
-            _reason = reason ?? _reason;
+            var now = time.GetTimestamp();
+            var ageInTimestampUnits = (long)(ComputeAge().TotalSeconds * time.TimestampFrequency);
+            _lastResponseAt = now - ageInTimestampUnits;
+            _isOpen = false;
+            _staleReason = reason ?? _staleReason;
         }
     }
 
     private TimeSpan ComputeAge()
     {
         var idleTime = time.GetElapsedTime(_lastResponseAt);
-        return _open && _pinged ? TimeSpan.FromTicks(Math.Min(idleTime.Ticks, liveness.TimeSinceResponse.Ticks)) : idleTime;
+        return _isOpen && _hasPings ? TimeSpan.FromTicks(Math.Min(idleTime.Ticks, liveness.TimeSinceResponse.Ticks)) : idleTime;
     }
 }

@@ -19,7 +19,7 @@ public sealed record WatchLine<T>(WatchEventType Type, T Item)
         if (
             root.ValueKind != JsonValueKind.Object
             || !root.TryGetProperty("type", out var type)
-            || !root.TryGetProperty("object", out var item)
+            || !root.TryGetProperty("object", out var objectJson)
         )
         {
             throw new JsonException("The watch returned a line that is not a valid event");
@@ -27,18 +27,18 @@ public sealed record WatchLine<T>(WatchEventType Type, T Item)
 
         return type.GetString() switch
         {
-            "ADDED" => new(WatchEventType.Added, ObjectReading.Read<T>(item)),
-            "MODIFIED" => new(WatchEventType.Modified, ObjectReading.Read<T>(item)),
-            "DELETED" => new(WatchEventType.Deleted, ObjectReading.Read<T>(item)),
-            "BOOKMARK" => new(WatchEventType.Bookmark, ObjectReading.Read<T>(item)),
-            "ERROR" => throw ToException(KubernetesJson.Deserialize<V1Status>(item.GetRawText())),
+            "ADDED" => new(WatchEventType.Added, ObjectReading.Read<T>(objectJson)),
+            "MODIFIED" => new(WatchEventType.Modified, ObjectReading.Read<T>(objectJson)),
+            "DELETED" => new(WatchEventType.Deleted, ObjectReading.Read<T>(objectJson)),
+            "BOOKMARK" => new(WatchEventType.Bookmark, ObjectReading.Read<T>(objectJson)),
+            "ERROR" => throw ToException(KubernetesJson.Deserialize<V1Status>(objectJson.GetRawText())),
             var unknownType => throw new JsonException($"Unknown watch event type '{unknownType}'"),
         };
     }
 
-    private static ApiResponseException ToException(V1Status? status) =>
-        new(
-            (HttpStatusCode)(status?.Code ?? (int)HttpStatusCode.InternalServerError),
-            status?.Message ?? "the watch failed without an error message"
-        );
+    private static ApiResponseException ToException(V1Status? status)
+    {
+        var statusCode = (HttpStatusCode?)status?.Code ?? HttpStatusCode.InternalServerError;
+        return new(statusCode, status?.Message ?? "the watch failed without an error message");
+    }
 }

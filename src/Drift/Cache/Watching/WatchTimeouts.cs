@@ -31,8 +31,8 @@ public readonly record struct WatchTimeouts(TimeSpan MaxAge)
             return Http2Duration;
         }
 
-        var half = MaxAge / 2;
-        return half > MinDuration ? half : MinDuration;
+        var halfMaxAge = MaxAge / 2;
+        return halfMaxAge > MinDuration ? halfMaxAge : MinDuration;
     }
 
     public TimeSpan GetIdleTimeout(bool hasPings) => hasPings ? MaxIdleTime : GetDuration(hasPings) + (MaxAge / 4);

@@ -15,15 +15,13 @@ public sealed class WatchedConfigMap
         Namespace = @namespace;
         Name = name;
         var collection = new ApiCollection(ApiResources.ConfigMaps, @namespace) { FieldSelector = $"metadata.name={name}" };
-        _reflector = reflectors.Create<V1ConfigMap>(
-            collection,
-            map => map,
-            _ =>
-            {
-                _changes.Notify();
-                onChanged();
-            }
-        );
+        void NotifyOfChange(V1ConfigMap _)
+        {
+            _changes.Notify();
+            onChanged();
+        }
+
+        _reflector = reflectors.Create<V1ConfigMap>(collection, prune: configMap => configMap, NotifyOfChange);
     }
 
     /// <summary>Creates a standalone watch for a ConfigMap, without a <c>KubernetesCache</c>.</summary>
@@ -34,7 +32,11 @@ public sealed class WatchedConfigMap
         TimeSpan maxAge,
         TimeProvider time,
         ILogger logger
-    ) => new(new(connection.Reader, connection.Liveness, maxAge, time, logger), @namespace, name, () => { });
+    )
+    {
+        var reflectors = new ReflectorFactory(connection.Reader, connection.Liveness, maxAge, time, logger);
+        return new(reflectors, @namespace, name, onChanged: () => { });
+    }
 
     public string Namespace { get; }
 
