@@ -20,8 +20,8 @@ public static partial class AddedSettings
     /// A manager that replaces an object, such as a backup tool, also owns the defaults that the API server has filled in.
     /// </summary>
     internal static bool ChangesBehavior(string kind, FieldPath path, JsonNode value) =>
-        BehaviorField().IsMatch($"{kind} {path}")
-        && !PassiveField().IsMatch(path.ToString())
+        BehaviorFieldRegex().IsMatch($"{kind} {path}")
+        && !HarmlessFieldRegex().IsMatch(path.ToString())
         && value is not JsonObject { Count: 0 }
         && !FieldValues.IsDefault(path, value);
 
@@ -29,34 +29,36 @@ public static partial class AddedSettings
     internal static DriftFact CreateFact(IKubernetesObject<V1ObjectMeta> item, FieldPath path, FieldActor actor)
     {
         // The JSON encoder escapes single quotes, so a field name cannot end the shell's quoting.
-        var patch = BuildRemoval(path.Segments.AsSpan())!.ToJsonString();
+        var patch = BuildRemovalPatch(path.Segments.AsSpan())!.ToJsonString();
         var target = $"{item.Kind}/{item.Name()}";
         var action = $"kept, because Git does not declare it. To remove it, run: kubectl -n {item.Namespace()} patch {target} -p '{patch}'";
-        return new(target, path.ToString(), DriftClass.Drift, null, "set", actor, Reverts: false, action) { IsAddition = true };
+        return new(target, path.ToString(), DriftClass.Drift, Git: null, Live: "set", actor, Reverts: false, action) { IsAddition = true };
     }
 
-    private static JsonNode? BuildRemoval(ReadOnlySpan<FieldPath.Segment> path)
+    private static JsonNode? BuildRemovalPatch(ReadOnlySpan<FieldPath.Segment> path)
     {
-        if (path is not [var first, .. var rest])
+        if (path.IsEmpty)
         {
             return null;
         }
 
-        if (first is { Name: "serviceAccountName", Item: null })
+        var segment = path[0];
+        var childPatch = BuildRemovalPatch(path[1..]);
+        if (segment.Item is { } listItem)
+        {
+            var itemPatch = childPatch ?? new JsonObject { ["$patch"] = "delete" };
+            var mergeKey = MergeKeys.FirstOrDefault(candidate => listItem[candidate] is not null, defaultValue: "name");
+            itemPatch[mergeKey] = listItem[mergeKey]?.DeepClone();
+            return new JsonArray(itemPatch);
+        }
+
+        if (segment.Name == "serviceAccountName")
         {
             // Kubernetes would restore the field from its deprecated alias.
-            return new JsonObject { [first.Name] = null, ["serviceAccount"] = null };
+            return new JsonObject { [segment.Name] = null, ["serviceAccount"] = null };
         }
 
-        if (first.Item is not { } item)
-        {
-            return new JsonObject { [first.Name] = BuildRemoval(rest) };
-        }
-
-        var patch = BuildRemoval(rest) ?? new JsonObject { ["$patch"] = "delete" };
-        var key = MergeKeys.FirstOrDefault(candidate => item[candidate] is not null, "name");
-        patch[key] = item[key]?.DeepClone();
-        return new JsonArray(patch);
+        return new JsonObject { [segment.Name] = childPatch };
     }
 
     /// <summary>A ConfigMap that is compared key by key holds a server's environment variables.</summary>
@@ -71,9 +73,9 @@ public static partial class AddedSettings
             """,
         RegexOptions.IgnorePatternWhitespace | RegexOptions.ExplicitCapture
     )]
-    private static partial Regex BehaviorField();
+    private static partial Regex BehaviorFieldRegex();
 
     /// <summary>Matches sidecars, their volumes, the settings for pulling images, and the alias of <c>serviceAccountName</c>.</summary>
     [GeneratedRegex(@"\.((containers|volumes|imagePullSecrets)\[[^\]]*\]|imagePullPolicy|serviceAccount)\z", RegexOptions.ExplicitCapture)]
-    private static partial Regex PassiveField();
+    private static partial Regex HarmlessFieldRegex();
 }

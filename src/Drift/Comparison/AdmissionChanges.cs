@@ -18,27 +18,33 @@ public sealed class AdmissionChanges
     private const int DigestBytes = 8;
 
     /// <summary>Replaces the content of an injected list item, which may contain credentials or vary between writes.</summary>
-    private const string Injected = "set";
+    private const string InjectedItemPlaceholder = "set";
 
     private static readonly FieldPath AnnotationPath = FieldPath
         .Root.WithField("metadata")
         .WithField("annotations")
         .WithField(ObjectLabels.AdmissionChangesAnnotation);
 
-    private readonly SortedDictionary<string, string> _digests;
+    private readonly SortedDictionary<string, string> _digestByPath;
 
-    private AdmissionChanges(IDictionary<string, string> digests) => _digests = new(digests, StringComparer.Ordinal);
+    private AdmissionChanges(IDictionary<string, string> digests) => _digestByPath = new(digests, StringComparer.Ordinal);
 
     /// <summary>The value of the annotation, or null if there are no changes.</summary>
-    public string? Annotation => IsEmpty ? null : JsonSerializer.Serialize(_digests);
+    public string? Annotation => IsEmpty ? null : JsonSerializer.Serialize(_digestByPath);
 
-    internal bool IsEmpty => _digests.Count == 0;
+    internal bool IsEmpty => _digestByPath.Count == 0;
 
     /// <summary>Reads the annotation. An annotation that another field manager wrote is ignored, because it could hide drift.</summary>
-    public static AdmissionChanges Read(IKubernetesObject<V1ObjectMeta> live) =>
-        live.GetAnnotation(ObjectLabels.AdmissionChangesAnnotation) is { } text && RestoredObject.IsFromOperator(live, AnnotationPath)
-            ? new(Parse(text))
-            : new(new Dictionary<string, string>());
+    public static AdmissionChanges Read(IKubernetesObject<V1ObjectMeta> live)
+    {
+        var annotation = live.GetAnnotation(ObjectLabels.AdmissionChangesAnnotation);
+        if (annotation is not null && RestoredObject.IsFromOperator(live, AnnotationPath))
+        {
+            return new(ParseDigests(annotation));
+        }
+
+        return new(new Dictionary<string, string>());
+    }
 
     /// <summary>Finds the changes in the API server's response to a write.</summary>
     /// <param name="patchedPaths">
@@ -47,25 +53,27 @@ public sealed class AdmissionChanges
     public static AdmissionChanges Find<T>(T written, T stored, IReadOnlySet<string>? patchedPaths = null)
         where T : IKubernetesObject<V1ObjectMeta>
     {
+        bool WasWritten(string path) => patchedPaths is null || patchedPaths.Contains(path);
+
         var owners = new FieldOwners(stored.Metadata);
-        var git = GetComparedFields(written);
-        var live = GetComparedFields(stored);
-        var digests = Read(stored)._digests.Where(entry => !IsWritten(entry.Key)).ToDictionary();
-        foreach (var difference in ObjectComparison.Compare(git, live).Concat(FindAddedItems(git, live)))
+        var writtenFields = GetComparedFields(written);
+        var storedFields = GetComparedFields(stored);
+        var previousChanges = Read(stored);
+        var digestByPath = previousChanges._digestByPath.Where(pathAndDigest => !WasWritten(pathAndDigest.Key)).ToDictionary();
+        var differences = ObjectComparison.Compare(writtenFields, storedFields).Concat(FindAddedSpecItems(writtenFields, storedFields));
+        foreach (var difference in differences)
         {
             // Writing the whole object overwrites every declared field. Any other field may still hold another field manager's value.
             var isOverwritten = patchedPaths is null && difference.Git is not null;
             var path = difference.Path.ToString();
             var isFromAdmission = isOverwritten || owners.FindOtherManager(difference.Path) is null;
-            if (IsWritten(path) && isFromAdmission)
+            if (WasWritten(path) && isFromAdmission)
             {
-                digests[path] = ComputeDigest(difference);
+                digestByPath[path] = ComputeDigest(difference);
             }
         }
 
-        return new(digests);
-
-        bool IsWritten(string path) => patchedPaths?.Contains(path) ?? true;
+        return new(digestByPath);
     }
 
     /// <summary>
@@ -75,32 +83,36 @@ public sealed class AdmissionChanges
     public static T KeepImmutable<T>(T desired, T live)
         where T : IKubernetesObject<V1ObjectMeta>
     {
-        var changes = Read(live);
-        if (changes.IsEmpty)
+        var admissionChanges = Read(live);
+        if (admissionChanges.IsEmpty)
         {
             return desired;
         }
 
-        var fields = ObjectDrift.ToJson(desired);
-        foreach (var difference in ObjectComparison.Compare(fields, ObjectDrift.ToJson(live)))
+        var mergedJson = ObjectDrift.ToJson(desired);
+        var immutableDifferences = ObjectComparison
+            .Compare(mergedJson, ObjectDrift.ToJson(live))
+            .Where(admissionChanges.Includes)
+            .Where(difference => ObjectDrift.IsImmutable(desired.Kind, difference.Path));
+        foreach (var difference in immutableDifferences)
         {
-            var isKept = changes.Includes(difference) && ObjectDrift.IsImmutable(desired.Kind, difference.Path);
-            if (isKept && !LastApplied.TrySet(fields, difference.Path, difference.Live))
+            var wasSet = LastApplied.TrySet(mergedJson, difference.Path, difference.Live);
+            if (!wasSet)
             {
                 return desired;
             }
         }
 
-        return KubernetesJson.Deserialize<T>(fields.ToJsonString());
+        return KubernetesJson.Deserialize<T>(mergedJson.ToJsonString());
     }
 
     /// <summary>Returns whether admission caused exactly this difference.</summary>
     internal bool Includes(FieldDifference difference) =>
-        _digests.TryGetValue(difference.Path.ToString(), out var digest) && digest == ComputeDigest(difference);
+        _digestByPath.TryGetValue(difference.Path.ToString(), out var digest) && digest == ComputeDigest(difference);
 
     /// <summary>Returns the list items that admission injected, such as containers, if they still exist.</summary>
     internal IEnumerable<FieldDifference> FindInjectedItems(JsonObject git, JsonObject live) =>
-        IsEmpty ? [] : FindAddedItems(git, live).Where(Includes);
+        IsEmpty ? [] : FindAddedSpecItems(git, live).Where(Includes);
 
     /// <summary>
     /// Drift detection does not compare a pod's spec, to which Kubernetes adds volumes. A Secret's content is excluded so that no digest of
@@ -114,29 +126,42 @@ public sealed class AdmissionChanges
     /// Returns the items of keyed lists that Git does not declare. Other added fields are omitted, because they cannot be distinguished
     /// from the API server's defaults.
     /// </summary>
-    private static IEnumerable<FieldDifference> FindAddedItems(JsonObject git, JsonObject live) =>
+    private static IEnumerable<FieldDifference> FindAddedSpecItems(JsonObject git, JsonObject live) =>
         FindAddedItems(FieldPath.Root.WithField("spec"), git["spec"], live["spec"]);
 
-    private static IEnumerable<FieldDifference> FindAddedItems(FieldPath path, JsonNode? git, JsonNode? live) =>
-        live switch
-        {
-            JsonObject fields => fields.SelectMany(field =>
-                FindAddedItems(path.WithField(field.Key), (git as JsonObject)?[field.Key], field.Value)
-            ),
-            JsonArray items => items.SelectMany(item => FindAddedInItem(path, git as JsonArray ?? [], item)),
-            _ => [],
-        };
-
-    private static IEnumerable<FieldDifference> FindAddedInItem(FieldPath list, JsonArray declared, JsonNode? item)
+    private static IEnumerable<FieldDifference> FindAddedItems(FieldPath path, JsonNode? git, JsonNode? live)
     {
-        if (item is null || ListKeys.FindKey(list.Field, item) is not { } key)
+        if (live is JsonObject liveFields)
+        {
+            var gitFields = git as JsonObject;
+            return liveFields.SelectMany(field => FindAddedItems(path.WithField(field.Key), gitFields?[field.Key], field.Value));
+        }
+
+        if (live is JsonArray liveItems)
+        {
+            var gitItems = git as JsonArray ?? [];
+            return liveItems.OfType<JsonNode>().SelectMany(liveItem => FindAdditionsInListItem(path, gitItems, liveItem));
+        }
+
+        return [];
+    }
+
+    private static IEnumerable<FieldDifference> FindAdditionsInListItem(FieldPath listPath, JsonArray gitItems, JsonNode liveItem)
+    {
+        var itemKey = ListKeys.FindKey(listPath.Field, liveItem);
+        if (itemKey is null)
         {
             return [];
         }
 
-        return ListKeys.Find(list.Field, declared, item) is { } declaredItem
-            ? FindAddedItems(list.WithItem(key, item), declaredItem, item)
-            : [new(list.WithItem(key, item), null, JsonValue.Create(Injected))];
+        var itemPath = listPath.WithItem(itemKey, liveItem);
+        var gitItem = ListKeys.Find(listPath.Field, gitItems, liveItem);
+        if (gitItem is null)
+        {
+            return [new FieldDifference(itemPath, Git: null, Live: JsonValue.Create(InjectedItemPlaceholder))];
+        }
+
+        return FindAddedItems(itemPath, gitItem, liveItem);
     }
 
     private static string ComputeDigest(FieldDifference difference)
@@ -146,18 +171,23 @@ public sealed class AdmissionChanges
     }
 
     /// <summary>Copies a value with sorted keys, because the order of a rendered map can differ between processes.</summary>
-    private static JsonNode? SortKeys(JsonNode? value) =>
-        value switch
+    private static JsonNode? SortKeys(JsonNode? node)
+    {
+        if (node is JsonObject fields)
         {
-            JsonObject fields => new JsonObject(
-                fields
-                    .OrderBy(field => field.Key, StringComparer.Ordinal)
-                    .Select(field => KeyValuePair.Create(field.Key, SortKeys(field.Value)))
-            ),
-            JsonArray items => new JsonArray([.. items.Select(SortKeys)]),
-            _ => value?.DeepClone(),
-        };
+            var sortedFields = new JsonObject();
+            foreach (var (name, value) in fields.OrderBy(field => field.Key, StringComparer.Ordinal))
+            {
+                sortedFields.Add(name, SortKeys(value));
+            }
+
+            return sortedFields;
+        }
+
+        return node is JsonArray items ? new JsonArray([.. items.Select(SortKeys)]) : node?.DeepClone();
+    }
 
     // An unreadable annotation explains no difference. The differences count as drift, and the revert replaces the annotation.
-    private static Dictionary<string, string> Parse(string text) => StoredJson.TryDeserialize<Dictionary<string, string>>(text) ?? [];
+    private static Dictionary<string, string> ParseDigests(string text) =>
+        StoredJson.TryDeserialize<Dictionary<string, string>>(text) ?? [];
 }

@@ -11,31 +11,42 @@ namespace GitOpsOperator.Drift.Comparison;
 /// </summary>
 public static class ApplyPreparation
 {
-    private static readonly string[] ContainerLists = ["containers", "initContainers"];
+    private static readonly string[] ContainerListNames = ["containers", "initContainers"];
 
     /// <summary>Returns the JSON patch to send before applying the object, or null if no patch is needed.</summary>
     public static JsonArray? BuildPatch<T>(T rendered, T live)
         where T : IKubernetesObject<V1ObjectMeta>
     {
-        var git = ObjectDrift.ToJson(rendered)["spec"];
+        var gitSpec = ObjectDrift.ToJson(rendered)["spec"];
         var liveSpec = ObjectDrift.ToJson(live)["spec"];
-        JsonNode[] steps =
-        [
-            .. BuildPortSteps("/spec/ports", git?["ports"], liveSpec?["ports"]),
-            .. ContainerLists.SelectMany(list => BuildContainerPortSteps(list, git, liveSpec)),
-            .. rendered is V1Service ? BuildSelectorSteps(git?["selector"], liveSpec?["selector"]) : [],
-            .. (rendered, live) is (V1Service service, V1Service liveService) ? BuildLoadBalancerSteps(service, liveService) : [],
-        ];
-        return steps.Length == 0 ? null : new JsonArray(steps);
+        List<JsonNode> steps = [.. BuildPortReplacementSteps("/spec/ports", gitSpec?["ports"], liveSpec?["ports"])];
+        foreach (var listName in ContainerListNames)
+        {
+            steps.AddRange(BuildContainerPortSteps(listName, gitSpec, liveSpec));
+        }
+
+        if (rendered is V1Service)
+        {
+            steps.AddRange(BuildSelectorSteps(gitSpec?["selector"], liveSpec?["selector"]));
+        }
+
+        if (rendered is V1Service gitService && live is V1Service liveService)
+        {
+            steps.AddRange(BuildLoadBalancerRemovalSteps(gitService, liveService));
+        }
+
+        return steps.Count == 0 ? null : new JsonArray([.. steps]);
     }
 
-    private static IEnumerable<JsonNode> BuildContainerPortSteps(string list, JsonNode? git, JsonNode? live)
+    private static IEnumerable<JsonNode> BuildContainerPortSteps(string listName, JsonNode? gitSpec, JsonNode? liveSpec)
     {
-        var containers = live?["template"]?["spec"]?[list] as JsonArray ?? [];
-        foreach (var (index, container) in containers.Index())
+        var liveContainers = liveSpec?["template"]?["spec"]?[listName] as JsonArray ?? [];
+        foreach (var (index, liveContainer) in liveContainers.Index())
         {
-            var gitContainer = FindByName(git?["template"]?["spec"]?[list], GetText(container, "name"));
-            foreach (var step in BuildPortSteps($"/spec/template/spec/{list}/{index}/ports", gitContainer?["ports"], container?["ports"]))
+            var gitContainers = gitSpec?["template"]?["spec"]?[listName];
+            var gitContainer = FindByName(gitContainers, GetText(liveContainer, "name"));
+            var portsPointer = $"/spec/template/spec/{listName}/{index}/ports";
+            foreach (var step in BuildPortReplacementSteps(portsPointer, gitContainer?["ports"], liveContainer?["ports"]))
             {
                 yield return step;
             }
@@ -43,14 +54,16 @@ public static class ApplyPreparation
     }
 
     /// <summary>Replaces each live port that has the same name as a rendered port but a different number or protocol.</summary>
-    private static IEnumerable<JsonNode> BuildPortSteps(string pointer, JsonNode? git, JsonNode? live)
+    private static IEnumerable<JsonNode> BuildPortReplacementSteps(string portsPointer, JsonNode? gitPorts, JsonNode? livePorts)
     {
-        foreach (var (index, port) in (live as JsonArray ?? []).Index())
+        foreach (var (index, livePort) in (livePorts as JsonArray ?? []).Index())
         {
-            if (GetText(port, "name") is { } name && FindByName(git, name) is { } gitPort && GetPortKey(gitPort) != GetPortKey(port))
+            var portName = GetText(livePort, "name");
+            var gitPort = portName is null ? null : FindByName(gitPorts, portName);
+            if (gitPort is not null && GetPortKey(gitPort) != GetPortKey(livePort))
             {
-                yield return CreateStep("test", $"{pointer}/{index}/name", name);
-                yield return CreateStep("replace", $"{pointer}/{index}", gitPort.DeepClone());
+                yield return CreateStep("test", $"{portsPointer}/{index}/name", portName);
+                yield return CreateStep("replace", $"{portsPointer}/{index}", gitPort.DeepClone());
             }
         }
     }
@@ -59,29 +72,36 @@ public static class ApplyPreparation
     /// Removes labels that a user added to a Service's selector. On older API servers, server-side apply would keep these labels, because
     /// it merges the selector label by label.
     /// </summary>
-    private static IEnumerable<JsonNode> BuildSelectorSteps(JsonNode? git, JsonNode? live) =>
-        (live as JsonObject ?? [])
-            .Where(label => git?[label.Key] is null)
-            .Select(label => CreateStep("remove", $"/spec/selector/{Escape(label.Key)}", null));
+    private static IEnumerable<JsonNode> BuildSelectorSteps(JsonNode? gitSelector, JsonNode? liveSelector)
+    {
+        var liveLabels = liveSelector as JsonObject ?? [];
+        var addedLabels = liveLabels.Where(label => gitSelector?[label.Key] is null);
+        return addedLabels.Select(label => CreateStep("remove", $"/spec/selector/{EscapeJsonPointer(label.Key)}", value: null));
+    }
 
     /// <summary>
     /// Kubernetes rejects another type while a Service has source ranges. One patch changes both, so that no load balancer is left open.
     /// </summary>
-    private static JsonNode[] BuildLoadBalancerSteps(V1Service git, V1Service live)
+    private static JsonNode[] BuildLoadBalancerRemovalSteps(V1Service git, V1Service live)
     {
-        const string Annotation = "service.beta.kubernetes.io/load-balancer-source-ranges";
-        string[] ranges =
-        [
-            .. live.Spec?.LoadBalancerSourceRanges is null ? [] : (string[])["/spec/loadBalancerSourceRanges"],
-            .. live.GetAnnotation(Annotation) is null ? [] : (string[])[$"/metadata/annotations/{Escape(Annotation)}"],
-        ];
-        return ranges.Length == 0 || git.Spec.Type == "LoadBalancer"
-            ? []
-            :
-            [
-                CreateStep("replace", "/spec/type", git.Spec.Type ?? "ClusterIP"),
-                .. ranges.Select(path => CreateStep("remove", path, null)),
-            ];
+        const string SourceRangesAnnotation = "service.beta.kubernetes.io/load-balancer-source-ranges";
+        var removalSteps = new List<JsonNode>();
+        if (live.Spec?.LoadBalancerSourceRanges is not null)
+        {
+            removalSteps.Add(CreateStep("remove", "/spec/loadBalancerSourceRanges", value: null));
+        }
+
+        if (live.GetAnnotation(SourceRangesAnnotation) is not null)
+        {
+            removalSteps.Add(CreateStep("remove", $"/metadata/annotations/{EscapeJsonPointer(SourceRangesAnnotation)}", value: null));
+        }
+
+        if (removalSteps.Count == 0 || git.Spec.Type == "LoadBalancer")
+        {
+            return [];
+        }
+
+        return [CreateStep("replace", "/spec/type", git.Spec.Type ?? "ClusterIP"), .. removalSteps];
     }
 
     private static JsonObject CreateStep(string operation, string pointer, JsonNode? value)
@@ -95,14 +115,16 @@ public static class ApplyPreparation
         return step;
     }
 
-    private static (string?, string) GetPortKey(JsonNode? port) =>
-        (GetText(port, "port") ?? GetText(port, "containerPort"), GetText(port, "protocol") ?? "TCP");
+    private static PortKey GetPortKey(JsonNode? port) =>
+        new(GetText(port, "port") ?? GetText(port, "containerPort"), GetText(port, "protocol") ?? "TCP");
 
     private static JsonNode? FindByName(JsonNode? list, string? name) =>
         (list as JsonArray)?.FirstOrDefault(item => GetText(item, "name") == name);
 
     private static string? GetText(JsonNode? item, string field) => item?[field]?.ToString();
 
-    private static string Escape(string name) =>
+    private static string EscapeJsonPointer(string name) =>
         name.Replace("~", "~0", StringComparison.Ordinal).Replace("/", "~1", StringComparison.Ordinal);
+
+    private readonly record struct PortKey(string? Number, string Protocol);
 }

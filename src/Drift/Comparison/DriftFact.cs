@@ -30,18 +30,18 @@ public sealed record DriftFact(
     /// <summary>Reports a comparison that could not run. A detector that returns nothing claims that its target matches Git.</summary>
     /// <param name="path">The field or its parent. Empty for the whole target.</param>
     public static DriftFact CreateNotChecked(string target, string path, string reason) =>
-        new(target, path, DriftClass.NotChecked, null, null, null, Reverts: false, $"not checked: {reason}");
+        new(target, path, DriftClass.NotChecked, Git: null, Live: null, Actor: null, Reverts: false, $"not checked: {reason}");
 
     public string Location => Path.Length == 0 ? Target : $"{Target} {Path}";
 
     public bool IsNotChecked => Class == DriftClass.NotChecked;
 
     /// <summary>Returns whether an earlier difference must stay open, because it was not compared or a pod may still have it.</summary>
-    public bool KeepsOpen(DriftFact earlier)
+    public bool KeepsOpen(DriftFact earlierFact)
     {
-        var coversTarget = Target == AllTargets || Target == earlier.Target;
-        var isSkipped = IsNotChecked && coversTarget && earlier.IsWithin(Path);
-        var mayRemainInPod = Workload == earlier.Target && earlier.IsWithin(PodDrift.TemplatePath);
+        var coversTarget = Target == AllTargets || Target == earlierFact.Target;
+        var isSkipped = IsNotChecked && coversTarget && earlierFact.IsWithin(Path);
+        var mayRemainInPod = Workload == earlierFact.Target && earlierFact.IsWithin(PodDrift.TemplatePath);
         return isSkipped || mayRemainInPod;
     }
 

@@ -12,24 +12,34 @@ namespace GitOpsOperator.Drift.Comparison;
 /// </summary>
 public sealed class FieldOwners
 {
-    private readonly ImmutableArray<(FieldActor Actor, JsonElement Fields)> _entries;
+    private const string FieldPrefix = "f:";
+    private const string ItemKeyPrefix = "k:";
+
+    private readonly ImmutableArray<ManagerFields> _entries;
 
     public FieldOwners(V1ObjectMeta metadata)
         : this(metadata.ManagedFields ?? []) { }
 
-    public FieldOwners(IEnumerable<V1ManagedFieldsEntry> managers) =>
-        _entries = [
-            .. from entry in managers
-            where entry.Subresource != "status" && entry.FieldsV1 is JsonElement { ValueKind: JsonValueKind.Object }
-            let changedAt = (DateTimeOffset?)entry.Time?.ToUniversalTime()
-            select (new FieldActor(entry.Manager ?? "", entry.Operation ?? "", changedAt), (JsonElement)entry.FieldsV1),
-        ];
+    public FieldOwners(IEnumerable<V1ManagedFieldsEntry> managers)
+    {
+        var entries = ImmutableArray.CreateBuilder<ManagerFields>();
+        foreach (var entry in managers)
+        {
+            if (entry.Subresource != "status" && entry.FieldsV1 is JsonElement { ValueKind: JsonValueKind.Object } fieldSet)
+            {
+                DateTimeOffset? changedAt = entry.Time?.ToUniversalTime();
+                entries.Add(new(new FieldActor(entry.Manager ?? "", entry.Operation ?? "", changedAt), fieldSet));
+            }
+        }
 
-    public bool HasOtherManagers => _entries.Any(entry => entry.Actor.Manager != ObjectLabels.FieldManager);
+        _entries = entries.DrainToImmutable();
+    }
+
+    public bool HasOtherManagers => _entries.Any(entry => !entry.IsOperator);
 
     /// <summary>Returns whether this operator's field manager owns a field.</summary>
     public bool IsOwned(FieldPath path) =>
-        _entries.Any(entry => entry.Actor.Manager == ObjectLabels.FieldManager && Owns(entry.Fields, path.Segments, 0));
+        _entries.Any(entry => entry.IsOperator && FieldSetCovers(entry.FieldSet, path.Segments, depth: 0));
 
     /// <summary>
     /// Returns the field manager that owns a field, ignoring this operator. If several managers own the field, returns the manager with the
@@ -37,7 +47,7 @@ public sealed class FieldOwners
     /// </summary>
     public FieldActor? FindOtherManager(FieldPath path) =>
         _entries
-            .Where(entry => entry.Actor.Manager != ObjectLabels.FieldManager && Owns(entry.Fields, path.Segments, 0))
+            .Where(entry => !entry.IsOperator && FieldSetCovers(entry.FieldSet, path.Segments, depth: 0))
             .Select(entry => entry.Actor)
             .MaxBy(actor => actor.Time ?? DateTimeOffset.MinValue);
 
@@ -46,33 +56,32 @@ public sealed class FieldOwners
     /// atomic, and some maps are atomic. <c>managedFields</c> does not list the items of an atomic field separately.
     /// </summary>
     public bool IsForeignAtomic(FieldPath path) =>
-        _entries.Any(entry => entry.Actor.Manager != ObjectLabels.FieldManager && Owns(entry.Fields, path.Segments, 0, atomicOnly: true));
+        _entries.Any(entry => !entry.IsOperator && FieldSetCovers(entry.FieldSet, path.Segments, depth: 0, atomicOnly: true));
 
     /// <summary>
     /// Returns the fields that other managers have set and that Git does not declare. Labels, annotations and finalizers are excluded.
     /// </summary>
-    public ImmutableArray<(FieldPath Path, JsonNode Live, FieldActor Actor)> ListForeignFields(JsonObject git, JsonObject live)
+    public ImmutableArray<ForeignField> ListForeignFields(JsonObject git, JsonObject live)
     {
-        var results = ImmutableArray.CreateBuilder<(FieldPath, JsonNode, FieldActor)>();
-        foreach (var (actor, fields) in _entries.Where(entry => entry.Actor.Manager != ObjectLabels.FieldManager))
+        var foreignFields = new List<ForeignField>();
+        foreach (var (actor, fieldSet) in _entries.Where(entry => !entry.IsOperator))
         {
-            CollectForeignFields(FieldPath.Root, fields, git, live, actor, results);
+            CollectForeignFields(FieldPath.Root, fieldSet, git, live, actor, foreignFields);
         }
 
-        return [.. results.DistinctBy(field => field.Item1.ToString())];
+        return [.. foreignFields.DistinctBy(field => field.Path.ToString())];
     }
 
     internal static bool Owns(V1ManagedFieldsEntry entry, FieldPath path) =>
-        entry.FieldsV1 is JsonElement { ValueKind: JsonValueKind.Object } fields && Owns(fields, path.Segments, 0);
+        entry.FieldsV1 is JsonElement { ValueKind: JsonValueKind.Object } fieldSet && FieldSetCovers(fieldSet, path.Segments, depth: 0);
 
     /// <param name="atomicOnly">
     /// True to count only atomic ownership of the field or one of its ancestors. An atomic field has no child fields in
     /// <c>managedFields</c>.
     /// </param>
-    private static bool Owns(JsonElement node, ImmutableArray<FieldPath.Segment> path, int depth, bool atomicOnly = false)
+    private static bool FieldSetCovers(JsonElement fieldSet, ImmutableArray<FieldPath.Segment> path, int depth, bool atomicOnly = false)
     {
-        var isAtomic = node.ValueKind != JsonValueKind.Object || (depth > 0 && node.GetPropertyCount() == 0);
-        if (isAtomic)
+        if (IsAtomicFieldSet(fieldSet, isRoot: depth == 0))
         {
             return true;
         }
@@ -85,12 +94,13 @@ public sealed class FieldOwners
         var segment = path[depth];
         if (segment.Item is null)
         {
-            return node.TryGetProperty("f:" + segment.Name, out var child) && Owns(child, path, depth + 1, atomicOnly);
+            return fieldSet.TryGetProperty(FieldPrefix + segment.Name, out var childSet)
+                && FieldSetCovers(childSet, path, depth + 1, atomicOnly);
         }
 
-        foreach (var property in node.EnumerateObject())
+        foreach (var itemSet in fieldSet.EnumerateObject())
         {
-            if (MatchesKey(property.Name, segment.Item) && Owns(property.Value, path, depth + 1, atomicOnly))
+            if (MatchesKey(itemSet.Name, segment.Item) && FieldSetCovers(itemSet.Value, path, depth + 1, atomicOnly))
             {
                 return true;
             }
@@ -99,72 +109,110 @@ public sealed class FieldOwners
         return false;
     }
 
+    private static bool IsAtomicFieldSet(JsonElement fieldSet, bool isRoot)
+    {
+        if (fieldSet.ValueKind != JsonValueKind.Object)
+        {
+            return true;
+        }
+
+        return !isRoot && fieldSet.GetPropertyCount() == 0;
+    }
+
     private static void CollectForeignFields(
         FieldPath path,
         JsonElement fieldSet,
         JsonNode? git,
         JsonNode? live,
         FieldActor actor,
-        ImmutableArray<(FieldPath, JsonNode, FieldActor)>.Builder results
+        List<ForeignField> foreignFields
     )
     {
-        foreach (var property in fieldSet.EnumerateObject())
+        foreach (var childSet in fieldSet.EnumerateObject())
         {
-            var (childPath, desired, liveValue) = ResolveChild(property.Name, path, git, live);
+            var (childPath, gitValue, liveValue) = ResolveChild(childSet.Name, path, git, live);
             if (liveValue is null || childPath.Segments is [{ Name: "metadata" or "status" }])
             {
                 continue;
             }
 
             // Report the items of an added list individually, so that the report names each environment variable.
-            var hasKeyedItems = liveValue is JsonArray && ListKeys.IsKeyed(childPath.Field) && property.Value.EnumerateObject().Any();
-            if (desired is null && !hasKeyedItems)
+            var hasKeyedItems = liveValue is JsonArray && ListKeys.IsKeyed(childPath.Field) && childSet.Value.EnumerateObject().Any();
+            if (gitValue is null && !hasKeyedItems)
             {
-                results.Add((childPath, liveValue, actor));
+                foreignFields.Add(new(childPath, liveValue, actor));
             }
             else
             {
-                CollectForeignFields(childPath, property.Value, desired, liveValue, actor, results);
+                CollectForeignFields(childPath, childSet.Value, gitValue, liveValue, actor, foreignFields);
             }
         }
     }
 
-    internal static (FieldPath Path, JsonNode? Git, JsonNode? Live) ResolveChild(string key, FieldPath path, JsonNode? git, JsonNode? live)
+    internal static ResolvedField ResolveChild(string fieldSetKey, FieldPath parentPath, JsonNode? gitParent, JsonNode? liveParent)
     {
-        if (key is ['f', ':', .. var name])
+        if (fieldSetKey.StartsWith(FieldPrefix, StringComparison.Ordinal))
         {
-            return (path.WithField(name), (git as JsonObject)?[name], (live as JsonObject)?[name]);
+            var fieldName = fieldSetKey[FieldPrefix.Length..];
+            var gitFields = gitParent as JsonObject;
+            var liveFields = liveParent as JsonObject;
+            return new(parentPath.WithField(fieldName), gitFields?[fieldName], liveFields?[fieldName]);
         }
 
-        if ((live as JsonArray)?.FirstOrDefault(item => MatchesKey(key, item)) is not { } liveItem)
+        var liveItem = (liveParent as JsonArray)?.FirstOrDefault(item => MatchesKey(fieldSetKey, item));
+        if (liveItem is null)
         {
-            return (path, null, null);
+            return new(parentPath, Git: null, Live: null);
         }
 
-        var gitItem = git is JsonArray gitItems ? ListKeys.Find(path.Field, gitItems, liveItem) : null;
-        return (path.WithItem(ListKeys.FindKey(path.Field, liveItem) ?? "?", liveItem), gitItem, liveItem);
+        var gitItem = gitParent is JsonArray gitItems ? ListKeys.Find(parentPath.Field, gitItems, liveItem) : null;
+        var itemKey = ListKeys.FindKey(parentPath.Field, liveItem) ?? "?";
+        return new(parentPath.WithItem(itemKey, liveItem), gitItem, liveItem);
     }
 
     /// <summary>
     /// Returns true if a list item matches every key of a <c>k:</c> entry in <c>managedFields</c>. The entry can include keys that the item
     /// leaves at their default, such as <c>protocol: TCP</c>.
     /// </summary>
-    internal static bool MatchesKey(string property, JsonNode? item)
+    internal static bool MatchesKey(string fieldSetKey, JsonNode? listItem)
     {
-        if (!property.StartsWith("k:", StringComparison.Ordinal) || item is not JsonObject fields)
+        if (fieldSetKey.StartsWith(ItemKeyPrefix, StringComparison.Ordinal) && listItem is JsonObject itemFields)
         {
-            return false;
+            try
+            {
+                var keyFields = JsonNode.Parse(fieldSetKey[ItemKeyPrefix.Length..]) as JsonObject;
+                return keyFields is not null && HasKeyFields(itemFields, keyFields);
+            }
+            catch (JsonException)
+            {
+                // A malformed key cannot match any item, so no manager is reported for it.
+                return false;
+            }
         }
 
-        string? GetValueOrDefault(string name) => fields[name]?.ToString() ?? (name == "protocol" ? "TCP" : null);
-        try
+        return false;
+    }
+
+    private static bool HasKeyFields(JsonObject itemFields, JsonObject keyFields)
+    {
+        foreach (var (name, expectedValue) in keyFields)
         {
-            return JsonNode.Parse(property[2..]) is JsonObject keys && keys.All(key => GetValueOrDefault(key.Key) == key.Value?.ToString());
+            var defaultText = name == "protocol" ? "TCP" : null;
+            var actualText = itemFields[name]?.ToString() ?? defaultText;
+            if (actualText != expectedValue?.ToString())
+            {
+                return false;
+            }
         }
-        catch (JsonException)
-        {
-            // A malformed key cannot match any item, so no manager is reported for it.
-            return false;
-        }
+
+        return true;
+    }
+
+    /// <summary>The value in Git and the live value that a key in <c>managedFields</c> refers to. An absent value is null.</summary>
+    internal readonly record struct ResolvedField(FieldPath Path, JsonNode? Git, JsonNode? Live);
+
+    private readonly record struct ManagerFields(FieldActor Actor, JsonElement FieldSet)
+    {
+        public bool IsOperator => Actor.Manager == ObjectLabels.FieldManager;
     }
 }

@@ -22,9 +22,9 @@ public static class FieldValues
     );
 
     private static readonly FrozenSet<string> QuantityMaps = FrozenSet.Create("requests", "limits", "capacity", "hard", "overhead");
-    private static readonly FrozenSet<string> Quantities = FrozenSet.Create("sizeLimit", "divisor");
+    private static readonly FrozenSet<string> QuantityFields = FrozenSet.Create("sizeLimit", "divisor");
 
-    private static readonly FrozenSet<string> Durations = FrozenSet.Create(
+    private static readonly FrozenSet<string> DurationFields = FrozenSet.Create(
         "interval",
         "timeout",
         "duration",
@@ -40,12 +40,12 @@ public static class FieldValues
         "keep_firing_for"
     );
 
-    private static readonly FrozenSet<string> NumbersOrNames = FrozenSet.Create("port", "targetPort", "minAvailable", "maxUnavailable");
+    private static readonly FrozenSet<string> IntOrStringFields = FrozenSet.Create("port", "targetPort", "minAvailable", "maxUnavailable");
 
     /// <summary>
     /// The defaults that the API server adds, taken from the Kubernetes SetDefaults functions. A missing field equals its default.
     /// </summary>
-    private static readonly FrozenDictionary<string, string> Defaults = new Dictionary<string, string>
+    private static readonly FrozenDictionary<string, string> DefaultsByField = new Dictionary<string, string>
     {
         ["protocol"] = "TCP",
         ["scheme"] = "HTTP",
@@ -84,7 +84,7 @@ public static class FieldValues
     }.ToFrozenDictionary();
 
     /// <summary>The probe settings for which the API server replaces 0 with the default.</summary>
-    private static readonly FrozenSet<string> DefaultedZeros = FrozenSet.Create(
+    private static readonly FrozenSet<string> FieldsWhereZeroMeansDefault = FrozenSet.Create(
         "successThreshold",
         "failureThreshold",
         "periodSeconds",
@@ -103,28 +103,46 @@ public static class FieldValues
             return IsDefault(path.Field, git);
         }
 
-        var gitText = DefaultedZeros.Contains(path.Field) && git.ToString() == "0" ? Defaults[path.Field] : git.ToString();
+        var isDefaultedZero = FieldsWhereZeroMeansDefault.Contains(path.Field) && git.ToString() == "0";
+        var gitText = isDefaultedZero ? DefaultsByField[path.Field] : git.ToString();
         var liveText = live.ToString();
         if (gitText == liveText)
         {
             return true;
         }
 
-        if (QuantityMaps.Contains(path.Parent) || Quantities.Contains(path.Field))
+        var isQuantity = QuantityMaps.Contains(path.Parent) || QuantityFields.Contains(path.Field);
+        if (isQuantity)
         {
-            return Quantity.TryParse(gitText, out var gitSize) && Quantity.TryParse(liveText, out var liveSize) && gitSize == liveSize;
+            return AreEqualQuantities(gitText, liveText);
         }
 
-        if (Durations.Contains(path.Field))
+        if (DurationFields.Contains(path.Field))
         {
-            return KubernetesDuration.Parse(gitText) is { } duration && KubernetesDuration.Parse(liveText) == duration;
+            return AreEqualDurations(gitText, liveText);
         }
 
-        return AreNumeric(path, git, live) && ParseNumber(gitText) is { } number && ParseNumber(liveText) == number;
+        return AreNumeric(path, git, live) && AreEqualNumbers(gitText, liveText);
     }
 
-    private static bool AreNumeric(FieldPath path, JsonValue git, JsonValue live) =>
-        NumbersOrNames.Contains(path.Field) || (git.GetValueKind() == JsonValueKind.Number && live.GetValueKind() == JsonValueKind.Number);
+    private static bool AreEqualQuantities(string gitText, string liveText) =>
+        Quantity.TryParse(gitText, out var gitSize) && Quantity.TryParse(liveText, out var liveSize) && gitSize == liveSize;
+
+    private static bool AreEqualDurations(string gitText, string liveText) =>
+        KubernetesDuration.Parse(gitText) is { } gitDuration && KubernetesDuration.Parse(liveText) == gitDuration;
+
+    private static bool AreEqualNumbers(string gitText, string liveText) =>
+        ParseNumber(gitText) is { } gitNumber && ParseNumber(liveText) == gitNumber;
+
+    private static bool AreNumeric(FieldPath path, JsonValue git, JsonValue live)
+    {
+        if (IntOrStringFields.Contains(path.Field))
+        {
+            return true;
+        }
+
+        return git.GetValueKind() == JsonValueKind.Number && live.GetValueKind() == JsonValueKind.Number;
+    }
 
     private static decimal? ParseNumber(string text) =>
         decimal.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out var number) ? number : null;
@@ -138,12 +156,17 @@ public static class FieldValues
             null => true,
             JsonValue scalar => !TextMaps.Contains(path.Parent) && IsDefault(path.Field, scalar),
             JsonArray items => items.Count == 0,
-            JsonObject fields => fields.Count > 0 && fields.All(pair => IsDefault(path.WithField(pair.Key), pair.Value)),
+            JsonObject fields => fields.Count > 0 && fields.All(field => IsDefault(path.WithField(field.Key), field.Value)),
             _ => false,
         };
 
-    private static bool IsDefault(string field, JsonValue git) =>
-        Defaults.TryGetValue(field, out var @default)
-            ? git.ToString() == @default
-            : git.GetValueKind() == JsonValueKind.False || git.ToString().Length == 0;
+    private static bool IsDefault(string fieldName, JsonValue value)
+    {
+        if (DefaultsByField.TryGetValue(fieldName, out var defaultText))
+        {
+            return value.ToString() == defaultText;
+        }
+
+        return value.GetValueKind() == JsonValueKind.False || value.ToString().Length == 0;
+    }
 }

@@ -19,20 +19,24 @@ public static class LastApplied
         where T : IKubernetesObject<V1ObjectMeta>
     {
         var applyEntry = RestoredObject.ListManagers(rendered, live).FirstOrDefault(RestoredObject.IsOwnApply);
-        var git = ObjectDrift.ToJson(rendered);
+        var gitJson = ObjectDrift.ToJson(rendered);
         var liveJson = ObjectDrift.ToJson(live);
-        if (
-            applyEntry?.FieldsV1 is not JsonElement { ValueKind: JsonValueKind.Object } fieldSet
-            || ExtractOwned(fieldSet, liveJson) is not JsonObject lastApplied
-        )
+        var lastApplied = ExtractAppliedObject(applyEntry, liveJson);
+        if (lastApplied is null)
         {
             return rendered;
         }
 
-        foreach (var (difference, fact) in ObjectDrift.ListDifferences(rendered, live, git, liveJson))
+        foreach (var (difference, fact) in ObjectDrift.ListDifferences(rendered, live, gitJson, liveJson))
         {
-            var isFromGit = fact.Class is DriftClass.Drift or DriftClass.Admission;
-            if (isFromGit && difference.Git is { } value && !TrySet(lastApplied, difference.Path, value))
+            var needsGitValue = fact.Class is DriftClass.Drift or DriftClass.Admission;
+            if (!needsGitValue || difference.Git is null)
+            {
+                continue;
+            }
+
+            var wasSet = TrySet(lastApplied, difference.Path, difference.Git);
+            if (!wasSet)
             {
                 return rendered;
             }
@@ -40,46 +44,79 @@ public static class LastApplied
 
         lastApplied["apiVersion"] = rendered.ApiVersion;
         lastApplied["kind"] = rendered.Kind;
-        var reverted = KubernetesJson.Deserialize<T>(lastApplied.ToJsonString());
-        reverted.Metadata.Name = rendered.Metadata.Name;
-        reverted.Metadata.NamespaceProperty = rendered.Metadata.NamespaceProperty;
-        return reverted;
+        var revertedObject = KubernetesJson.Deserialize<T>(lastApplied.ToJsonString());
+        revertedObject.Metadata.Name = rendered.Metadata.Name;
+        revertedObject.Metadata.NamespaceProperty = rendered.Metadata.NamespaceProperty;
+        return revertedObject;
+    }
+
+    private static JsonObject? ExtractAppliedObject(V1ManagedFieldsEntry? applyEntry, JsonObject liveJson)
+    {
+        if (applyEntry?.FieldsV1 is JsonElement { ValueKind: JsonValueKind.Object } fieldSet)
+        {
+            return ExtractOwnedValue(fieldSet, liveJson) as JsonObject;
+        }
+
+        return null;
     }
 
     /// <summary>Returns the part of a value that a <c>managedFields</c> field set covers, or null if the value is absent.</summary>
-    private static JsonNode? ExtractOwned(JsonElement fields, JsonNode? value)
+    private static JsonNode? ExtractOwnedValue(JsonElement fieldSet, JsonNode? liveValue)
     {
         // An empty field set means that the whole value is owned.
-        if (value is null or JsonValue || !fields.EnumerateObject().MoveNext())
+        if (liveValue is null or JsonValue || fieldSet.GetPropertyCount() == 0)
         {
-            return value?.DeepClone();
+            return liveValue?.DeepClone();
         }
 
-        if (value is JsonArray items)
-        {
-            var ownedItems =
-                from item in items
-                from field in fields.EnumerateObject().Where(candidate => IsItem(candidate.Name, item)).Take(1)
-                select ExtractOwned(field.Value, item);
-            return new JsonArray([.. ownedItems]);
-        }
+        return liveValue is JsonArray liveItems ? ExtractOwnedItems(fieldSet, liveItems) : ExtractOwnedFields(fieldSet, liveValue);
+    }
 
-        var ownedFields = new JsonObject();
-        foreach (var field in fields.EnumerateObject().Where(field => field.Name.StartsWith("f:", StringComparison.Ordinal)))
+    private static JsonArray ExtractOwnedItems(JsonElement fieldSet, JsonArray liveItems)
+    {
+        var ownedItems = new JsonArray();
+        foreach (var liveItem in liveItems)
         {
-            if (value[field.Name[2..]] is { } child)
+            foreach (var itemSet in fieldSet.EnumerateObject())
             {
-                ownedFields[field.Name[2..]] = ExtractOwned(field.Value, child);
+                if (KeyMatchesListItem(itemSet.Name, liveItem))
+                {
+                    ownedItems.Add(ExtractOwnedValue(itemSet.Value, liveItem));
+                    break;
+                }
+            }
+        }
+
+        return ownedItems;
+    }
+
+    private static JsonObject ExtractOwnedFields(JsonElement fieldSet, JsonNode liveObject)
+    {
+        const string FieldPrefix = "f:";
+        var ownedFields = new JsonObject();
+        var childSets = fieldSet.EnumerateObject().Where(childSet => childSet.Name.StartsWith(FieldPrefix, StringComparison.Ordinal));
+        foreach (var childSet in childSets)
+        {
+            var fieldName = childSet.Name[FieldPrefix.Length..];
+            if (liveObject[fieldName] is { } liveValue)
+            {
+                ownedFields[fieldName] = ExtractOwnedValue(childSet.Value, liveValue);
             }
         }
 
         return ownedFields;
     }
 
-    private static bool IsItem(string field, JsonNode? item) =>
-        field.StartsWith("v:", StringComparison.Ordinal)
-            ? JsonNode.DeepEquals(JsonNode.Parse(field[2..]), item)
-            : FieldOwners.MatchesKey(field, item);
+    private static bool KeyMatchesListItem(string fieldSetKey, JsonNode? listItem)
+    {
+        const string SetValuePrefix = "v:";
+        if (fieldSetKey.StartsWith(SetValuePrefix, StringComparison.Ordinal))
+        {
+            return JsonNode.DeepEquals(JsonNode.Parse(fieldSetKey[SetValuePrefix.Length..]), listItem);
+        }
+
+        return FieldOwners.MatchesKey(fieldSetKey, listItem);
+    }
 
     /// <param name="value">The new value, or null to remove the field or item.</param>
     /// <returns>False if the path leads through a list item that the object does not have.</returns>
@@ -87,12 +124,12 @@ public static class LastApplied
     {
         JsonNode node = root;
         var fieldName = "";
-        foreach (var (segment, next) in path.Segments.Zip(path.Segments.Skip(1)))
+        foreach (var (segment, nextSegment) in path.Segments.Zip(path.Segments.Skip(1)))
         {
             if (segment.Item is null)
             {
                 fieldName = segment.Name;
-                node[fieldName] ??= next.Item is null ? new JsonObject() : new JsonArray();
+                node[fieldName] ??= nextSegment.Item is null ? new JsonObject() : new JsonArray();
                 node = node[fieldName]!;
             }
             else if (ListKeys.Find(fieldName, node.AsArray(), segment.Item) is { } existingItem)
@@ -105,11 +142,11 @@ public static class LastApplied
             }
         }
 
-        SetChild(node, fieldName, path.Segments[^1], value);
+        SetOrRemoveChild(node, fieldName, path.Segments[^1], value);
         return true;
     }
 
-    private static void SetChild(JsonNode parent, string parentField, FieldPath.Segment child, JsonNode? value)
+    private static void SetOrRemoveChild(JsonNode parent, string parentField, FieldPath.Segment child, JsonNode? value)
     {
         if (child.Item is { } item)
         {

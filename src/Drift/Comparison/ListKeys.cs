@@ -29,7 +29,7 @@ public static class ListKeys
         ["ownerReferences"] = ["uid"],
     }.ToFrozenDictionary();
 
-    private static readonly FrozenSet<string> Sets = FrozenSet.Create(
+    private static readonly FrozenSet<string> SetFields = FrozenSet.Create(
         "accessModes",
         "add",
         "drop",
@@ -39,24 +39,28 @@ public static class ListKeys
     );
 
     /// <summary>Returns whether a list is an unordered set of values.</summary>
-    public static bool IsSet(string field) => Sets.Contains(field);
+    public static bool IsSet(string field) => SetFields.Contains(field);
 
     public static bool IsKeyed(string field) => KeysByField.ContainsKey(field);
 
-    public static string? FindKey(string field, JsonNode? item) =>
-        (KeysByField.GetValueOrDefault(field) ?? []).Select(key => GetKeyValue(item, key)).FirstOrDefault(value => value is not null);
+    public static string? FindKey(string field, JsonNode? item)
+    {
+        var candidateKeys = KeysByField.GetValueOrDefault(field) ?? [];
+        return candidateKeys.Select(key => GetKeyValue(item, key)).FirstOrDefault(keyValue => keyValue is not null);
+    }
 
     /// <summary>
-    /// Finds the item in <c>list</c> that has the same key as <c>desired</c>. A port that has no match by name is matched by number.
+    /// Finds the item in <c>list</c> that has the same key as the given item. A port that has no match by name is matched by number.
     /// </summary>
     public static JsonNode? Find(string field, JsonArray list, JsonNode desired)
     {
         foreach (var key in KeysByField.GetValueOrDefault(field) ?? [])
         {
             var desiredKey = GetKeyValue(desired, key);
-            if (desiredKey is not null && list.FirstOrDefault(item => GetKeyValue(item, key) == desiredKey) is { } match)
+            var matchingItem = desiredKey is null ? null : list.FirstOrDefault(item => GetKeyValue(item, key) == desiredKey);
+            if (matchingItem is not null)
             {
-                return match;
+                return matchingItem;
             }
         }
 
@@ -69,6 +73,14 @@ public static class ListKeys
         return values.Contains(null) ? null : string.Join(',', values);
     }
 
-    private static string? GetValueAt(JsonNode? item, string path) =>
-        path.Split('.').Aggregate(item, (node, name) => (node as JsonObject)?[name]) is JsonValue value ? value.ToString() : null;
+    private static string? GetValueAt(JsonNode? item, string path)
+    {
+        var node = item;
+        foreach (var fieldName in path.Split('.'))
+        {
+            node = (node as JsonObject)?[fieldName];
+        }
+
+        return node is JsonValue scalar ? scalar.ToString() : null;
+    }
 }

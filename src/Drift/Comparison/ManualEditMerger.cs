@@ -16,15 +16,16 @@ public static class ManualEditMerger
     {
         var mergedJson = ObjectDrift.ToJson(rendered);
         var liveJson = ObjectDrift.ToJson(live);
-        foreach (var (difference, fact) in ObjectDrift.ListDifferences(lastApplied, live, ObjectDrift.ToJson(lastApplied), liveJson))
+        var manualEdits = ObjectDrift
+            .ListDifferences(lastApplied, live, ObjectDrift.ToJson(lastApplied), liveJson)
+            .Where(classified => classified.Fact.Class == DriftClass.Drift)
+            .Select(classified => classified.Difference)
+            .Where(difference => IsSpecField(difference.Path));
+        foreach (var edit in manualEdits)
         {
-            if (fact.Class != DriftClass.Drift || !IsSpecField(difference.Path))
-            {
-                continue;
-            }
-
-            var path = difference.Live is null ? FindRemovedPrefix(difference.Path, liveJson) : difference.Path;
-            if (!LastApplied.TrySet(mergedJson, path, difference.Live))
+            var editedPath = edit.Live is null ? FindRemovedPrefix(edit.Path, liveJson) : edit.Path;
+            var wasSet = LastApplied.TrySet(mergedJson, editedPath, edit.Live);
+            if (!wasSet)
             {
                 return rendered;
             }

@@ -10,7 +10,7 @@ namespace GitOpsOperator.Drift.Comparison;
 /// </summary>
 public sealed class ObjectComparison
 {
-    private static readonly FrozenSet<string> Identity = FrozenSet.Create("apiVersion", "kind", "status");
+    private static readonly FrozenSet<string> IgnoredRootFields = FrozenSet.Create("apiVersion", "kind", "status");
 
     private static readonly FrozenSet<string> SelectorNames = FrozenSet.Create("selector", "matchLabels", "labelSelector");
 
@@ -29,8 +29,11 @@ public sealed class ObjectComparison
     /// Returns true if an empty value has a different meaning than an absent field. For example, an empty <c>emptyDir</c> defines a volume,
     /// and an empty selector matches all objects. <c>nodeSelector</c> does not count as a selector here, because it is a plain map.
     /// </summary>
-    private static bool IsEmptyValueSignificant(string field) =>
-        field == "emptyDir" || (field.EndsWith("selector", StringComparison.OrdinalIgnoreCase) && field != "nodeSelector");
+    private static bool IsEmptyValueSignificant(string field)
+    {
+        var isLabelSelector = field.EndsWith("selector", StringComparison.OrdinalIgnoreCase) && field != "nodeSelector";
+        return isLabelSelector || field == "emptyDir";
+    }
 
     /// <param name="isForeignAtomic">
     /// Returns whether another manager has changed an atomic list or map (<see cref="FieldOwners.IsForeignAtomic"/>).
@@ -38,18 +41,18 @@ public sealed class ObjectComparison
     public static ImmutableArray<FieldDifference> Compare(JsonObject git, JsonObject live, Func<FieldPath, bool>? isForeignAtomic = null)
     {
         var comparison = new ObjectComparison(isForeignAtomic ?? (_ => false));
-        foreach (var (name, value) in git.Where(pair => !Identity.Contains(pair.Key)))
+        foreach (var (fieldName, gitValue) in git.Where(field => !IgnoredRootFields.Contains(field.Key)))
         {
-            if (name == "metadata")
+            var path = FieldPath.Root.WithField(fieldName);
+            var liveValue = live[fieldName];
+            if (fieldName == "metadata")
             {
-                foreach (var map in (string[])["labels", "annotations"])
-                {
-                    comparison.CompareNode(FieldPath.Root.WithField(name).WithField(map), value?[map], live[name]?[map]);
-                }
+                comparison.CompareNode(path.WithField("labels"), gitValue?["labels"], liveValue?["labels"]);
+                comparison.CompareNode(path.WithField("annotations"), gitValue?["annotations"], liveValue?["annotations"]);
             }
             else
             {
-                comparison.CompareNode(FieldPath.Root.WithField(name), value, live[name]);
+                comparison.CompareNode(path, gitValue, liveValue);
             }
         }
 
@@ -58,22 +61,22 @@ public sealed class ObjectComparison
 
     private void CompareNode(FieldPath path, JsonNode? git, JsonNode? live)
     {
-        var isOmittedEmptyValue =
-            live is null && git is JsonObject { Count: 0 } or JsonArray { Count: 0 } && !IsEmptyValueSignificant(path.Field);
+        var isOmittedEmptyValue = live is null && IsEmptyCollection(git) && !IsEmptyValueSignificant(path.Field);
         if (git is null || isOmittedEmptyValue)
         {
             return;
         }
 
-        if (git is JsonObject fields && live is null or JsonObject)
+        var isLiveObjectOrAbsent = live is null or JsonObject;
+        if (git is JsonObject gitFields && isLiveObjectOrAbsent)
         {
-            CompareFields(path, fields, live as JsonObject);
+            CompareFields(path, gitFields, live as JsonObject);
         }
-        else if (git is JsonArray items && live is JsonArray liveItems && HasItemKeys(path.Field, items))
+        else if (git is JsonArray gitItems && live is JsonArray liveItems && HasItemKeys(path.Field, gitItems))
         {
-            foreach (var item in items)
+            foreach (var gitItem in gitItems)
             {
-                CompareItem(path, item!, liveItems);
+                CompareItem(path, gitItem!, liveItems);
             }
         }
         else if (!IsSameAtomicValue(path, git, live))
@@ -81,6 +84,8 @@ public sealed class ObjectComparison
             _differences.Add(new(path, git, live));
         }
     }
+
+    private static bool IsEmptyCollection(JsonNode? node) => node is JsonObject { Count: 0 } or JsonArray { Count: 0 };
 
     private bool IsSameAtomicValue(FieldPath path, JsonNode git, JsonNode? live) =>
         (git, live) switch
@@ -100,66 +105,77 @@ public sealed class ObjectComparison
     {
         if (live is null && git.Count == 0)
         {
-            _differences.Add(new(path, git, null));
+            _differences.Add(new(path, git, Live: null));
             return;
         }
 
-        foreach (var (name, value) in git)
+        foreach (var (fieldName, gitValue) in git)
         {
-            CompareNode(path.WithField(name), value, live?[name]);
+            CompareNode(path.WithField(fieldName), gitValue, live?[fieldName]);
         }
 
-        if (live is null)
+        if (live is not null)
         {
-            return;
+            CollectAddedFields(path, git, live);
         }
+    }
 
-        var isForeign = _isForeignAtomic(path);
-        foreach (var (name, value) in live.Where(pair => !git.ContainsKey(pair.Key)))
+    private void CollectAddedFields(FieldPath path, JsonObject git, JsonObject live)
+    {
+        var hasOtherManager = _isForeignAtomic(path);
+        foreach (var (fieldName, liveValue) in live.Where(field => !git.ContainsKey(field.Key)))
         {
-            var isAddedSelectorLabel = IsSelector(path.Field) && value is JsonValue;
+            var isAddedSelectorLabel = IsSelector(path.Field) && liveValue is JsonValue;
 
             // The API server adds a kind and a status to each PVC template.
-            var isGenerated = path.Field == "volumeClaimTemplates" && Identity.Contains(name);
-            var isForeignAddition = isForeign && !isGenerated && !FieldValues.IsDefault(path.WithField(name), value);
+            var isGenerated = path.Field == "volumeClaimTemplates" && IgnoredRootFields.Contains(fieldName);
+            var isForeignAddition = hasOtherManager && !isGenerated && !FieldValues.IsDefault(path.WithField(fieldName), liveValue);
             if (isAddedSelectorLabel || isForeignAddition)
             {
-                _differences.Add(new(path.WithField(name), null, value));
+                _differences.Add(new(path.WithField(fieldName), Git: null, liveValue));
             }
         }
     }
 
-    private void CompareItem(FieldPath path, JsonNode item, JsonArray liveItems)
+    private void CompareItem(FieldPath path, JsonNode gitItem, JsonArray liveItems)
     {
-        var key = ListKeys.FindKey(path.Field, item)!;
-        if (ListKeys.Find(path.Field, liveItems, item) is { } liveItem)
+        var key = ListKeys.FindKey(path.Field, gitItem)!;
+        if (ListKeys.Find(path.Field, liveItems, gitItem) is { } liveItem)
         {
-            CompareNode(path.WithItem(key, liveItem), item, liveItem);
+            CompareNode(path.WithItem(key, liveItem), gitItem, liveItem);
         }
         else
         {
-            _differences.Add(new(path.WithItem(key, item), item, null));
+            _differences.Add(new(path.WithItem(key, gitItem), gitItem, Live: null));
         }
     }
 
     /// <summary>Returns whether two values are semantically equal. The order of items in a set is ignored.</summary>
     private static bool AreEquivalent(FieldPath path, JsonNode? git, JsonNode? live)
     {
-        if (git is not JsonArray items || live is not JsonArray liveItems)
+        if (git is JsonArray gitItems && live is JsonArray liveItems)
         {
-            var comparison = new ObjectComparison(_ => false);
-            comparison.CompareNode(path, git, live);
-            return comparison._differences.Count == 0;
+            return AreEquivalentLists(path, gitItems, liveItems);
         }
 
-        if (items.Count != liveItems.Count)
+        var comparison = new ObjectComparison(isForeignAtomic: _ => false);
+        comparison.CompareNode(path, git, live);
+        return comparison._differences.Count == 0;
+    }
+
+    private static bool AreEquivalentLists(FieldPath path, JsonArray gitItems, JsonArray liveItems)
+    {
+        if (gitItems.Count != liveItems.Count)
         {
             return false;
         }
 
-        return ListKeys.IsSet(path.Field)
-            ? SortAsText(items).SequenceEqual(SortAsText(liveItems))
-            : items.Zip(liveItems).All(pair => AreEquivalent(path, pair.First, pair.Second));
+        if (ListKeys.IsSet(path.Field))
+        {
+            return SortAsText(gitItems).SequenceEqual(SortAsText(liveItems));
+        }
+
+        return gitItems.Zip(liveItems).All(itemPair => AreEquivalent(path, itemPair.First, itemPair.Second));
     }
 
     private static IOrderedEnumerable<string?> SortAsText(JsonArray items) =>
@@ -169,16 +185,22 @@ public sealed class ObjectComparison
     /// Returns true if a live value has extra items or non-default fields that Git does not declare. The API server does not add such items
     /// or fields, so they indicate a manual edit.
     /// </summary>
-    private static bool HasAdditions(FieldPath path, JsonNode? git, JsonNode? live) =>
-        (git, live) switch
+    private static bool HasAdditions(FieldPath path, JsonNode? git, JsonNode? live)
+    {
+        if (git is JsonArray gitItems && live is JsonArray liveItems)
         {
-            (JsonArray items, JsonArray liveItems) => liveItems.Count > items.Count
-                || items.Zip(liveItems).Any(pair => HasAdditions(path, pair.First, pair.Second)),
-            (JsonObject fields, JsonObject liveFields) => liveFields.Any(liveField =>
-                fields[liveField.Key] is { } declared
-                    ? HasAdditions(path.WithField(liveField.Key), declared, liveField.Value)
-                    : !FieldValues.IsDefault(path.WithField(liveField.Key), liveField.Value)
-            ),
-            _ => false,
-        };
+            var hasAddedItems = liveItems.Count > gitItems.Count;
+            return hasAddedItems || gitItems.Zip(liveItems).Any(itemPair => HasAdditions(path, itemPair.First, itemPair.Second));
+        }
+
+        if (git is JsonObject gitFields && live is JsonObject liveFields)
+        {
+            return liveFields.Any(field => IsAddedOrHasAdditions(path.WithField(field.Key), gitFields[field.Key], field.Value));
+        }
+
+        return false;
+    }
+
+    private static bool IsAddedOrHasAdditions(FieldPath path, JsonNode? git, JsonNode? live) =>
+        git is null ? !FieldValues.IsDefault(path, live) : HasAdditions(path, git, live);
 }

@@ -19,7 +19,7 @@ public static class ObjectDrift
     private const string AdmissionAction = "accepted: admission changed the operator's own write, so a revert would have no effect";
 
     /// <summary>The annotation that <c>kubectl rollout restart</c> adds to a pod template.</summary>
-    private const string KubectlRestart = "kubectl.kubernetes.io/restartedAt";
+    private const string KubectlRestartAnnotation = "kubectl.kubernetes.io/restartedAt";
     private const string RestartAction =
         "ignored: `kubectl rollout restart` has no effect. Use `gitops-operator restart KIND/NAME` to restart the pods one at a time";
 
@@ -35,9 +35,9 @@ public static class ObjectDrift
         "Service spec.clusterIP"
     );
 
-    private static readonly FieldPath Template = FieldPath.Root.WithField("spec").WithField("template");
+    private static readonly FieldPath TemplatePath = FieldPath.Root.WithField("spec").WithField("template");
     private static readonly FieldPath HashPath = GetAnnotationPath(ObjectLabels.SpecHashAnnotation);
-    private static readonly FieldPath TemplateHashPath = GetAnnotationPath(ObjectLabels.SpecHashAnnotation, Template);
+    private static readonly FieldPath TemplateHashPath = GetAnnotationPath(ObjectLabels.SpecHashAnnotation, TemplatePath);
 
     /// <summary>
     /// The annotations that never trigger an update on their own. The operator refreshes them when it applies another change to the object.
@@ -48,7 +48,7 @@ public static class ObjectDrift
         GetAnnotationPath(ObjectLabels.RepositoryAnnotation),
         GetAnnotationPath(ObjectLabels.PathAnnotation),
         GetAnnotationPath(ObjectLabels.DesiredHashAnnotation),
-        GetAnnotationPath(ObjectLabels.DesiredHashAnnotation, Template),
+        GetAnnotationPath(ObjectLabels.DesiredHashAnnotation, TemplatePath),
     }
         .Select(path => path.ToString())
         .ToFrozenSet(StringComparer.Ordinal);
@@ -62,7 +62,7 @@ public static class ObjectDrift
         .ToFrozenSet(StringComparer.Ordinal);
 
     public static DriftFact DescribeMissing(string target, string action) =>
-        new(target, "", DriftClass.Drift, "present", null, null, Reverts: false, action);
+        new(target, Path: "", DriftClass.Drift, Git: "present", Live: null, Actor: null, Reverts: false, action);
 
     /// <summary>
     /// Returns true if this operator's field manager owns the spec hash annotation. The check is needed because any client can write the
@@ -79,37 +79,39 @@ public static class ObjectDrift
         where T : IKubernetesObject<V1ObjectMeta>
     {
         var owners = new FieldOwners(RestoredObject.ListManagers(rendered, live));
-        var admission = AdmissionChanges.Read(live);
-        if (!owners.HasOtherManagers && admission.IsEmpty && TypedComparison.IsSame(rendered, live))
+        var admissionChanges = AdmissionChanges.Read(live);
+        if (!owners.HasOtherManagers && admissionChanges.IsEmpty && TypedComparison.IsSame(rendered, live))
         {
             return [];
         }
 
         var target = $"{rendered.Kind}/{rendered.Metadata.Name}";
-        var git = ToJson(rendered);
+        var gitJson = ToJson(rendered);
         var liveJson = ToJson(live);
-        var differences = ListDifferences(rendered, live, git, liveJson)
-            .Select(pair => (pair.Difference, Fact: sameDesired ? MarkIfOlderRendering(pair.Fact) : pair.Fact))
-            .ToList();
+        var differences = ListDifferences(rendered, live, gitJson, liveJson).ToList();
+        if (sameDesired)
+        {
+            differences = differences.ConvertAll(classified => classified with { Fact = MarkIfOlderRendering(classified.Fact) });
+        }
 
         // Do not apply the whole object to revert drift if that would also apply a pending Git change or modify an immutable field.
-        var canApplyAll = differences.TrueForAll(pair =>
-            pair.Fact.Class is DriftClass.Drift or DriftClass.Admission || pair.Fact.IsOlderRendering
-        );
-        return
-        [
-            .. differences
-                .Where(pair => !IsPendingHashUpdate(pair.Fact))
-                .Select(pair => pair.Fact.Class == DriftClass.Drift ? PlanRevert(pair, canApplyAll) : pair.Fact),
-            .. admission.FindInjectedItems(git, liveJson).Select(item => DescribeAdmission(target, item)),
-            .. owners.ListForeignFields(git, liveJson).Select(DescribeAddition),
-        ];
-
-        DriftFact DescribeAddition((FieldPath Path, JsonNode Live, FieldActor Actor) foreign) =>
-            AddedSettings.ChangesBehavior(rendered.Kind, foreign.Path, foreign.Live)
-                ? AddedSettings.CreateFact(rendered, foreign.Path, foreign.Actor)
-                : DescribeForeign(target, foreign.Path.ToString(), foreign.Actor);
+        var canApplyAll = differences.TrueForAll(classified => AllowsFullApply(classified.Fact));
+        var declaredFieldFacts = differences
+            .Where(classified => !IsPendingHashUpdate(classified.Fact))
+            .Select(classified => PlanRevertIfDrift(classified, canApplyAll));
+        var injectedItemFacts = admissionChanges
+            .FindInjectedItems(gitJson, liveJson)
+            .Select(injectedItem => CreateAdmissionFact(target, injectedItem));
+        var addedFieldFacts = owners.ListForeignFields(gitJson, liveJson).Select(field => CreateAddedFieldFact(rendered, target, field));
+        return [.. declaredFieldFacts, .. injectedItemFacts, .. addedFieldFacts];
     }
+
+    private static bool AllowsFullApply(DriftFact fact) => fact.Class is DriftClass.Drift or DriftClass.Admission || fact.IsOlderRendering;
+
+    private static DriftFact CreateAddedFieldFact(IKubernetesObject<V1ObjectMeta> rendered, string target, ForeignField field) =>
+        AddedSettings.ChangesBehavior(rendered.Kind, field.Path, field.Live)
+            ? AddedSettings.CreateFact(rendered, field.Path, field.Actor)
+            : CreateForeignFieldFact(target, field.Path.ToString(), field.Actor);
 
     private static DriftFact MarkIfOlderRendering(DriftFact fact) =>
         fact.Class == DriftClass.Intent ? fact with { IsOlderRendering = true, Action = OlderRenderingAction } : fact;
@@ -117,36 +119,43 @@ public static class ObjectDrift
     private static bool IsPendingHashUpdate(DriftFact fact) =>
         fact is { IsInProgress: true, Live: not null } && HashPaths.Contains(fact.Path);
 
-    private static DriftFact DescribeForeign(string target, string path, FieldActor actor)
+    private static DriftFact CreateForeignFieldFact(string target, string path, FieldActor actor)
     {
-        var action = path.Contains(KubectlRestart, StringComparison.Ordinal) ? RestartAction : "ignored: Git does not declare this field";
-        return new(target, path, DriftClass.Foreign, null, "set", actor, Reverts: false, action);
+        var action = path.Contains(KubectlRestartAnnotation, StringComparison.Ordinal)
+            ? RestartAction
+            : "ignored: Git does not declare this field";
+        return new(target, path, DriftClass.Foreign, Git: null, Live: "set", actor, Reverts: false, action);
     }
 
-    internal static IEnumerable<(FieldDifference Difference, DriftFact Fact)> ListDifferences<T>(
-        T rendered,
-        T live,
-        JsonObject git,
-        JsonObject liveJson
-    )
+    internal static IEnumerable<ClassifiedDifference> ListDifferences<T>(T rendered, T live, JsonObject gitJson, JsonObject liveJson)
         where T : IKubernetesObject<V1ObjectMeta>
     {
         var owners = new FieldOwners(RestoredObject.ListManagers(rendered, live));
-        var admission = AdmissionChanges.Read(live);
+        var admissionChanges = AdmissionChanges.Read(live);
         var target = $"{rendered.Kind}/{rendered.Metadata.Name}";
-        var hasOtherHash = live.GetAnnotation(ObjectLabels.SpecHashAnnotation) != rendered.GetAnnotation(ObjectLabels.SpecHashAnnotation);
-        bool HasOtherTemplate() =>
-            RestoredObject.IsFromOperator(live, TemplateHashPath) && GetTemplateHash(git) != GetTemplateHash(liveJson);
-        bool? isOutdated = IsHashOwned(live) ? hasOtherHash || HasOtherTemplate() : null;
-        return ObjectComparison
-            .Compare(git, liveJson, owners.HasOtherManagers ? owners.IsForeignAtomic : null)
-            .Where(difference => !IsDeferred(difference, live))
-            .Select(difference => (difference, DescribeDifference(difference)));
+        bool? isOutdated = IsHashOwned(live) ? HasOutdatedHash(rendered, live, gitJson, liveJson) : null;
 
-        DriftFact DescribeDifference(FieldDifference difference) =>
-            admission.Includes(difference)
-                ? DescribeAdmission(target, difference)
-                : Classify(target, rendered.Kind, difference, owners, isOutdated);
+        DriftFact CreateFact(FieldDifference difference) =>
+            admissionChanges.Includes(difference)
+                ? CreateAdmissionFact(target, difference)
+                : CreateClassifiedFact(target, rendered.Kind, difference, owners, isOutdated);
+
+        Func<FieldPath, bool>? isForeignAtomic = owners.HasOtherManagers ? owners.IsForeignAtomic : null;
+        return ObjectComparison
+            .Compare(gitJson, liveJson, isForeignAtomic)
+            .Where(difference => !IsDeferredAnnotation(difference, live))
+            .Select(difference => new ClassifiedDifference(difference, CreateFact(difference)));
+    }
+
+    private static bool HasOutdatedHash<T>(T rendered, T live, JsonObject gitJson, JsonObject liveJson)
+        where T : IKubernetesObject<V1ObjectMeta>
+    {
+        if (live.GetAnnotation(ObjectLabels.SpecHashAnnotation) != rendered.GetAnnotation(ObjectLabels.SpecHashAnnotation))
+        {
+            return true;
+        }
+
+        return RestoredObject.IsFromOperator(live, TemplateHashPath) && GetTemplateHash(gitJson) != GetTemplateHash(liveJson);
     }
 
     /// <summary>
@@ -169,16 +178,22 @@ public static class ObjectDrift
     /// True if the desired object has changed after the operator last applied it. Null if the operator cannot determine this, because
     /// another field manager changed the spec hash annotation.
     /// </param>
-    private static DriftFact Classify(string target, string kind, FieldDifference difference, FieldOwners owners, bool? isOutdated)
+    private static DriftFact CreateClassifiedFact(
+        string target,
+        string kind,
+        FieldDifference difference,
+        FieldOwners owners,
+        bool? isOutdated
+    )
     {
         var path = difference.Path.ToString();
 
         // A removed field has no owner, even if a manager owns its parent or siblings.
         var actor = difference.Live is null ? null : owners.FindOtherManager(difference.Path);
-        var isOwnValue = difference.Live is not null && owners.IsOwned(difference.Path);
-        var isFromGit = actor is null && (isOutdated ?? isOwnValue);
-        var mutableClass = isFromGit ? DriftClass.Intent : DriftClass.Drift;
-        var @class = IsImmutable(kind, difference.Path) ? DriftClass.Immutable : mutableClass;
+        var isOwnedByOperator = difference.Live is not null && owners.IsOwned(difference.Path);
+        var isFromGit = actor is null && (isOutdated ?? isOwnedByOperator);
+        var classIfMutable = isFromGit ? DriftClass.Intent : DriftClass.Drift;
+        var @class = IsImmutable(kind, difference.Path) ? DriftClass.Immutable : classIfMutable;
         var action = @class switch
         {
             DriftClass.Immutable => "not corrected: the field is immutable",
@@ -193,28 +208,34 @@ public static class ObjectDrift
     internal static bool IsImmutable(string kind, FieldPath path) =>
         ImmutableFields.Any(field => $"{kind} {path}".StartsWith(field, StringComparison.Ordinal));
 
-    private static DriftFact DescribeAdmission(string target, FieldDifference difference) =>
+    private static DriftFact CreateAdmissionFact(string target, FieldDifference difference) =>
         new(
             target,
             difference.Path.ToString(),
             DriftClass.Admission,
             ValueDisplay.Format(difference.Git, difference.Live),
             ValueDisplay.Format(difference.Live, difference.Git),
-            null,
+            Actor: null,
             Reverts: false,
             AdmissionAction
         );
 
-    private static DriftFact PlanRevert((FieldDifference Difference, DriftFact Fact) drift, bool canApplyAll)
+    private static DriftFact PlanRevertIfDrift(ClassifiedDifference classified, bool canApplyAll)
     {
-        if (canApplyAll)
+        var (difference, fact) = classified;
+        if (fact.Class != DriftClass.Drift)
         {
-            return drift.Fact with { Reverts = true };
+            return fact;
         }
 
-        if (CanRevertAlone(drift.Difference.Path) && !HashPaths.Contains(drift.Fact.Path))
+        if (canApplyAll)
         {
-            return drift.Fact with
+            return fact with { Reverts = true };
+        }
+
+        if (CanPatchIndividually(difference.Path) && !HashPaths.Contains(fact.Path))
+        {
+            return fact with
             {
                 Reverts = true,
                 RevertsByPatch = true,
@@ -222,7 +243,7 @@ public static class ObjectDrift
             };
         }
 
-        return drift.Fact with
+        return fact with
         {
             Action = "will be reverted the next time the operator applies the whole object",
         };
@@ -232,10 +253,10 @@ public static class ObjectDrift
     /// Returns true if a field can be patched individually. Fields in the pod template are excluded, because the template takes effect as a
     /// whole. List items are excluded, because an item's merge key may have changed after the operator last applied the item.
     /// </summary>
-    private static bool CanRevertAlone(FieldPath path) =>
+    private static bool CanPatchIndividually(FieldPath path) =>
         path.Segments.All(segment => segment.Item is null) && path.Segments is not [{ Name: "spec" }, { Name: "template" }, ..];
 
-    private static bool IsDeferred(FieldDifference difference, IKubernetesObject<V1ObjectMeta> live) =>
+    private static bool IsDeferredAnnotation(FieldDifference difference, IKubernetesObject<V1ObjectMeta> live) =>
         DeferredAnnotations.Contains(difference.Path.ToString()) && RestoredObject.IsFromOperator(live, difference.Path);
 
     /// <summary>

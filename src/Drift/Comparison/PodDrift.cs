@@ -18,7 +18,7 @@ public sealed class PodDrift(V1PodSpec rendered, PodRevision revision, SourceTem
     /// <summary>For pods but not for templates, the API server derives these fields from the limits and the container port.</summary>
     private static readonly string[] DerivedFields = ["requests", "hostPort"];
 
-    private static readonly FieldPath Spec = FieldPath.Root.WithField("spec");
+    private static readonly FieldPath SpecPath = FieldPath.Root.WithField("spec");
 
     private readonly V1Pod _pod = revision.Pod;
     private readonly FieldOwners _owners = new(revision.Pod.Metadata);
@@ -28,30 +28,36 @@ public sealed class PodDrift(V1PodSpec rendered, PodRevision revision, SourceTem
     /// <summary>Returns whether the pod was created, its image was edited or its template was applied since the given time.</summary>
     private bool HasChangedSince(DateTimeOffset time)
     {
-        var ownApplies = (revision.Workload.Metadata.ManagedFields ?? []).Where(RestoredObject.IsOwnApply);
+        var operatorApplyEntries = (revision.Workload.Metadata.ManagedFields ?? []).Where(RestoredObject.IsOwnApply);
         return _pod.CreationTimestamp() >= time.UtcDateTime
             || FindEditedImages().Any(image => _owners.FindOtherManager(image.Path)?.Time >= time)
-            || ownApplies.Any(entry => entry.Time >= time.UtcDateTime);
+            || operatorApplyEntries.Any(entry => entry.Time >= time.UtcDateTime);
     }
 
     /// <param name="startedAt">Edits from before this time are only reported.</param>
     /// <param name="mayRestart">False if a restart would delete data.</param>
     public IEnumerable<DriftFact> Compare(DateTimeOffset startedAt, bool mayRestart = true)
     {
-        var kind = revision.Workload is V1StatefulSet ? V1StatefulSet.KubeKind : V1DaemonSet.KubeKind;
-        return FindEdits(mayRestart && HasChangedSince(startedAt))
-            .Concat(FindEditBeforeRevert(mayRestart))
+        var workloadKind = revision.Workload is V1StatefulSet ? V1StatefulSet.KubeKind : V1DaemonSet.KubeKind;
+        var shouldRestartForEdits = mayRestart && HasChangedSince(startedAt);
+        return FindEdits(shouldRestartForEdits)
+            .Concat(FindEditAwaitingTemplateRevert(mayRestart))
             .DistinctBy(fact => fact.Path)
-            .Select(fact => fact with { Workload = $"{kind}/{revision.Workload.Name()}" });
+            .Select(fact => fact with { Workload = $"{workloadKind}/{revision.Workload.Name()}" });
     }
 
     /// <summary>Lets a plan show the restart that follows the revert of the template.</summary>
-    private IEnumerable<DriftFact> FindEditBeforeRevert(bool mayRestart)
+    private IEnumerable<DriftFact> FindEditAwaitingTemplateRevert(bool mayRestart)
     {
         var runsLiveTemplate = revision is { IsCurrent: true, Name: not null };
         var isTemplateEdited = workloadFacts.Any(fact => fact.Reverts && fact.IsWithin(TemplatePath));
-        var edit = new FieldDifference(Spec, "the template from Git", "the edited template");
-        return runsLiveTemplate && isTemplateEdited ? [CreateFact(edit, null, mayRestart) with { AwaitsRevert = true }] : [];
+        if (!runsLiveTemplate || !isTemplateEdited)
+        {
+            return [];
+        }
+
+        var edit = new FieldDifference(SpecPath, Git: "the template from Git", Live: "the edited template");
+        return [CreateFact(edit, actor: null, mayRestart) with { AwaitsRevert = true }];
     }
 
     private IEnumerable<DriftFact> FindEdits(bool mayRestart)
@@ -62,100 +68,151 @@ public sealed class PodDrift(V1PodSpec rendered, PodRevision revision, SourceTem
             return imageEdits;
         }
 
-        if (source.Spec is { } template)
+        if (source.Spec is { } sourceTemplate)
         {
-            return imageEdits.Concat(FindTemplateEdits(template).Select(field => CreateFact(field, null, mayRestart)));
+            var templateEdits = FindTemplateEdits(sourceTemplate).Select(difference => CreateFact(difference, actor: null, mayRestart));
+            return imageEdits.Concat(templateEdits);
         }
 
-        var isUnedited = !FindOwnDifferences(ComparePodWith).Any();
-        return isUnedited
-            ? imageEdits
-            : imageEdits.Append(DriftFact.CreateNotChecked(Target, "spec", source.Error ?? "the pod's template has not been read"));
+        var mayBeEdited = FindPodOnlyDifferences(ComparePodWith).Any();
+        if (!mayBeEdited)
+        {
+            return imageEdits;
+        }
+
+        var reason = source.Error ?? "the pod's template has not been read";
+        return imageEdits.Append(DriftFact.CreateNotChecked(Target, "spec", reason));
     }
 
     /// <summary>Omits the values that equal the live template, because they are reported for the workload.</summary>
-    private IEnumerable<FieldDifference> FindOwnDifferences(Func<JsonObject, IEnumerable<FieldDifference>> compareWith)
+    private IEnumerable<FieldDifference> FindPodOnlyDifferences(Func<JsonObject, IEnumerable<FieldDifference>> comparePodWith)
     {
-        var pathsUnlikeTemplate = compareWith(ToJson(revision.LiveTemplate.Spec)).Select(field => $"{field.Path}");
+        var differencesFromLiveTemplate = comparePodWith(ToJson(revision.LiveTemplate.Spec));
+        var differencesFromGit = comparePodWith(ToJson(rendered));
+        var pathsUnlikeLiveTemplate = differencesFromLiveTemplate.Select(difference => difference.Path.ToString());
 
         // Preferences end with the scheduling.
-        return compareWith(ToJson(rendered))
-            .IntersectBy(pathsUnlikeTemplate, field => $"{field.Path}")
-            .Where(field => field.Path.Field != "preferredDuringSchedulingIgnoredDuringExecution");
+        return differencesFromGit
+            .IntersectBy(pathsUnlikeLiveTemplate, difference => difference.Path.ToString())
+            .Where(difference => difference.Path.Field != "preferredDuringSchedulingIgnoredDuringExecution");
     }
 
     private IEnumerable<FieldDifference> FindTemplateEdits(V1PodSpec template)
     {
-        var actual = ToJson(template);
-        return FindOwnDifferences(expected =>
-            ObjectComparison.Compare(expected, actual).Concat(FindAdditions(FieldPath.Root, expected, actual))
-        );
+        var templateJson = ToJson(template);
+
+        IEnumerable<FieldDifference> CompareTemplateWith(JsonObject expected) =>
+            ObjectComparison.Compare(expected, templateJson).Concat(FindAdditions(FieldPath.Root, expected, templateJson));
+
+        return FindPodOnlyDifferences(CompareTemplateWith);
     }
 
     private static IEnumerable<FieldDifference> FindAdditions(FieldPath path, JsonNode? expected, JsonNode? actual)
     {
-        var isAddedItem = expected is null && path.Segments[^1].Item is not null;
-        return actual switch
+        var isAddedListItem = expected is null && path.Segments[^1].Item is not null;
+        if (actual is JsonObject actualFields && !isAddedListItem)
         {
-            JsonObject fields when !isAddedItem => fields.SelectMany(field =>
-                FindAdditions(path.WithField(field.Key), expected?[field.Key], field.Value)
-            ),
-            JsonArray items when ListKeys.IsKeyed(path.Field) => items.OfType<JsonNode>().SelectMany(FindInItem),
-            not null when expected is null && ChangesBehavior(path, actual) => [new(path, null, "set")],
-            _ => [],
-        };
+            return actualFields.SelectMany(field => FindAdditions(path.WithField(field.Key), expected?[field.Key], field.Value));
+        }
 
-        IEnumerable<FieldDifference> FindInItem(JsonNode item) =>
-            ListKeys.FindKey(path.Field, item) is { } key
-                ? FindAdditions(path.WithItem(key, item), ListKeys.Find(path.Field, expected as JsonArray ?? [], item), item)
-                : [];
+        if (actual is JsonArray actualItems && ListKeys.IsKeyed(path.Field))
+        {
+            var expectedItems = expected as JsonArray ?? [];
+            return actualItems.OfType<JsonNode>().SelectMany(actualItem => FindAdditionsInListItem(path, expectedItems, actualItem));
+        }
+
+        var isAddedSetting = expected is null && actual is not null && ChangesBehavior(path, actual);
+        return isAddedSetting ? [new FieldDifference(path, Git: null, Live: "set")] : [];
     }
 
-    private static bool ChangesBehavior(FieldPath path, JsonNode value) =>
-        AddedSettings.ChangesBehavior(V1StatefulSet.KubeKind, new([.. Spec.WithField("template").Segments, .. path.Segments]), value);
+    private static IEnumerable<FieldDifference> FindAdditionsInListItem(FieldPath listPath, JsonArray expectedItems, JsonNode actualItem)
+    {
+        var itemKey = ListKeys.FindKey(listPath.Field, actualItem);
+        if (itemKey is null)
+        {
+            return [];
+        }
+
+        var expectedItem = ListKeys.Find(listPath.Field, expectedItems, actualItem);
+        return FindAdditions(listPath.WithItem(itemKey, actualItem), expectedItem, actualItem);
+    }
+
+    private static bool ChangesBehavior(FieldPath pathInPod, JsonNode value)
+    {
+        var pathInWorkload = new FieldPath([.. SpecPath.WithField("template").Segments, .. pathInPod.Segments]);
+        return AddedSettings.ChangesBehavior(V1StatefulSet.KubeKind, pathInWorkload, value);
+    }
 
     private static JsonObject ToJson(V1PodSpec spec) => ObjectDrift.ToJson(new V1Pod { Spec = spec });
 
     /// <summary>The pod's creator owns each container's name, and also an image that admission has replaced.</summary>
-    private IEnumerable<FieldDifference> FindEditedImages() =>
-        from container in _pod.Spec.Containers
-        join declared in revision.LiveTemplate.Spec.Containers on container.Name equals declared.Name
-        where container.Image != declared.Image
-        let path = Spec.WithField("containers").WithItem(container.Name, new JsonObject { ["name"] = container.Name })
-        where _owners.FindOtherManager(path.WithField("image")) != _owners.FindOtherManager(path.WithField("name"))
-        select new FieldDifference(path.WithField("image"), declared.Image, container.Image);
+    private IEnumerable<FieldDifference> FindEditedImages()
+    {
+        var containersWithTemplateImage = _pod.Spec.Containers.Join(
+            revision.LiveTemplate.Spec.Containers,
+            podContainer => podContainer.Name,
+            templateContainer => templateContainer.Name,
+            (podContainer, templateContainer) => (podContainer, templateContainer.Image)
+        );
+        foreach (var (container, templateImage) in containersWithTemplateImage)
+        {
+            if (container.Image == templateImage)
+            {
+                continue;
+            }
+
+            var containerPath = SpecPath.WithField("containers").WithItem(container.Name, new JsonObject { ["name"] = container.Name });
+            var imagePath = containerPath.WithField("image");
+            var imageManager = _owners.FindOtherManager(imagePath);
+            var podCreator = _owners.FindOtherManager(containerPath.WithField("name"));
+            if (imageManager != podCreator)
+            {
+                yield return new FieldDifference(imagePath, templateImage, container.Image);
+            }
+        }
+    }
 
     /// <summary>A difference proves no edit, but a pod without differences saves the request for its template.</summary>
     private IEnumerable<FieldDifference> ComparePodWith(JsonObject expected)
     {
-        var actual = ToJson(_pod.Spec);
-        var additions =
-            from field in _owners.ListForeignFields(expected, actual)
-            where !field.Path.Segments.Any(segment => DerivedFields.Contains(segment.Name))
-            where ChangesBehavior(field.Path, field.Live)
-            select new FieldDifference(field.Path, null, "set");
-        return ObjectComparison.Compare(expected, actual).Concat(additions).Where(field => !IsGenerated(field));
+        var podJson = ToJson(_pod.Spec);
+        var additions = _owners
+            .ListForeignFields(expected, podJson)
+            .Where(field => !IsDerivedField(field.Path) && ChangesBehavior(field.Path, field.Live))
+            .Select(field => new FieldDifference(field.Path, Git: null, Live: "set"));
+        return ObjectComparison.Compare(expected, podJson).Concat(additions).Where(difference => !IsGeneratedByKubernetes(difference));
     }
 
+    private static bool IsDerivedField(FieldPath path) => path.Segments.Any(segment => DerivedFields.Contains(segment.Name));
+
     /// <summary>Admission appends tolerations, and the DaemonSet controller also sets the affinity.</summary>
-    private bool IsGenerated(FieldDifference field) =>
-        field.Path.Segments[1].Name switch
+    private bool IsGeneratedByKubernetes(FieldDifference difference)
+    {
+        var specFieldName = difference.Path.Segments[1].Name;
+        return specFieldName switch
         {
             "affinity" or "tolerations" when revision.Workload is V1DaemonSet => true,
-            "tolerations" => field is { Git: JsonArray declared, Live: JsonArray actual }
-                && declared.All(item => actual.Any(other => JsonNode.DeepEquals(item, other))),
-            var name => GeneratedFields.Contains(name),
+            "tolerations" => HasAllGitItems(difference),
+            _ => GeneratedFields.Contains(specFieldName),
         };
+    }
 
-    private DriftFact CreateFact(FieldDifference field, FieldActor? actor, bool mayRestart)
+    private static bool HasAllGitItems(FieldDifference difference) =>
+        difference is { Git: JsonArray gitItems, Live: JsonArray liveItems }
+        && gitItems.All(gitItem => ContainsEqualItem(liveItems, gitItem));
+
+    private static bool ContainsEqualItem(JsonArray items, JsonNode? expectedItem) =>
+        items.Any(item => JsonNode.DeepEquals(expectedItem, item));
+
+    private DriftFact CreateFact(FieldDifference difference, FieldActor? actor, bool mayRestart)
     {
         var action = mayRestart ? "The operator restarts the pod" : "To replace the pod, run `gitops-operator restart KIND/NAME`";
         return new(
             Target,
-            field.Path.ToString(),
+            difference.Path.ToString(),
             DriftClass.Drift,
-            ValueDisplay.Format(field.Git, field.Live),
-            ValueDisplay.Format(field.Live, field.Git),
+            ValueDisplay.Format(difference.Git, difference.Live),
+            ValueDisplay.Format(difference.Live, difference.Git),
             actor,
             Reverts: false,
             $"pod {_pod.Name()} still runs with the edit. {action}"

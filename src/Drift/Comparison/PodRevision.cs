@@ -8,10 +8,10 @@ namespace GitOpsOperator.Drift.Comparison;
 /// <param name="Workload">The live StatefulSet or DaemonSet.</param>
 public sealed record PodRevision(IKubernetesObject<V1ObjectMeta> Workload, V1Pod Pod)
 {
-    private string? Label => Pod.GetLabel("controller-revision-hash");
+    private string? RevisionHash => Pod.GetLabel("controller-revision-hash");
 
     /// <summary>The name of the ControllerRevision with the pod's template. Null if the pod has no revision label.</summary>
-    public string? Name => Workload is V1DaemonSet && Label is not null ? $"{Workload.Name()}-{Label}" : Label;
+    public string? Name => Workload is V1DaemonSet && RevisionHash is not null ? $"{Workload.Name()}-{RevisionHash}" : RevisionHash;
 
     public V1PodTemplateSpec LiveTemplate => FindTemplate(Workload)!;
 
@@ -19,7 +19,8 @@ public sealed record PodRevision(IKubernetesObject<V1ObjectMeta> Workload, V1Pod
     public bool IsCurrent =>
         Workload switch
         {
-            V1StatefulSet { Status: { } status } => status.ObservedGeneration == Workload.Generation() && status.UpdateRevision == Label,
+            V1StatefulSet { Status: { } status } => status.ObservedGeneration == Workload.Generation()
+                && status.UpdateRevision == RevisionHash,
             V1DaemonSet { Status: { } status } => status.ObservedGeneration == Workload.Generation() && HasCurrentGeneration(status),
             _ => false,
         };
@@ -30,8 +31,15 @@ public sealed record PodRevision(IKubernetesObject<V1ObjectMeta> Workload, V1Pod
         get
         {
             var hasSpecHash = Pod.GetAnnotation(ObjectLabels.SpecHashAnnotation) is not null;
-            var key = hasSpecHash ? ObjectLabels.SpecHashAnnotation : ObjectLabels.DesiredHashAnnotation;
-            return Pod.GetAnnotation(key) is { } hash && LiveTemplate.Metadata.Annotations?.Contains(new(key, hash)) != true;
+            var hashAnnotation = hasSpecHash ? ObjectLabels.SpecHashAnnotation : ObjectLabels.DesiredHashAnnotation;
+            var podHash = Pod.GetAnnotation(hashAnnotation);
+            if (podHash is null)
+            {
+                return false;
+            }
+
+            var templateHasPodHash = LiveTemplate.Metadata.Annotations?.Contains(new(hashAnnotation, podHash)) ?? false;
+            return !templateHasPodHash;
         }
     }
 

@@ -11,7 +11,7 @@ namespace GitOpsOperator.Drift.Comparison;
 /// </summary>
 internal sealed class RestoredFields
 {
-    private const string OwnPrefix = "gitops-operator.dev/";
+    private const string OperatorKeyPrefix = "gitops-operator.dev/";
 
     private readonly string _kind;
     private readonly JsonObject _git;
@@ -38,47 +38,68 @@ internal sealed class RestoredFields
     }
 
     /// <param name="fieldSet">The backup tool's fields, in the format of <c>managedFields</c>.</param>
-    public (JsonObject Own, JsonObject Added) Split(JsonElement fieldSet) =>
-        (Select(Origin.Operator, FieldPath.Root, fieldSet, _git, _live), Select(Origin.User, FieldPath.Root, fieldSet, _git, _live));
+    public FieldSetsByOrigin Split(JsonElement fieldSet) =>
+        new(
+            SelectFieldsWithOrigin(Origin.Operator, FieldPath.Root, fieldSet, _git, _live),
+            SelectFieldsWithOrigin(Origin.User, FieldPath.Root, fieldSet, _git, _live)
+        );
 
-    private JsonObject Select(Origin origin, FieldPath parent, JsonElement fieldSet, JsonNode? gitParent, JsonNode? liveParent)
+    private JsonObject SelectFieldsWithOrigin(
+        Origin origin,
+        FieldPath parentPath,
+        JsonElement fieldSet,
+        JsonNode? gitParent,
+        JsonNode? liveParent
+    )
     {
-        var selected = new JsonObject();
+        const string ListItemSelfKey = ".";
+        var selectedFields = new JsonObject();
         foreach (var field in fieldSet.EnumerateObject())
         {
-            var (path, git, live) = FieldOwners.ResolveChild(field.Name, parent, gitParent, liveParent);
-            if (live is null)
+            var (path, gitValue, liveValue) = FieldOwners.ResolveChild(field.Name, parentPath, gitParent, liveParent);
+            if (liveValue is null)
             {
                 continue;
             }
 
-            var hasSeparateEntries = live is JsonArray ? ListKeys.IsKeyed(path.Field) : path.Field is "labels" or "annotations";
-            var isDivisible = field.Value.GetPropertyCount() > 0 && (git is not null || hasSeparateEntries);
-            if (isDivisible && Select(origin, path, field.Value, git, live) is { Count: > 0 } children)
+            var hasChildren = field.Value.GetPropertyCount() > 0;
+            var mayHaveSeveralOrigins = gitValue is not null || HasSeparateEntries(path, liveValue);
+            if (hasChildren && mayHaveSeveralOrigins)
             {
-                selected[field.Name] = children;
+                var selectedChildren = SelectFieldsWithOrigin(origin, path, field.Value, gitValue, liveValue);
+                if (selectedChildren.Count > 0)
+                {
+                    selectedFields[field.Name] = selectedChildren;
+                }
             }
-            else if (!isDivisible && origin == (git is null ? InferOrigin(path, live) : Origin.Operator))
+            else
             {
-                selected[field.Name] = JsonObject.Create(field.Value);
+                var fieldOrigin = gitValue is null ? InferOrigin(path, liveValue) : Origin.Operator;
+                if (fieldOrigin == origin)
+                {
+                    selectedFields[field.Name] = JsonObject.Create(field.Value);
+                }
             }
         }
 
-        if (origin == Origin.Operator && parent.Segments is [.., { Item: not null }])
+        var isListItem = parentPath.Segments is [.., { Item: not null }];
+        if (origin == Origin.Operator && isListItem)
         {
-            // This key stands for the list item itself.
-            selected["."] = new JsonObject();
+            selectedFields[ListItemSelfKey] = new JsonObject();
         }
 
-        return selected;
+        return selectedFields;
     }
+
+    private static bool HasSeparateEntries(FieldPath path, JsonNode value) =>
+        value is JsonArray ? ListKeys.IsKeyed(path.Field) : path.Field is "labels" or "annotations";
 
     /// <summary>Infers who wrote a field that Git does not declare.</summary>
     private Origin InferOrigin(FieldPath path, JsonNode value)
     {
         if (path.Segments[0].Name is "metadata" or "status")
         {
-            return path.Field.StartsWith(OwnPrefix, StringComparison.Ordinal) ? Origin.Operator : Origin.Unknown;
+            return path.Field.StartsWith(OperatorKeyPrefix, StringComparison.Ordinal) ? Origin.Operator : Origin.Unknown;
         }
 
         // A retention policy can delete volumes, so it must stay reported.
@@ -89,7 +110,12 @@ internal sealed class RestoredFields
 
         // The operator records the list items that a webhook adds to a pod template, but no other added fields.
         var isInTemplate = path.Segments is [_, { Name: "template" }, ..];
-        var mayBeFromWebhook = isInTemplate && (path.Segments[^1].Item is null || _injectedPaths.Contains($"{path}"));
-        return AddedSettings.ChangesBehavior(_kind, path, value) && !mayBeFromWebhook ? Origin.User : Origin.Unknown;
+        var mayBeFromWebhook = isInTemplate && IsFieldOrInjectedItem(path);
+        var isManualAddition = AddedSettings.ChangesBehavior(_kind, path, value) && !mayBeFromWebhook;
+        return isManualAddition ? Origin.User : Origin.Unknown;
     }
+
+    private bool IsFieldOrInjectedItem(FieldPath path) => path.Segments[^1].Item is null || _injectedPaths.Contains($"{path}");
+
+    internal readonly record struct FieldSetsByOrigin(JsonObject OperatorFields, JsonObject UserFields);
 }

@@ -12,58 +12,76 @@ namespace GitOpsOperator.Drift.Comparison;
 /// </summary>
 public static class RestoredObject
 {
-    private static readonly FieldPath OwnerLabel = FieldPath.Root.WithField("metadata").WithField("labels").WithField(ObjectLabels.Owner);
+    private static readonly FieldPath OwnerLabelPath = FieldPath
+        .Root.WithField("metadata")
+        .WithField("labels")
+        .WithField(ObjectLabels.Owner);
 
     /// <summary>Returns whether the operator has yet to take back the fields of an object.</summary>
-    public static bool NeedsOwner(IKubernetesObject<V1ObjectMeta> live) => IsUntracked(live) || FindRestorer(live) is not null;
+    public static bool NeedsOwner(IKubernetesObject<V1ObjectMeta> live) => IsUntracked(live) || FindBackupToolEntry(live) is not null;
 
     /// <summary>Once the field managers of a stored object are cleared, Kubernetes records none until the next server-side apply.</summary>
     public static bool IsUntracked(IKubernetesObject<V1ObjectMeta> live) =>
         IsAppliedKind(live) && live.Metadata is { Uid: not null, ManagedFields: null or [] };
 
     /// <summary>Returns whether the operator wrote a field that it declares, either to this object or to its backed-up original.</summary>
-    public static bool IsFromOperator(IKubernetesObject<V1ObjectMeta> live, FieldPath path) =>
-        new FieldOwners(live.Metadata).IsOwned(path)
-        || IsUntracked(live)
-        || (FindRestorer(live) is { } restorer && FieldOwners.Owns(restorer, path));
+    public static bool IsFromOperator(IKubernetesObject<V1ObjectMeta> live, FieldPath path)
+    {
+        if (new FieldOwners(live.Metadata).IsOwned(path) || IsUntracked(live))
+        {
+            return true;
+        }
+
+        return FindBackupToolEntry(live) is { } backupToolEntry && FieldOwners.Owns(backupToolEntry, path);
+    }
 
     /// <summary>Returns the field managers as they were before the backup. Those of any other object are returned unchanged.</summary>
     public static IList<V1ManagedFieldsEntry> ListManagers(IKubernetesObject<V1ObjectMeta> rendered, IKubernetesObject<V1ObjectMeta> live)
     {
         var entries = live.Metadata.ManagedFields ?? [];
-        if (FindRestorer(live) is not { } restorer)
+        var backupToolEntry = FindBackupToolEntry(live);
+        if (backupToolEntry is null)
         {
             return entries;
         }
 
-        var (ownFields, addedFields) = new RestoredFields(rendered, live).Split((JsonElement)restorer.FieldsV1);
-        var ownEntry = entries.FirstOrDefault(IsOwnApply);
-        if (ownEntry?.FieldsV1 is JsonElement appliedFields)
+        var (operatorFields, userFields) = new RestoredFields(rendered, live).Split((JsonElement)backupToolEntry.FieldsV1);
+        var operatorEntry = entries.FirstOrDefault(IsOwnApply);
+        if (operatorEntry?.FieldsV1 is JsonElement appliedFields)
         {
-            AddFields(ownFields, appliedFields);
+            AddFields(operatorFields, appliedFields);
         }
 
         // The time of the operator's last write is unknown. With the time of the restore, older pods would count as outdated.
-        var managers = entries.Where(entry => entry != restorer && entry != ownEntry).ToList();
-        managers.Add(CreateEntry(ObjectLabels.FieldManager, "Apply", ownEntry?.Time ?? DateTime.UnixEpoch, ownFields));
-        if (addedFields.Count > 0)
+        var appliedAt = operatorEntry?.Time ?? DateTime.UnixEpoch;
+        var managers = entries.Where(entry => entry != backupToolEntry && entry != operatorEntry).ToList();
+        managers.Add(CreateEntry(ObjectLabels.FieldManager, "Apply", appliedAt, operatorFields, backupToolEntry));
+        if (userFields.Count > 0)
         {
-            managers.Add(CreateEntry(restorer.Manager, restorer.Operation, restorer.Time, addedFields));
+            managers.Add(
+                CreateEntry(backupToolEntry.Manager, backupToolEntry.Operation, backupToolEntry.Time, userFields, backupToolEntry)
+            );
         }
 
         return managers;
-
-        V1ManagedFieldsEntry CreateEntry(string manager, string operation, DateTime? time, JsonObject fields) =>
-            new()
-            {
-                Manager = manager,
-                Operation = operation,
-                Time = time,
-                ApiVersion = restorer.ApiVersion,
-                FieldsType = restorer.FieldsType,
-                FieldsV1 = JsonSerializer.SerializeToElement(fields),
-            };
     }
+
+    private static V1ManagedFieldsEntry CreateEntry(
+        string manager,
+        string operation,
+        DateTime? time,
+        JsonObject fields,
+        V1ManagedFieldsEntry originalEntry
+    ) =>
+        new()
+        {
+            Manager = manager,
+            Operation = operation,
+            Time = time,
+            ApiVersion = originalEntry.ApiVersion,
+            FieldsType = originalEntry.FieldsType,
+            FieldsV1 = JsonSerializer.SerializeToElement(fields),
+        };
 
     internal static bool IsOwnApply(V1ManagedFieldsEntry entry) =>
         entry is { Manager: ObjectLabels.FieldManager, Operation: "Apply", Subresource: null or "" };
@@ -72,17 +90,25 @@ public static class RestoredObject
     /// Finds the manager that wrote the owner label before the operator did. An update takes a field away from its previous manager, so an
     /// updater shares the label with the operator only if it came first.
     /// </summary>
-    private static V1ManagedFieldsEntry? FindRestorer(IKubernetesObject<V1ObjectMeta> live)
+    private static V1ManagedFieldsEntry? FindBackupToolEntry(IKubernetesObject<V1ObjectMeta> live)
     {
-        if (!IsAppliedKind(live) || live.Metadata.ManagedFields is not { } entries)
+        if (!IsAppliedKind(live) || live.Metadata.ManagedFields is null)
         {
             return null;
         }
 
-        var writer = entries.FirstOrDefault(entry => entry.Manager != ObjectLabels.FieldManager && FieldOwners.Owns(entry, OwnerLabel));
-        var ownEntry = entries.FirstOrDefault(IsOwnApply);
-        var cameFirst = ownEntry is null || (writer is { Operation: "Update" } && FieldOwners.Owns(ownEntry, OwnerLabel));
-        return cameFirst ? writer : null;
+        var entries = live.Metadata.ManagedFields;
+        var otherLabelWriter = entries.FirstOrDefault(entry =>
+            entry.Manager != ObjectLabels.FieldManager && FieldOwners.Owns(entry, OwnerLabelPath)
+        );
+        var operatorEntry = entries.FirstOrDefault(IsOwnApply);
+        if (operatorEntry is null)
+        {
+            return otherLabelWriter;
+        }
+
+        var wroteBeforeOperator = otherLabelWriter is { Operation: "Update" } && FieldOwners.Owns(operatorEntry, OwnerLabelPath);
+        return wroteBeforeOperator ? otherLabelWriter : null;
     }
 
     /// <summary>Pods and PVCs get the owner label from the controllers that create them.</summary>
@@ -93,7 +119,8 @@ public static class RestoredObject
     {
         foreach (var field in additions.EnumerateObject())
         {
-            AddFields(fieldSet[field.Name] ??= new JsonObject(), field.Value);
+            fieldSet[field.Name] ??= new JsonObject();
+            AddFields(fieldSet[field.Name]!, field.Value);
         }
     }
 }

@@ -13,7 +13,7 @@ namespace GitOpsOperator.Drift.Comparison;
 /// </summary>
 internal static class TypedComparison
 {
-    private static readonly string[] NotDeclared =
+    private static readonly string[] SkippedPropertyNames =
     [
         nameof(IKubernetesObject.ApiVersion),
         nameof(IKubernetesObject.Kind),
@@ -21,38 +21,47 @@ internal static class TypedComparison
         nameof(V1Pod.Status),
     ];
 
-    private static readonly ConcurrentDictionary<Type, PropertyInfo[]> Properties = new();
+    private static readonly ConcurrentDictionary<Type, PropertyInfo[]> PropertiesByType = new();
 
     /// <returns>
     /// True if every field that the rendered object sets has an identical value in the live object. Equivalent values with different
     /// spellings count as different.
     /// </returns>
     public static bool IsSame<T>(T rendered, T live)
-        where T : IKubernetesObject<V1ObjectMeta> =>
-        IsSame("labels", rendered.Metadata.Labels, live.Metadata.Labels)
-        && IsSame("annotations", rendered.Metadata.Annotations, live.Metadata.Annotations)
-        && Array.TrueForAll(
-            GetProperties(rendered.GetType()),
-            property => NotDeclared.Contains(property.Name) || HasSameProperty(property, rendered, live)
-        );
+        where T : IKubernetesObject<V1ObjectMeta>
+    {
+        var hasSameMetadata =
+            IsSameValue("labels", rendered.Metadata.Labels, live.Metadata.Labels)
+            && IsSameValue("annotations", rendered.Metadata.Annotations, live.Metadata.Annotations);
+        if (!hasSameMetadata)
+        {
+            return false;
+        }
+
+        var comparedProperties = GetProperties(rendered.GetType()).Where(property => !SkippedPropertyNames.Contains(property.Name));
+        return comparedProperties.All(property => HasSameProperty(property, rendered, live));
+    }
 
     /// <summary>
     /// Compares a property only if the rendered object sets it. Most properties are unset, so their live values do not have to be read.
     /// </summary>
-    private static bool HasSameProperty(PropertyInfo property, object git, object live) =>
-        property.GetValue(git) is not { } value || IsSame(property.Name, value, property.GetValue(live));
+    private static bool HasSameProperty(PropertyInfo property, object git, object live)
+    {
+        var gitValue = property.GetValue(git);
+        return gitValue is null || IsSameValue(property.Name, gitValue, property.GetValue(live));
+    }
 
-    private static bool IsSame(string field, object? git, object? live) =>
+    private static bool IsSameValue(string fieldName, object? git, object? live) =>
         (git, live) switch
         {
             (null, _) => true,
             (_, null) => false,
             (string or bool or int or long or double or DateTime, _) => git.Equals(live),
-            (IntOrString left, IntOrString right) => left.Value == right.Value,
-            (ResourceQuantity left, ResourceQuantity right) => left.ToString() == right.ToString(),
-            (byte[] left, byte[] right) => left.AsSpan().SequenceEqual(right),
-            (IDictionary left, IDictionary right) => HasAllEntries(field, left, right),
-            (IList left, IList right) => HasSameItems(field, left, right),
+            (IntOrString gitValue, IntOrString liveValue) => gitValue.Value == liveValue.Value,
+            (ResourceQuantity gitQuantity, ResourceQuantity liveQuantity) => gitQuantity.ToString() == liveQuantity.ToString(),
+            (byte[] gitBytes, byte[] liveBytes) => gitBytes.AsSpan().SequenceEqual(liveBytes),
+            (IDictionary gitMap, IDictionary liveMap) => HasAllEntries(fieldName, gitMap, liveMap),
+            (IList gitItems, IList liveItems) => HasSameItems(fieldName, gitItems, liveItems),
             _ => IsSameKubernetesModel(git, live),
         };
 
@@ -70,7 +79,7 @@ internal static class TypedComparison
 
         foreach (DictionaryEntry entry in git)
         {
-            if (!live.Contains(entry.Key) || !IsSame("", entry.Value, live[entry.Key]))
+            if (!live.Contains(entry.Key) || !IsSameValue(fieldName: "", entry.Value, live[entry.Key]))
             {
                 return false;
             }
@@ -88,7 +97,7 @@ internal static class TypedComparison
 
         for (var index = 0; index < git.Count; index++)
         {
-            if (!IsSame(field, git[index], live[index]))
+            if (!IsSameValue(field, git[index], live[index]))
             {
                 return false;
             }
@@ -97,5 +106,5 @@ internal static class TypedComparison
         return true;
     }
 
-    private static PropertyInfo[] GetProperties(Type type) => Properties.GetOrAdd(type, key => key.GetProperties());
+    private static PropertyInfo[] GetProperties(Type type) => PropertiesByType.GetOrAdd(type, key => key.GetProperties());
 }

@@ -19,28 +19,44 @@ public static class ValueDisplay
         if (value is JsonArray items && other is JsonArray otherItems)
         {
             // Lists that differ only in their order have no distinct items.
-            var distinct = SerializeDistinctItems(items, otherItems);
-            var otherDistinct = SerializeDistinctItems(otherItems, items);
-            if (distinct != otherDistinct)
+            var distinctItemsText = SerializeDistinctItems(items, otherItems);
+            var otherDistinctItemsText = SerializeDistinctItems(otherItems, items);
+            if (distinctItemsText != otherDistinctItemsText)
             {
-                (text, otherText) = (distinct, otherDistinct);
+                return TruncateAroundFirstDifference(distinctItemsText, otherDistinctItemsText);
             }
         }
 
-        var commonLength = text.AsSpan().CommonPrefixLength(otherText);
-        if (commonLength > DriftFact.MaxValueLength / 2)
-        {
-            text = "…" + text[(commonLength - ContextLength)..];
-        }
+        return TruncateAroundFirstDifference(text, otherText);
+    }
 
-        return text.Length <= DriftFact.MaxValueLength ? text : text[..DriftFact.MaxValueLength] + "…";
+    private static string TruncateAroundFirstDifference(string text, string otherText)
+    {
+        var commonLength = text.AsSpan().CommonPrefixLength(otherText);
+        var hasLongCommonPrefix = commonLength > DriftFact.MaxValueLength / 2;
+        var excerpt = hasLongCommonPrefix ? "…" + text[(commonLength - ContextLength)..] : text;
+        return excerpt.Length <= DriftFact.MaxValueLength ? excerpt : excerpt[..DriftFact.MaxValueLength] + "…";
     }
 
     private static string SerializeDistinctItems(JsonArray items, JsonArray otherItems)
     {
-        var distinct = items.Where(item => !otherItems.Any(other => JsonNode.DeepEquals(item, other))).ToArray();
-        var parts = distinct.Select(item => item?.ToJsonString() ?? "null");
-        return $"[{string.Join(',', distinct.Length < items.Count ? parts.Prepend("…") : parts)}]";
+        var itemTexts = new List<string>();
+        foreach (var item in items)
+        {
+            var isInBothLists = otherItems.Any(otherItem => JsonNode.DeepEquals(item, otherItem));
+            if (!isInBothLists)
+            {
+                itemTexts.Add(item?.ToJsonString() ?? "null");
+            }
+        }
+
+        var hasOmittedItems = itemTexts.Count < items.Count;
+        if (hasOmittedItems)
+        {
+            itemTexts.Insert(0, "…");
+        }
+
+        return $"[{string.Join(',', itemTexts)}]";
     }
 
     private static string? Serialize(JsonNode? value) => value is JsonValue scalar ? scalar.ToString() : value?.ToJsonString();

@@ -8,13 +8,13 @@ namespace GitOpsOperator.Drift.Ledger;
 /// </summary>
 public sealed class DriftLedger(DriftOptions options, TimeProvider time)
 {
-    private readonly Dictionary<EntryKey, DateTimeOffset> _firstSeen = [];
+    private readonly Dictionary<EntryKey, DateTimeOffset> _firstSeenByKey = [];
 
     /// <summary>
     /// The time when each difference was resolved. The times come from the monotonic clock, so a resolved entry expires on schedule even if
     /// the system clock is set back.
     /// </summary>
-    private readonly Dictionary<EntryKey, long> _resolvedSince = [];
+    private readonly Dictionary<EntryKey, long> _resolvedAtByKey = [];
     private readonly RevertAttempts _attempts = new(options, time);
     private volatile EntryList _entries = new([]);
 
@@ -29,52 +29,56 @@ public sealed class DriftLedger(DriftOptions options, TimeProvider time)
     {
         var now = time.GetUtcNow();
         var currentKeys = facts.Select(EntryKey.From).ToHashSet();
-        var unverified = ListUnverified(facts, currentKeys);
-        currentKeys.UnionWith(unverified.Select(entry => EntryKey.From(entry.Fact)));
-        foreach (var resolvedKey in _firstSeen.Keys.Where(key => !currentKeys.Contains(key)).ToList())
+        var unverifiedEntries = ListUnverifiedEntries(facts, currentKeys);
+        currentKeys.UnionWith(unverifiedEntries.Select(entry => EntryKey.From(entry.Fact)));
+        foreach (var resolvedKey in _firstSeenByKey.Keys.Where(key => !currentKeys.Contains(key)).ToList())
         {
-            _firstSeen.Remove(resolvedKey);
+            _firstSeenByKey.Remove(resolvedKey);
         }
 
         foreach (var key in currentKeys)
         {
-            _firstSeen.TryAdd(key, now);
-            _resolvedSince.Remove(key);
+            _firstSeenByKey.TryAdd(key, now);
+            _resolvedAtByKey.Remove(key);
         }
 
-        _attempts.Observe([.. facts.Where(fact => fact.IsDrift), .. unverified.Select(entry => entry.Fact)]);
-        var openEntries = facts.Select(EvaluateFact).ToImmutableArray();
-        _entries = new([.. openEntries, .. unverified, .. RetainRecentlyResolved(currentKeys, now)]);
+        _attempts.Observe([.. facts.Where(fact => fact.IsDrift), .. unverifiedEntries.Select(entry => entry.Fact)]);
+        var openEntries = facts.Select(CreateEntryWithRevertSchedule).ToImmutableArray();
+        _entries = new([.. openEntries, .. unverifiedEntries, .. RetainRecentlyResolvedEntries(currentKeys, now)]);
         return [.. openEntries.Select(entry => entry.Fact)];
     }
 
-    public void RecordRevert(string target) =>
-        _attempts.RecordRevert(
-            target,
-            Entries
-                .Where(entry => entry.ResolvedAt is null && entry.Fact.Reverts && entry.Fact.Target == target)
-                .Select(entry => entry.Fact.FieldKey)
-        );
+    public void RecordRevert(string target)
+    {
+        var revertedFields = Entries
+            .Where(entry => entry.ResolvedAt is null && entry.Fact.Reverts && entry.Fact.Target == target)
+            .Select(entry => entry.Fact.FieldKey);
+        _attempts.RecordRevert(target, revertedFields);
+    }
 
     /// <summary>Records a failed revert. The next attempt is delayed, so that the cluster's other reconcile steps can run first.</summary>
     /// <param name="reason">The cause of the failure. The text has no trailing period.</param>
     public void RecordFailure(string target, string reason) => _attempts.RecordFailure(target, reason);
 
     /// <summary>Returns the open entries that no comparison has resolved. The planner must not act on them.</summary>
-    private DriftEntry[] ListUnverified(ImmutableArray<DriftFact> facts, HashSet<EntryKey> currentKeys) =>
-        [
-            .. from entry in Entries
-            where entry.IsOpen && !currentKeys.Contains(EntryKey.From(entry.Fact))
-            from skipped in facts.Where(fact => fact.KeepsOpen(entry.Fact)).Take(1)
-            select entry with
+    private List<DriftEntry> ListUnverifiedEntries(ImmutableArray<DriftFact> facts, HashSet<EntryKey> currentKeys)
+    {
+        var unverifiedEntries = new List<DriftEntry>();
+        var unobservedEntries = Entries.Where(entry => entry.IsOpen && !currentKeys.Contains(EntryKey.From(entry.Fact)));
+        foreach (var entry in unobservedEntries)
+        {
+            var factKeepingEntryOpen = facts.FirstOrDefault(fact => fact.KeepsOpen(entry.Fact));
+            if (factKeepingEntryOpen is not null)
             {
-                Fact = entry.Fact with { Reverts = false },
-                Action = skipped.Action,
-                When = null,
-            },
-        ];
+                var factWithoutRevert = entry.Fact with { Reverts = false };
+                unverifiedEntries.Add(entry with { Fact = factWithoutRevert, Action = factKeepingEntryOpen.Action, When = null });
+            }
+        }
 
-    private DriftEntry EvaluateFact(DriftFact fact)
+        return unverifiedEntries;
+    }
+
+    private DriftEntry CreateEntryWithRevertSchedule(DriftFact fact)
     {
         if (!fact.Reverts)
         {
@@ -82,41 +86,39 @@ public sealed class DriftLedger(DriftOptions options, TimeProvider time)
         }
 
         // An object is applied as a whole, so the reverts of all its fields are postponed together.
-        return _attempts.FindPostponement(fact) is { } postponed
-            ? CreateEntry(fact with { Reverts = false, Action = postponed.Action }, postponed.When)
+        return _attempts.FindPostponement(fact) is { } postponement
+            ? CreateEntry(fact with { Reverts = false, Action = postponement.Action }, postponement.When)
             : CreateEntry(fact, "at the next reconcile");
     }
 
     private DriftEntry CreateEntry(DriftFact fact, string? when) =>
-        new(fact, _firstSeen[EntryKey.From(fact)], ResolvedAt: null, fact.Action, when);
+        new(fact, _firstSeenByKey[EntryKey.From(fact)], ResolvedAt: null, fact.Action, when);
 
     /// <summary>
     /// Returns the entries for recently resolved drift. Differences that came from a change in Git are excluded, so they disappear from the
     /// drift report as soon as the change is applied.
     /// </summary>
-    private IEnumerable<DriftEntry> RetainRecentlyResolved(HashSet<EntryKey> currentKeys, DateTimeOffset now) =>
-        Entries
-            .Where(entry => entry.Fact.IsDrift && !currentKeys.Contains(EntryKey.From(entry.Fact)))
-            .Select(entry =>
-                entry with
-                {
-                    ResolvedAt = entry.ResolvedAt ?? now,
-                    Action = "resolved: the live state matches the desired state again",
-                    When = null,
-                }
-            )
-            .Where(entry => TryRetainResolved(EntryKey.From(entry.Fact)));
-
-    private bool TryRetainResolved(EntryKey key)
+    private List<DriftEntry> RetainRecentlyResolvedEntries(HashSet<EntryKey> currentKeys, DateTimeOffset now)
     {
-        _resolvedSince.TryAdd(key, time.GetTimestamp());
-        if (time.GetElapsedTime(_resolvedSince[key]) < options.ResolvedRetention)
+        const string ResolvedAction = "resolved: the live state matches the desired state again";
+        var retainedEntries = new List<DriftEntry>();
+        var resolvedEntries = Entries.Where(entry => entry.Fact.IsDrift && !currentKeys.Contains(EntryKey.From(entry.Fact)));
+        foreach (var entry in resolvedEntries)
         {
-            return true;
+            var key = EntryKey.From(entry.Fact);
+            _resolvedAtByKey.TryAdd(key, time.GetTimestamp());
+            var isRecent = time.GetElapsedTime(_resolvedAtByKey[key]) < options.ResolvedRetention;
+            if (isRecent)
+            {
+                retainedEntries.Add(entry with { ResolvedAt = entry.ResolvedAt ?? now, Action = ResolvedAction, When = null });
+            }
+            else
+            {
+                _resolvedAtByKey.Remove(key);
+            }
         }
 
-        _resolvedSince.Remove(key);
-        return false;
+        return retainedEntries;
     }
 
     /// <summary>

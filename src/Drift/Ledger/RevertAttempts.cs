@@ -12,14 +12,14 @@ internal sealed class RevertAttempts(DriftOptions options, TimeProvider time)
     /// The times at which each field was reverted within the last <see cref="DriftOptions.ConflictWindow"/>. The times come from the
     /// monotonic clock.
     /// </summary>
-    private readonly Dictionary<(string Target, string Path), List<long>> _reverts = [];
+    private readonly Dictionary<(string Target, string Path), List<long>> _revertTimesByField = [];
     private readonly BackoffTable<string, string> _failures = new(options.RevertRetry, time);
 
     /// <summary>The objects that another field manager keeps changing, each with the highest number of reverts of one field.</summary>
     private readonly BackoffTable<string, int> _conflicts = new(options.ConflictRetry, time);
 
     /// <summary>The objects in <see cref="_conflicts"/> that the operator reverted again after their backoff expired.</summary>
-    private readonly HashSet<string> _retried = new(StringComparer.Ordinal);
+    private readonly HashSet<string> _retriedTargets = new(StringComparer.Ordinal);
 
     /// <summary>Starts or clears each object's revert backoff, based on the differences in a new observation.</summary>
     public void Observe(IReadOnlyCollection<DriftFact> facts)
@@ -30,13 +30,14 @@ internal sealed class RevertAttempts(DriftOptions options, TimeProvider time)
 
         // A conflicting field manager can change the object again shortly after a revert. The conflict therefore counts as resolved only if
         // the object has no drift and was not reverted recently.
-        var revertedTargets = _reverts.Keys.Select(key => key.Target).ToHashSet(StringComparer.Ordinal);
+        var revertedTargets = _revertTimesByField.Keys.Select(key => key.Target).ToHashSet(StringComparer.Ordinal);
         _conflicts.KeepOnly(target => driftedTargets.Contains(target) || revertedTargets.Contains(target));
-        _retried.RemoveWhere(target => _conflicts.FindLast(target) is null);
+        _retriedTargets.RemoveWhere(target => _conflicts.FindLast(target) is null);
 
-        foreach (var differences in facts.Where(fact => fact.Reverts).GroupBy(fact => fact.Target))
+        foreach (var targetFacts in facts.Where(fact => fact.Reverts).GroupBy(fact => fact.Target))
         {
-            TrackConflict(differences.Key, maxReverts: differences.Max(fact => _reverts.GetValueOrDefault(fact.FieldKey)?.Count ?? 0));
+            var maxRevertCount = targetFacts.Max(fact => _revertTimesByField.GetValueOrDefault(fact.FieldKey)?.Count ?? 0);
+            StartBackoffIfConflicting(target: targetFacts.Key, maxRevertCount);
         }
     }
 
@@ -59,14 +60,14 @@ internal sealed class RevertAttempts(DriftOptions options, TimeProvider time)
         _failures.Reset(target);
         if (_conflicts.FindLast(target) is not null)
         {
-            _retried.Add(target);
+            _retriedTargets.Add(target);
         }
 
         var now = time.GetTimestamp();
         foreach (var field in fields)
         {
-            _reverts.TryAdd(field, []);
-            _reverts[field].Add(now);
+            _revertTimesByField.TryAdd(field, []);
+            _revertTimesByField[field].Add(now);
         }
     }
 
@@ -77,26 +78,26 @@ internal sealed class RevertAttempts(DriftOptions options, TimeProvider time)
     /// Starts a backoff if another field manager has changed an object too often. The backoff grows each time that the drift returns after
     /// another revert.
     /// </summary>
-    /// <param name="maxReverts">The highest number of recent reverts among the fields that currently differ.</param>
-    private void TrackConflict(string target, int maxReverts)
+    /// <param name="maxRevertCount">The highest number of recent reverts among the fields that currently differ.</param>
+    private void StartBackoffIfConflicting(string target, int maxRevertCount)
     {
-        var isNew = _conflicts.FindLast(target) is null && maxReverts >= options.ConflictLimit;
-        var isRecurring = _retried.Contains(target) && maxReverts > 0;
+        var isNew = _conflicts.FindLast(target) is null && maxRevertCount >= options.ConflictLimit;
+        var isRecurring = _retriedTargets.Contains(target) && maxRevertCount > 0;
         if (isNew || isRecurring)
         {
-            _conflicts.RecordFailure(target, maxReverts);
-            _retried.Remove(target);
+            _conflicts.RecordFailure(target, maxRevertCount);
+            _retriedTargets.Remove(target);
         }
     }
 
     private void ForgetOldReverts()
     {
-        foreach (var (field, times) in _reverts.ToList())
+        foreach (var (field, times) in _revertTimesByField.ToList())
         {
             times.RemoveAll(revertedAt => time.GetElapsedTime(revertedAt) >= options.ConflictWindow);
             if (times.Count == 0)
             {
-                _reverts.Remove(field);
+                _revertTimesByField.Remove(field);
             }
         }
     }

@@ -20,9 +20,14 @@ public static class Ownership
     /// </summary>
     public static bool HasLostOwnerLabel(V1ObjectMeta metadata)
     {
-        bool HasOperatorFields() => metadata.ManagedFields?.Any(entry => entry.Manager == ObjectLabels.FieldManager) is true;
-        var hasMemberLabel = metadata.Labels?.ContainsKey(ObjectLabels.Member) is true;
-        return FindOwnerLabel(metadata) is null && (HasOperatorFields() || hasMemberLabel);
+        if (FindOwnerLabel(metadata) is not null)
+        {
+            return false;
+        }
+
+        var hasOperatorFields = metadata.ManagedFields?.Any(entry => entry.Manager == ObjectLabels.FieldManager) ?? false;
+        var hasMemberLabel = metadata.Labels?.ContainsKey(ObjectLabels.Member) ?? false;
+        return hasOperatorFields || hasMemberLabel;
     }
 
     private static string? FindOwnerLabel(V1ObjectMeta metadata) =>

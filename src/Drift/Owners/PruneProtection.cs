@@ -12,7 +12,7 @@ public static class PruneProtection
     public const string SyncOptions = "argocd.argoproj.io/sync-options";
     public const string CompareOptions = "argocd.argoproj.io/compare-options";
 
-    private static readonly (string Key, string[] Options)[] Required =
+    private static readonly (string Key, string[] Options)[] RequiredOptionsByAnnotation =
     [
         (SyncOptions, ["Prune=false", "Delete=false"]),
         (CompareOptions, ["IgnoreExtraneous"]),
@@ -20,13 +20,13 @@ public static class PruneProtection
 
     public static Dictionary<string, string> AddTo(IEnumerable<KeyValuePair<string, string>> annotations)
     {
-        var result = new Dictionary<string, string>(annotations);
-        foreach (var (key, value) in FindMissing(result))
+        var protectedAnnotations = new Dictionary<string, string>(annotations);
+        foreach (var (key, value) in FindMissing(protectedAnnotations))
         {
-            result[key] = value;
+            protectedAnnotations[key] = value;
         }
 
-        return result;
+        return protectedAnnotations;
     }
 
     /// <summary>Adds the missing annotations to an object that is about to be written, and returns the object.</summary>
@@ -43,22 +43,22 @@ public static class PruneProtection
     /// </summary>
     public static Dictionary<string, string> FindMissing(IDictionary<string, string>? annotations)
     {
-        var missing = new Dictionary<string, string>();
-        foreach (var (key, required) in Required)
+        var missingAnnotations = new Dictionary<string, string>();
+        foreach (var (key, requiredOptions) in RequiredOptionsByAnnotation)
         {
-            var value = annotations is not null && annotations.TryGetValue(key, out var existing) ? existing : "";
-            var currentOptions = value.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
-            var newOptions = required.ExceptBy(currentOptions.Select(GetName), GetName).ToArray();
-            if (newOptions.Length > 0)
+            var optionsText = annotations is not null && annotations.TryGetValue(key, out var annotationValue) ? annotationValue : "";
+            var currentOptions = optionsText.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
+            var missingOptions = requiredOptions.ExceptBy(currentOptions.Select(GetOptionName), GetOptionName).ToArray();
+            if (missingOptions.Length > 0)
             {
-                missing[key] = string.Join(',', currentOptions.Concat(newOptions));
+                missingAnnotations[key] = string.Join(',', currentOptions.Concat(missingOptions));
             }
         }
 
-        return missing;
-
-        static string GetName(string option) => option.Split('=')[0];
+        return missingAnnotations;
     }
+
+    private static string GetOptionName(string option) => option.Split('=')[0];
 
     /// <summary>
     /// Returns true if a field path names one of these annotations. A difference in such a field is not drift, because the operator adds
