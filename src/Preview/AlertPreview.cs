@@ -59,8 +59,10 @@ public sealed record RulePreview(ClusterKey? Cluster, string Alert, RuleOutcome?
                 return null;
             }
 
-            var (before, after) = Before.HasFired && After.HasFired ? (Before.Route, After.Route) : (Before.Prediction, After.Prediction);
-            return before.HasSameReceivers(after) ? null : (before, after);
+            var haveBothFired = Before.HasFired && After.HasFired;
+            var routeBefore = haveBothFired ? Before.Route : Before.Prediction;
+            var routeAfter = haveBothFired ? After.Route : After.Prediction;
+            return routeBefore.HasSameReceivers(routeAfter) ? null : (routeBefore, routeAfter);
         }
     }
 

@@ -12,14 +12,15 @@ public sealed class AlertPreviewBuilder(
 
     public async Task<AlertPreview> BuildAsync(CancellationToken cancellationToken)
     {
-        var changedRouters = await _routers.ReadChangedAsync(cancellationToken);
-        var changes = new List<RuleChange>();
+        var changedRoutesByCluster = await _routers.ReadChangedAsync(cancellationToken);
+        var ruleChanges = new List<RuleChange>();
         var notes = new List<string>();
-        foreach (var (cluster, source) in sources.Where(entry => entry.Cluster.MayChange || changedRouters.Count > 0))
+        var affectedSources = sources.Where(source => source.Cluster.MayChange || changedRoutesByCluster.Count > 0);
+        foreach (var (cluster, source) in affectedSources)
         {
-            if (await ReadChangeAsync(cluster, source, cancellationToken) is { } change)
+            if (await ReadRuleChangeAsync(cluster, source, cancellationToken) is { } change)
             {
-                changes.Add(change);
+                ruleChanges.Add(change);
             }
             else
             {
@@ -27,42 +28,51 @@ public sealed class AlertPreviewBuilder(
             }
         }
 
-        var routes = new Dictionary<AlertDestination, List<RouteChange>>();
-        foreach (var (destination, _) in changes.SelectMany(change => change.Before.Deliveries.Concat(change.After.Deliveries)))
+        var routesByDestination = new Dictionary<AlertDestination, List<RouteChange>>();
+        foreach (var (destination, _) in ruleChanges.SelectMany(change => change.Before.Deliveries.Concat(change.After.Deliveries)))
         {
-            routes[destination] = await _routers.ReadForDestinationAsync(destination, cancellationToken);
+            routesByDestination[destination] = await _routers.ReadForDestinationAsync(destination, cancellationToken);
         }
 
-        var usedRoutes = changes
+        var usedRoutes = ruleChanges
             .Where(change => !change.After.Rules.IsEmpty)
             .SelectMany(change => change.After.Deliveries)
-            .SelectMany(delivery => routes[delivery.Destination]);
-        notes.AddRange(
-            from router in changedRouters
-            where !usedRoutes.Contains(router.Value)
-            select $"the routes of {router.Key} change, but no alerting rule in these manifests sends alerts to it"
-        );
-        return await new PreviewEngine(destination => routes[destination], limits, time).RunAsync(changes, notes, cancellationToken);
+            .SelectMany(delivery => routesByDestination[delivery.Destination]);
+        foreach (var (routerKey, changedRoutes) in changedRoutesByCluster)
+        {
+            if (!usedRoutes.Contains(changedRoutes))
+            {
+                notes.Add($"the routes of {routerKey} change, but no alerting rule in these manifests sends alerts to it");
+            }
+        }
+
+        var engine = new PreviewEngine(destination => routesByDestination[destination], limits, time);
+        return await engine.RunAsync(ruleChanges, notes, cancellationToken);
     }
 
-    private static async Task<RuleChange?> ReadChangeAsync(
+    private static async Task<RuleChange?> ReadRuleChangeAsync(
         PreviewedCluster cluster,
         IAlertSource source,
         CancellationToken cancellationToken
     )
     {
-        var state = await source.ReadRulesAsync(cluster.Manifest, cancellationToken);
-        if (state.Proposed is not { } after)
+        var (proposedRules, activeRules, replayer) = await source.ReadRulesAsync(cluster.Manifest, cancellationToken);
+        if (proposedRules is null)
         {
             return null;
         }
 
-        var before = cluster switch
+        if (cluster.Former is null)
         {
-            { Former: null } => state.Active,
-            { MayChange: false } => after,
-            _ => (await source.ReadRulesAsync(cluster.Former, cancellationToken)).Proposed ?? state.Active,
-        };
-        return new(cluster.Key, before, after, state.Replayer);
+            return new(cluster.Key, before: activeRules, after: proposedRules, replayer);
+        }
+
+        if (!cluster.MayChange)
+        {
+            return new(cluster.Key, before: proposedRules, after: proposedRules, replayer);
+        }
+
+        var (previousRules, _, _) = await source.ReadRulesAsync(cluster.Former, cancellationToken);
+        return new(cluster.Key, before: previousRules ?? activeRules, after: proposedRules, replayer);
     }
 }

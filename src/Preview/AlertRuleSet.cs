@@ -66,7 +66,12 @@ public sealed record AlertDelivery(AlertDestination Destination, Func<AlertLabel
             return failure.ToRoute();
         }
 
-        return sentLabels is null ? new([]) { IsDropped = true } : await routes.RouteAsync(sentLabels, cancellationToken);
+        if (sentLabels is null)
+        {
+            return new AlertRoute(Receivers: []) { IsDropped = true };
+        }
+
+        return await routes.RouteAsync(sentLabels, cancellationToken);
     }
 }
 

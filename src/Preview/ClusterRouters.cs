@@ -3,71 +3,72 @@ namespace GitOpsOperator.Preview;
 /// <summary>Reads the routes of managed clusters. Each cluster and each Service is read at most once.</summary>
 internal sealed class ClusterRouters(IReadOnlyList<(PreviewedCluster Cluster, IAlertRouter Router)> routers)
 {
-    private readonly Dictionary<ClusterKey, RouteChange> _versions = [];
-    private readonly Dictionary<AlertDestination, List<RouteChange>> _routersByDestination = [];
+    private readonly Dictionary<ClusterKey, RouteChange> _routeChangesByCluster = [];
+    private readonly Dictionary<AlertDestination, List<RouteChange>> _routeChangesByDestination = [];
 
     public async Task<Dictionary<ClusterKey, RouteChange>> ReadChangedAsync(CancellationToken cancellationToken)
     {
-        var changedClusters = new Dictionary<ClusterKey, RouteChange>();
-        foreach (var (cluster, router) in routers.Where(entry => entry.Cluster.MayChange))
+        var changedRoutesByCluster = new Dictionary<ClusterKey, RouteChange>();
+        foreach (var (cluster, router) in routers.Where(clusterAndRouter => clusterAndRouter.Cluster.MayChange))
         {
-            var versions = await ReadVersionsAsync(cluster, router, cancellationToken);
-            if (versions.IsChanged)
+            var routeChange = await ReadRouteChangeAsync(cluster, router, cancellationToken);
+            if (routeChange.IsChanged)
             {
-                changedClusters.Add(cluster.Key, versions);
+                changedRoutesByCluster.Add(cluster.Key, routeChange);
             }
         }
 
-        return changedClusters;
+        return changedRoutesByCluster;
     }
 
     public async Task<List<RouteChange>> ReadForDestinationAsync(AlertDestination destination, CancellationToken cancellationToken)
     {
-        if (_routersByDestination.TryGetValue(destination, out var cached))
+        if (_routeChangesByDestination.TryGetValue(destination, out var cachedRouteChanges))
         {
-            return cached;
+            return cachedRouteChanges;
         }
 
-        var destinationRouters = new List<RouteChange>();
+        var routeChanges = new List<RouteChange>();
         foreach (var (cluster, router) in routers)
         {
             if (await router.ReceivesAsync(cluster.Manifest, destination, cancellationToken))
             {
-                destinationRouters.Add(await ReadVersionsAsync(cluster, router, cancellationToken));
+                routeChanges.Add(await ReadRouteChangeAsync(cluster, router, cancellationToken));
             }
         }
 
-        if (destinationRouters.Count == 0)
+        if (routeChanges.Count == 0)
         {
-            destinationRouters.Add(
-                new(null, null, $"the receivers behind {destination} are unknown, because these manifests do not define them")
-            );
+            var unknownReason = $"the receivers behind {destination} are unknown, because these manifests do not define them";
+            routeChanges.Add(new RouteChange(Before: null, After: null, unknownReason));
         }
 
-        _routersByDestination[destination] = destinationRouters;
-        return destinationRouters;
+        _routeChangesByDestination[destination] = routeChanges;
+        return routeChanges;
     }
 
-    private async Task<RouteChange> ReadVersionsAsync(PreviewedCluster cluster, IAlertRouter router, CancellationToken cancellationToken)
+    private async Task<RouteChange> ReadRouteChangeAsync(PreviewedCluster cluster, IAlertRouter router, CancellationToken cancellationToken)
     {
-        if (_versions.TryGetValue(cluster.Key, out var cached))
+        if (_routeChangesByCluster.TryGetValue(cluster.Key, out var cachedChange))
         {
-            return cached;
+            return cachedChange;
         }
 
-        var state = await router.ReadRoutesAsync(cluster.Manifest, cancellationToken);
-        var before = cluster switch
+        var (proposedRoutes, activeRoutes) = await router.ReadRoutesAsync(cluster.Manifest, cancellationToken);
+        var previousRoutes = cluster switch
         {
-            { Former: null } => state.Active,
-            { MayChange: false } => state.Proposed,
+            { Former: null } => activeRoutes,
+            { MayChange: false } => proposedRoutes,
             _ => (await router.ReadRoutesAsync(cluster.Former, cancellationToken)).Proposed,
         };
 
         // If a manifest cannot be rendered, the cluster keeps its last known good configuration.
-        return _versions[cluster.Key] = new(
-            before ?? state.Active,
-            state.Proposed ?? state.Active,
-            $"the receivers of {cluster.Key} are unknown, because it has no valid configuration"
+        var routeChange = new RouteChange(
+            Before: previousRoutes ?? activeRoutes,
+            After: proposedRoutes ?? activeRoutes,
+            UnknownReason: $"the receivers of {cluster.Key} are unknown, because it has no valid configuration"
         );
+        _routeChangesByCluster[cluster.Key] = routeChange;
+        return routeChange;
     }
 }

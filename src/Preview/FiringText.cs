@@ -3,6 +3,7 @@ namespace GitOpsOperator.Preview;
 /// <summary>Formats the firings of a rule. The text needs no escaping.</summary>
 internal static class FiringText
 {
+    private const int MaxDurationUnits = 2;
     private const string Bars = "▁▂▃▄▅▆▇█";
 
     /// <summary>Returns a text such as <c>3 times, 1h20m in total</c>.</summary>
@@ -18,24 +19,24 @@ internal static class FiringText
     /// <summary>Both versions of a rule use the same scale. A dot means no alert, and a question mark means no data.</summary>
     public static string DrawTimeline(FiringSummary? firings, RulePreview rule)
     {
-        var peak = rule.Outcomes.SelectMany(outcome => outcome.History.Firings?.Timeline ?? []).Max() ?? 1;
-        return string.Concat(
-            (firings?.Timeline ?? []).Select(count =>
-                count switch
-                {
-                    null => '?',
-                    0 => '·',
-                    _ => Bars[((count.Value * Bars.Length) - 1) / peak],
-                }
-            )
-        );
+        var peakAlertCount = rule.Outcomes.SelectMany(outcome => outcome.History.Firings?.Timeline ?? []).Max() ?? 1;
+        var alertCounts = firings?.Timeline ?? [];
+        return string.Concat(alertCounts.Select(alertCount => DrawBar(alertCount, peakAlertCount)));
     }
+
+    private static char DrawBar(int? alertCount, int peakAlertCount) =>
+        alertCount switch
+        {
+            null => '?',
+            0 => '·',
+            _ => Bars[((alertCount.Value * Bars.Length) - 1) / peakAlertCount],
+        };
 
     public static string DescribePeriod(AlertPreview preview)
     {
         var period = $"History: {FormatDuration(preview.History)}";
-        return FindCovered(preview) is { } covered && covered < preview.History
-            ? $"{period}, but the server has data for only {FormatDuration(covered)}."
+        return FindCovered(preview) is { } coveredDuration && coveredDuration < preview.History
+            ? $"{period}, but the server has data for only {FormatDuration(coveredDuration)}."
             : $"{period}.";
     }
 
@@ -47,7 +48,7 @@ internal static class FiringText
     private static string FormatDuration(TimeSpan duration)
     {
         (int Value, char Unit)[] parts = [(duration.Days, 'd'), (duration.Hours, 'h'), (duration.Minutes, 'm'), (duration.Seconds, 's')];
-        var largestParts = parts.SkipWhile(part => part.Value == 0).Take(2).Where(part => part.Value > 0);
+        var largestParts = parts.SkipWhile(part => part.Value == 0).Take(MaxDurationUnits).Where(part => part.Value > 0);
         return string.Concat(largestParts.Select(part => $"{part.Value}{part.Unit}").DefaultIfEmpty("0s"));
     }
 }

@@ -12,22 +12,26 @@ public static class OfflineRouting
         CancellationToken cancellationToken
     )
     {
-        // A Service's selector cannot be read offline, so every Service in the cluster's namespace is assumed to select its pods.
-        var senders = sources.Where(source => source.Rules.Deliveries.Any(IsToRouter));
         List<string> lines = [];
         try
         {
-            foreach (var (cluster, rules) in senders.Where(source => !source.Rules.Rules.IsEmpty))
+            foreach (var (cluster, ruleSet) in sources)
             {
-                lines.Add($"Receivers of the alerts from {cluster}:");
-                foreach (var (title, rule, _) in RuleComparison.PairRules(AlertRuleSet.Empty, rules))
+                // A Service's selector cannot be read offline, so every Service in the cluster's namespace is assumed to select its pods.
+                var deliveryToRouter = ruleSet.Deliveries.FirstOrDefault(delivery => delivery.Destination.Namespace == router.Namespace);
+                if (deliveryToRouter is null || ruleSet.Rules.IsEmpty)
                 {
-                    lines.AddRange(
-                        Describe(title, await rules.Deliveries.First(IsToRouter).RouteAsync(rule!.Labels, routes, cancellationToken))
-                    );
+                    continue;
                 }
 
-                lines.AddRange(rules.Caveats.Select(caveat => $"! {caveat}"));
+                lines.Add($"Receivers of the alerts from {cluster}:");
+                foreach (var (title, rule, _) in RuleComparison.PairRules(AlertRuleSet.Empty, ruleSet))
+                {
+                    var route = await deliveryToRouter.RouteAsync(rule!.Labels, routes, cancellationToken);
+                    lines.AddRange(DescribeAlertRoute(title, route));
+                }
+
+                lines.AddRange(ruleSet.Caveats.Select(caveat => $"! {caveat}"));
             }
         }
         catch (AlertRoutingException failure)
@@ -38,13 +42,11 @@ public static class OfflineRouting
         return lines.Count == 0
             ? $"No alerting rule in these manifests sends alerts to {router}."
             : string.Join('\n', lines.Select(MarkdownText.ToPrintable));
-
-        bool IsToRouter(AlertDelivery delivery) => delivery.Destination.Namespace == router.Namespace;
     }
 
-    private static IEnumerable<string> Describe(string alert, AlertRoute route)
+    private static IEnumerable<string> DescribeAlertRoute(string alertName, AlertRoute route)
     {
-        yield return $"  {alert}: {PreviewMessages.DescribeRoute(route, int.MaxValue)}";
+        yield return $"  {alertName}: {PreviewMessages.DescribeRoute(route, maxNames: int.MaxValue)}";
         if (route.IsUndelivered)
         {
             yield return "    ! no notification is sent";
@@ -52,7 +54,7 @@ public static class OfflineRouting
 
         if (!route.MissingLabels.IsEmpty)
         {
-            var labels = PreviewMessages.FormatLabels(route.MissingLabels, int.MaxValue);
+            var labels = PreviewMessages.FormatLabels(route.MissingLabels, maxNames: int.MaxValue);
             yield return $"    other routes require the {labels}, which the alert lacks";
         }
     }

@@ -19,35 +19,52 @@ public sealed class PreviewEngine(Func<AlertDestination, IReadOnlyList<RouteChan
         CancellationToken cancellationToken
     )
     {
-        var pairsByChange = changes
-            .SelectMany(change => change.Pairs, (change, pair) => (Change: change, Pair: pair))
-            .ToLookup(entry => entry.Pair.IsChanged || entry.Change.FindChangedInput(entry.Pair.Rule!) is not null);
-        var rules = new List<RulePreview>();
-        foreach (var (change, pair) in pairsByChange[true])
+        var rulesByIsAffected = changes.SelectMany(ListServerRules).ToLookup(rule => rule.IsAffected);
+        var affectedRules = rulesByIsAffected[true].ToList();
+        var unaffectedRules = rulesByIsAffected[false];
+
+        var rulePreviews = new List<RulePreview>();
+        foreach (var (change, rulePair) in affectedRules)
         {
-            ReportProgress?.Invoke(rules.Count + 1, pairsByChange[true].Count());
-            rules.Add(await PreviewRuleAsync(change, pair, cancellationToken));
+            ReportProgress?.Invoke(rulePreviews.Count + 1, affectedRules.Count);
+            rulePreviews.Add(await PreviewRuleAsync(change, rulePair, cancellationToken));
         }
 
-        var compared = new List<ReroutedAlert>();
-        foreach (var (change, pair) in pairsByChange[false].Where(entry => ChangesRouting(entry.Change)))
+        var routeComparisons = new List<ReroutedAlert>();
+        foreach (var (change, rulePair) in unaffectedRules.Where(rule => ChangesRouting(rule.Change)))
         {
-            compared.AddRange(await CompareRoutesAsync(change, pair, cancellationToken));
+            routeComparisons.AddRange(await CompareRoutesAsync(change, rulePair, cancellationToken));
         }
 
         // The diagnoses come last, so that they use only the budget that the counts have left.
-        foreach (var (index, (change, pair)) in pairsByChange[true].Index())
+        foreach (var (index, (change, rulePair)) in affectedRules.Index())
         {
-            if (rules[index].After is { History.Firings: not null } outcome)
+            if (rulePreviews[index].After is { History.Firings: not null } outcome)
             {
-                rules[index] = rules[index] with { After = await DiagnoseAsync(change, pair.Rule!, outcome, cancellationToken) };
+                var diagnosedOutcome = await AddDiagnosisAsync(change, rulePair.Rule!, outcome, cancellationToken);
+                rulePreviews[index] = rulePreviews[index] with { After = diagnosedOutcome };
             }
         }
 
-        var recordingWarnings = await CheckRecordingsAsync(changes, cancellationToken);
-        var rerouted = compared.FindAll(IsRerouted);
-        var notes = inputNotes.Union(compared.SelectMany(alert => alert.Before.Caveats.Concat(alert.After.Caveats))).ToList();
-        if (compared.Count > 0 && rerouted.Count == 0 && notes.Count == 0)
+        var recordingWarnings = await CollectRecordingWarningsAsync(changes, cancellationToken);
+        return new([.. rulePreviews], [.. routeComparisons.Where(IsRerouted)], [.. ListNotes(inputNotes, routeComparisons)])
+        {
+            History = limits.History,
+            ServerError = _serverError,
+            RecordingWarnings = [.. recordingWarnings],
+            HasSkippedChecks = _hasSkippedChecks,
+        };
+    }
+
+    private static IEnumerable<ServerRule> ListServerRules(RuleChange change) =>
+        change.Pairs.Select(rulePair => new ServerRule(change, rulePair));
+
+    private List<string> ListNotes(IReadOnlyList<string> inputNotes, List<ReroutedAlert> routeComparisons)
+    {
+        var routingCaveats = routeComparisons.SelectMany(alert => alert.Before.Caveats.Concat(alert.After.Caveats));
+        var notes = inputNotes.Union(routingCaveats).ToList();
+        var keepsAllReceivers = routeComparisons.Count > 0 && !routeComparisons.Exists(IsRerouted);
+        if (keepsAllReceivers && notes.Count == 0)
         {
             notes.Add("the existing alerting rules keep their receivers");
         }
@@ -62,17 +79,11 @@ public sealed class PreviewEngine(Func<AlertDestination, IReadOnlyList<RouteChan
             notes.Add("some unchanged rules could not be replayed, so their receivers are predicted from their labels");
         }
 
-        return new([.. rules], [.. rerouted], [.. notes])
-        {
-            History = limits.History,
-            ServerError = _serverError,
-            RecordingWarnings = [.. recordingWarnings],
-            HasSkippedChecks = _hasSkippedChecks,
-        };
+        return notes;
     }
 
     /// <summary>A typo in a recording rule silences every alert that reads its metric.</summary>
-    private async Task<List<(string Metric, string Warning)>> CheckRecordingsAsync(
+    private async Task<List<(string Metric, string Warning)>> CollectRecordingWarningsAsync(
         IReadOnlyList<RuleChange> changes,
         CancellationToken cancellationToken
     )
@@ -89,9 +100,10 @@ public sealed class PreviewEngine(Func<AlertDestination, IReadOnlyList<RouteChan
                     warnings.Add((recording.Metric, failure.Reason));
                 }
 
-                warnings.AddRange(
-                    history.MissingMetrics.Select(metric => (recording.Metric, $"no series match {metric}. Check the spelling"))
-                );
+                foreach (var missingMetric in history.MissingMetrics)
+                {
+                    warnings.Add((recording.Metric, $"no series match {missingMetric}. Check the spelling"));
+                }
             }
         }
 
@@ -102,54 +114,61 @@ public sealed class PreviewEngine(Func<AlertDestination, IReadOnlyList<RouteChan
         !alert.Before.HasSameReceivers(alert.After) || alert.Before.Conditions != alert.After.Conditions;
 
     /// <summary>Prefers the alerts that really fired. The prediction from the rule's labels covers the alerts that did not.</summary>
-    private async Task<IEnumerable<ReroutedAlert>> CompareRoutesAsync(RuleChange change, RulePair pair, CancellationToken cancellationToken)
+    private async Task<IEnumerable<ReroutedAlert>> CompareRoutesAsync(
+        RuleChange change,
+        RulePair rulePair,
+        CancellationToken cancellationToken
+    )
     {
-        var prediction = await CompareAsync(pair.Former!.Labels, pair.Rule!.Labels);
-        if (!pair.Rule.Labels.HasUnknownLabels)
+        async Task<ReroutedAlert> RouteBeforeAndAfterAsync(AlertLabels labelsBefore, AlertLabels labelsAfter)
         {
-            return [prediction];
+            var routeBefore = await RouteAsync(change.Before, labelsBefore, isAfter: false, cancellationToken);
+            var routeAfter = await RouteAsync(change.After, labelsAfter, isAfter: true, cancellationToken);
+            return new(change.Cluster, rulePair.Title, routeBefore, routeAfter);
         }
 
-        var history = await ReplayAsync(change, pair.Rule, change.After, cancellationToken);
+        var predictedAlert = await RouteBeforeAndAfterAsync(rulePair.Former!.Labels, rulePair.Rule!.Labels);
+        if (!rulePair.Rule.Labels.HasUnknownLabels)
+        {
+            return [predictedAlert];
+        }
+
+        var history = await ReplayAsync(change, rulePair.Rule, change.After, cancellationToken);
         _hasPredictedRerouting |= history.Failure is not null;
-        var differences = new List<ReroutedAlert>();
+        var alertsToReport = new List<ReroutedAlert>();
         foreach (var labels in history.Alerts)
         {
-            var alert = await CompareAsync(labels, labels);
-            var isListed = differences.Exists(other =>
-                other.Before.HasSameReceivers(alert.Before) && other.After.HasSameReceivers(alert.After)
-            );
-            if (!isListed && (IsRerouted(alert) || !alert.After.Caveats.IsEmpty))
+            var firedAlert = await RouteBeforeAndAfterAsync(labels, labels);
+            var isDuplicate = alertsToReport.Exists(listedAlert => HaveSameReceivers(listedAlert, firedAlert));
+            var isReroutedOrUncertain = IsRerouted(firedAlert) || !firedAlert.After.Caveats.IsEmpty;
+            if (isReroutedOrUncertain && !isDuplicate)
             {
-                differences.Add(alert);
+                alertsToReport.Add(firedAlert);
             }
         }
 
-        return differences.Exists(IsRerouted) ? differences : [.. differences, prediction];
-
-        async Task<ReroutedAlert> CompareAsync(AlertLabels before, AlertLabels after) =>
-            new(
-                change.Cluster,
-                pair.Title,
-                await RouteAsync(change.Before, before, isAfter: false, cancellationToken),
-                await RouteAsync(change.After, after, isAfter: true, cancellationToken)
-            );
+        return alertsToReport.Exists(IsRerouted) ? alertsToReport : [.. alertsToReport, predictedAlert];
     }
+
+    private static bool HaveSameReceivers(ReroutedAlert first, ReroutedAlert second) =>
+        first.Before.HasSameReceivers(second.Before) && first.After.HasSameReceivers(second.After);
 
     private bool ChangesRouting(RuleChange change) =>
         change.Before.DeliverySettings != change.After.DeliverySettings
         || change.After.Deliveries.SelectMany(delivery => findRoutes(delivery.Destination)).Any(routes => routes.IsChanged);
 
-    private async Task<RulePreview> PreviewRuleAsync(RuleChange change, RulePair pair, CancellationToken cancellationToken)
+    private async Task<RulePreview> PreviewRuleAsync(RuleChange change, RulePair rulePair, CancellationToken cancellationToken)
     {
-        var after = pair.Rule is null ? null : await ReplayAndRouteAsync(change, pair.Rule, isAfter: true, cancellationToken);
-        var before = pair.Former is null ? null : await ReplayAndRouteAsync(change, pair.Former, isAfter: false, cancellationToken);
-        return new(change.Cluster, pair.Title, before, after)
+        var (title, newRule, oldRule) = rulePair;
+        var outcomeAfter = newRule is null ? null : await ReplayAndRouteAsync(change, newRule, isAfter: true, cancellationToken);
+        var outcomeBefore = oldRule is null ? null : await ReplayAndRouteAsync(change, oldRule, isAfter: false, cancellationToken);
+        var changedFields = oldRule is null || newRule is null ? [] : RuleFieldChange.Compare(oldRule, newRule);
+        return new(change.Cluster, title, outcomeBefore, outcomeAfter)
         {
-            Name = (pair.Rule ?? pair.Former!).Name,
-            Location = pair.Rule?.Location,
-            IsDependent = !pair.IsChanged,
-            ChangedFields = pair is { Former: { } former, Rule: { } rule } ? [.. RuleFieldChange.Compare(former, rule)] : [],
+            Name = (newRule ?? oldRule!).Name,
+            Location = newRule?.Location,
+            IsDependent = !rulePair.IsChanged,
+            ChangedFields = [.. changedFields],
         };
     }
 
@@ -160,36 +179,32 @@ public sealed class PreviewEngine(Func<AlertDestination, IReadOnlyList<RouteChan
         CancellationToken cancellationToken
     )
     {
-        var rules = isAfter ? change.After : change.Before;
-        var history =
-            isAfter && change.FindChangedInput(rule) is { } metric
-                ? RuleHistory.CreateUnknown($"this change affects the recording rule {metric}, so the stored samples do not apply") with
-                {
-                    Warnings =
-                    [
-                        .. change.ListRemovedInputs(rule).Select(input => $"no rule records {input} after this change. Update the alert"),
-                    ],
-                }
-                : await ReplayAsync(change, rule, rules, cancellationToken);
-        var prediction = await RouteAsync(rules, rule.Labels, isAfter, cancellationToken);
-        List<AlertRoute> routes = history.Alerts.IsEmpty ? [prediction] : [];
+        var ruleSet = isAfter ? change.After : change.Before;
+        var changedInputMetric = isAfter ? change.FindChangedInput(rule) : null;
+        var history = changedInputMetric is null
+            ? await ReplayAsync(change, rule, ruleSet, cancellationToken)
+            : CreateHistoryForChangedInput(change, rule, changedInputMetric);
+        var predictedRoute = await RouteAsync(ruleSet, rule.Labels, isAfter, cancellationToken);
+        List<AlertRoute> routes = history.Alerts.IsEmpty ? [predictedRoute] : [];
         foreach (var labels in history.Alerts)
         {
-            routes.Add(await RouteAsync(rules, labels, isAfter, cancellationToken));
+            routes.Add(await RouteAsync(ruleSet, labels, isAfter, cancellationToken));
         }
 
         // The label values end here, so no output can contain them.
-        return new(
-            history with
-            {
-                Alerts = [],
-            },
-            AlertRoute.Combine(routes) with
-            {
-                LosesAlerts = routes.Exists(route => route.IsUndelivered),
-            },
-            prediction
-        );
+        var historyWithoutLabels = history with
+        {
+            Alerts = [],
+        };
+        var combinedRoute = AlertRoute.Combine(routes) with { LosesAlerts = routes.Exists(route => route.IsUndelivered) };
+        return new(historyWithoutLabels, combinedRoute, predictedRoute);
+    }
+
+    private static RuleHistory CreateHistoryForChangedInput(RuleChange change, AlertRule rule, string changedMetric)
+    {
+        var reason = $"this change affects the recording rule {changedMetric}, so the stored samples do not apply";
+        var warnings = change.ListRemovedInputs(rule).Select(input => $"no rule records {input} after this change. Update the alert");
+        return RuleHistory.CreateUnknown(reason) with { Warnings = [.. warnings] };
     }
 
     private async Task<RuleHistory> ReplayAsync(RuleChange change, AlertRule rule, AlertRuleSet rules, CancellationToken cancellationToken)
@@ -199,7 +214,7 @@ public sealed class PreviewEngine(Func<AlertDestination, IReadOnlyList<RouteChan
         return history;
     }
 
-    private async Task<RuleOutcome> DiagnoseAsync(
+    private async Task<RuleOutcome> AddDiagnosisAsync(
         RuleChange change,
         AlertRule rule,
         RuleOutcome outcome,
@@ -234,28 +249,34 @@ public sealed class PreviewEngine(Func<AlertDestination, IReadOnlyList<RouteChan
         }
 
         var startedAt = time.GetTimestamp();
-        var results = rules.Caveats.Select(AlertRoute.CreateUnknown).ToList();
+        var alertRoutes = rules.Caveats.Select(AlertRoute.CreateUnknown).ToList();
         try
         {
             foreach (var delivery in rules.Deliveries)
             {
-                foreach (var (before, after, unknownReason) in findRoutes(delivery.Destination))
+                foreach (var routeChange in findRoutes(delivery.Destination))
                 {
-                    var routes = isAfter ? after : before;
-                    results.Add(
-                        routes is null
-                            ? AlertRoute.CreateUnknown(unknownReason)
-                            : await delivery.RouteAsync(labels, routes, cancellationToken)
-                    );
+                    var routingTree = isAfter ? routeChange.After : routeChange.Before;
+                    var alertRoute = routingTree is null
+                        ? AlertRoute.CreateUnknown(routeChange.UnknownReason)
+                        : await delivery.RouteAsync(labels, routingTree, cancellationToken);
+                    alertRoutes.Add(alertRoute);
                 }
             }
         }
         catch (AlertRoutingException failure)
         {
-            results.Add(failure.ToRoute());
+            alertRoutes.Add(failure.ToRoute());
         }
 
         _routingTime += time.GetElapsedTime(startedAt);
-        return AlertRoute.Combine(results);
+        return AlertRoute.Combine(alertRoutes);
+    }
+
+    /// <summary>Both versions of an alerting rule, together with the change of the server that evaluates the rule.</summary>
+    private sealed record ServerRule(RuleChange Change, RulePair Pair)
+    {
+        /// <summary>True if the rule or one of the recording rules that it reads has changed.</summary>
+        public bool IsAffected => Pair.IsChanged || Change.FindChangedInput(Pair.Rule!) is not null;
     }
 }

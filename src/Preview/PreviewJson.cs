@@ -6,28 +6,37 @@ namespace GitOpsOperator.Preview;
 /// <summary>Renders a complete preview as JSON. An unknown count is null.</summary>
 public static class PreviewJson
 {
-    public static JsonNode? Write(AlertPreview preview) =>
-        JsonSerializer.SerializeToNode(
-            new
-            {
-                Rules = preview.Rules.Select(Describe),
-                HistorySeconds = preview.History.TotalSeconds,
-                CoveredSeconds = FiringText.FindCovered(preview)?.TotalSeconds,
-                Rerouted = preview.Rerouted.Select(alert => new
-                {
-                    Cluster = alert.Cluster?.ToString(),
-                    alert.Alert,
-                    Before = Describe(alert.Before),
-                    After = Describe(alert.After),
-                }),
-                Warnings = PreviewMessages.ListWarnings(preview, int.MaxValue),
-                Notes = PreviewMessages.ListNotes(preview, int.MaxValue),
-            },
-            JsonSerializerOptions.Web
-        );
+    public static JsonNode? Write(AlertPreview preview)
+    {
+        var report = new
+        {
+            Rules = preview.Rules.Select(ToRuleJson),
+            HistorySeconds = preview.History.TotalSeconds,
+            CoveredSeconds = FiringText.FindCovered(preview)?.TotalSeconds,
+            Rerouted = preview.Rerouted.Select(ToReroutedAlertJson),
+            Warnings = PreviewMessages.ListWarnings(preview, maxNames: int.MaxValue),
+            Notes = PreviewMessages.ListNotes(preview, maxNames: int.MaxValue),
+        };
+        return JsonSerializer.SerializeToNode(report, JsonSerializerOptions.Web);
+    }
 
-    private static object Describe(RulePreview rule) =>
+    private static object ToReroutedAlertJson(ReroutedAlert alert) =>
         new
+        {
+            Cluster = alert.Cluster?.ToString(),
+            alert.Alert,
+            Before = ToRouteJson(alert.Before),
+            After = ToRouteJson(alert.After),
+        };
+
+    private static object ToRuleJson(RulePreview rule)
+    {
+        var firingCount = rule.After is null ? 0 : rule.After.History.Firings?.Count;
+        var warnings = PreviewMessages.ListWarnings(rule, maxNames: int.MaxValue);
+        var findings = warnings.Concat(PreviewMessages.ListNotes(rule)).Concat(rule.Latest.Route.Caveats);
+        var outcomeBefore = rule.Before is null ? null : ToOutcomeJson(rule.Before);
+        var outcomeAfter = rule.After is null ? null : ToOutcomeJson(rule.After);
+        return new
         {
             Cluster = rule.Cluster?.ToString(),
             rule.Alert,
@@ -36,23 +45,21 @@ public static class PreviewJson
             rule.ChangedFields,
             rule.Location?.Path,
             rule.Location?.Line,
-            Firings = rule.After is null ? 0 : rule.After.History.Firings?.Count,
+            Firings = firingCount,
             rule.After?.History.Failure?.Reason,
             Receivers = ListReceivers(rule.Latest.Route),
             ReceiversChanged = rule.ReceiverChange is not null,
-            Findings = PreviewMessages
-                .ListWarnings(rule, int.MaxValue)
-                .Concat(PreviewMessages.ListNotes(rule))
-                .Concat(rule.Latest.Route.Caveats),
-            Before = rule.Before is null ? null : Describe(rule.Before),
-            After = rule.After is null ? null : Describe(rule.After),
+            Findings = findings,
+            Before = outcomeBefore,
+            After = outcomeAfter,
             Series = rule.After?.History.LastSeriesCount,
             FormerSeries = rule.Before?.History.LastSeriesCount,
             rule.Latest.History.MissingMetrics,
-            Route = Describe(rule.Latest.Route),
+            Route = ToRouteJson(rule.Latest.Route),
         };
+    }
 
-    private static object Describe(RuleOutcome outcome) =>
+    private static object ToOutcomeJson(RuleOutcome outcome) =>
         new
         {
             Firings = outcome.History.Firings?.Count,
@@ -63,12 +70,13 @@ public static class PreviewJson
             Receivers = ListReceivers(outcome.Route),
         };
 
-    private static IEnumerable<string>? ListReceivers(AlertRoute route) =>
-        route is { Receivers: [], Conditional: [], Caveats: not [] }
-            ? null
-            : route.Receivers.Concat(route.Conditional).Select(receiver => receiver.Name);
+    private static IEnumerable<string>? ListReceivers(AlertRoute route)
+    {
+        var areReceiversUnknown = route is { Receivers: [], Conditional: [], Caveats: not [] };
+        return areReceiversUnknown ? null : route.Receivers.Concat(route.Conditional).Select(receiver => receiver.Name);
+    }
 
-    private static object Describe(AlertRoute route) =>
+    private static object ToRouteJson(AlertRoute route) =>
         new
         {
             route.Receivers,

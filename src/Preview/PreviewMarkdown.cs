@@ -15,10 +15,16 @@ public static partial class PreviewMarkdown
 
     /// <param name="maxLength">The maximum length. If not even one row fits, the result is empty.</param>
     /// <param name="findUrl">Returns the URL of a line in the reviewed commit, or null if no URL is available.</param>
-    public static string Write(AlertPreview preview, int maxLength, Func<SourceLocation, string?> findUrl) =>
-        preview.IsEmpty
-            ? ""
-            : RowLimits.Select(rows => WriteRows(preview, rows, findUrl)).FirstOrDefault(text => text.Length <= maxLength, "");
+    public static string Write(AlertPreview preview, int maxLength, Func<SourceLocation, string?> findUrl)
+    {
+        if (preview.IsEmpty)
+        {
+            return "";
+        }
+
+        var renderings = RowLimits.Select(maxRows => RenderWithRowLimit(preview, maxRows, findUrl));
+        return renderings.FirstOrDefault(markdown => markdown.Length <= maxLength, defaultValue: "");
+    }
 
     /// <summary>Removes the counts and timelines of a comment, so that comments that differ only in them compare as equal.</summary>
     public static string RemoveCounts(string comment) => RuleRowsRegex().Replace(CountRegex().Replace(comment, ""), UngroupRows);
@@ -26,75 +32,81 @@ public static partial class PreviewMarkdown
     /// <summary>The counts decide which rules share a row, so each rule gets its own row, in a fixed order.</summary>
     private static string UngroupRows(Match table)
     {
-        var rows = table
-            .Groups["names"]
-            .Captures.Zip(table.Groups["result"].Captures)
-            .SelectMany(row => row.First.Value.Split(", "), (row, name) => $"| {name} | {row.Second.Value}\n");
+        var rows = new List<string>();
+        foreach (var (namesCell, resultCells) in table.Groups["names"].Captures.Zip(table.Groups["result"].Captures))
+        {
+            var alertNames = namesCell.Value.Split(", ");
+            rows.AddRange(alertNames.Select(alertName => $"| {alertName} | {resultCells.Value}\n"));
+        }
+
         return string.Concat(rows.Order(StringComparer.Ordinal));
     }
 
-    private static string WriteRows(AlertPreview preview, int maxRows, Func<SourceLocation, string?> findUrl)
+    private static string RenderWithRowLimit(AlertPreview preview, int maxRows, Func<SourceLocation, string?> findUrl)
     {
-        var clusters = preview
-            .Rules.Select(rule => rule.Cluster)
-            .Concat(preview.Rerouted.Select(alert => alert.Cluster))
-            .Distinct()
-            .ToList();
-        var scope = clusters is [{ } onlyCluster] ? $" for {Escape($"{onlyCluster}")}" : "";
-        var text = new StringBuilder($"\n**Alert preview**{scope}\n");
-        var omitted = 0;
+        var ruleClusters = preview.Rules.Select(rule => rule.Cluster);
+        var clusters = ruleClusters.Union(preview.Rerouted.Select(alert => alert.Cluster)).ToList();
+        var titleSuffix = clusters is [{ } onlyCluster] ? $" for {Escape($"{onlyCluster}")}" : "";
+        var markdown = new StringBuilder($"\n**Alert preview**{titleSuffix}\n");
+
+        var blocks = BuildBlocks(preview, maxRows, showsClusters: clusters.Count > 1, findUrl);
+        foreach (var (header, rows) in blocks.Where(block => block.Rows.Count > 0))
+        {
+            markdown.Append('\n').Append(header).AppendJoin('\n', rows.Take(maxRows)).Append('\n');
+        }
+
+        if (!preview.Rules.IsEmpty)
+        {
+            markdown.Append($"\n<samp>{FiringText.DescribePeriod(preview)}</samp>\n");
+        }
+
+        var omittedRowCount = blocks.Sum(block => Math.Max(0, block.Rows.Count - maxRows));
+        if (omittedRowCount > 0)
+        {
+            markdown.Append($"\nOmitted lines: {omittedRowCount}. The text output of the CLI has the full preview.\n");
+        }
+
+        return markdown.ToString();
+    }
+
+    private static MarkdownBlock[] BuildBlocks(AlertPreview preview, int maxRows, bool showsClusters, Func<SourceLocation, string?> findUrl)
+    {
         var rulesWithWarningsFirst = preview.Rules.OrderByDescending(rule => PreviewMessages.ListWarnings(rule, MaxNames).Any());
+        var namesByResult = rulesWithWarningsFirst.GroupBy(RenderResultCells, rule => RenderAlertName(rule, showsClusters, findUrl));
+        var ruleRows = namesByResult.SelectMany(names => RenderRuleRows(names, maxNamesPerRow: maxRows * MaxNames));
+        var fieldRows = PreviewMessages
+            .GroupChangedFields(rulesWithWarningsFirst, MaxNames)
+            .Select(row => $"| {EscapeCell(row.Alerts)} | {EscapeCell(row.Field)} | {EscapeCell(row.Before)} | {EscapeCell(row.After)} |");
         var reroutedRows = PreviewMessages
             .GroupRerouted(preview, MaxNames)
             .Select(row => $"| {EscapeCell(row.Alerts)} | {EscapeCell(row.Before)} | {EscapeCell(row.After)} |");
         var warnings = PreviewMessages.ListWarnings(preview, MaxNames).Select(warning => $"- **Warning:** {EscapeCell(warning)}");
         var notes = PreviewMessages.ListNotes(preview, MaxNames).Select(note => $"- {EscapeCell(note)}");
-        var ruleRows =
-            from rules in rulesWithWarningsFirst.GroupBy(RenderResult, RenderName)
-            from names in rules.Chunk(maxRows * MaxNames)
-            select $"| {string.Join(", ", names)} | {rules.Key} |";
-        var fieldRows = PreviewMessages
-            .GroupChangedFields(rulesWithWarningsFirst, MaxNames)
-            .Select(row => $"| {EscapeCell(row.Alerts)} | {EscapeCell(row.Field)} | {EscapeCell(row.Before)} | {EscapeCell(row.After)} |");
-        AppendSection("| alert | rule | fires before | fires after | receivers |\n|---|---|---|---|---|\n", ruleRows);
-        AppendSection("| alert | changed field | before | after |\n|---|---|---|---|\n", fieldRows);
-        AppendSection("| existing alerts | receivers before | receivers after |\n|---|---|---|\n", reroutedRows);
-        AppendSection("", warnings);
-        AppendSection("", notes);
-        if (!preview.Rules.IsEmpty)
-        {
-            text.Append($"\n<samp>{FiringText.DescribePeriod(preview)}</samp>\n");
-        }
-
-        if (omitted > 0)
-        {
-            text.Append($"\nOmitted lines: {omitted}. The text output of the CLI has the full preview.\n");
-        }
-
-        return text.ToString();
-
-        void AppendSection(string header, IEnumerable<string> lines)
-        {
-            var rows = lines.ToList();
-            omitted += Math.Max(0, rows.Count - maxRows);
-            if (rows.Count > 0)
-            {
-                text.Append('\n').Append(header).AppendJoin('\n', rows.Take(maxRows)).Append('\n');
-            }
-        }
-
-        string RenderName(RulePreview rule)
-        {
-            var name =
-                rule.Location is { } location && findUrl(location) is { } url
-                    ? $"[{EscapeCell(rule.Alert)}]({url})"
-                    : EscapeCell(rule.Alert);
-            var cluster = clusters.Count > 1 ? $" in {Escape($"{rule.Cluster}")}" : "";
-            return name + cluster;
-        }
+        return
+        [
+            new("| alert | rule | fires before | fires after | receivers |\n|---|---|---|---|---|\n", [.. ruleRows]),
+            new("| alert | changed field | before | after |\n|---|---|---|---|\n", [.. fieldRows]),
+            new("| existing alerts | receivers before | receivers after |\n|---|---|---|\n", [.. reroutedRows]),
+            new(Header: "", [.. warnings]),
+            new(Header: "", [.. notes]),
+        ];
     }
 
-    private static string RenderResult(RulePreview rule)
+    private static IEnumerable<string> RenderRuleRows(IGrouping<string, string> namesWithSameResult, int maxNamesPerRow)
+    {
+        var resultCells = namesWithSameResult.Key;
+        return namesWithSameResult.Chunk(maxNamesPerRow).Select(names => $"| {string.Join(", ", names)} | {resultCells} |");
+    }
+
+    private static string RenderAlertName(RulePreview rule, bool showsCluster, Func<SourceLocation, string?> findUrl)
+    {
+        var url = rule.Location is { } location ? findUrl(location) : null;
+        var linkedName = url is null ? EscapeCell(rule.Alert) : $"[{EscapeCell(rule.Alert)}]({url})";
+        var clusterSuffix = showsCluster ? $" in {Escape($"{rule.Cluster}")}" : "";
+        return linkedName + clusterSuffix;
+    }
+
+    private static string RenderResultCells(RulePreview rule)
     {
         var receivers = EscapeCell(PreviewMessages.DescribeReceivers(rule, MaxNames));
         return $"{rule.Change} | {RenderFirings(rule.Before, rule)} | {RenderFirings(rule.After, rule)} | {receivers}";
@@ -116,4 +128,7 @@ public static partial class PreviewMarkdown
 
     [GeneratedRegex(@"(?<=\| fires after \| receivers \|\n[-|]+\n)(?>\| (?<names>.*?) \| (?<result>.*)\n)+", RegexOptions.CultureInvariant)]
     private static partial Regex RuleRowsRegex();
+
+    /// <summary>A table, or a list if the header is empty.</summary>
+    private sealed record MarkdownBlock(string Header, List<string> Rows);
 }

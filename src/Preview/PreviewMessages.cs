@@ -11,28 +11,36 @@ public static class PreviewMessages
     /// <summary>Lists the warnings as sentences with periods.</summary>
     public static IEnumerable<string> ListWarnings(AlertPreview preview, int maxNames)
     {
-        var ruleWarnings = from rule in preview.Rules from warning in ListWarnings(rule, maxNames) select (rule.Alert, Warning: warning);
-        var routeWarnings =
-            from alert in preview.Rerouted
-            where alert.After.IsUndelivered && !alert.Before.IsUndelivered
-            select (alert.Alert, Warning: DescribeUndelivered(alert.Cluster, alert.After, maxNames));
-        return ruleWarnings
-            .Concat(routeWarnings)
-            .Concat(preview.RecordingWarnings.Select(entry => (Alert: entry.Metric, entry.Warning)))
-            .GroupBy(entry => entry.Warning, entry => entry.Alert)
-            .Select(alerts => $"{JoinNames(alerts, maxNames)}: {alerts.Key}.");
+        var warnings = new List<NamedMessage>();
+        foreach (var rule in preview.Rules)
+        {
+            warnings.AddRange(ListWarnings(rule, maxNames).Select(warning => new NamedMessage(rule.Alert, warning)));
+        }
+
+        var newlyUndeliveredAlerts = preview.Rerouted.Where(alert => alert.After.IsUndelivered && !alert.Before.IsUndelivered);
+        foreach (var alert in newlyUndeliveredAlerts)
+        {
+            warnings.Add(new(alert.Alert, DescribeUndeliveredAlert(alert.Cluster, alert.After, maxNames)));
+        }
+
+        foreach (var (metric, warning) in preview.RecordingWarnings)
+        {
+            warnings.Add(new(metric, warning));
+        }
+
+        return MergeEqualMessages(warnings, maxNames);
     }
 
     public static IEnumerable<string> ListWarnings(RulePreview rule, int maxNames)
     {
-        if (rule.After is not { } after)
+        if (rule.After is not { } outcomeAfter)
         {
             return [];
         }
 
-        return after.Route.LosesAlerts
-            ? after.History.Warnings.Add(DescribeUndelivered(rule.Cluster, after.Route, maxNames))
-            : after.History.Warnings;
+        return outcomeAfter.Route.LosesAlerts
+            ? outcomeAfter.History.Warnings.Add(DescribeUndeliveredAlert(rule.Cluster, outcomeAfter.Route, maxNames))
+            : outcomeAfter.History.Warnings;
     }
 
     public static IEnumerable<string> ListNotes(RulePreview rule)
@@ -45,84 +53,116 @@ public static class PreviewMessages
     }
 
     /// <summary>Describes the receivers, and the previous receivers if they differ.</summary>
-    public static string DescribeReceivers(RulePreview rule, int maxNames) =>
-        rule.ReceiverChange is var (before, after)
-            ? $"{DescribeRoute(after, maxNames, before)} (before: {DescribeRoute(before, maxNames, after)})"
-            : DescribeRoute(rule.Latest.Route, maxNames);
+    public static string DescribeReceivers(RulePreview rule, int maxNames)
+    {
+        if (rule.ReceiverChange is { } change)
+        {
+            var newReceivers = DescribeRoute(change.After, maxNames, change.Before);
+            var oldReceivers = DescribeRoute(change.Before, maxNames, change.After);
+            return $"{newReceivers} (before: {oldReceivers})";
+        }
+
+        return DescribeRoute(rule.Latest.Route, maxNames);
+    }
 
     /// <summary>Groups the alerts in which a field changes in the same way.</summary>
-    internal static IEnumerable<(string Alerts, string Field, string Before, string After)> GroupChangedFields(
-        IEnumerable<RulePreview> rules,
-        int maxNames
-    ) =>
-        from rule in rules
-        from change in rule.ChangedFields
-        group rule.Alert by change.Abbreviate() into alerts
-        select (JoinNames(alerts, maxNames), alerts.Key.Field, alerts.Key.Before, alerts.Key.After);
+    internal static IEnumerable<ChangedFieldRow> GroupChangedFields(IEnumerable<RulePreview> rules, int maxNames)
+    {
+        var alertNamesByChange = rules
+            .SelectMany(rule => rule.ChangedFields, (rule, change) => (AlertName: rule.Alert, Change: change.Abbreviate()))
+            .GroupBy(alertChange => alertChange.Change, alertChange => alertChange.AlertName);
+        foreach (var alertNames in alertNamesByChange)
+        {
+            var (field, valueBefore, valueAfter) = alertNames.Key;
+            yield return new(JoinNames(alertNames, maxNames), field, valueBefore, valueAfter);
+        }
+    }
 
     /// <summary>Lists the notes as sentences with periods.</summary>
     public static IEnumerable<string> ListNotes(AlertPreview preview, int maxNames)
     {
-        var ruleNotes =
-            from rule in preview.Rules
-            from note in ListNotes(rule)
-            group rule.Alert by note into alerts
-            select $"{JoinNames(alerts, maxNames)}: {alerts.Key}.";
-        var routes = preview.Rules.SelectMany(rule => rule.Outcomes, (_, outcome) => outcome.Route).ToList();
+        var routes = preview.Rules.SelectMany(rule => rule.Outcomes).Select(outcome => outcome.Route).ToList();
         var generalNotes = routes.SelectMany(route => route.Caveats).Union(preview.Notes);
-        if (routes.Exists(route => route.Receivers.Length + route.Conditional.Length > 0))
+        var hasReceivers = routes.Exists(route => !route.Receivers.IsEmpty || !route.Conditional.IsEmpty);
+        if (hasReceivers)
         {
             generalNotes = generalNotes.Append("routing ignores silences, inhibition, time intervals and grouping");
         }
 
-        return generalNotes.Select(note => $"{char.ToUpperInvariant(note[0])}{note[1..]}.").Concat(ruleNotes);
+        var ruleNotes = preview.Rules.SelectMany(ListNotes, (rule, note) => new NamedMessage(rule.Alert, note));
+        return generalNotes.Select(ToSentence).Concat(MergeEqualMessages(ruleNotes, maxNames));
     }
 
-    /// <param name="other">A route to compare with. Receivers that only one route has come first, so a shortened list shows them.</param>
-    public static string DescribeRoute(AlertRoute route, int maxNames, AlertRoute? other = null)
+    private static string ToSentence(string note) => $"{char.ToUpperInvariant(note[0])}{note[1..]}.";
+
+    private static IEnumerable<string> MergeEqualMessages(IEnumerable<NamedMessage> messages, int maxNames)
+    {
+        var namesByText = messages.GroupBy(message => message.Text, message => message.Name);
+        return namesByText.Select(names => $"{JoinNames(names, maxNames)}: {names.Key}.");
+    }
+
+    /// <param name="comparedRoute">Receivers that this route lacks come first, so that a shortened list shows them.</param>
+    public static string DescribeRoute(AlertRoute route, int maxNames, AlertRoute? comparedRoute = null)
     {
         if (route.Receivers.IsEmpty && route.Conditional.IsEmpty)
         {
             return route.Caveats.IsEmpty ? "none" : Unknown;
         }
 
-        var labels = FormatLabels(route.DependsOn, maxNames);
-        string[] parts =
-        [
-            Describe(route.Receivers, other?.Receivers ?? []),
-            route.Conditional.IsEmpty ? "" : $"depending on the series {labels}: {Describe(route.Conditional, other?.Conditional ?? [])}",
-            route.Caveats.IsEmpty ? "" : "possibly others",
-        ];
-        return string.Join("; ", parts.Where(part => part.Length > 0));
+        List<string> clauses = [FormatReceivers(route.Receivers, comparedRoute?.Receivers ?? [], maxNames)];
+        if (!route.Conditional.IsEmpty)
+        {
+            var conditionalReceivers = FormatReceivers(route.Conditional, comparedRoute?.Conditional ?? [], maxNames);
+            clauses.Add($"depending on the series {FormatLabels(route.DependsOn, maxNames)}: {conditionalReceivers}");
+        }
 
-        string Describe(ImmutableArray<AlertReceiver> receivers, ImmutableArray<AlertReceiver> common) =>
-            JoinNames(
-                receivers
-                    .OrderBy(common.Contains)
-                    .Select(receiver => receiver.HasIntegrations ? receiver.Name : $"{receiver.Name} (no integrations)"),
-                maxNames
-            );
+        if (!route.Caveats.IsEmpty)
+        {
+            clauses.Add("possibly others");
+        }
+
+        return string.Join("; ", clauses.Where(clause => clause.Length > 0));
+    }
+
+    private static string FormatReceivers(
+        ImmutableArray<AlertReceiver> receivers,
+        ImmutableArray<AlertReceiver> receiversToListLast,
+        int maxNames
+    )
+    {
+        var receiverNames = receivers
+            .OrderBy(receiversToListLast.Contains)
+            .Select(receiver => receiver.HasIntegrations ? receiver.Name : $"{receiver.Name} (no integrations)");
+        return JoinNames(receiverNames, maxNames);
     }
 
     /// <summary>Groups the alerts whose receivers change in the same way. Alerts that are no longer delivered come first.</summary>
-    public static IEnumerable<(string Alerts, string Before, string After)> GroupRerouted(AlertPreview preview, int maxNames) =>
-        preview
+    public static IEnumerable<ReroutedRow> GroupRerouted(AlertPreview preview, int maxNames)
+    {
+        var alertGroups = preview
             .Rerouted.OrderByDescending(alert => alert.After.IsUndelivered)
-            .GroupBy(
-                alert => (Before: DescribeRoute(alert.Before, maxNames, alert.After), After: DescribeNewRoute(alert, maxNames)),
-                alert => alert.Alert
-            )
-            .Select(alerts => (JoinNames(alerts, maxNames), alerts.Key.Before, alerts.Key.After));
+            .GroupBy(alert => (DescribeRoute(alert.Before, maxNames, alert.After), DescribeNewRoute(alert, maxNames)));
+        foreach (var alerts in alertGroups)
+        {
+            var (receiversBefore, receiversAfter) = alerts.Key;
+            var alertNames = JoinNames(alerts.Select(alert => alert.Alert), maxNames);
+            yield return new(alertNames, receiversBefore, receiversAfter);
+        }
+    }
 
-    public static string FormatLabels(ImmutableArray<string> labels, int maxNames) =>
-        $"{(labels.Length == 1 ? "label" : "labels")} {JoinNames(labels.Select(label => $"\"{label}\""), maxNames)}";
+    public static string FormatLabels(ImmutableArray<string> labels, int maxNames)
+    {
+        var noun = labels.Length == 1 ? "label" : "labels";
+        var quotedLabels = labels.Select(label => $"\"{label}\"");
+        return $"{noun} {JoinNames(quotedLabels, maxNames)}";
+    }
 
     private static string DescribeNewRoute(ReroutedAlert alert, int maxNames) =>
         alert.Before.HasSameReceivers(alert.After)
             ? $"the same receivers, with different conditions on the series {FormatLabels(alert.After.DependsOn, maxNames)}"
             : DescribeRoute(alert.After, maxNames, alert.Before);
 
-    private static string DescribeUndelivered(ClusterKey? cluster, AlertRoute route, int maxNames)
+    private static string DescribeUndeliveredAlert(ClusterKey? cluster, AlertRoute route, int maxNames)
     {
         if (!route.IsUndelivered)
         {
@@ -139,16 +179,25 @@ public static class PreviewMessages
             return $"no notification will be sent, because {cluster} has no destination for alerts. Set spec.alerting";
         }
 
-        const string Discarded = "no notification will be sent, because the alert reaches no receiver with integrations";
+        const string DiscardedWarning = "no notification will be sent, because the alert reaches no receiver with integrations";
         return route.MissingLabels.IsEmpty
-            ? Discarded
-            : $"{Discarded}. Other routes require the {FormatLabels(route.MissingLabels, maxNames)}, which the alert lacks";
+            ? DiscardedWarning
+            : $"{DiscardedWarning}. Other routes require the {FormatLabels(route.MissingLabels, maxNames)}, which the alert lacks";
     }
 
     private static string JoinNames(IEnumerable<string> names, int maxNames)
     {
         var uniqueNames = names.Distinct().ToList();
-        return string.Join(", ", uniqueNames.Take(maxNames))
-            + (uniqueNames.Count > maxNames ? $" and {uniqueNames.Count - maxNames} more" : "");
+        var listedNames = string.Join(", ", uniqueNames.Take(maxNames));
+        return uniqueNames.Count > maxNames ? $"{listedNames} and {uniqueNames.Count - maxNames} more" : listedNames;
     }
+
+    /// <param name="Name">The name of the alert or recorded metric that the message refers to.</param>
+    private sealed record NamedMessage(string Name, string Text);
 }
+
+/// <summary>The alerts whose receivers change in the same way, formatted for display.</summary>
+public sealed record ReroutedRow(string Alerts, string Before, string After);
+
+/// <summary>The alerts in which a field changes in the same way, formatted for display.</summary>
+internal sealed record ChangedFieldRow(string Alerts, string Field, string Before, string After);

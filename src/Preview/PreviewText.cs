@@ -8,14 +8,17 @@ public static class PreviewText
     public static string Write(AlertPreview preview)
     {
         List<string> lines = ["Alert preview"];
-        foreach (var rules in preview.Rules.GroupBy(rule => (rule.Cluster, rule.Change, string.Join('\n', DescribeResult(rule)))))
+        var rulesWithSameResult = preview.Rules.GroupBy(rule =>
+            (rule.Cluster, rule.Change, string.Join('\n', DescribeFiringsAndReceivers(rule)))
+        );
+        foreach (var rules in rulesWithSameResult)
         {
             lines.AddRange(DescribeRules([.. rules]));
         }
 
-        foreach (var (alerts, before, after) in PreviewMessages.GroupRerouted(preview, AllNames))
+        foreach (var (alertNames, receiversBefore, receiversAfter) in PreviewMessages.GroupRerouted(preview, AllNames))
         {
-            lines.AddRange([$"  > {alerts}", $"      receivers before: {before}", $"      receivers after: {after}"]);
+            lines.AddRange([$"  > {alertNames}", $"      receivers before: {receiversBefore}", $"      receivers after: {receiversAfter}"]);
         }
 
         lines.AddRange(PreviewMessages.ListWarnings(preview, AllNames).Select(warning => $"  ! {warning}"));
@@ -28,37 +31,44 @@ public static class PreviewText
         return string.Join('\n', lines.Select(MarkdownText.ToPrintable));
     }
 
-    private static IEnumerable<string> DescribeRules(List<RulePreview> rules)
+    private static List<string> DescribeRules(List<RulePreview> rules)
     {
-        var symbol = rules[0] switch
+        var firstRule = rules[0];
+        var changeSymbol = firstRule switch
         {
             { Before: null } => '+',
             { After: null } => '-',
             _ => '~',
         };
-        var names = string.Join(", ", rules.Select(rule => rule.Alert));
-        var title = rules[0].Cluster is { } cluster ? $"  {symbol} {names} in {cluster}" : $"  {symbol} {names}";
-        var fields =
-            from change in PreviewMessages.GroupChangedFields(rules, AllNames)
-            let scope = change.Alerts == names ? "" : $" of {change.Alerts}"
-            select $"      {change.Field}{scope}: {change.Before} → {change.After}";
-        return [title, .. fields, .. DescribeResult(rules[0])];
-    }
-
-    private static IEnumerable<string> DescribeResult(RulePreview rule)
-    {
-        if (rule.Before is { } before)
+        var alertNames = string.Join(", ", rules.Select(rule => rule.Alert));
+        var clusterSuffix = firstRule.Cluster is { } cluster ? $" in {cluster}" : "";
+        List<string> lines = [$"  {changeSymbol} {alertNames}{clusterSuffix}"];
+        foreach (var fieldChange in PreviewMessages.GroupChangedFields(rules, AllNames))
         {
-            yield return $"      fires before: {Describe(before.History.Firings)}";
+            var appliesToAllRules = fieldChange.Alerts == alertNames;
+            var alertsSuffix = appliesToAllRules ? "" : $" of {fieldChange.Alerts}";
+            lines.Add($"      {fieldChange.Field}{alertsSuffix}: {fieldChange.Before} → {fieldChange.After}");
         }
 
-        if (rule.After is { } after)
+        lines.AddRange(DescribeFiringsAndReceivers(firstRule));
+        return lines;
+    }
+
+    private static IEnumerable<string> DescribeFiringsAndReceivers(RulePreview rule)
+    {
+        if (rule.Before is { } outcomeBefore)
         {
-            yield return $"      fires after:  {Describe(after.History.Firings)}";
+            yield return $"      fires before: {FormatFirings(outcomeBefore.History.Firings, rule)}";
+        }
+
+        if (rule.After is { } outcomeAfter)
+        {
+            yield return $"      fires after:  {FormatFirings(outcomeAfter.History.Firings, rule)}";
         }
 
         yield return $"      receivers: {PreviewMessages.DescribeReceivers(rule, AllNames)}";
-
-        string Describe(FiringSummary? firings) => $"{FiringText.DrawTimeline(firings, rule)} {FiringText.Describe(firings)}".TrimStart();
     }
+
+    private static string FormatFirings(FiringSummary? firings, RulePreview rule) =>
+        $"{FiringText.DrawTimeline(firings, rule)} {FiringText.Describe(firings)}".TrimStart();
 }

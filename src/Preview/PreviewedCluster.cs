@@ -3,7 +3,7 @@ namespace GitOpsOperator.Preview;
 /// <summary>A cluster that takes part in a preview, with the baseline that its manifest is compared with.</summary>
 /// <param name="Manifest">The manifest after the change.</param>
 /// <param name="Former">
-/// The manifest before the change. This is the same object as <c>Document</c> if the change does not affect the cluster. If it is null, the
+/// The manifest before the change. This is the same object as <c>Manifest</c> if the change does not affect the cluster. If it is null, the
 /// baseline is the cluster's last known good configuration.
 /// </param>
 public sealed record PreviewedCluster(ClusterManifest Manifest, ClusterManifest? Former)

@@ -19,8 +19,8 @@ public sealed record PreviewLimits(int MaxQueries, TimeSpan QueryTimeout, TimeSp
 /// <summary>Limits the number and the total duration of the queries of one preview. Only the time spent in queries counts.</summary>
 public sealed class QueryBudget(PreviewLimits limits, TimeProvider time)
 {
-    private int _queries;
-    private TimeSpan _spent;
+    private int _queryCount;
+    private TimeSpan _spentTime;
 
     /// <summary>The end of the replayed period, which is the same for all rules.</summary>
     public DateTimeOffset End { get; } = limits.End ?? time.GetUtcNow();
@@ -32,14 +32,14 @@ public sealed class QueryBudget(PreviewLimits limits, TimeProvider time)
     {
         get
         {
-            if (_queries >= limits.MaxQueries)
+            if (_queryCount >= limits.MaxQueries)
             {
                 return limits.MaxQueries == 0
                     ? $"queries are disabled ({limits.Settings.MaxQueries})"
                     : $"the preview reached its query limit ({limits.Settings.MaxQueries})";
             }
 
-            return _spent >= limits.Timeout ? $"the preview reached its time limit ({limits.Settings.Timeout})" : null;
+            return _spentTime >= limits.Timeout ? $"the preview reached its time limit ({limits.Settings.Timeout})" : null;
         }
     }
 
@@ -47,16 +47,17 @@ public sealed class QueryBudget(PreviewLimits limits, TimeProvider time)
     /// <param name="query">Runs the query. Its argument is the query's time limit.</param>
     public async Task<T> RunQueryAsync<T>(Func<TimeSpan, Task<T>> query)
     {
-        var remaining = limits.Timeout - _spent;
+        var remainingTime = limits.Timeout - _spentTime;
+        var queryTimeout = remainingTime < limits.QueryTimeout ? remainingTime : limits.QueryTimeout;
         var startedAt = time.GetTimestamp();
-        _queries++;
+        _queryCount++;
         try
         {
-            return await query(remaining < limits.QueryTimeout ? remaining : limits.QueryTimeout);
+            return await query(queryTimeout);
         }
         finally
         {
-            _spent += time.GetElapsedTime(startedAt);
+            _spentTime += time.GetElapsedTime(startedAt);
         }
     }
 }

@@ -21,15 +21,17 @@ public sealed class RuleChange(ClusterKey? cluster, AlertRuleSet before, AlertRu
     internal IReadOnlyList<RulePair> Pairs { get; } = RuleComparison.PairRules(before, after);
 
     /// <summary>Describes the inputs that are no longer recorded. A rule that selects metrics by pattern may not need them.</summary>
-    internal IEnumerable<string> ListRemovedInputs(AlertRule rule) =>
-        _changedRecordings
-            .Where(rule.Reads)
-            .Select(recording => recording.Metric)
-            .Except(after.Recordings.Where(rule.Reads).Select(recording => recording.Metric))
-            .Where(metric => rule.NormalizedExpression.Contains(metric, StringComparison.Ordinal))
-            .Select(metric =>
-                after.Recordings.Any(recording => recording.Metric == metric) ? $"{metric} with the selected labels" : metric
-            );
+    internal IEnumerable<string> ListRemovedInputs(AlertRule rule)
+    {
+        var changedInputs = _changedRecordings.Where(rule.Reads).Select(recording => recording.Metric);
+        var remainingInputs = after.Recordings.Where(rule.Reads).Select(recording => recording.Metric);
+        var removedInputs = changedInputs.Except(remainingInputs);
+        foreach (var metric in removedInputs.Where(metric => rule.NormalizedExpression.Contains(metric, StringComparison.Ordinal)))
+        {
+            var isRecordedWithOtherLabels = after.Recordings.Any(recording => recording.Metric == metric);
+            yield return isRecordedWithOtherLabels ? $"{metric} with the selected labels" : metric;
+        }
+    }
 
     internal string? FindChangedInput(AlertRule rule) => _changedRecordings.FirstOrDefault(rule.Reads)?.Metric;
 
@@ -37,23 +39,29 @@ public sealed class RuleChange(ClusterKey? cluster, AlertRuleSet before, AlertRu
     internal IEnumerable<RecordingRule> ListCheckableRecordings() =>
         after.Recordings.Intersect(_changedRecordings).Where(recording => FindChangedInput(recording.Rule) is null);
 
-    private static (string, string) Identify(RecordingRule recording) => (recording.Metric, recording.Rule.Definition);
+    private static RecordingKey GetKey(RecordingRule recording) => new(recording.Metric, recording.Rule.Definition);
 
     /// <summary>Lists both versions of each changed recording rule, and the recording rules that depend on them.</summary>
     private static List<RecordingRule> FindChangedRecordings(ImmutableArray<RecordingRule> before, ImmutableArray<RecordingRule> after)
     {
         // Several environments can have copies of a rule, so their number matters.
-        var counts = before.CountBy(Identify).ToHashSet();
-        counts.SymmetricExceptWith(after.CountBy(Identify));
-        var differences = counts.Select(count => count.Key).ToHashSet();
+        var rulesBeforeByKey = before.ToLookup(GetKey);
+        var rulesAfterByKey = after.ToLookup(GetKey);
+        bool HasChangedCopyCount(RecordingRule rule) => rulesBeforeByKey[GetKey(rule)].Count() != rulesAfterByKey[GetKey(rule)].Count();
+
         var changedRules = new List<RecordingRule>();
-        var newRules = before.Concat(after).Where(rule => differences.Contains(Identify(rule))).ToList();
-        while (newRules.Count > 0)
+        var newlyFoundRules = before.Concat(after).Where(HasChangedCopyCount).ToList();
+        while (newlyFoundRules.Count > 0)
         {
-            changedRules.AddRange(newRules);
-            newRules = [.. after.Except(changedRules).Where(recording => newRules.Any(recording.Rule.Reads))];
+            changedRules.AddRange(newlyFoundRules);
+            newlyFoundRules = FindDependentRules(after.Except(changedRules), inputRules: newlyFoundRules);
         }
 
         return [.. changedRules.OrderBy(rule => rule.Metric, StringComparer.Ordinal)];
     }
+
+    private static List<RecordingRule> FindDependentRules(IEnumerable<RecordingRule> candidates, List<RecordingRule> inputRules) =>
+        [.. candidates.Where(candidate => inputRules.Any(candidate.Rule.Reads))];
+
+    private readonly record struct RecordingKey(string Metric, string Definition);
 }

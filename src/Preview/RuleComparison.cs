@@ -6,7 +6,7 @@ internal static class RuleComparison
     private const string Severity = "severity";
 
     /// <summary>The criteria for a pair, from the strictest to the loosest.</summary>
-    private static readonly Func<AlertRule, object>[] Keys =
+    private static readonly Func<AlertRule, object>[] PairingKeySelectors =
     [
         rule => (rule.Resource, rule.Definition),
         rule => rule.Definition,
@@ -17,34 +17,32 @@ internal static class RuleComparison
 
     public static IReadOnlyList<RulePair> PairRules(AlertRuleSet before, AlertRuleSet after)
     {
-        var formerRules = new AlertRule?[after.Rules.Length];
-        IEnumerable<AlertRule> unpaired = before.Rules;
-        foreach (var key in Keys)
+        var previousVersions = new AlertRule?[after.Rules.Length];
+        IEnumerable<AlertRule> unpairedOldRules = before.Rules;
+        foreach (var selectKey in PairingKeySelectors)
         {
-            var candidates = unpaired.GroupBy(key).ToDictionary(matches => matches.Key, matches => new Queue<AlertRule>(matches));
-            for (var index = 0; index < formerRules.Length; index++)
+            var oldRulesByKey = unpairedOldRules.GroupBy(selectKey).ToDictionary(rules => rules.Key, rules => new Queue<AlertRule>(rules));
+            foreach (var (index, newRule) in after.Rules.Index())
             {
-                if (formerRules[index] is null && candidates.TryGetValue(key(after.Rules[index]), out var matches) && matches.Count > 0)
-                {
-                    formerRules[index] = matches.Dequeue();
-                }
+                previousVersions[index] ??= DequeueRule(oldRulesByKey, selectKey(newRule));
             }
 
-            unpaired = candidates.Values.SelectMany(matches => matches);
+            unpairedOldRules = oldRulesByKey.Values.SelectMany(rules => rules);
         }
 
         var ambiguousNames = ListRepeatedNames(before).Union(ListRepeatedNames(after)).ToHashSet();
-        return
-        [
-            .. after.Rules.Zip(formerRules, (rule, former) => new RulePair(GetTitle(rule), rule, former)),
-            .. unpaired.Select(former => new RulePair(GetTitle(former), null, former)),
-        ];
-
         string GetTitle(AlertRule rule) => FormatTitle(rule, ambiguousNames.Contains(rule.Name));
+
+        var currentRules = after.Rules.Zip(previousVersions, (newRule, oldRule) => new RulePair(GetTitle(newRule), newRule, oldRule));
+        var removedRules = unpairedOldRules.Select(oldRule => new RulePair(GetTitle(oldRule), Rule: null, oldRule));
+        return [.. currentRules, .. removedRules];
     }
 
+    private static AlertRule? DequeueRule(Dictionary<object, Queue<AlertRule>> rulesByKey, object key) =>
+        rulesByKey.TryGetValue(key, out var rules) && rules.Count > 0 ? rules.Dequeue() : null;
+
     private static IEnumerable<string> ListRepeatedNames(AlertRuleSet rules) =>
-        rules.Rules.CountBy(rule => rule.Name).Where(name => name.Value > 1).Select(name => name.Key);
+        rules.Rules.CountBy(rule => rule.Name).Where(nameAndCount => nameAndCount.Value > 1).Select(nameAndCount => nameAndCount.Key);
 
     private static string FormatTitle(AlertRule rule, bool isAmbiguous) =>
         isAmbiguous && rule.Labels.Known.TryGetValue(Severity, out var severity) ? $"{rule.Name} ({severity})" : rule.Name;

@@ -19,16 +19,17 @@ public sealed record RuleFieldChange(string Field, string? Before, string? After
     }
 
     /// <summary>Puts each value on one line. Long values are cut to the part around their first difference.</summary>
-    internal (string Field, string Before, string After) Abbreviate()
+    internal AbbreviatedChange Abbreviate()
     {
-        var before = ToLine(Before);
-        var after = ToLine(After);
-        var isShort = Math.Max(before.Length, after.Length) <= MaxLength;
-        var start = isShort ? 0 : Math.Max(0, before.AsSpan().CommonPrefixLength(after) - ContextLength);
-        return (Field, Cut(before, start), Cut(after, start));
+        var lineBefore = ToSingleLine(Before);
+        var lineAfter = ToSingleLine(After);
+        var isShort = Math.Max(lineBefore.Length, lineAfter.Length) <= MaxLength;
+        var firstDifferenceIndex = lineBefore.AsSpan().CommonPrefixLength(lineAfter);
+        var startIndex = isShort ? 0 : Math.Max(0, firstDifferenceIndex - ContextLength);
+        return new(Field, CutExcerpt(lineBefore, startIndex), CutExcerpt(lineAfter, startIndex));
     }
 
-    private static string ToLine(string? value) =>
+    private static string ToSingleLine(string? value) =>
         value switch
         {
             null => "(not set)",
@@ -36,9 +37,11 @@ public sealed record RuleFieldChange(string Field, string? Before, string? After
             _ => string.Join(' ', value.Split('\n', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries)),
         };
 
-    private static string Cut(string value, int start)
+    private static string CutExcerpt(string line, int startIndex)
     {
-        var rest = start == 0 ? value : $"…{value[start..]}";
-        return rest.Length <= MaxLength ? rest : $"{rest[..MaxLength]}…";
+        var excerpt = startIndex == 0 ? line : $"…{line[startIndex..]}";
+        return excerpt.Length <= MaxLength ? excerpt : $"{excerpt[..MaxLength]}…";
     }
+
+    internal readonly record struct AbbreviatedChange(string Field, string Before, string After);
 }

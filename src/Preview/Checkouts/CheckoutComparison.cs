@@ -62,17 +62,20 @@ public sealed class CheckoutComparison(CheckoutVersion before, CheckoutVersion a
             return new(path, "invalid", error.Message);
         }
 
-        if (NotPreviewed.Where(entry => entry.Path == path).Select(entry => entry.Reason).ToList() is [_, ..] reasons)
+        var skipReasons = NotPreviewed.Where(skippedFile => skippedFile.Path == path).Select(skippedFile => skippedFile.Reason).ToList();
+        if (skipReasons.Count > 0)
         {
-            return new(path, "notPreviewed", string.Join("; ", reasons));
+            return new(path, "notPreviewed", string.Join("; ", skipReasons));
         }
 
-        if (!ListVersions(path).Any(file => file.ComparedNodes.Count + file.ComparedKinds.Count > 0))
+        var wasCompared = ListVersions(path).Any(file => file.ComparedNodes.Count > 0 || file.ComparedKinds.Count > 0);
+        if (!wasCompared)
         {
-            return new(path, "unrelated", null);
+            return new(path, "unrelated", Reason: null);
         }
 
-        return IsOffline || HasErrors ? new(path, "notPreviewed", "the file was only validated") : new(path, "replayed", null);
+        var wasOnlyValidated = IsOffline || HasErrors;
+        return wasOnlyValidated ? new(path, "notPreviewed", "the file was only validated") : new(path, "replayed", Reason: null);
     }
 }
 

@@ -12,7 +12,7 @@ public sealed class CheckoutFile(string path, string? text)
 
     private static readonly ReadingLimits Limits = new() { NodesPerDocument = 400_000, Depth = 64 };
 
-    private readonly Dictionary<YamlScalar, CheckoutFile?> _embedded = [];
+    private readonly Dictionary<YamlScalar, CheckoutFile?> _embeddedFilesByScalar = [];
 
     public string Path => path;
 
@@ -64,17 +64,29 @@ public sealed class CheckoutFile(string path, string? text)
     /// <summary>Returns the file that a string holds, as in a ConfigMap or a Secret. Returns null for an ordinary value.</summary>
     public CheckoutFile? FindEmbedded(YamlScalar scalar)
     {
-        if (_embedded.TryGetValue(scalar, out var file))
+        if (_embeddedFilesByScalar.TryGetValue(scalar, out var cachedFile))
         {
-            return file;
+            return cachedFile;
         }
 
-        var isEncoded = scalar.Text.Length >= MinEncodedLength && Base64.IsValid(scalar.Text);
-        var content = isEncoded ? Encoding.UTF8.GetString(Convert.FromBase64String(scalar.Text)) : scalar.Text;
-        var isFile = content.Contains(':') && (content.Contains('\n') || content[0] is '{' or '[') && !content.Contains('\uFFFD');
-        return _embedded[scalar] = isFile
-            ? new(path, content) { ComparedNodes = ComparedNodes, LineOffset = scalar.LocateLine(0).Line - 1 }
+        var isBase64 = scalar.Text.Length >= MinEncodedLength && Base64.IsValid(scalar.Text);
+        var content = isBase64 ? Encoding.UTF8.GetString(Convert.FromBase64String(scalar.Text)) : scalar.Text;
+        var embeddedFile = LooksLikeYamlOrJson(content)
+            ? new CheckoutFile(path, content) { ComparedNodes = ComparedNodes, LineOffset = scalar.LocateLine(0).Line - 1 }
             : null;
+        _embeddedFilesByScalar[scalar] = embeddedFile;
+        return embeddedFile;
+    }
+
+    private static bool LooksLikeYamlOrJson(string content)
+    {
+        const char InvalidUtf8Marker = '\uFFFD';
+        if (!content.Contains(':') || content.Contains(InvalidUtf8Marker))
+        {
+            return false;
+        }
+
+        return content.Contains('\n') || content[0] is '{' or '[';
     }
 
     /// <summary>Lists a node and all values below it, except those in embedded files.</summary>
