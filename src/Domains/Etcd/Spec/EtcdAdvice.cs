@@ -11,34 +11,48 @@ internal static class EtcdAdvice
 {
     public static void AddWarnings(Fields spec, ClusterKey cluster, EtcdSpec etcdSpec)
     {
-        WarnOfRelease(spec, etcdSpec);
-        if (etcdSpec.Size == 1)
-        {
-            spec.Warn(
-                "size",
-                etcdSpec.Storage is MemberStorage.Ephemeral
-                    ? "a single-member cluster cannot tolerate any failure. It blocks node drains, and loses its data with its pod. "
-                        + "Set size to 3"
-                    : "a single-member cluster cannot tolerate any failure, and it blocks node drains until you delete its pod. "
-                        + "Set size to 3",
-                EtcdValidationRules.SingleMember
-            );
-        }
-
+        WarnOfReleaseProblems(spec, etcdSpec);
+        WarnIfSingleMember(spec, etcdSpec);
         EtcdSizingAdvice.AddWarnings(spec, etcdSpec);
-        WarnOfAntiAffinity(spec, cluster, etcdSpec);
-        if (etcdSpec.Tls is null)
+        WarnIfAntiAffinityBlocksSnapshotPods(spec, cluster, etcdSpec);
+        WarnIfTlsDisabled(spec, etcdSpec);
+        WarnIfStoreUnencrypted(spec, "backup", etcdSpec.Backup?.Store);
+        WarnIfStoreUnencrypted(spec, "restore", etcdSpec.Restore?.Store);
+        WarnIfNeverCompacted(spec, etcdSpec);
+        WarnIfMemoryRequestMissing(spec, etcdSpec);
+    }
+
+    private static void WarnIfSingleMember(Fields spec, EtcdSpec etcdSpec)
+    {
+        if (etcdSpec.Size != 1)
         {
-            spec.Warn(
-                "tls",
-                "TLS is disabled, so any client that can reach a member can read and write all data. Set tls: {}"
-                    + (etcdSpec.ImportFrom is null ? "" : " after the import has finished, and remove importFrom at the same time"),
-                EtcdValidationRules.PlainText
-            );
+            return;
         }
 
-        WarnOfPlainStore(spec, "backup", etcdSpec.Backup?.Store);
-        WarnOfPlainStore(spec, "restore", etcdSpec.Restore?.Store);
+        var risk =
+            etcdSpec.Storage is MemberStorage.Ephemeral
+                ? "a single-member cluster cannot tolerate any failure. It blocks node drains, and loses its data with its pod"
+                : "a single-member cluster cannot tolerate any failure, and it blocks node drains until you delete its pod";
+        spec.Warn("size", $"{risk}. Set size to 3", EtcdValidationRules.SingleMember);
+    }
+
+    private static void WarnIfTlsDisabled(Fields spec, EtcdSpec etcdSpec)
+    {
+        if (etcdSpec.Tls is not null)
+        {
+            return;
+        }
+
+        var importHint = etcdSpec.ImportFrom is null ? "" : " after the import has finished, and remove importFrom at the same time";
+        spec.Warn(
+            "tls",
+            "TLS is disabled, so any client that can reach a member can read and write all data. Set tls: {}" + importHint,
+            EtcdValidationRules.PlainText
+        );
+    }
+
+    private static void WarnIfNeverCompacted(Fields spec, EtcdSpec etcdSpec)
+    {
         if (etcdSpec.Options.AutoCompaction is null)
         {
             spec.Warn(
@@ -49,31 +63,34 @@ internal static class EtcdAdvice
                 EtcdValidationRules.NeverCompacted
             );
         }
+    }
 
+    private static void WarnIfMemoryRequestMissing(Fields spec, EtcdSpec etcdSpec)
+    {
         if (!etcdSpec.Resources.Requests.ContainsKey("memory") && !etcdSpec.Resources.Limits.ContainsKey("memory"))
         {
             spec.Warn(
                 "resources",
                 "no memory request is set, so etcd pods are among the first to be killed when a node runs out of memory. "
-                    + "Set a request, such "
-                    + "as {requests: {memory: 512Mi}}",
+                    + "Set a request, such as {requests: {memory: 512Mi}}",
                 EtcdValidationRules.MemoryRequest
             );
         }
     }
 
     /// <summary>Warns about a required rule that a snapshot pod cannot avoid by omitting labels.</summary>
-    private static void WarnOfAntiAffinity(Fields spec, ClusterKey cluster, EtcdSpec etcdSpec)
+    private static void WarnIfAntiAffinityBlocksSnapshotPods(Fields spec, ClusterKey cluster, EtcdSpec etcdSpec)
     {
-        var labels = EtcdLabels.WithPodLabels(etcdSpec, EtcdLabels.CreateToolLabels(cluster.Name, ownerLabel: "", pod: ""));
+        var snapshotPodLabels = EtcdLabels.WithPodLabels(etcdSpec, EtcdLabels.CreateToolLabels(cluster.Name, ownerLabel: "", pod: ""));
         foreach (var (pod, isTemplate) in etcdSpec.Pods.ListPartialPods())
         {
             var selectors = EtcdLabels.ListAntiAffinitySelectors(pod, cluster.Namespace).ToList();
-            var remaining = EtcdLabels.AvoidSelectors(labels, selectors);
-            if (selectors.Exists(selector => EtcdLabels.Matches(selector, remaining)))
+            var remainingLabels = EtcdLabels.AvoidSelectors(snapshotPodLabels, selectors);
+            if (selectors.Exists(selector => EtcdLabels.Matches(selector, remainingLabels)))
             {
+                var fieldName = isTemplate ? "podTemplate" : "affinity";
                 spec.Warn(
-                    isTemplate ? "podTemplate" : "affinity",
+                    fieldName,
                     "a required anti-affinity rule also selects snapshot and restore pods. Members that an earlier operator release "
                         + "created keep those pods off their nodes or zones, which can block backups. Add {key: "
                         + $"{ObjectLabels.Application}, operator: NotIn, values: [{EtcdLabels.ToolApplication}]}} to the rule's "
@@ -84,21 +101,21 @@ internal static class EtcdAdvice
         }
     }
 
-    private static void WarnOfPlainStore(Fields spec, string field, ObjectStore? store)
+    private static void WarnIfStoreUnencrypted(Fields spec, string field, ObjectStore? store)
     {
         if (store?.Endpoint?.StartsWith("http://", StringComparison.OrdinalIgnoreCase) == true)
         {
-            GetSection(GetSection(spec, field), "s3")
-                .Warn(
-                    "endpoint",
-                    "this endpoint does not use TLS, so snapshots of all your data are sent unencrypted. Use an https:// URL. If the "
-                        + "object store uses a private CA, also set caBundle",
-                    EtcdValidationRules.PlainText
-                );
+            var storeSection = GetSection(GetSection(spec, field), "s3");
+            storeSection.Warn(
+                "endpoint",
+                "this endpoint does not use TLS, so snapshots of all your data are sent unencrypted. Use an https:// URL. If the "
+                    + "object store uses a private CA, also set caBundle",
+                EtcdValidationRules.PlainText
+            );
         }
     }
 
-    private static void WarnOfRelease(Fields spec, EtcdSpec etcdSpec)
+    private static void WarnOfReleaseProblems(Fields spec, EtcdSpec etcdSpec)
     {
         if (EtcdReleases.Find(etcdSpec.Version) is not { } release)
         {
@@ -126,15 +143,15 @@ internal static class EtcdAdvice
         }
 
         var advisories = EtcdReleases
-            .ListAdvisories(etcdSpec.Version, etcdSpec.Tls is not null)
+            .ListAdvisories(etcdSpec.Version, hasTls: etcdSpec.Tls is not null)
             .Select(advisory => $"{advisory.Impact} ({advisory.Source})")
             .ToArray();
         if (advisories.Length > 0)
         {
-            var bugs = advisories.Length == 1 ? "a known bug" : "known bugs";
+            var bugsPhrase = advisories.Length == 1 ? "a known bug" : "known bugs";
             spec.Warn(
                 "version",
-                $"etcd {etcdSpec.Version} has {bugs}. {string.Join(". ", advisories)}. Upgrade to {release.Latest}",
+                $"etcd {etcdSpec.Version} has {bugsPhrase}. {string.Join(". ", advisories)}. Upgrade to {release.Latest}",
                 EtcdValidationRules.EtcdRelease
             );
         }

@@ -52,14 +52,11 @@ public sealed class EtcdClusterKind : ManifestKind
         var options = EtcdOptionsReader.Read(spec, version);
         var pods = PodSettingsReader.Read(spec, EtcdFieldTable.Table, EtcdPodTemplate.Reader);
         var service = ReadClientService(spec);
-        var clients = spec.GetSection("networkPolicy")?["clients"] is { Exists: true } peers ? peers.ToString() : null;
+        var allowedClientsJson = ReadAllowedClientsJson(spec);
         var tls = EtcdTlsReader.Read(spec, metadata);
         var auth = EtcdAuthReader.Read(spec, metadata, tls, version);
-        const string EphemeralBackup = "backups require persistent storage, but the cluster's storage is ephemeral";
-        var backup = BackupReader.Read(spec, EtcdValidationRules.Backup, storage is MemberStorage.Ephemeral ? EphemeralBackup : null);
-        var maintenance = spec.GetSection("maintenance") is { } section
-            ? CronSchedule.Read(section, EtcdValidationRules.Maintenance)
-            : null;
+        var backup = ReadBackup(spec, storage);
+        var maintenance = ReadMaintenanceSchedule(spec);
         var restore = EtcdRestoreReader.Read(spec, storage);
         var import = EtcdImportReader.Read(spec);
         var grace = spec.GetDuration("grace");
@@ -86,7 +83,7 @@ public sealed class EtcdClusterKind : ManifestKind
             Options = options,
             Pods = pods,
             ClientService = service,
-            Clients = clients,
+            Clients = allowedClientsJson,
             Tls = tls,
             Auth = auth,
             Backup = backup,
@@ -110,12 +107,26 @@ public sealed class EtcdClusterKind : ManifestKind
         return new EtcdClusterManifest(metadata.Key, metadata.Location, metadata.BlobId, metadata.Labels, metadata.Annotations, etcdSpec);
     }
 
+    private static string? ReadAllowedClientsJson(SpecSection spec) =>
+        spec.GetSection("networkPolicy")?["clients"] is { Exists: true } clients ? clients.ToString() : null;
+
+    private static BackupSettings? ReadBackup(SpecSection spec, MemberStorage? storage)
+    {
+        var storageError =
+            storage is MemberStorage.Ephemeral ? "backups require persistent storage, but the cluster's storage is ephemeral" : null;
+        return BackupReader.Read(spec, EtcdValidationRules.Backup, storageError);
+    }
+
+    private static CronSchedule? ReadMaintenanceSchedule(SpecSection spec) =>
+        spec.GetSection("maintenance") is { } maintenance ? CronSchedule.Read(maintenance, EtcdValidationRules.Maintenance) : null;
+
     private static MemberStorage? ReadStorage(SpecSection spec)
     {
         var storage = StorageReader.Read(spec);
         if (storage is MemberStorage.Persistent { Size: var size } && size.Units < EtcdVolumeSizing.MinVolumeBytes)
         {
-            var error = $"{size} is too small, because the write-ahead log needs {EtcdVolumeSizing.MinVolumeBytes >> 20}Mi";
+            const long MinMebibytes = EtcdVolumeSizing.MinVolumeBytes / EtcdVolumeSizing.Mebibyte;
+            var error = $"{size} is too small, because the write-ahead log needs {MinMebibytes}Mi";
             spec.GetSection("storage")!.AddError("size", $"{error}: {spec.GetAdvice("storage")}", EtcdValidationRules.StorageSize);
         }
 

@@ -34,10 +34,13 @@ public sealed record EtcdClusterManifest(
     /// </summary>
     public override OwnObject? FindObject(string suffix)
     {
-        bool IsSecretSuffix() => $"-{suffix}" == EtcdSecretSuffixes.Authority || EtcdSecretSuffixes.IsCertificateSuffix($"-{suffix}");
-        var isTlsSecret = Spec.Tls is not null && IsSecretSuffix();
-        return EtcdSecretSuffixes.IsIndex(suffix) || isTlsSecret ? new(FindingSeverity.Error) : null;
+        var isStatefulSet = EtcdSecretSuffixes.IsIndex(suffix);
+        var isTlsSecret = Spec.Tls is not null && IsTlsSecretSuffix($"-{suffix}");
+        return isStatefulSet || isTlsSecret ? new OwnObject(FindingSeverity.Error) : null;
     }
+
+    private static bool IsTlsSecretSuffix(string suffix) =>
+        suffix == EtcdSecretSuffixes.Authority || EtcdSecretSuffixes.IsCertificateSuffix(suffix);
 
     public override IEnumerable<(string Field, string Image)> Images =>
         [

@@ -19,9 +19,9 @@ internal static class EtcdFieldTable
     public static FieldTable Table => Embedded.Value;
 
     public static SpecReader CreateReader(FindingList findings) =>
-        new(findings, Table) { Rules = EtcdValidationRules.All, FindOwnFieldHint = FindHint };
+        new(findings, Table) { Rules = EtcdValidationRules.All, FindOwnFieldHint = FindUnknownFieldHint };
 
-    private static string? FindHint(string type, string field) =>
+    private static string? FindUnknownFieldHint(string type, string field) =>
         type switch
         {
             "EtcdOptions" => EtcdOptionsReader.FindFlagHint(field),

@@ -31,7 +31,7 @@ internal static partial class EtcdFormats
             Advice = $"specify a tag such as {EtcdReleases.Recommended}-0, or omit the field to use the official etcd tag",
         },
         ImageFormats.Digest,
-        Create("folder", text => IsImagePart(text, AbsolutePathRegex())) with
+        Create("folder", text => IsValidImagePart(text, AbsolutePathRegex())) with
         {
             AllowsNumbers = true,
         },
@@ -50,7 +50,7 @@ internal static partial class EtcdFormats
 
     private static TextFormat Create(string name, Func<string, bool> isValid) => new(name, isValid, Advice: "");
 
-    private static bool IsImagePart(string text, Regex pattern) => text.Length <= MaxImagePartLength && pattern.IsMatch(text);
+    private static bool IsValidImagePart(string text, Regex pattern) => text.Length <= MaxImagePartLength && pattern.IsMatch(text);
 
     [GeneratedRegex(@"\A(?:/[-A-Za-z0-9_.]+)+\z", RegexOptions.CultureInvariant | RegexOptions.NonBacktracking)]
     private static partial Regex AbsolutePathRegex();

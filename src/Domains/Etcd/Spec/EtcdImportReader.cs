@@ -30,6 +30,6 @@ internal static class EtcdImportReader
             );
         }
 
-        return import["endpoint"].Text is { } endpoint ? new(endpoint, import["clientSecret"].Text) : null;
+        return import["endpoint"].Text is { } endpoint ? new ExternalEtcd(endpoint, import["clientSecret"].Text) : null;
     }
 }

@@ -14,7 +14,7 @@ internal static class EtcdJsonOptions
     /// <summary>The format without indentation, for command-line arguments.</summary>
     public static readonly JsonSerializerOptions Compact = new()
     {
-        TypeInfoResolver = new DefaultJsonTypeInfoResolver { Modifiers = { OmitDefaults } },
+        TypeInfoResolver = new DefaultJsonTypeInfoResolver { Modifiers = { OmitPropertiesWithDefaultValues } },
     };
 
     /// <summary>The format of the cluster record. Relaxed escaping is safe, because the record is never embedded in HTML.</summary>
@@ -26,7 +26,7 @@ internal static class EtcdJsonOptions
         RespectRequiredConstructorParameters = true,
     };
 
-    private static void OmitDefaults(JsonTypeInfo type)
+    private static void OmitPropertiesWithDefaultValues(JsonTypeInfo type)
     {
         if (type.Type.Assembly != typeof(EtcdJsonOptions).Assembly && type.Type != typeof(PodSettings))
         {
@@ -41,8 +41,10 @@ internal static class EtcdJsonOptions
     }
 
     private static bool IsOptional(JsonPropertyInfo property) =>
-        property is { Set: not null, IsRequired: false, AssociatedParameter: null }
-        && property.AttributeProvider?.IsDefined(typeof(AlwaysStoredAttribute), inherit: false) != true;
+        property is { Set: not null, IsRequired: false, AssociatedParameter: null } && !IsAlwaysStored(property);
+
+    private static bool IsAlwaysStored(JsonPropertyInfo property) =>
+        property.AttributeProvider?.IsDefined(typeof(AlwaysStoredAttribute), inherit: false) ?? false;
 }
 
 /// <summary>

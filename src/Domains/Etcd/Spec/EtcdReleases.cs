@@ -117,7 +117,7 @@ public static class EtcdReleases
     ];
 
     /// <summary>The inclusive version ranges that the etcd project advises against, each with the reason.</summary>
-    private static readonly ImmutableArray<(EtcdVersion First, EtcdVersion Last, string Reason)> Withdrawn =
+    private static readonly ImmutableArray<(EtcdVersion First, EtcdVersion Last, string Reason)> WithdrawnVersionRanges =
     [
         (
             new(3, 5, 0),
@@ -138,8 +138,11 @@ public static class EtcdReleases
     public static EtcdRelease? FindNext(EtcdRelease release) => Known.SkipWhile(candidate => candidate != release).Skip(1).FirstOrDefault();
 
     public static string? FindWithdrawalReason(EtcdVersion version) =>
-        Withdrawn.Where(range => range.First <= version && version <= range.Last).Select(range => range.Reason).FirstOrDefault();
+        WithdrawnVersionRanges
+            .Where(range => range.First <= version && version <= range.Last)
+            .Select(range => range.Reason)
+            .FirstOrDefault();
 
     public static IEnumerable<EtcdAdvisory> ListAdvisories(EtcdVersion version, bool hasTls) =>
-        Advisories.Where(advisory => advisory.Affects(version) && (hasTls || !advisory.RequiresTls));
+        Advisories.Where(advisory => advisory.Affects(version)).Where(advisory => hasTls || !advisory.RequiresTls);
 }

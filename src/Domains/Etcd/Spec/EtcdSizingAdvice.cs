@@ -10,30 +10,39 @@ internal static class EtcdSizingAdvice
     private const string Memory = "memory";
 
     /// <summary>Checks the manifest with the automatic quota of a new cluster, because validation cannot read the cluster.</summary>
-    public static void AddWarnings(Fields spec, EtcdSpec parsed)
+    public static void AddWarnings(Fields spec, EtcdSpec etcdSpec)
     {
-        var quota = GetQuota(parsed, isFitted: true);
-        if (GetVolumeSize(parsed) is { } volumeSize)
+        var quota = GetQuota(etcdSpec, isFitted: true);
+        if (GetVolumeSize(etcdSpec) is { } volumeSize)
         {
             WarnIfVolumeTooSmall(EtcdAdvice.GetSection(spec, "storage"), "size", volumeSize, quota);
         }
-        else if (parsed.Resources.Limits.TryGetValue(EphemeralStorage, out var storageLimit))
+        else if (etcdSpec.Resources.Limits.TryGetValue(EphemeralStorage, out var storageLimit))
         {
             WarnIfVolumeTooSmall(GetLimits(spec), EphemeralStorage, (long)storageLimit.Units, quota);
         }
 
         // Kubernetes treats a limit of zero as no limit.
-        if (parsed.Resources.Limits.TryGetValue(Memory, out var limit) && limit.IsPositive && (long)limit.Units < GetMemoryForQuota(quota))
+        if (etcdSpec.Resources.Limits.TryGetValue(Memory, out var memoryLimit) && memoryLimit.IsPositive)
         {
-            GetLimits(spec)
-                .Warn(
-                    Memory,
-                    $"{limit} is too little memory for the database quota ({Format(quota)}). A member can be OOMKilled before etcd raises "
-                        + $"the NOSPACE alarm. Increase the limit to {Format(GetMemoryForQuota(quota))}"
-                        + SuggestQuota(GetQuotaForMemory((long)limit.Units)),
-                    EtcdValidationRules.MemoryLimit
-                );
+            WarnIfMemoryLimitTooLow(spec, memoryLimit, quota);
         }
+    }
+
+    private static void WarnIfMemoryLimitTooLow(Fields spec, Quantity memoryLimit, long quota)
+    {
+        var limitBytes = (long)memoryLimit.Units;
+        var requiredBytes = GetMemoryForQuota(quota);
+        if (limitBytes >= requiredBytes)
+        {
+            return;
+        }
+
+        var message =
+            $"{memoryLimit} is too little memory for the database quota ({Format(quota)}). A member can be OOMKilled before etcd raises "
+            + $"the NOSPACE alarm. Increase the limit to {Format(requiredBytes)}"
+            + SuggestQuota(GetQuotaForMemory(limitBytes));
+        GetLimits(spec).Warn(Memory, message, EtcdValidationRules.MemoryLimit);
     }
 
     /// <summary>
@@ -41,22 +50,31 @@ internal static class EtcdSizingAdvice
     /// </summary>
     public static string? DescribeUnfittedQuota(EtcdSpec spec)
     {
-        var quota = GetQuota(spec, isFitted: false);
-        return quota != GetQuota(spec, isFitted: true) && GetVolumeSize(spec) is { } volumeSize
-            ? $"the automatic database quota ({Format(quota)}) is too large for a volume of {Format(volumeSize)}, "
-                + "so the volume can fill up "
-                + "before etcd raises the NOSPACE alarm. The operator does not lower the quota of existing data. Increase storage.size to "
-                + $"{Format(GetVolumeForQuota(quota))} and set options.quotaBackendBytes to {Format(quota)}"
-                + SuggestQuota(GetQuotaForVolume(volumeSize))
-            : null;
+        var legacyQuota = GetQuota(spec, isFitted: false);
+        var quotaThatFitsVolume = GetQuota(spec, isFitted: true);
+        if (legacyQuota == quotaThatFitsVolume)
+        {
+            return null;
+        }
+
+        if (GetVolumeSize(spec) is not { } volumeSize)
+        {
+            return null;
+        }
+
+        return $"the automatic database quota ({Format(legacyQuota)}) is too large for a volume of {Format(volumeSize)}, "
+            + "so the volume can fill up "
+            + "before etcd raises the NOSPACE alarm. The operator does not lower the quota of existing data. Increase storage.size to "
+            + $"{Format(GetVolumeForQuota(legacyQuota))} and set options.quotaBackendBytes to {Format(legacyQuota)}"
+            + SuggestQuota(GetQuotaForVolume(volumeSize));
     }
 
-    private static void WarnIfVolumeTooSmall(Fields fields, string name, long volumeSize, long quota)
+    private static void WarnIfVolumeTooSmall(Fields fields, string fieldName, long volumeSize, long quota)
     {
         if (volumeSize > 0 && volumeSize < GetVolumeForQuota(quota))
         {
             fields.Warn(
-                name,
+                fieldName,
                 $"{Format(volumeSize)} is too small for the database quota ({Format(quota)}), a second copy of the database and the "
                     + $"write-ahead log ({Format(WalBytes)}). A member stops when its volume is full. Increase the size to "
                     + $"{Format(GetVolumeForQuota(quota))}{SuggestQuota(GetQuotaForVolume(volumeSize))}",

@@ -28,8 +28,15 @@ public sealed record EtcdSpec
 
     /// <summary>The full image reference for the etcd container.</summary>
     [JsonIgnore]
-    public string Image =>
-        $"{ImageRepository}:{ImageDetails?.Tag ?? $"v{Version}"}{(ImageDetails?.Digest is { } digest ? $"@{digest}" : "")}";
+    public string Image
+    {
+        get
+        {
+            var tag = ImageDetails?.Tag ?? $"v{Version}";
+            var digestSuffix = ImageDetails?.Digest is { } digest ? $"@{digest}" : "";
+            return $"{ImageRepository}:{tag}{digestSuffix}";
+        }
+    }
 
     [JsonPropertyName("Storage")]
     public required MemberStorage Storage { get; init; }

@@ -9,22 +9,7 @@ public static partial class EtcdSpecFields
     {
         if (spec.Backup is { } backup)
         {
-            node["backup"] = WriteSchedule(backup.Schedule);
-            node["backup"]!["keep"] = backup.Keep;
-            if (backup.Store is { } store)
-            {
-                node["backup"]!["s3"] = WriteStore(store);
-            }
-
-            if (backup.Retain is { } retain)
-            {
-                node["backup"]!["retain"] = new JsonObject
-                {
-                    ["daily"] = retain.Daily,
-                    ["weekly"] = retain.Weekly,
-                    ["monthly"] = retain.Monthly,
-                };
-            }
+            node["backup"] = WriteBackup(backup);
         }
 
         if (spec.Maintenance is { } maintenance)
@@ -34,23 +19,47 @@ public static partial class EtcdSpecFields
 
         if (spec.Restore is { } restore)
         {
-            node["restore"] = restore.Etcd is { } external ? WriteExternalEtcd(external) : new JsonObject { ["file"] = restore.File };
-
-            if (restore.Claim is { } claim)
-            {
-                node["restore"]!["claim"] = claim;
-            }
-
-            if (restore.Store is { } store)
-            {
-                node["restore"]!["s3"] = WriteStore(store);
-            }
+            node["restore"] = WriteRestore(restore);
         }
 
         if (spec.ImportFrom is { } import)
         {
             node["importFrom"] = WriteExternalEtcd(import);
         }
+    }
+
+    private static JsonObject WriteBackup(BackupSettings backup)
+    {
+        var node = WriteSchedule(backup.Schedule);
+        node["keep"] = backup.Keep;
+        if (backup.Store is { } store)
+        {
+            node["s3"] = WriteStore(store);
+        }
+
+        if (backup.Retain is { } retention)
+        {
+            node["retain"] = new JsonObject
+            {
+                ["daily"] = retention.Daily,
+                ["weekly"] = retention.Weekly,
+                ["monthly"] = retention.Monthly,
+            };
+        }
+
+        return node;
+    }
+
+    private static JsonObject WriteRestore(EtcdRestore restore)
+    {
+        var node = restore.Etcd is { } externalEtcd ? WriteExternalEtcd(externalEtcd) : new JsonObject { ["file"] = restore.File };
+        AddTextIfSet(node, "claim", restore.Claim);
+        if (restore.Store is { } store)
+        {
+            node["s3"] = WriteStore(store);
+        }
+
+        return node;
     }
 
     private static JsonObject WriteSchedule(CronSchedule schedule)
@@ -63,7 +72,10 @@ public static partial class EtcdSpecFields
     private static JsonObject WriteStore(ObjectStore store)
     {
         var node = new JsonObject { ["bucket"] = store.Bucket };
-        AddTextIfSet(node, "prefix", store.Prefix.Length == 0 ? null : store.Prefix);
+        if (store.Prefix.Length > 0)
+        {
+            node["prefix"] = store.Prefix;
+        }
         AddTextIfSet(node, "region", store.Region);
         AddTextIfSet(node, "endpoint", store.Endpoint);
         AddTextIfSet(node, "credentialsSecret", store.Secret);
@@ -71,8 +83,10 @@ public static partial class EtcdSpecFields
         return node;
     }
 
-    private static JsonObject WriteExternalEtcd(ExternalEtcd etcd) =>
-        etcd.Secret is { } secret
-            ? new() { ["endpoint"] = etcd.Endpoint, ["clientSecret"] = secret }
-            : new() { ["endpoint"] = etcd.Endpoint };
+    private static JsonObject WriteExternalEtcd(ExternalEtcd etcd)
+    {
+        var node = new JsonObject { ["endpoint"] = etcd.Endpoint };
+        AddTextIfSet(node, "clientSecret", etcd.Secret);
+        return node;
+    }
 }

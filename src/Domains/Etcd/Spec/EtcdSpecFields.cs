@@ -116,22 +116,22 @@ public static partial class EtcdSpecFields
         return node;
     }
 
-    private static JsonObject WriteStorage(MemberStorage storage) =>
-        storage switch
+    private static JsonObject WriteStorage(MemberStorage storage)
+    {
+        if (storage is not MemberStorage.Persistent persistentStorage)
         {
-            MemberStorage.Persistent { StorageClassName: { } name } claim => new()
-            {
-                ["size"] = claim.Size.ToString(),
-                ["storageClassName"] = name,
-            },
-            MemberStorage.Persistent claim => new() { ["size"] = claim.Size.ToString() },
-            _ => new() { ["ephemeral"] = true },
-        };
+            return new JsonObject { ["ephemeral"] = true };
+        }
+
+        var node = new JsonObject { ["size"] = persistentStorage.Size.ToString() };
+        AddTextIfSet(node, "storageClassName", persistentStorage.StorageClassName);
+        return node;
+    }
 
     private static JsonObject WriteOptions(EtcdOptions options)
     {
         var node = new JsonObject();
-        AddIfSet(node, "quotaBackendBytes", options.QuotaBackendBytes);
+        AddNumberIfSet(node, "quotaBackendBytes", options.QuotaBackendBytes);
         if (options.AutoCompaction is { } compaction)
         {
             node["autoCompaction"] = new JsonObject { ["mode"] = compaction.Mode, ["retention"] = compaction.Retention };
@@ -139,10 +139,11 @@ public static partial class EtcdSpecFields
 
         foreach (var option in EtcdOptions.Numbers)
         {
-            AddIfSet(node, option.Name, option.GetValue(options));
+            AddNumberIfSet(node, option.Name, option.GetValue(options));
         }
 
-        AddUnlessEmpty(node, "extraFlags", new(options.ExtraFlags.Select(flag => KeyValuePair.Create(flag.Key, (JsonNode?)flag.Value))));
+        var extraFlags = new JsonObject(options.ExtraFlags.Select(flag => KeyValuePair.Create(flag.Key, (JsonNode?)flag.Value)));
+        AddUnlessEmpty(node, "extraFlags", extraFlags);
         return node;
     }
 
@@ -160,7 +161,7 @@ public static partial class EtcdSpecFields
         }
     }
 
-    private static void AddIfSet(JsonObject node, string name, long? value)
+    private static void AddNumberIfSet(JsonObject node, string name, long? value)
     {
         if (value is { } number)
         {
@@ -168,16 +169,21 @@ public static partial class EtcdSpecFields
         }
     }
 
-    private static void AddUnlessEmpty(JsonObject node, string name, JsonObject value)
+    private static void AddUnlessEmpty(JsonObject parent, string name, JsonObject section)
     {
-        foreach (var unsetKey in value.Where(field => field.Value is null).Select(field => field.Key).ToList())
+        RemoveNullFields(section);
+        if (section.Count > 0)
         {
-            value.Remove(unsetKey);
+            parent[name] = section;
         }
+    }
 
-        if (value.Count > 0)
+    private static void RemoveNullFields(JsonObject section)
+    {
+        var nullFieldNames = section.Where(field => field.Value is null).Select(field => field.Key).ToList();
+        foreach (var fieldName in nullFieldNames)
         {
-            node[name] = value;
+            section.Remove(fieldName);
         }
     }
 }

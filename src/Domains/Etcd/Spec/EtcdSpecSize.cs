@@ -14,16 +14,18 @@ internal static class EtcdSpecSize
 
     private static int MeasureBytes(EtcdSpec spec) => JsonSerializer.SerializeToUtf8Bytes(spec, EtcdJsonOptions.Record).Length;
 
-    public static void Check(Fields spec, EtcdSpec parsed)
+    public static void Check(Fields spec, EtcdSpec etcdSpec)
     {
         // Preparing the serializer would take a third of a typical `validate`. The estimate counts at least two bytes for a character,
         // which escaping expands to at most seven.
-        if (MemoryEstimate.MeasureDocument(spec.Mapping) < MaxBytes / 8)
+        const int MaxSerializedBytesPerEstimatedByte = 8;
+        var isCertainlyWithinLimit = MemoryEstimate.MeasureDocument(spec.Mapping) < MaxBytes / MaxSerializedBytesPerEstimatedByte;
+        if (isCertainlyWithinLimit)
         {
             return;
         }
 
-        var size = MeasureBytes(parsed);
+        var size = MeasureBytes(etcdSpec);
         if (size > MaxBytes)
         {
             spec.Findings.AddError(

@@ -12,16 +12,22 @@ public readonly partial record struct EtcdVersion(int Major, int Minor, int Patc
     public static bool TryParse([NotNullWhen(true)] string? text, out EtcdVersion version)
     {
         version = default;
-        if (text is null || VersionRegex().Match(text) is not { Success: true } match)
+        if (text is null)
         {
             return false;
         }
 
-        version = new(ParseNumber(match.Groups[1]), ParseNumber(match.Groups[2]), ParseNumber(match.Groups[3]));
-        return true;
+        var match = VersionRegex().Match(text);
+        if (!match.Success)
+        {
+            return false;
+        }
 
-        static int ParseNumber(Group group) => int.Parse(group.ValueSpan, CultureInfo.InvariantCulture);
+        version = new(Major: ParseNumber(match.Groups[1]), Minor: ParseNumber(match.Groups[2]), Patch: ParseNumber(match.Groups[3]));
+        return true;
     }
+
+    private static int ParseNumber(Group group) => int.Parse(group.ValueSpan, CultureInfo.InvariantCulture);
 
     public override string ToString() => $"{Major}.{Minor}.{Patch}";
 

@@ -26,16 +26,21 @@ internal static partial class EtcdRestoreReader
             );
         }
 
-        return ReadEtcd(restore) is { } external ? new EtcdRestore(null, "") { Etcd = external } : ReadSnapshot(restore);
+        if (ReadExternalEtcd(restore) is { } externalEtcd)
+        {
+            return new EtcdRestore(Claim: null, File: "") { Etcd = externalEtcd };
+        }
+
+        return ReadSnapshotSource(restore);
     }
 
-    private static ExternalEtcd? ReadEtcd(SpecSection restore)
+    private static ExternalEtcd? ReadExternalEtcd(SpecSection restore)
     {
         var endpoint = restore["endpoint"].Text;
-        var secret = restore["clientSecret"].Text;
+        var clientSecretName = restore["clientSecret"].Text;
         if (endpoint is null)
         {
-            if (secret is not null)
+            if (clientSecretName is not null)
             {
                 restore.ReportMissing("endpoint", restore.GetAdvice("endpoint"));
             }
@@ -53,10 +58,10 @@ internal static partial class EtcdRestoreReader
             );
         }
 
-        return new(endpoint, secret);
+        return new(endpoint, clientSecretName);
     }
 
-    private static EtcdRestore? ReadSnapshot(SpecSection restore)
+    private static EtcdRestore? ReadSnapshotSource(SpecSection restore)
     {
         if (!restore.Has("file"))
         {

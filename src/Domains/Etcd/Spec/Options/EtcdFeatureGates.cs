@@ -23,11 +23,11 @@ internal static class EtcdFeatureGates
         new("TxnModeWriteWithSharedBuffer", 6, "experimental-txn-mode-write-with-shared-buffer"),
     ];
 
-    public static string? FindError(string value, EtcdVersion version)
+    public static string? FindError(string flagValue, EtcdVersion version)
     {
-        foreach (var (name, state) in ParseGates(value))
+        foreach (var (name, gateValue) in ParseGates(flagValue))
         {
-            if (state is null || !EtcdFlagValueValidator.IsBoolean(state))
+            if (gateValue is null || !EtcdFlagValueValidator.IsBoolean(gateValue))
             {
                 return $"Use {name}=true or {name}=false, and separate multiple feature gates with commas";
             }
@@ -36,7 +36,7 @@ internal static class EtcdFeatureGates
             if (gate is null)
             {
                 return $"Feature gate {name} does not exist in etcd {version.MinorRelease}. Valid feature gates: "
-                    + $"{string.Join(", ", ListNames(version))}";
+                    + $"{string.Join(", ", ListSupportedGateNames(version))}";
             }
 
             if (gate.FirstMinor > version.Minor)
@@ -48,60 +48,79 @@ internal static class EtcdFeatureGates
         return null;
     }
 
-    /// <param name="value">The value of the Boolean flag. Null counts as true.</param>
-    public static string? FindReplacement(string flag, string? value, EtcdVersion version)
+    /// <param name="flagValue">The value of the Boolean flag. Null counts as true.</param>
+    public static string? FindReplacement(string flag, string? flagValue, EtcdVersion version)
     {
-        bool IsSameFlag(string legacyFlag) => flag == legacyFlag || flag == EtcdFlags.GetAlternateName(legacyFlag);
-        var replacement = Gates.FirstOrDefault(gate => gate.Switch is not null && IsSameFlag(gate.Switch));
-        var state = value is null || EtcdFlagValueValidator.IsTrue(value) ? "true" : "false";
-        return replacement is not null && replacement.FirstMinor <= version.Minor ? $"{Flag}: {replacement.Name}={state}" : null;
+        var replacementGate = Gates.FirstOrDefault(gate => gate.LegacyFlag is not null && IsSameFlag(flag, gate.LegacyFlag));
+        if (replacementGate is null || replacementGate.FirstMinor > version.Minor)
+        {
+            return null;
+        }
+
+        var gateValue = flagValue is null || EtcdFlagValueValidator.IsTrue(flagValue) ? "true" : "false";
+        return $"{Flag}: {replacementGate.Name}={gateValue}";
     }
+
+    private static bool IsSameFlag(string flag, string legacyFlag) => flag == legacyFlag || flag == EtcdFlags.GetAlternateName(legacyFlag);
 
     /// <summary>
     /// Suggests the Boolean flags to use instead of <c>feature-gates</c> in an etcd release that does not support feature gates. Returns
     /// null if any of the specified gates has no equivalent flag in that release.
     /// </summary>
-    public static string? SuggestFlags(string flag, string? value, EtcdVersion version)
+    public static string? SuggestFlags(string flag, string? flagValue, EtcdVersion version)
     {
-        if (flag != Flag || value is null)
+        if (flag != Flag || flagValue is null)
         {
             return null;
         }
 
-        var switches = ParseGates(value)
-            .Select(setting => (Gates.FirstOrDefault(gate => gate.Name == setting.Name)?.Switch, setting.State))
-            .ToArray();
-        var areAllSupported = switches.All(pair => pair is { Switch: { } name, State: not null } && EtcdFlags.Supports(version, name));
-        var suggestions = switches.Select(pair => $"{pair.Switch}: {pair.State}");
-        return switches.Length > 0 && areAllSupported ? $"Use {string.Join(", ", suggestions)} instead" : null;
+        var suggestions = new List<string>();
+        foreach (var (gateName, gateValue) in ParseGates(flagValue))
+        {
+            var legacyFlag = Gates.FirstOrDefault(gate => gate.Name == gateName)?.LegacyFlag;
+            if (legacyFlag is null || gateValue is null || !EtcdFlags.Supports(version, legacyFlag))
+            {
+                return null;
+            }
+
+            suggestions.Add($"{legacyFlag}: {gateValue}");
+        }
+
+        return suggestions.Count > 0 ? $"Use {string.Join(", ", suggestions)} instead" : null;
     }
 
     /// <summary>
     /// Returns true if the <c>feature-gates</c> value enables the gate, false if the value disables the gate, and null if the value omits
     /// the gate.
     /// </summary>
-    public static bool? IsEnabled(string value, string gate) =>
-        ParseGates(value)
-            .Where(setting => setting.Name == gate)
-            .Select(setting => (bool?)EtcdFlagValueValidator.IsTrue(setting.State ?? ""))
-            .LastOrDefault();
+    public static bool? IsEnabled(string flagValue, string gateName)
+    {
+        var lastSetting = ParseGates(flagValue).LastOrDefault(setting => setting.Name == gateName);
+        return lastSetting is null ? null : EtcdFlagValueValidator.IsTrue(lastSetting.Value ?? "");
+    }
 
-    public static string? FindByFlag(string flag) => Gates.Where(gate => gate.Switch == flag).Select(gate => gate.Name).FirstOrDefault();
+    public static string? FindByFlag(string flag) =>
+        Gates.Where(gate => gate.LegacyFlag == flag).Select(gate => gate.Name).FirstOrDefault();
 
-    private static IEnumerable<string> ListNames(EtcdVersion version) =>
+    private static IEnumerable<string> ListSupportedGateNames(EtcdVersion version) =>
         Gates.Where(gate => gate.FirstMinor <= version.Minor).Select(gate => gate.Name);
 
     /// <summary>
     /// Splits a <c>feature-gates</c> value into gate names and states in the same way as etcd (pkg/featuregate/feature_gate.go).
     /// </summary>
-    private static IEnumerable<(string Name, string? State)> ParseGates(string value) =>
-        value
-            .Split(',')
-            .Where(part => part.Length > 0)
-            .Select(part => part.Split('=', 2, StringSplitOptions.TrimEntries))
-            .Select(pair => (pair[0], pair.Length > 1 ? pair[1] : null));
+    private static IEnumerable<GateSetting> ParseGates(string flagValue)
+    {
+        foreach (var assignment in flagValue.Split(',', StringSplitOptions.RemoveEmptyEntries))
+        {
+            var nameAndValue = assignment.Split('=', 2, StringSplitOptions.TrimEntries);
+            yield return new GateSetting(Name: nameAndValue[0], Value: nameAndValue.ElementAtOrDefault(1));
+        }
+    }
+
+    /// <param name="Value">The text after the equals sign. Null if the setting has no equals sign.</param>
+    private sealed record GateSetting(string Name, string? Value);
 
     /// <param name="FirstMinor">The minor version of etcd 3 that introduced the gate.</param>
-    /// <param name="Switch">The equivalent Boolean flag in releases that predate the gate. Null if no such flag existed.</param>
-    private sealed record FeatureGate(string Name, int FirstMinor, string? Switch = null);
+    /// <param name="LegacyFlag">The equivalent Boolean flag in releases that predate the gate. Null if no such flag existed.</param>
+    private sealed record FeatureGate(string Name, int FirstMinor, string? LegacyFlag = null);
 }

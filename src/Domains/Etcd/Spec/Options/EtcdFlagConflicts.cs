@@ -3,44 +3,44 @@ namespace GitOpsOperator.Domains.Etcd.Spec;
 /// <summary>Detects flags that are valid individually but that etcd rejects in combination.</summary>
 internal static class EtcdFlagConflicts
 {
-    private const string CheckpointSwitch = "experimental-enable-lease-checkpoint";
-    private const string PersistSwitch = "experimental-enable-lease-checkpoint-persist";
-    private const string Checkpoint = "LeaseCheckpoint";
-    private const string Persist = "LeaseCheckpointPersist";
+    private const string CheckpointFlag = "experimental-enable-lease-checkpoint";
+    private const string PersistFlag = "experimental-enable-lease-checkpoint-persist";
+    private const string CheckpointGate = "LeaseCheckpoint";
+    private const string PersistGate = "LeaseCheckpointPersist";
 
     /// <summary>The gate that enables all alpha features, including both lease checkpoint gates.</summary>
-    private const string AllAlpha = "AllAlpha";
+    private const string AllAlphaGate = "AllAlpha";
 
-    private const string EnableV2 = "enable-v2";
-    private const string Deprecation = "v2-deprecation";
-    private const string MinTls = "tls-min-version";
-    private const string MaxTls = "tls-max-version";
+    private const string EnableV2Flag = "enable-v2";
+    private const string V2DeprecationFlag = "v2-deprecation";
+    private const string MinTlsFlag = "tls-min-version";
+    private const string MaxTlsFlag = "tls-max-version";
 
-    public static IEnumerable<FlagConflict> FindConflicts(IReadOnlyDictionary<string, string> flags, EtcdVersion version) =>
-        flags
-            .Keys.Select(flag => FindDuplicateSetting(flags, flag, version))
-            .Concat([FindCheckpointConflict(flags, version), FindV2Conflict(flags, version)])
-            .OfType<FlagConflict>()
-            .Concat(FindTls13Conflicts(flags, version));
+    public static IEnumerable<FlagConflict> FindConflicts(IReadOnlyDictionary<string, string> flags, EtcdVersion version)
+    {
+        var duplicates = flags.Keys.Select(flag => FindDuplicateSetting(flags, flag, version));
+        FlagConflict?[] featureConflicts = [FindCheckpointConflict(flags, version), FindV2Conflict(flags, version)];
+        return duplicates.Concat(featureConflicts).OfType<FlagConflict>().Concat(FindTls13Conflicts(flags, version));
+    }
 
     /// <summary>
     /// Returns the flags that conflict with <c>tls-min-version: TLS1.3</c>. The cipher suites of TLS 1.3 are not configurable.
     /// </summary>
     private static IEnumerable<FlagConflict> FindTls13Conflicts(IReadOnlyDictionary<string, string> flags, EtcdVersion version)
     {
-        if (!EtcdFlags.Supports(version, MinTls) || flags.GetValueOrDefault(MinTls) != "TLS1.3")
+        if (!EtcdFlags.Supports(version, MinTlsFlag) || flags.GetValueOrDefault(MinTlsFlag) != "TLS1.3")
         {
             yield break;
         }
 
         if (flags.GetValueOrDefault(EtcdCipherSuites.Flag) is { Length: > 0 })
         {
-            yield return new(EtcdCipherSuites.Flag, $"cannot be combined with {MinTls}: TLS1.3", "Remove this flag");
+            yield return new(EtcdCipherSuites.Flag, $"cannot be combined with {MinTlsFlag}: TLS1.3", "Remove this flag");
         }
 
-        if (flags.GetValueOrDefault(MaxTls) == "TLS1.2")
+        if (flags.GetValueOrDefault(MaxTlsFlag) == "TLS1.2")
         {
-            yield return new(MaxTls, $"is lower than {MinTls}", "Remove this flag");
+            yield return new(MaxTlsFlag, $"is lower than {MinTlsFlag}", "Remove this flag");
         }
     }
 
@@ -48,8 +48,8 @@ internal static class EtcdFlagConflicts
     private static FlagConflict? FindDuplicateSetting(IReadOnlyDictionary<string, string> flags, string flag, EtcdVersion version)
     {
         var alternateName = EtcdFlags.GetAlternateName(flag);
-        var isStableName = flag.Length < alternateName.Length;
-        if (!EtcdFlags.Supports(version, flag) || isStableName)
+        var hasExperimentalPrefix = flag.Length > alternateName.Length;
+        if (!EtcdFlags.Supports(version, flag) || !hasExperimentalPrefix)
         {
             return null;
         }
@@ -66,23 +66,40 @@ internal static class EtcdFlagConflicts
 
     private static FlagConflict? FindCheckpointConflict(IReadOnlyDictionary<string, string> flags, EtcdVersion version)
     {
-        if (!IsEnabled(flags, PersistSwitch, Persist, version) || IsEnabled(flags, CheckpointSwitch, Checkpoint, version))
+        var persistsWithoutCheckpoints =
+            IsEnabledByFlagOrGate(flags, PersistFlag, PersistGate, version)
+            && !IsEnabledByFlagOrGate(flags, CheckpointFlag, CheckpointGate, version);
+        if (!persistsWithoutCheckpoints)
         {
             return null;
         }
 
-        return EtcdFlags.Supports(version, EtcdFeatureGates.Flag) && flags.ContainsKey(EtcdFeatureGates.Flag)
-            ? new(EtcdFeatureGates.Flag, $"enables {Persist} without {Checkpoint}", $"Add {Checkpoint}=true")
-            : new(PersistSwitch, $"requires {CheckpointSwitch}", $"Add {CheckpointSwitch}: true");
+        var usesFeatureGates = EtcdFlags.Supports(version, EtcdFeatureGates.Flag) && flags.ContainsKey(EtcdFeatureGates.Flag);
+        return usesFeatureGates
+            ? new(EtcdFeatureGates.Flag, $"enables {PersistGate} without {CheckpointGate}", $"Add {CheckpointGate}=true")
+            : new(PersistFlag, $"requires {CheckpointFlag}", $"Add {CheckpointFlag}: true");
     }
 
-    private static bool IsEnabled(IReadOnlyDictionary<string, string> flags, string name, string gate, EtcdVersion version) =>
-        IsEnabled(flags, name, version) || (FindGateState(flags, gate) ?? FindGateState(flags, AllAlpha) ?? false);
+    private static bool IsEnabledByFlagOrGate(
+        IReadOnlyDictionary<string, string> flags,
+        string flagName,
+        string gateName,
+        EtcdVersion version
+    )
+    {
+        if (IsFlagEnabled(flags, flagName, version))
+        {
+            return true;
+        }
+
+        var isGateEnabled = FindGateState(flags, gateName) ?? FindGateState(flags, AllAlphaGate);
+        return isGateEnabled ?? false;
+    }
 
     private static bool? FindGateState(IReadOnlyDictionary<string, string> flags, string gate) =>
         flags.TryGetValue(EtcdFeatureGates.Flag, out var gates) ? EtcdFeatureGates.IsEnabled(gates, gate) : null;
 
-    private static bool IsEnabled(IReadOnlyDictionary<string, string> flags, string name, EtcdVersion version) =>
+    private static bool IsFlagEnabled(IReadOnlyDictionary<string, string> flags, string name, EtcdVersion version) =>
         EtcdFlags.Supports(version, name) && flags.TryGetValue(name, out var value) && EtcdFlagValueValidator.IsTrue(value);
 
     /// <summary>
@@ -91,9 +108,12 @@ internal static class EtcdFlagConflicts
     /// </summary>
     private static FlagConflict? FindV2Conflict(IReadOnlyDictionary<string, string> flags, EtcdVersion version)
     {
-        var stage = flags.GetValueOrDefault(Deprecation, "not-yet");
-        var conflicts = IsEnabled(flags, EnableV2, version) && EtcdFlags.Supports(version, Deprecation) && stage != "not-yet";
-        return conflicts ? new(EnableV2, $"cannot be combined with {Deprecation}: {stage}", "Remove this flag") : null;
+        var deprecationStage = flags.GetValueOrDefault(V2DeprecationFlag, "not-yet");
+        var hasConflict =
+            IsFlagEnabled(flags, EnableV2Flag, version) && EtcdFlags.Supports(version, V2DeprecationFlag) && deprecationStage != "not-yet";
+        return hasConflict
+            ? new(EnableV2Flag, $"cannot be combined with {V2DeprecationFlag}: {deprecationStage}", "Remove this flag")
+            : null;
     }
 }
 

@@ -12,7 +12,7 @@ internal static partial class EtcdFlagValueValidator
     /// The flags that accept a fixed set of values. Values are case-sensitive, except for log levels, which etcd parses with the zap
     /// library.
     /// </summary>
-    private static readonly ImmutableDictionary<string, ImmutableArray<string>> AllowedValues = new Dictionary<
+    private static readonly ImmutableDictionary<string, ImmutableArray<string>> AllowedValuesByFlag = new Dictionary<
         string,
         ImmutableArray<string>
     >
@@ -31,13 +31,22 @@ internal static partial class EtcdFlagValueValidator
         name switch
         {
             EtcdFeatureGates.Flag => EtcdFeatureGates.FindError(value, version),
-            V2Deprecation => CheckChoice(ListDeprecationStages(version), value),
+            V2Deprecation => FindChoiceError(ListDeprecationStages(version), value),
             "compact-hash-check-time" or "experimental-compact-hash-check-time" when IsZeroDuration(value) =>
                 "Specify a duration greater than 0, such as 1m",
-            LogLevel when AllowedValues[name].Contains(value, StringComparer.OrdinalIgnoreCase) => null,
-            _ when AllowedValues.TryGetValue(name, out var choices) => value.Length == 0 ? null : CheckChoice(choices, value),
-            _ => FindTypeError(EtcdFlags.FindType(name), value),
+            _ => FindChoiceOrTypeError(name, value),
         };
+
+    private static string? FindChoiceOrTypeError(string flagName, string value)
+    {
+        if (!AllowedValuesByFlag.TryGetValue(flagName, out var choices))
+        {
+            return FindTypeError(EtcdFlags.FindType(flagName), value);
+        }
+
+        var isValidLogLevel = flagName == LogLevel && choices.Contains(value, StringComparer.OrdinalIgnoreCase);
+        return isValidLogLevel || value.Length == 0 ? null : FindChoiceError(choices, value);
+    }
 
     public static string? FindWarning(string name, string value) =>
         name switch
@@ -74,10 +83,10 @@ internal static partial class EtcdFlagValueValidator
             stages = stages.Insert(0, "not-yet");
         }
 
-        return HasSkipCheck(version) ? stages.Add("write-only-skip-check") : stages;
+        return SupportsSkipCheckStage(version) ? stages.Add("write-only-skip-check") : stages;
     }
 
-    private static bool HasSkipCheck(EtcdVersion version) =>
+    private static bool SupportsSkipCheckStage(EtcdVersion version) =>
         version.Minor switch
         {
             5 => version >= new EtcdVersion(3, 5, 32),
@@ -85,7 +94,7 @@ internal static partial class EtcdFlagValueValidator
             var minor => minor > 6,
         };
 
-    private static string? CheckChoice(ImmutableArray<string> choices, string value) =>
+    private static string? FindChoiceError(ImmutableArray<string> choices, string value) =>
         choices.Contains(value) ? null : $"Valid values: {string.Join(", ", choices)}";
 
     private static bool IsZeroDuration(string value) => DurationRegex().IsMatch(value) && !value.Any(digit => digit is >= '1' and <= '9');

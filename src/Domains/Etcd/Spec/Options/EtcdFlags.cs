@@ -18,36 +18,48 @@ internal static partial class EtcdFlags
     public static string? FindError(string name, EtcdVersion version, string? value = null)
     {
         var flag = FlagsByName.GetValueOrDefault(name);
-        if (flag?.IsSupportedBy(version) == true)
+        if (flag is not null && flag.IsSupportedBy(version))
         {
             return null;
         }
 
-        var message = $"etcd {version.MinorRelease} does not support --{name}";
         if (flag?.FindRequiredPatch(version) is { } patch)
         {
             return $"etcd {version} does not support --{name}, which was added in {patch}. Upgrade etcd or remove the flag";
         }
 
-        if (FindSuccessor(name, version) is { } successor)
+        var message = $"etcd {version.MinorRelease} does not support --{name}";
+        return message + (FindReplacementAdvice(name, value, version) ?? DescribeUnavailableFlag(flag, name, value, version));
+    }
+
+    /// <summary>Returns the end of the error message for a flag that was renamed or replaced by a feature gate, or else null.</summary>
+    private static string? FindReplacementAdvice(string flagName, string? value, EtcdVersion version)
+    {
+        if (FindSupportedAlternateName(flagName, version) is { } successorName)
         {
-            return $"{message}. Use {successor}, which is the flag's name in this version";
+            return $". Use {successorName}, which is the flag's name in this version";
         }
 
-        if (EtcdFeatureGates.FindReplacement(name, value, version) is { } gate)
+        return EtcdFeatureGates.FindReplacement(flagName, value, version) is { } gateSetting
+            ? $" and would fail to start. The flag was replaced by a feature gate. Use {gateSetting}"
+            : null;
+    }
+
+    /// <summary>Returns the end of the error message for a flag that is unknown, too new or obsolete.</summary>
+    private static string DescribeUnavailableFlag(EtcdFlag? knownFlag, string flagName, string? value, EtcdVersion version)
+    {
+        if (knownFlag is null)
         {
-            return $"{message} and would fail to start. The flag was replaced by a feature gate. Use {gate}";
+            return $" and would fail to start. {SuggestSimilarFlag(flagName, version)}";
         }
 
-        if (flag is null)
+        if (knownFlag.FirstMinor > version.Minor)
         {
-            return $"{message} and would fail to start. {SuggestFlag(name, version)}";
+            var fix = EtcdFeatureGates.SuggestFlags(flagName, value, version) ?? "Remove the flag";
+            return $", which was added in 3.{knownFlag.FirstMinor}. {fix}";
         }
 
-        return flag.FirstMinor > version.Minor
-            ? $"{message}, which was added in 3.{flag.FirstMinor}. "
-                + $"{EtcdFeatureGates.SuggestFlags(name, value, version) ?? "Remove the flag"}"
-            : $"{message} and would fail to start. Remove this obsolete flag (see {EtcdReleases.Find(version)?.Source})";
+        return $" and would fail to start. Remove this obsolete flag (see {EtcdReleases.Find(version)?.Source})";
     }
 
     public static ImmutableSortedDictionary<string, string> FilterSupported(
@@ -55,17 +67,20 @@ internal static partial class EtcdFlags
         ImmutableSortedDictionary<string, string> flags
     )
     {
-        bool IsValid(string name) => Supports(version, name) && EtcdFlagValueValidator.FindError(name, flags[name], version) is null;
-        var validFlags = flags.RemoveRange(flags.Keys.Where(name => !IsValid(name)));
-        while (
-            EtcdFlagConflicts.FindConflicts(validFlags, version).FirstOrDefault() is { } conflict && validFlags.ContainsKey(conflict.Flag)
-        )
+        var invalidFlagNames = flags.Keys.Where(name => !IsValidFlag(name, flags[name], version));
+        var validFlags = flags.RemoveRange(invalidFlagNames);
+        var conflict = EtcdFlagConflicts.FindConflicts(validFlags, version).FirstOrDefault();
+        while (conflict is not null && validFlags.ContainsKey(conflict.Flag))
         {
             validFlags = validFlags.Remove(conflict.Flag);
+            conflict = EtcdFlagConflicts.FindConflicts(validFlags, version).FirstOrDefault();
         }
 
         return validFlags;
     }
+
+    private static bool IsValidFlag(string name, string value, EtcdVersion version) =>
+        Supports(version, name) && EtcdFlagValueValidator.FindError(name, value, version) is null;
 
     /// <summary>Returns the type of a flag's value, such as <c>boolean</c>, or null if no release has the flag.</summary>
     public static string? FindType(string name) => FlagsByName.GetValueOrDefault(name)?.Type;
@@ -76,20 +91,16 @@ internal static partial class EtcdFlags
     public static string GetAlternateName(string name) =>
         name.StartsWith(Experimental, StringComparison.Ordinal) ? name[Experimental.Length..] : Experimental + name;
 
-    private static string? FindSuccessor(string name, EtcdVersion version) =>
+    private static string? FindSupportedAlternateName(string name, EtcdVersion version) =>
         Supports(version, GetAlternateName(name)) ? GetAlternateName(name) : null;
 
-    private static string SuggestFlag(string name, EtcdVersion version)
+    private static string SuggestSimilarFlag(string unknownName, EtcdVersion version)
     {
-        string[] candidates =
-        [
-            .. FlagsByName.Values.Where(flag => flag.IsSupportedBy(version)).Select(flag => flag.Name).Where(IsUnreserved),
-        ];
-        return Specs.Reading.NearestName.Find(name, candidates) is { } nearest
-            ? $"Did you mean {nearest}?"
+        var supportedNames = FlagsByName.Values.Where(flag => flag.IsSupportedBy(version)).Select(flag => flag.Name);
+        var unreservedNames = supportedNames.Where(name => EtcdOwnedFlags.FindAdvice(name) is null).ToArray();
+        return Specs.Reading.NearestName.Find(unknownName, unreservedNames) is { } nearestName
+            ? $"Did you mean {nearestName}?"
             : "Run etcd --help to list the supported flags";
-
-        static bool IsUnreserved(string flag) => EtcdOwnedFlags.FindAdvice(flag) is null;
     }
 
     private static IEnumerable<EtcdFlag> LoadFlags()
@@ -98,25 +109,26 @@ internal static partial class EtcdFlags
         using var reader = new StreamReader(stream);
         while (reader.ReadLine() is { } line)
         {
-            if (LineRegex().Match(line) is { Success: true } match)
+            if (LineRegex().Match(line) is { Success: true } lineMatch)
             {
-                yield return new(
-                    match.Groups["name"].Value,
-                    match.Groups["type"].Value,
-                    ParseMinor(match.Groups["first"]),
-                    ParseMinor(match.Groups["last"])
-                )
-                {
-                    Backports = [.. match.Groups["since"].Captures.Select(patch => ParsePatch(patch.Value))],
-                };
+                yield return ParseFlag(lineMatch);
             }
         }
-
-        static int ParseMinor(Group group) => int.Parse(group.ValueSpan, CultureInfo.InvariantCulture);
-
-        static EtcdVersion ParsePatch(string text) =>
-            EtcdVersion.TryParse(text, out var patch) ? patch : throw new FormatException($"flags.txt: invalid version {text}");
     }
+
+    private static EtcdFlag ParseFlag(Match lineMatch)
+    {
+        var groups = lineMatch.Groups;
+        var firstMinor = int.Parse(groups["first"].ValueSpan, CultureInfo.InvariantCulture);
+        var lastMinor = int.Parse(groups["last"].ValueSpan, CultureInfo.InvariantCulture);
+        return new EtcdFlag(groups["name"].Value, groups["type"].Value, firstMinor, lastMinor)
+        {
+            Backports = [.. groups["since"].Captures.Select(capture => ParseVersion(capture.Value))],
+        };
+    }
+
+    private static EtcdVersion ParseVersion(string text) =>
+        EtcdVersion.TryParse(text, out var version) ? version : throw new FormatException($"flags.txt: invalid version {text}");
 
     /// <param name="FirstMinor">The minor version of etcd 3 that introduced the flag, or 4 if the flag predates 3.4.</param>
     /// <param name="LastMinor">The last minor version that supports the flag.</param>

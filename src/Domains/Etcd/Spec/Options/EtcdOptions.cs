@@ -66,26 +66,43 @@ public sealed record EtcdOptions
     public ImmutableArray<string> Flags =>
         [
             .. FormatFlag("quota-backend-bytes", QuotaBackendBytes),
-            .. AutoCompaction is { } compaction
-                ? new[] { $"--auto-compaction-mode={compaction.Mode}", $"--auto-compaction-retention={compaction.Retention}" }
-                : [],
+            .. FormatCompactionFlags(AutoCompaction),
             .. Numbers.Where(option => !option.HasOwnDefault).SelectMany(option => FormatFlag(option.Flag, option.GetValue(this))),
             .. ExtraFlags.Select(flag => $"--{flag.Key}={flag.Value}"),
         ];
 
     // Immutable dictionaries compare by reference, but specs with the same content must be equal.
-    public bool Equals(EtcdOptions? other) =>
-        ReferenceEquals(this, other)
-        || (
-            other is not null
-            && (QuotaBackendBytes, AutoCompaction, SnapshotCount) == (other.QuotaBackendBytes, other.AutoCompaction, other.SnapshotCount)
-            && (HeartbeatInterval, ElectionTimeout, ExtraFlags.Count)
-                == (other.HeartbeatInterval, other.ElectionTimeout, other.ExtraFlags.Count)
-            && (ExtraFlags.IsEmpty || ExtraFlags.SequenceEqual(other.ExtraFlags))
-        );
+    public bool Equals(EtcdOptions? other)
+    {
+        if (ReferenceEquals(this, other))
+        {
+            return true;
+        }
+
+        return other is not null
+            && QuotaBackendBytes == other.QuotaBackendBytes
+            && AutoCompaction == other.AutoCompaction
+            && SnapshotCount == other.SnapshotCount
+            && HeartbeatInterval == other.HeartbeatInterval
+            && ElectionTimeout == other.ElectionTimeout
+            && HasSameExtraFlags(other);
+    }
+
+    private bool HasSameExtraFlags(EtcdOptions other)
+    {
+        if (ExtraFlags.Count != other.ExtraFlags.Count)
+        {
+            return false;
+        }
+
+        return ExtraFlags.IsEmpty || ExtraFlags.SequenceEqual(other.ExtraFlags);
+    }
 
     public override int GetHashCode() =>
         HashCode.Combine(SnapshotCount, QuotaBackendBytes, AutoCompaction, HeartbeatInterval, ElectionTimeout, ExtraFlags.Count);
+
+    private static string[] FormatCompactionFlags(EtcdAutoCompaction? compaction) =>
+        compaction is null ? [] : [$"--auto-compaction-mode={compaction.Mode}", $"--auto-compaction-retention={compaction.Retention}"];
 
     private static string[] FormatFlag(string name, long? value) =>
         value is { } number ? [string.Create(CultureInfo.InvariantCulture, $"--{name}={number}")] : [];

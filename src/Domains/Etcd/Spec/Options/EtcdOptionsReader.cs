@@ -10,38 +10,47 @@ internal static partial class EtcdOptionsReader
     private const int MaxValueLength = 1024;
 
     /// <summary>etcd's own defaults for the heartbeat interval and the election timeout, in milliseconds.</summary>
-    private const int DefaultHeartbeat = 100;
-    private const int DefaultElection = 1000;
+    private const int DefaultHeartbeatMilliseconds = 100;
+    private const int DefaultElectionTimeoutMilliseconds = 1000;
 
     /// <param name="version">The etcd version, which determines the valid flags. Null if the version is unknown.</param>
     public static EtcdOptions Read(SpecSection spec, EtcdVersion? version)
     {
-        if (spec.GetSection("options") is not { } options)
+        if (spec.GetSection("options") is not { } section)
         {
             return EtcdOptions.None;
         }
 
-        var quota = options.GetQuantity("quotaBackendBytes");
-        var parsed = new EtcdOptions
+        var options = new EtcdOptions { QuotaBackendBytes = ReadQuotaBytes(section), AutoCompaction = ReadCompaction(section) };
+        foreach (var numericOption in EtcdOptions.Numbers)
         {
-            QuotaBackendBytes = quota is { } bytes && bytes.Units <= long.MaxValue ? (long)bytes.Units : null,
-            AutoCompaction = ReadCompaction(options),
-        };
-        parsed = EtcdOptions.Numbers.Aggregate(parsed, (result, option) => option.WithValue(result, options[option.Name].WholeNumber));
-        parsed = parsed with { ExtraFlags = ReadFlags(options, version) };
-        var heartbeat = parsed.HeartbeatInterval ?? DefaultHeartbeat;
-        var election = parsed.ElectionTimeout ?? DefaultElection;
-        if (election < EtcdOptions.HeartbeatsPerElection * heartbeat)
-        {
-            options.AddError(
-                parsed.ElectionTimeout is null ? "heartbeatInterval" : "electionTimeout",
-                $"the election timeout ({election} ms) must be at least {EtcdOptions.HeartbeatsPerElection} times the "
-                    + $"heartbeat interval ({heartbeat} ms), or etcd fails to start. Increase electionTimeout",
-                EtcdValidationRules.OptionValue
-            );
+            options = numericOption.WithValue(options, section[numericOption.Name].WholeNumber);
         }
 
-        return parsed;
+        options = options with { ExtraFlags = ReadExtraFlags(section, version) };
+        ValidateElectionTimeout(section, options);
+        return options;
+    }
+
+    private static long? ReadQuotaBytes(SpecSection options) =>
+        options.GetQuantity("quotaBackendBytes") is { } quota && quota.Units <= long.MaxValue ? (long)quota.Units : null;
+
+    private static void ValidateElectionTimeout(SpecSection section, EtcdOptions options)
+    {
+        var heartbeatInterval = options.HeartbeatInterval ?? DefaultHeartbeatMilliseconds;
+        var electionTimeout = options.ElectionTimeout ?? DefaultElectionTimeoutMilliseconds;
+        if (electionTimeout >= EtcdOptions.HeartbeatsPerElection * heartbeatInterval)
+        {
+            return;
+        }
+
+        var fieldName = options.ElectionTimeout is null ? "heartbeatInterval" : "electionTimeout";
+        section.AddError(
+            fieldName,
+            $"the election timeout ({electionTimeout} ms) must be at least {EtcdOptions.HeartbeatsPerElection} times the "
+                + $"heartbeat interval ({heartbeatInterval} ms), or etcd fails to start. Increase electionTimeout",
+            EtcdValidationRules.OptionValue
+        );
     }
 
     private static EtcdAutoCompaction? ReadCompaction(SpecSection options)
@@ -64,52 +73,62 @@ internal static partial class EtcdOptionsReader
             return new(mode!, retention!);
         }
 
+        var invalidFieldName = mode is "revision" or "periodic" ? "retention" : "mode";
         compaction.AddError(
-            mode is "revision" or "periodic" ? "retention" : "mode",
+            invalidFieldName,
             $"invalid compaction setting: {options.GetAdvice("autoCompaction")}",
             EtcdValidationRules.OptionValue
         );
         return null;
     }
 
-    private static ImmutableSortedDictionary<string, string> ReadFlags(SpecSection options, EtcdVersion? version)
+    private static ImmutableSortedDictionary<string, string> ReadExtraFlags(SpecSection options, EtcdVersion? version)
     {
         var extraFlags = ImmutableSortedDictionary.CreateBuilder<string, string>(StringComparer.Ordinal);
-        if (options.GetEntries("extraFlags") is not { } flags)
+        if (options.GetEntries("extraFlags") is not { } flagsSection)
         {
             return extraFlags.ToImmutable();
         }
 
-        foreach (var entry in flags.Mapping.Entries)
+        foreach (var flagEntry in flagsSection.Mapping.Entries)
         {
-            var name = entry.Key.Text;
-            var path = flags.GetPath(name);
+            var name = flagEntry.Key.Text;
+            var path = flagsSection.GetPath(name);
             if (!FlagNameRegex().IsMatch(name))
             {
                 var message = $"invalid flag name {DisplayText.Quote(name)}: {options.GetAdvice("extraFlags")}";
-                flags.Findings.AddError(entry.Key.Location, path, message, EtcdValidationRules.OptionValue);
+                flagsSection.Findings.AddError(flagEntry.Key.Location, path, message, EtcdValidationRules.OptionValue);
             }
             else if (EtcdOwnedFlags.FindAdvice(name) is { } advice)
             {
-                flags.Findings.AddError(entry.Key.Location, path, $"cannot set this flag: {advice}", EtcdValidationRules.OwnedFlag);
+                flagsSection.Findings.AddError(
+                    flagEntry.Key.Location,
+                    path,
+                    $"cannot set this flag: {advice}",
+                    EtcdValidationRules.OwnedFlag
+                );
             }
-            else if (entry.Value is YamlScalar { Type: not ScalarType.Null } value && IsShortLine(value.Text))
+            else if (flagEntry.Value is YamlScalar { Type: not ScalarType.Null } value && IsShortLine(value.Text))
             {
-                CheckFlag(flags, name, value, version);
+                // A missing version has already been reported as an error.
+                if (version is not null)
+                {
+                    ValidateFlagForVersion(flagsSection, name, value, version.Value);
+                }
                 extraFlags[name] = value.Text;
             }
             else
             {
                 var message = $"invalid flag value. Specify a single line of at most {MaxValueLength} characters";
-                flags.Findings.AddError(entry.Value.Location, path, message, EtcdValidationRules.OptionValue);
+                flagsSection.Findings.AddError(flagEntry.Value.Location, path, message, EtcdValidationRules.OptionValue);
             }
         }
 
-        var conflicts = version is { } release ? EtcdFlagConflicts.FindConflicts(extraFlags, release) : [];
+        var conflicts = version is null ? [] : EtcdFlagConflicts.FindConflicts(extraFlags, version.Value);
         foreach (var conflict in conflicts)
         {
             var message = $"etcd would fail to start, because this flag {conflict.Reason}. {conflict.Advice}";
-            flags.AddError(conflict.Flag, message, EtcdValidationRules.EtcdFlag);
+            flagsSection.AddError(conflict.Flag, message, EtcdValidationRules.EtcdFlag);
         }
 
         return extraFlags.ToImmutable();
@@ -124,7 +143,8 @@ internal static partial class EtcdOptionsReader
     public static string? FindFlagHint(string field)
     {
         var flag = ToFlagName(field);
-        if (!FlagNameRegex().IsMatch(flag) || !flag.Contains('-', StringComparison.Ordinal))
+        var looksLikeFlag = FlagNameRegex().IsMatch(flag) && flag.Contains('-', StringComparison.Ordinal);
+        if (!looksLikeFlag)
         {
             return EtcdForeignFieldNames.FindFieldHint(field);
         }
@@ -143,24 +163,30 @@ internal static partial class EtcdOptionsReader
             : field.TrimStart('-').Replace('_', '-');
     }
 
-    private static void CheckFlag(Fields flags, string name, YamlScalar value, EtcdVersion? version)
+    private static void ValidateFlagForVersion(Fields flagsSection, string name, YamlScalar value, EtcdVersion version)
     {
-        if (version is not { } release || EtcdReleases.Find(release) is not { } knownRelease)
+        if (EtcdReleases.Find(version) is not { } release)
         {
-            // The missing or unknown version has already been reported as an error.
+            // The unknown version has already been reported as an error.
             return;
         }
 
-        if (EtcdFlags.FindError(name, release, value.Text) is { } error)
+        if (EtcdFlags.FindError(name, version, value.Text) is { } error)
         {
             // Report a warning instead of an error if the etcd patch version is newer than any that the operator knows, because that
             // version may have added the flag.
-            var severity = release > knownRelease.Latest ? FindingSeverity.Warning : FindingSeverity.Error;
-            flags.Findings.Add(severity, flags.GetLocation(name), flags.GetPath(name), error, EtcdValidationRules.EtcdFlag);
+            var severity = version > release.Latest ? FindingSeverity.Warning : FindingSeverity.Error;
+            flagsSection.Findings.Add(
+                severity,
+                flagsSection.GetLocation(name),
+                flagsSection.GetPath(name),
+                error,
+                EtcdValidationRules.EtcdFlag
+            );
         }
-        else if (EtcdFlagValueValidator.FindError(name, value.Text, release) is { } advice)
+        else if (EtcdFlagValueValidator.FindError(name, value.Text, version) is { } advice)
         {
-            flags.AddError(
+            flagsSection.AddError(
                 name,
                 $"etcd would fail to start with the value {DisplayText.Quote(value.Text)}. {advice}",
                 EtcdValidationRules.EtcdFlag
@@ -168,7 +194,7 @@ internal static partial class EtcdOptionsReader
         }
         else if (EtcdFlagValueValidator.FindWarning(name, value.Text) is { } warning)
         {
-            flags.Warn(name, warning, EtcdValidationRules.EtcdFlag);
+            flagsSection.Warn(name, warning, EtcdValidationRules.EtcdFlag);
         }
     }
 

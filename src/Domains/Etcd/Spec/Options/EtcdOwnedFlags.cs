@@ -6,7 +6,7 @@ internal static class EtcdOwnedFlags
     /// <summary>
     /// The reserved flags, each with a hint for the error message. An entry that ends with a dash matches all flags with that prefix.
     /// </summary>
-    private static readonly ImmutableArray<(string Flag, string Instead)> ReservedFlags =
+    private static readonly ImmutableArray<(string Pattern, string Advice)> ReservedFlags =
     [
         ("quota-backend-bytes", "use options.quotaBackendBytes instead"),
         ("auto-compaction-", "use options.autoCompaction instead"),
@@ -43,8 +43,18 @@ internal static class EtcdOwnedFlags
     ];
 
     /// <summary>Returns the suggested fix for a manifest that sets a reserved flag. Returns null if the flag is not reserved.</summary>
-    public static string? FindAdvice(string flag) =>
-        ReservedFlags.Where(entry => MatchesPattern(flag, entry.Flag)).Select(entry => entry.Instead).FirstOrDefault();
+    public static string? FindAdvice(string flag)
+    {
+        foreach (var (pattern, advice) in ReservedFlags)
+        {
+            if (MatchesPattern(flag, pattern))
+            {
+                return advice;
+            }
+        }
+
+        return null;
+    }
 
     private static bool MatchesPattern(string flag, string pattern)
     {

@@ -14,6 +14,31 @@ internal static class EtcdAuthReader
             return null;
         }
 
+        ValidateTlsSupportsAuth(spec, tls);
+        if (version is not null)
+        {
+            ValidateVersionSupportsAuth(spec, version.Value);
+        }
+
+        var roles = auth.GetSections("roles").Select(ReadRole).OfType<EtcdRole>().ToArray();
+        var definedRoleNames = roles.Select(role => role.Name).Append(EtcdAuth.Root).ToHashSet(StringComparer.Ordinal);
+        var users = auth.GetSections("users").Select(user => ReadUser(user, definedRoleNames, metadata)).OfType<EtcdUser>().ToArray();
+        ValidateUniqueNames(auth, "roles", roles.Select(role => role.Name));
+        ValidateUniqueNames(auth, "users", users.Select(user => user.Name));
+        if (users.Count(user => user.Password is not null) > EtcdPassword.MaxUsers)
+        {
+            auth.AddError(
+                "users",
+                $"at most {EtcdPassword.MaxUsers} users can have a password. Use client certificates for applications that support them",
+                EtcdValidationRules.Auth
+            );
+        }
+
+        return EtcdAuth.Create(users, roles);
+    }
+
+    private static void ValidateTlsSupportsAuth(SpecSection spec, EtcdTls? tls)
+    {
         if (tls is not { Clients: TlsMode.Required })
         {
             spec.AddError(
@@ -29,35 +54,13 @@ internal static class EtcdAuthReader
             spec.AddError(
                 "auth",
                 "cannot be combined with tls.certificates, because the operator must issue a certificate for each user. "
-                    + "Remove tls.certificates. To sign "
-                    + "the certificates with your own CA, set tls.issuer",
+                    + "Remove tls.certificates. To sign the certificates with your own CA, set tls.issuer",
                 EtcdValidationRules.Auth
             );
         }
-
-        if (version is { } release)
-        {
-            CheckRelease(spec, release);
-        }
-
-        var roles = auth.GetSections("roles").Select(ReadRole).OfType<EtcdRole>().ToArray();
-        var roleNames = roles.Select(role => role.Name).Append(EtcdAuth.Root).ToHashSet(StringComparer.Ordinal);
-        var users = auth.GetSections("users").Select(user => ReadUser(user, roleNames, metadata)).OfType<EtcdUser>().ToArray();
-        CheckUniqueNames(auth, "roles", roles.Select(role => role.Name));
-        CheckUniqueNames(auth, "users", users.Select(user => user.Name));
-        if (users.Count(user => user.Password is not null) > EtcdPassword.MaxUsers)
-        {
-            auth.AddError(
-                "users",
-                $"at most {EtcdPassword.MaxUsers} users can have a password. Use client certificates for applications that support them",
-                EtcdValidationRules.Auth
-            );
-        }
-
-        return EtcdAuth.Create(users, roles);
     }
 
-    private static void CheckRelease(Fields spec, EtcdVersion version)
+    private static void ValidateVersionSupportsAuth(Fields spec, EtcdVersion version)
     {
         if (EtcdReleases.Find(version) is not { } release)
         {
@@ -93,7 +96,7 @@ internal static class EtcdAuthReader
         }
     }
 
-    private static EtcdUser? ReadUser(SpecSection user, HashSet<string> roleNames, Metadata? metadata)
+    private static EtcdUser? ReadUser(SpecSection user, HashSet<string> definedRoleNames, Metadata? metadata)
     {
         var advice = user.GetAdvice("roles");
         if (!user.Has("roles"))
@@ -102,20 +105,29 @@ internal static class EtcdAuthReader
         }
 
         var roles = user["roles"].Texts.ToList();
-        foreach (var role in roles.Where(role => !roleNames.Contains(role)))
+        foreach (var role in roles.Where(role => !definedRoleNames.Contains(role)))
         {
             user.AddError("roles", $"role {DisplayText.Quote(role)} is not defined in this manifest: {advice}", EtcdValidationRules.Auth);
         }
 
         var password = ReadPassword(user, metadata);
-        return user["name"].Text is { } name
-            ? new(name, [.. roles.Distinct(StringComparer.Ordinal).Order(StringComparer.Ordinal)]) { Password = password }
-            : null;
+        if (user["name"].Text is not { } userName)
+        {
+            return null;
+        }
+
+        var sortedRoles = roles.Distinct(StringComparer.Ordinal).Order(StringComparer.Ordinal);
+        return new EtcdUser(userName, [.. sortedRoles]) { Password = password };
     }
 
     private static EtcdPassword? ReadPassword(SpecSection user, Metadata? metadata)
     {
-        if (user.GetSection("password") is not { } password || password["secret"].Text is not { } secret)
+        if (user.GetSection("password") is not { } password)
+        {
+            return null;
+        }
+
+        if (password["secret"].Text is not { } secretName)
         {
             return null;
         }
@@ -130,25 +142,26 @@ internal static class EtcdAuthReader
             );
         }
 
-        if (metadata is { Key.Name: var cluster } && IsReserved(secret, cluster))
+        if (metadata is not null && IsReservedSecretName(secretName, metadata.Key.Name))
         {
             password.AddError(
                 "secret",
-                $"the Secret name {secret} is reserved, because the operator stores a certificate in that Secret. Use a different name",
+                $"the Secret name {secretName} is reserved, because the operator stores a certificate in that Secret. Use a different name",
                 EtcdValidationRules.Auth
             );
         }
 
-        return new(secret, password["key"].Text ?? EtcdPassword.DefaultKey);
+        return new(secretName, password["key"].Text ?? EtcdPassword.DefaultKey);
     }
 
-    private static bool IsReserved(string secret, string cluster) =>
-        secret == cluster + EtcdSecretSuffixes.Authority || EtcdSecretSuffixes.IsCertificateSecret(secret, cluster);
+    private static bool IsReservedSecretName(string secretName, string clusterName) =>
+        secretName == clusterName + EtcdSecretSuffixes.Authority || EtcdSecretSuffixes.IsCertificateSecret(secretName, clusterName);
 
     private static EtcdRole? ReadRole(SpecSection role)
     {
         var permissions = role.GetSections("permissions").Select(ReadPermission).OfType<EtcdPermission>().Distinct().ToArray();
-        if (permissions.GroupBy(permission => permission.Keys).FirstOrDefault(matches => matches.Skip(1).Any()) is { } duplicate)
+        var duplicate = permissions.GroupBy(permission => permission.Keys).FirstOrDefault(group => group.Count() > 1);
+        if (duplicate is not null)
         {
             role.AddError(
                 "permissions",
@@ -169,14 +182,8 @@ internal static class EtcdAuthReader
             return null;
         }
 
-        KeyRange? keys = (permission["key"].Text, permission["rangeEnd"].Text, permission["prefix"].Text) switch
-        {
-            (null, null, { } prefix) => KeyRange.FromPrefix(prefix),
-            ({ Length: > 0 } key, null, null) => KeyRange.FromKey(key),
-            ({ Length: > 0 } first, { } last, null) when string.CompareOrdinal(first, last) < 0 => KeyRange.FromBounds(first, last),
-            _ => null,
-        };
-        if (keys is null)
+        var keyRange = CreateKeyRangeIfValid(permission["key"].Text, permission["rangeEnd"].Text, permission["prefix"].Text);
+        if (keyRange is null)
         {
             permission.Findings.AddError(
                 permission.Location,
@@ -187,14 +194,35 @@ internal static class EtcdAuthReader
             return null;
         }
 
-        return new(type ?? PermissionType.ReadWrite, keys.Value);
+        return new(type ?? PermissionType.ReadWrite, keyRange.Value);
     }
 
-    private static void CheckUniqueNames(Fields auth, string list, IEnumerable<string> names)
+    private static KeyRange? CreateKeyRangeIfValid(string? key, string? rangeEnd, string? prefix)
     {
-        if (names.GroupBy(name => name).FirstOrDefault(matches => matches.Skip(1).Any()) is { } duplicate)
+        if (prefix is not null)
         {
-            auth.AddError(list, $"duplicate name {DisplayText.Quote(duplicate.Key)}. Names must be unique", EtcdValidationRules.Auth);
+            return key is null && rangeEnd is null ? KeyRange.FromPrefix(prefix) : null;
+        }
+
+        if (string.IsNullOrEmpty(key))
+        {
+            return null;
+        }
+
+        if (rangeEnd is null)
+        {
+            return KeyRange.FromKey(key);
+        }
+
+        return string.CompareOrdinal(key, rangeEnd) < 0 ? KeyRange.FromBounds(key, rangeEnd) : null;
+    }
+
+    private static void ValidateUniqueNames(Fields auth, string fieldName, IEnumerable<string> names)
+    {
+        var duplicate = names.GroupBy(name => name).FirstOrDefault(group => group.Count() > 1);
+        if (duplicate is not null)
+        {
+            auth.AddError(fieldName, $"duplicate name {DisplayText.Quote(duplicate.Key)}. Names must be unique", EtcdValidationRules.Auth);
         }
     }
 }

@@ -20,10 +20,12 @@ internal static class EtcdSecretSuffixes
     public static bool IsCertificateSecret(string secret, string cluster) =>
         secret.StartsWith(cluster, StringComparison.Ordinal) && IsCertificateSuffix(secret[cluster.Length..]);
 
-    public static bool IsCertificateSuffix(string suffix) =>
-        suffix is Client or Operator
-        || suffix.StartsWith(User, StringComparison.Ordinal)
-        || (suffix.StartsWith(Member, StringComparison.Ordinal) && IsIndex(suffix[Member.Length..]));
+    public static bool IsCertificateSuffix(string suffix)
+    {
+        var isUserSuffix = suffix.StartsWith(User, StringComparison.Ordinal);
+        var isMemberSuffix = suffix.StartsWith(Member, StringComparison.Ordinal) && IsIndex(suffix[Member.Length..]);
+        return suffix is Client or Operator || isUserSuffix || isMemberSuffix;
+    }
 
     public static bool IsIndex(string text) => text.Length > 0 && text.All(char.IsAsciiDigit);
 }

@@ -80,8 +80,8 @@ public sealed record EtcdTls
     private static string? NormalizeNames(IEnumerable<string> names)
     {
         var validNames = names.Select(HostName.Normalize).OfType<string>().Where(name => !HostName.HasLongLabel(name));
-        var text = string.Join(',', validNames.Distinct(StringComparer.Ordinal).Order(StringComparer.Ordinal));
-        return text.Length > 0 ? text : null;
+        var joinedNames = string.Join(',', validNames.Distinct(StringComparer.Ordinal).Order(StringComparer.Ordinal));
+        return joinedNames.Length > 0 ? joinedNames : null;
     }
 }
 

@@ -26,7 +26,7 @@ internal static class EtcdTlsReader
             SubjectAltNames = SubjectAltNamesReader.Read(tls, EtcdValidationRules.Tls),
             Rotate = tls["rotate"].Text,
             Overlap = tls.GetDuration("overlap"),
-            ClusterDomain = ReadDomain(tls, metadata) ?? EtcdTls.DefaultClusterDomain,
+            ClusterDomain = ReadClusterDomain(tls, metadata) ?? EtcdTls.DefaultClusterDomain,
         };
         if (settings is { Issuer: not null, Rotate: not null })
         {
@@ -60,33 +60,35 @@ internal static class EtcdTlsReader
             return null;
         }
 
-        var member = ReadSecretName(certificates, "memberSecret", metadata);
-        var client = ReadSecretName(certificates, "clientSecret", metadata);
-        return member is null || client is null ? null : new(member, client);
+        var memberSecretName = ReadSecretName(certificates, "memberSecret", metadata);
+        var clientSecretName = ReadSecretName(certificates, "clientSecret", metadata);
+        return memberSecretName is null || clientSecretName is null ? null : new(memberSecretName, clientSecretName);
     }
 
     /// <summary>
     /// Reads the name of a user-provided Secret. Rejects the names of Secrets that the operator writes, because the operator would
     /// otherwise use one Secret as both the source and the target of a copy.
     /// </summary>
-    private static string? ReadSecretName(SpecSection certificates, string name, Metadata? metadata)
+    private static string? ReadSecretName(SpecSection certificates, string fieldName, Metadata? metadata)
     {
-        var secret = certificates[name].Text;
-        if (secret is not null && metadata is not null && EtcdSecretSuffixes.IsCertificateSecret(secret, metadata.Key.Name))
+        var secretName = certificates[fieldName].Text;
+        if (secretName is not null && metadata is not null && EtcdSecretSuffixes.IsCertificateSecret(secretName, metadata.Key.Name))
         {
             certificates.AddError(
-                name,
-                $"the Secret name {secret} is reserved, because the operator copies your certificates to that Secret. Use a different name",
+                fieldName,
+                $"the Secret name {secretName} is reserved, because the operator copies your certificates to that Secret. "
+                    + "Use a different name",
                 EtcdValidationRules.Tls
             );
         }
 
-        return secret;
+        return secretName;
     }
 
-    private static string? ReadDomain(SpecSection tls, Metadata? metadata)
+    private static string? ReadClusterDomain(SpecSection tls, Metadata? metadata)
     {
-        if (tls["clusterDomain"].Text is not { } domain || !MetadataStyle.Object.IsValidName(domain))
+        var domain = tls["clusterDomain"].Text;
+        if (domain is null || !MetadataStyle.Object.IsValidName(domain))
         {
             return null;
         }
@@ -118,5 +120,5 @@ internal static class EtcdTlsReader
     /// Returns the maximum length of a member's host name without the cluster domain: <c>NAME-INDEX-0.NAME-peers.NAMESPACE.svc.</c>
     /// </summary>
     private static int GetMaxHostLength(ClusterKey cluster) =>
-        (2 * cluster.Name.Length) + cluster.Namespace.Length + "-1000000-0.-peers..svc.".Length;
+        $"{cluster.Name}-1000000-0.{cluster.Name}-peers.{cluster.Namespace}.svc.".Length;
 }

@@ -32,7 +32,8 @@ public readonly partial record struct KeyRange(
                 return "";
             }
 
-            return Key.Length > 0 && End == Escape(GetPrefixEnd(ToBytes(Key))) ? ToText(Key) : null;
+            var isPrefixRange = Key.Length > 0 && End == Escape(GetPrefixEnd(ToBytes(Key)));
+            return isPrefixRange ? ToText(Key) : null;
         }
     }
 
@@ -64,19 +65,24 @@ public readonly partial record struct KeyRange(
     public static KeyRange FromBytes(ReadOnlySpan<byte> key, ReadOnlySpan<byte> end) => new(Escape(key), Escape(end));
 
     /// <summary>Decodes the escaped format of <see cref="Key"/> and <see cref="End"/> into bytes.</summary>
-    public static byte[] ToBytes(string escaped)
+    public static byte[] ToBytes(string escapedKey)
     {
-        var bytes = new List<byte>(escaped.Length);
-        for (var i = 0; i < escaped.Length; i++)
+        const string EscapePrefix = @"\x";
+        const int HexDigitCount = 2;
+        var bytes = new List<byte>(escapedKey.Length);
+        var position = 0;
+        while (position < escapedKey.Length)
         {
-            if (escaped[i] == '\\')
+            if (escapedKey[position] == '\\')
             {
-                bytes.Add(byte.Parse(escaped.AsSpan(i + 2, 2), NumberStyles.HexNumber, CultureInfo.InvariantCulture));
-                i += 3;
+                var hexDigits = escapedKey.AsSpan(position + EscapePrefix.Length, HexDigitCount);
+                bytes.Add(byte.Parse(hexDigits, NumberStyles.HexNumber, CultureInfo.InvariantCulture));
+                position += EscapePrefix.Length + HexDigitCount;
             }
             else
             {
-                bytes.Add((byte)escaped[i]);
+                bytes.Add((byte)escapedKey[position]);
+                position++;
             }
         }
 
@@ -90,8 +96,15 @@ public readonly partial record struct KeyRange(
 
     private static byte[] GetPrefixEnd(byte[] prefix)
     {
-        var last = Array.FindLastIndex(prefix, octet => octet < byte.MaxValue);
-        return last < 0 ? [0] : [.. prefix[..last], (byte)(prefix[last] + 1)];
+        var lastIncrementableIndex = Array.FindLastIndex(prefix, octet => octet < byte.MaxValue);
+        if (lastIncrementableIndex < 0)
+        {
+            const byte UnboundedRangeEnd = 0;
+            return [UnboundedRangeEnd];
+        }
+
+        var incrementedByte = (byte)(prefix[lastIncrementableIndex] + 1);
+        return [.. prefix[..lastIncrementableIndex], incrementedByte];
     }
 
     [GeneratedRegex(@"\A(?:[\x20-\x5b\x5d-\x7e]|\\x[0-9a-f]{2})*\z", RegexOptions.CultureInvariant | RegexOptions.NonBacktracking)]
@@ -102,7 +115,8 @@ public readonly partial record struct KeyRange(
         var text = new StringBuilder(bytes.Length);
         foreach (var octet in bytes)
         {
-            if (octet is >= (byte)' ' and <= (byte)'~' and not (byte)'\\')
+            var isPrintableAscii = octet is >= (byte)' ' and <= (byte)'~';
+            if (isPrintableAscii && octet != (byte)'\\')
             {
                 text.Append((char)octet);
             }
