@@ -15,45 +15,55 @@ internal static class CertificateDrift
     public static IEnumerable<DriftFact> Detect(KubernetesView view, EtcdTarget target, EtcdLive live)
     {
         // Certificates are issued before any member uses TLS and before a user is created, so these Secrets must have existed.
-        static bool UsesTls(MemberLive member) => (member.StatefulSet?.Trusted ?? member.Pod?.Trusted) is not null;
-        bool UsedPeerTls(MemberLive member) => member.Claim is not null && live.Record!.Encrypted?.Indexes.Contains(member.Index) == true;
-        var members = live.Members.Where(member => UsesTls(member) || UsedPeerTls(member)).ToArray();
-        if (target.Spec.Tls is not { } tls || members.Length == 0 || live.Certificates is not { Authority: { } authority } certificates)
+        var tlsMembers = live.Members.Where(member => UsesTls(member) || HasUsedPeerTls(live, member)).ToArray();
+        var tls = target.Spec.Tls;
+        var certificates = live.Certificates;
+        if (tls is null || tlsMembers.Length == 0 || certificates?.Authority is null)
         {
             return [];
         }
 
+        var authority = certificates.Authority;
         var names = new EtcdNames(live.Cluster);
-        var users = (target.Spec.Auth?.Users ?? [])
-            .Select(user => user.Name)
-            .Where(name => name != EtcdAuth.Client && live.Auth?.FindUser(name) is not null);
-        var isOwnCaBroken = tls.ExternalSecret is null && authority.Error is not null;
-        var missingCa = ObjectDrift.DescribeMissing($"Secret/{names.Authority}", "restore the Secret, or change spec.tls.rotate");
-        return
-        [
-            .. isOwnCaBroken ? [missingCa with { Live = "missing or unusable" }] : Array.Empty<DriftFact>(),
-            .. CompareSecret(names.OperatorCertificate, certificates.Operator, isClient: true),
-            .. CompareSecret(names.ClientCertificate, certificates.Clients, isClient: true),
-            .. users.SelectMany(user =>
-                CompareSecret(names.GetUserSecretName(user), certificates.Users.GetValueOrDefault(user), isClient: true)
-            ),
-            .. members.SelectMany(member =>
-                CompareSecret(
-                    names.GetMemberSecretName(member.Index),
-                    certificates.Members.GetValueOrDefault(member.Index),
-                    isClient: false
-                )
-            ),
-        ];
+        var facts = new List<DriftFact>();
+        var isGeneratedCaBroken = tls.ExternalSecret is null && authority.Error is not null;
+        if (isGeneratedCaBroken)
+        {
+            var missingCa = ObjectDrift.DescribeMissing($"Secret/{names.Authority}", "restore the Secret, or change spec.tls.rotate");
+            facts.Add(missingCa with { Live = "missing or unusable" });
+        }
 
-        IEnumerable<DriftFact> CompareSecret(string name, CertificateLive? certificate, bool isClient) =>
-            certificate is not null && view.Secrets?.Find(live.Cluster.Namespace, name) is { } secret
-                ? FindEditedKeys(secret, ListSuspectKeys(certificate, authority, isClient))
-                : [ObjectDrift.DescribeMissing($"Secret/{name}", Reissued)];
+        var comparer = new SecretComparer(view, live.Cluster.Namespace, authority);
+        facts.AddRange(comparer.FindDrift(names.OperatorCertificate, certificates.Operator, isClient: true));
+        facts.AddRange(comparer.FindDrift(names.ClientCertificate, certificates.Clients, isClient: true));
+        foreach (var userName in ListUsersWithOwnSecret(target, live))
+        {
+            var certificate = certificates.Users.GetValueOrDefault(userName);
+            facts.AddRange(comparer.FindDrift(names.GetUserSecretName(userName), certificate, isClient: true));
+        }
+
+        foreach (var member in tlsMembers)
+        {
+            var certificate = certificates.Members.GetValueOrDefault(member.Index);
+            facts.AddRange(comparer.FindDrift(names.GetMemberSecretName(member.Index), certificate, isClient: false));
+        }
+
+        return facts;
+    }
+
+    private static bool UsesTls(MemberLive member) => (member.StatefulSet?.Trusted ?? member.Pod?.Trusted) is not null;
+
+    private static bool HasUsedPeerTls(EtcdLive live, MemberLive member) =>
+        member.Claim is not null && live.Record!.Encrypted is { } encrypted && encrypted.Indexes.Contains(member.Index);
+
+    private static IEnumerable<string> ListUsersWithOwnSecret(EtcdTarget target, EtcdLive live)
+    {
+        var declaredUserNames = (target.Spec.Auth?.Users ?? []).Select(user => user.Name);
+        return declaredUserNames.Where(userName => userName != EtcdAuth.Client && live.Auth?.FindUser(userName) is not null);
     }
 
     /// <summary>A member does not use its Secret's trust bundle, so the operator does not keep that copy current.</summary>
-    private static string[] ListSuspectKeys(CertificateLive certificate, AuthorityLive authority, bool isClient)
+    private static string[] ListPossiblyEditedKeys(CertificateLive certificate, AuthorityLive authority, bool isClient)
     {
         if (!authority.Trusted.Contains(certificate.Issuer))
         {
@@ -63,19 +73,38 @@ internal static class CertificateDrift
         return isClient && certificate.Trusted != authority.Trusted ? [CertificateSecret.TrustKey] : [];
     }
 
-    private static IEnumerable<DriftFact> FindEditedKeys(V1Secret secret, string[] suspectKeys) =>
-        from key in suspectKeys
-        let owners = new FieldOwners(secret.Metadata)
-        let path = FieldPath.Root.WithField("data").WithField(key)
-        where !RestoredObject.IsFromOperator(secret, path)
-        select new DriftFact(
-            $"Secret/{secret.Name()}",
-            $"{path}",
-            DriftClass.Drift,
-            "issued",
-            "edited",
-            owners.FindOtherManager(path),
-            Reverts: false,
-            Reissued
-        );
+    private static IEnumerable<DriftFact> FindEditedKeys(V1Secret secret, string[] suspectKeys)
+    {
+        foreach (var key in suspectKeys)
+        {
+            var owners = new FieldOwners(secret.Metadata);
+            var path = FieldPath.Root.WithField("data").WithField(key);
+            if (!RestoredObject.IsFromOperator(secret, path))
+            {
+                yield return new DriftFact(
+                    Target: $"Secret/{secret.Name()}",
+                    Path: $"{path}",
+                    DriftClass.Drift,
+                    Git: "issued",
+                    Live: "edited",
+                    Actor: owners.FindOtherManager(path),
+                    Reverts: false,
+                    Action: Reissued
+                );
+            }
+        }
+    }
+
+    private sealed class SecretComparer(KubernetesView view, string @namespace, AuthorityLive authority)
+    {
+        public IEnumerable<DriftFact> FindDrift(string secretName, CertificateLive? certificate, bool isClient)
+        {
+            if (certificate is not null && view.Secrets?.Find(@namespace, secretName) is { } secret)
+            {
+                return FindEditedKeys(secret, ListPossiblyEditedKeys(certificate, authority, isClient));
+            }
+
+            return [ObjectDrift.DescribeMissing($"Secret/{secretName}", Reissued)];
+        }
+    }
 }

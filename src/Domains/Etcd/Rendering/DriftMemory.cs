@@ -10,13 +10,13 @@ namespace GitOpsOperator.Domains.Etcd.Rendering;
 /// <summary>Remembers the causes of one cluster's differences that its objects do not show. The data is lost on restart.</summary>
 internal sealed class DriftMemory
 {
-    private readonly ConcurrentDictionary<int, (DateTime ContainerStart, DriftFact[] Additions)> _loaded = [];
+    private readonly ConcurrentDictionary<int, (DateTime ContainerStart, DriftFact[] Additions)> _loadedSettingsByMemberIndex = [];
 
     /// <summary>The users and roles that etcd last matched. The box is null until they are known.</summary>
     private volatile StrongBox<EtcdAuth?>? _appliedAuth;
 
     /// <summary>The members whose pods have not been given the voter label yet. Null before the first observation.</summary>
-    private volatile int[]? _awaitingRole;
+    private volatile int[]? _indexesAwaitingVoterLabel;
 
     /// <summary>Whether the cluster has had quorum since it was last stopped. The record does not show that it is resuming.</summary>
     public bool HasServed { get; private set; }
@@ -28,25 +28,36 @@ internal sealed class DriftMemory
     public bool IsRecreating { get; private set; }
 
     /// <summary>The operator labels the template before the pod, and can be interrupted or restarted in between.</summary>
-    public bool AwaitsRole(int index) => _awaitingRole?.Contains(index) ?? true;
+    public bool AwaitsRole(int index) => _indexesAwaitingVoterLabel?.Contains(index) ?? true;
 
     public void Observe(EtcdLive live)
     {
-        var isComplete = live.Membership is not null && live.Members.All(member => member is { Entry: null } or { Pod: not null });
-        IsResuming = live.Record is { Hibernates: true } || (IsResuming && !isComplete);
-        IsRecreating = live.Record is { Deleted: not null } || (IsRecreating && !isComplete);
+        var hasMemberList = live.Membership is not null;
+        var hasAllPods = hasMemberList && live.Members.All(member => member.Entry is null || member.Pod is not null);
+        var isStillResuming = IsResuming && !hasAllPods;
+        var isStillRecreating = IsRecreating && !hasAllPods;
+        IsResuming = live.Record is { Hibernates: true } || isStillResuming;
+        IsRecreating = live.Record is { Deleted: not null } || isStillRecreating;
+
         var shouldRun = live.Record is { ClusterId: not null, Hibernates: false, Deleted: null, Successor: not { IsRestored: true } };
-        HasServed = shouldRun && (HasServed || live.Membership is not null);
-        _awaitingRole =
-        [
-            .. from member in live.Members
-            where member.Pod is { VoterRole: false } && (member.StatefulSet is { VoterRole: false } || AwaitsRole(member.Index))
-            select member.Index,
-        ];
+        var hasHadQuorum = HasServed || hasMemberList;
+        HasServed = shouldRun && hasHadQuorum;
+
+        _indexesAwaitingVoterLabel = [.. live.Members.Where(HasNotReceivedVoterLabel).Select(member => member.Index)];
         if (live.Record is { HasAuth: false })
         {
-            _appliedAuth = new(null);
+            _appliedAuth = new StrongBox<EtcdAuth?>(value: null);
         }
+    }
+
+    private bool HasNotReceivedVoterLabel(MemberLive member)
+    {
+        if (member.Pod is not { VoterRole: false })
+        {
+            return false;
+        }
+
+        return member.StatefulSet is { VoterRole: false } || AwaitsRole(member.Index);
     }
 
     /// <summary>
@@ -59,33 +70,51 @@ internal sealed class DriftMemory
             _appliedAuth = new(accepted);
         }
 
-        var isPending = _appliedAuth is { } applied && applied.Value != accepted;
-        return facts.Select(fact => isPending && fact.IsDrift ? fact with { Class = DriftClass.Intent } : fact);
+        var isChangePending = _appliedAuth is { } appliedAuth && appliedAuth.Value != accepted;
+        if (!isChangePending)
+        {
+            return facts;
+        }
+
+        return facts.Select(fact => fact.IsDrift ? fact with { Class = DriftClass.Intent } : fact);
     }
 
     /// <summary>Returns the variables that were removed from a boot ConfigMap after the running etcd process had loaded them.</summary>
-    public IEnumerable<DriftFact> TrackLoadedSettings(int index, V1Pod? pod, ImmutableArray<DriftFact> bootFacts)
+    public IEnumerable<DriftFact> TrackLoadedSettings(int memberIndex, V1Pod? pod, ImmutableArray<DriftFact> bootFacts)
     {
-        var container = pod?.Status?.ContainerStatuses?.FirstOrDefault(status => status.Name == "etcd");
-        if (pod is null || container?.State?.Running?.StartedAt is not { } startedAt)
+        var etcdStatus = pod?.Status?.ContainerStatuses?.FirstOrDefault(status => status.Name == "etcd");
+        var startedAt = etcdStatus?.State?.Running?.StartedAt;
+        if (pod is null || startedAt is null)
         {
             return [];
         }
 
-        if (!_loaded.TryGetValue(index, out var loaded) || loaded.ContainerStart != startedAt)
+        var loadedAdditions = GetOrRecordLoadedAdditions(memberIndex, startedAt.Value, bootFacts);
+        var currentPaths = bootFacts.Select(fact => fact.Path);
+        var removedAdditions = loadedAdditions.ExceptBy(currentPaths, fact => fact.Path);
+        return removedAdditions.Select(fact => MarkAsRequiringRestart(fact, pod.Name()));
+    }
+
+    private DriftFact[] GetOrRecordLoadedAdditions(int memberIndex, DateTime containerStart, ImmutableArray<DriftFact> bootFacts)
+    {
+        if (
+            _loadedSettingsByMemberIndex.TryGetValue(memberIndex, out var recordedSettings)
+            && recordedSettings.ContainerStart == containerStart
+        )
         {
-            loaded = (startedAt, [.. bootFacts.Where(fact => fact.IsAddition && fact.Actor?.Time?.UtcDateTime <= startedAt)]);
-            _loaded[index] = loaded;
+            return recordedSettings.Additions;
         }
 
-        var removed = loaded.Additions.ExceptBy(bootFacts.Select(fact => fact.Path), fact => fact.Path);
-        return removed.Select(fact =>
-            fact with
-            {
-                IsAddition = false,
-                PodToRestart = pod.Name(),
-                Action = $"pod {pod.Name()} still runs with the edit. The operator restarts the pod",
-            }
-        );
+        DriftFact[] additions = [.. bootFacts.Where(fact => fact.IsAddition && fact.Actor?.Time?.UtcDateTime <= containerStart)];
+        _loadedSettingsByMemberIndex[memberIndex] = (containerStart, additions);
+        return additions;
     }
+
+    private static DriftFact MarkAsRequiringRestart(DriftFact fact, string podName) =>
+        fact with
+        {
+            IsAddition = false,
+            PodToRestart = podName,
+            Action = $"pod {podName} still runs with the edit. The operator restarts the pod",
+        };
 }

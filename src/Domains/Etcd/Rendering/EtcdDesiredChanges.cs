@@ -9,27 +9,32 @@ internal static class EtcdDesiredChanges
     /// <summary>Returns the differences between the latest manifest in Git and the manifest that the operator last accepted.</summary>
     public static IEnumerable<DriftFact> Find(EtcdDesired desired, AcceptedSpec accepted)
     {
-        var previous = accepted.Spec;
-        var spec = desired.Spec;
+        var oldSpec = accepted.Spec;
+        var newSpec = desired.Spec;
+        var cluster = desired.Cluster;
         return
         [
-            .. CompareField("spec.size", $"{previous.Size}", $"{spec.Size}"),
-            .. CompareField("spec.version", $"{previous.Version}", $"{spec.Version}"),
-            .. CompareField("spec.image.repository", previous.ImageRepository, spec.ImageRepository),
-            .. CompareField("spec.storage", DescribeStorage(previous.Storage), DescribeStorage(spec.Storage)),
+            .. ReportIfChanged(cluster, "spec.size", $"{oldSpec.Size}", $"{newSpec.Size}"),
+            .. ReportIfChanged(cluster, "spec.version", $"{oldSpec.Version}", $"{newSpec.Version}"),
+            .. ReportIfChanged(cluster, "spec.image.repository", oldSpec.ImageRepository, newSpec.ImageRepository),
+            .. ReportIfChanged(cluster, "spec.storage", DescribeStorage(oldSpec.Storage), DescribeStorage(newSpec.Storage)),
         ];
+    }
 
-        IEnumerable<DriftFact> CompareField(string path, string oldValue, string newValue)
+    private static IEnumerable<DriftFact> ReportIfChanged(ClusterKey cluster, string path, string oldValue, string newValue)
+    {
+        if (oldValue != newValue)
         {
-            if (oldValue == newValue)
-            {
-                return [];
-            }
-
-            return
-            [
-                new($"EtcdCluster/{desired.Cluster.Name}", path, DriftClass.Intent, newValue, oldValue, null, false, "applied as planned"),
-            ];
+            yield return new DriftFact(
+                Target: $"EtcdCluster/{cluster.Name}",
+                path,
+                DriftClass.Intent,
+                Git: newValue,
+                Live: oldValue,
+                Actor: null,
+                Reverts: false,
+                Action: "applied as planned"
+            );
         }
     }
 

@@ -10,63 +10,92 @@ namespace GitOpsOperator.Domains.Etcd.Rendering;
 /// <summary>Combines the engine's comparison of the objects with the checks of etcd's processes, certificates and users.</summary>
 internal sealed class EtcdDrift(KubernetesView view, DriftDetector detector)
 {
-    private readonly ConcurrentDictionary<ClusterKey, DriftMemory> _memories = [];
+    private readonly ConcurrentDictionary<ClusterKey, DriftMemory> _memoryByCluster = [];
 
-    public void Forget(ClusterKey cluster) => _memories.TryRemove(cluster, out _);
+    public void Forget(ClusterKey cluster) => _memoryByCluster.TryRemove(cluster, out _);
 
     public static bool CanCompare(EtcdLive live) =>
         live is { Record: { ClusterId: not null, Accepted: not null, Deleted: null }, Foreign.IsEmpty: true };
 
     public async Task<ImmutableArray<DriftFact>> DetectAsync(EtcdDesired desired, EtcdLive live, CancellationToken cancellationToken)
     {
-        var memory = live.Record is null ? new() : _memories.GetOrAdd(live.Cluster, _ => new());
+        var memory = live.Record is null ? new DriftMemory() : _memoryByCluster.GetOrAdd(live.Cluster, _ => new DriftMemory());
         memory.Observe(live);
         if (!CanCompare(live))
         {
-            var reason = live.Foreign.IsEmpty ? "the operator has no record of a running cluster" : "some objects have another owner";
-            return live.Record is { Deleted: not null } ? [] : [DriftFact.CreateNotChecked(DriftFact.AllTargets, "", reason)];
+            return ExplainSkippedComparison(live);
         }
 
         var record = live.Record!;
-        var names = new EtcdNames(live.Cluster);
         var target = desired.GetEffectiveTarget(live);
         var hashes = RenderCache.For(desired).Hashes;
-        var expected = new EtcdExpectedObjects(target, live, hashes)
+        var expectedObjects = new EtcdExpectedObjects(target, live, hashes)
         {
             Memory = memory,
             IsImportUnrequested = record.Import is { } import && !desired.RequestsImport(import),
         };
-        var objectFacts = await detector.DetectAsync(expected.List(), cancellationToken);
-        DriftFact[] facts =
-        [
-            .. EtcdDesiredChanges.Find(desired, record.Accepted!),
-            .. objectFacts.Where(fact => !PruneProtection.IsProtectionPath(fact.Path)),
-            .. live.Members.Where(member => !expected.IsAbsent(member)).SelectMany(CompareProcess),
-            .. CertificateDrift.Detect(view, target, live),
-            .. record.Hibernates ? [] : EtcdStateDrift.CompareMembership(target, live, names, record),
-            .. record.Hibernates
-                ? []
-                : memory.AttributeAuthChanges(target.Spec.Auth, live, [.. EtcdStateDrift.CompareAuthentication(target, live)]),
-        ];
+        var objectFacts = await detector.DetectAsync(expectedObjects.List(), cancellationToken);
+
+        List<DriftFact> facts = [.. EtcdDesiredChanges.Find(desired, record.Accepted!)];
+        facts.AddRange(objectFacts.Where(fact => !PruneProtection.IsProtectionPath(fact.Path)));
+        foreach (var member in live.Members.Where(member => !expectedObjects.IsAbsent(member)))
+        {
+            facts.AddRange(DetectProcessDrift(member, target, live, hashes, expectedObjects, objectFacts));
+        }
+
+        facts.AddRange(CertificateDrift.Detect(view, target, live));
+        if (!record.Hibernates)
+        {
+            facts.AddRange(EtcdStateDrift.CompareMembership(target, live, new EtcdNames(live.Cluster), record));
+            var authFacts = EtcdStateDrift.CompareAuthentication(target, live).ToArray();
+            facts.AddRange(memory.AttributeAuthChanges(target.Spec.Auth, live, authFacts));
+        }
 
         // An import knows the cluster's ID before the operator has created any object.
         var isImportStarting = record.Import is not null && live.Members.All(member => member.StatefulSet is null);
-        return [.. isImportStarting || memory.IsRecreating ? facts.Select(EtcdExpectedObjects.MarkMissingAsUnchecked) : facts];
-
-        IEnumerable<DriftFact> CompareProcess(MemberLive member)
+        if (isImportStarting || memory.IsRecreating)
         {
-            var name = names.GetMemberName(member.Index);
-            if (expected.FindSkipReason(member) is { } skipReason)
-            {
-                return [EtcdStateDrift.SkipProcess(name, skipReason)];
-            }
-
-            var pod = view.Pods.Find(live.Cluster.Namespace, names.GetPodName(member.Index));
-            var bootFacts = objectFacts.RemoveAll(fact => fact.Target != $"ConfigMap/{names.GetBootName(member.Index)}");
-            var loadedSettings = memory.TrackLoadedSettings(member.Index, pod, bootFacts);
-            return EtcdStateDrift.IsRestarting(record.Intent, member)
-                ? loadedSettings.Append(EtcdStateDrift.SkipProcess(name, "the member is restarting"))
-                : loadedSettings.Concat(EtcdStateDrift.CompareMember(target, member, names, hashes));
+            return [.. facts.Select(EtcdExpectedObjects.MarkMissingAsUnchecked)];
         }
+
+        return [.. facts];
+    }
+
+    private static ImmutableArray<DriftFact> ExplainSkippedComparison(EtcdLive live)
+    {
+        if (live.Record is { Deleted: not null })
+        {
+            return [];
+        }
+
+        var reason = live.Foreign.IsEmpty ? "the operator has no record of a running cluster" : "some objects have another owner";
+        return [DriftFact.CreateNotChecked(DriftFact.AllTargets, "", reason)];
+    }
+
+    private IEnumerable<DriftFact> DetectProcessDrift(
+        MemberLive member,
+        EtcdTarget target,
+        EtcdLive live,
+        EtcdHashes hashes,
+        EtcdExpectedObjects expectedObjects,
+        ImmutableArray<DriftFact> objectFacts
+    )
+    {
+        var names = new EtcdNames(live.Cluster);
+        var memberName = names.GetMemberName(member.Index);
+        if (expectedObjects.FindSkipReason(member) is { } skipReason)
+        {
+            return [EtcdStateDrift.SkipProcess(memberName, skipReason)];
+        }
+
+        var pod = view.Pods.Find(live.Cluster.Namespace, names.GetPodName(member.Index));
+        var bootConfigMapFacts = objectFacts.RemoveAll(fact => fact.Target != $"ConfigMap/{names.GetBootName(member.Index)}");
+        var staleSettingFacts = expectedObjects.Memory.TrackLoadedSettings(member.Index, pod, bootConfigMapFacts);
+        if (EtcdStateDrift.IsRestarting(live.Record!.Intent, member))
+        {
+            return staleSettingFacts.Append(EtcdStateDrift.SkipProcess(memberName, "the member is restarting"));
+        }
+
+        return staleSettingFacts.Concat(EtcdStateDrift.CompareMember(target, member, names, hashes));
     }
 }

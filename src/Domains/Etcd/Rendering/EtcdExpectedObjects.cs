@@ -21,7 +21,11 @@ internal sealed class EtcdExpectedObjects(EtcdTarget accepted, EtcdLive live, Et
     public ExpectedObjects List() =>
         new(
             live.Cluster,
-            [.. ListShared(), .. live.Members.SelectMany(ListMember), new MemberClaims($"data-{live.Cluster.Name}-", accepted.Owner)]
+            [
+                .. ListSharedObjects(),
+                .. live.Members.SelectMany(ListMemberObjects),
+                new MemberClaims($"data-{live.Cluster.Name}-", accepted.Owner),
+            ]
         );
 
     /// <summary>Returns the reason why a member is not compared, or null if it should be running.</summary>
@@ -29,9 +33,12 @@ internal sealed class EtcdExpectedObjects(EtcdTarget accepted, EtcdLive live, Et
     {
         // Without a member list, a joining or leaving member may be a voter that quorum depends on.
         var isRoleKnown = live.Membership is not null || _record.Intent is EtcdIntent.Bootstrap;
-        var isMoving = isRoleKnown && EtcdStateDrift.IsJoiningOrLeaving(_record.Intent, member);
-        var isDiscarded = _record.Discarded?.Members.Any(volume => volume.BelongsTo(member)) == true;
-        var shouldRun = !isMoving && !isDiscarded && MemberExpectation.ShouldRun(new(accepted, live, member.Index, hashes), member);
+        var isJoiningOrLeaving = isRoleKnown && EtcdStateDrift.IsJoiningOrLeaving(_record.Intent, member);
+        var isDiscarded = _record.Discarded is { } discardedData && discardedData.Members.Any(volume => volume.BelongsTo(member));
+        var shouldRun =
+            !isJoiningOrLeaving
+            && !isDiscarded
+            && MemberExpectation.ShouldRun(new MemberTarget(accepted, live, member.Index, hashes), member);
         return shouldRun ? null : "the member is joining, leaving or stopping";
     }
 
@@ -39,25 +46,28 @@ internal sealed class EtcdExpectedObjects(EtcdTarget accepted, EtcdLive live, Et
     public bool IsAbsent(MemberLive member) => member is { StatefulSet: null, Boot: null, Pod: null } && FindSkipReason(member) is not null;
 
     /// <summary>The record does not distinguish a cluster that is still starting from one whose objects were deleted.</summary>
-    public static DriftFact MarkMissingAsUnchecked(DriftFact fact) =>
-        fact is { Class: DriftClass.Drift, Path: "", Live: null }
+    public static DriftFact MarkMissingAsUnchecked(DriftFact fact)
+    {
+        var isObjectMissing = fact is { Class: DriftClass.Drift, Path: "", Live: null };
+        return isObjectMissing
             ? DriftFact.CreateNotChecked(fact.Target, "", "the object was either deleted or has not been created yet")
             : fact;
+    }
 
-    private IEnumerable<ExpectedObject> ListShared()
+    private IEnumerable<ExpectedObject> ListSharedObjects()
     {
         var inputs = new TargetValues(accepted);
         yield return new(V1Service.KubeKind, _names.PeerService, _ => EtcdRendering.RenderPeerService(accepted)) { Inputs = inputs };
         yield return new(V1Service.KubeKind, _names.ClientService, _ => EtcdRendering.RenderClientService(accepted)) { Inputs = inputs };
-        if (VoterBudget.ComputeMinAvailable(accepted, live, hashes) is { } minimum)
+        if (VoterBudget.ComputeMinAvailable(accepted, live, hashes) is { } minAvailable)
         {
             yield return new(
                 V1PodDisruptionBudget.KubeKind,
                 _names.DisruptionBudget,
-                _ => EtcdRendering.RenderDisruptionBudget(accepted, minimum)
+                _ => EtcdRendering.RenderDisruptionBudget(accepted, minAvailable)
             )
             {
-                Inputs = (inputs, minimum),
+                Inputs = (inputs, minAvailable),
             };
         }
 
@@ -68,41 +78,42 @@ internal sealed class EtcdExpectedObjects(EtcdTarget accepted, EtcdLive live, Et
         };
     }
 
-    private IEnumerable<Expectation> ListMember(MemberLive member)
+    private IEnumerable<Expectation> ListMemberObjects(MemberLive member)
     {
-        var current = new MemberTarget(accepted, live, member.Index, hashes).Current;
-        var claim = ExpectClaim(member, current);
+        var memberTarget = new MemberTarget(accepted, live, member.Index, hashes).Current;
+        var claim = ExpectClaim(member, memberTarget);
         if (IsAbsent(member))
         {
             // Without hibernation, the PVC belongs to a removed member, and may have the size from an earlier manifest.
             return _record.Hibernates ? [claim] : [];
         }
 
-        var set = ExpectStatefulSet(member, current);
+        var statefulSet = ExpectStatefulSet(member, memberTarget);
         var skipReason = FindSkipReason(member);
-        Expectation[] objects = [set, ExpectBoot(member), claim, ExpectPod(member, set)];
-        return objects.Select(item => item with { SkipReason = skipReason ?? item.SkipReason });
+        Expectation[] objects = [statefulSet, ExpectBootConfigMap(member), claim, ExpectPod(member, statefulSet)];
+        return objects.Select(expectation => expectation with { SkipReason = skipReason ?? expectation.SkipReason });
     }
 
-    private ExpectedObject ExpectStatefulSet(MemberLive member, EtcdTarget current)
+    private ExpectedObject ExpectStatefulSet(MemberLive member, EtcdTarget memberTarget)
     {
         var isVoter = VoterBudget.HasVoterLabel(member);
         return new(
             V1StatefulSet.KubeKind,
             _names.GetMemberName(member.Index),
-            set => PlacementHint.CopyFromLive(EtcdRendering.RenderStatefulSet(current, member.Index, isVoter), (V1StatefulSet)set)
+            statefulSet =>
+                PlacementHint.CopyFromLive(EtcdRendering.RenderStatefulSet(memberTarget, member.Index, isVoter), (V1StatefulSet)statefulSet)
         )
         {
-            Inputs = (new TargetValues(current), isVoter),
+            Inputs = (new TargetValues(memberTarget), isVoter),
             IsSameManifest = null,
             WhenMissing = "recreated without data loss",
             SkipReason = IsRecreatedForExpansion(member) ? "it is being recreated for a larger volume" : null,
-            Interpret = fact => Interpret(member, fact),
+            Interpret = fact => AdjustDriftForMemberState(member, fact),
         };
     }
 
     /// <summary>A joining member's ConfigMap lists the peers until the member has started. The operator then seals it.</summary>
-    private ExpectedObject ExpectBoot(MemberLive member) =>
+    private ExpectedObject ExpectBootConfigMap(MemberLive member) =>
         new(
             V1ConfigMap.KubeKind,
             _names.GetBootName(member.Index),
@@ -112,29 +123,35 @@ internal sealed class EtcdExpectedObjects(EtcdTarget accepted, EtcdLive live, Et
             Inputs = (new TargetValues(accepted), _record.Incarnation),
             HasInitialForm = true,
             WhenMissing = "recreated and sealed",
-            Interpret = fact => Interpret(member, fact),
+            Interpret = fact => AdjustDriftForMemberState(member, fact),
         };
 
     /// <summary>During a change of the size, a PVC may have the size of either its StatefulSet or the accepted manifest.</summary>
-    private ExpectedClaim ExpectClaim(MemberLive member, EtcdTarget current)
+    private ExpectedClaim ExpectClaim(MemberLive member, EtcdTarget memberTarget)
     {
-        var exceedsTemplate = (current.Spec.Storage as MemberStorage.Persistent)?.Size < member.Claim?.Size;
-        return new(_names.GetClaimName(member.Index), exceedsTemplate ? (accepted.Spec.Storage as MemberStorage.Persistent)?.Size : null);
+        var templateSize = (memberTarget.Spec.Storage as MemberStorage.Persistent)?.Size;
+        var acceptedSize = (accepted.Spec.Storage as MemberStorage.Persistent)?.Size;
+        var isLargerThanTemplate = templateSize < member.Claim?.Size;
+        var sizeOverride = isLargerThanTemplate ? acceptedSize : null;
+        return new ExpectedClaim(_names.GetClaimName(member.Index), sizeOverride);
     }
 
-    private ExpectedPod ExpectPod(MemberLive member, ExpectedObject set) =>
-        new(_names.GetPodName(member.Index), set)
+    private ExpectedPod ExpectPod(MemberLive member, ExpectedObject statefulSet) =>
+        new(_names.GetPodName(member.Index), statefulSet)
         {
             IsBeingReplaced = member.Pod is { Terminating: true } || EtcdStateDrift.IsRestarting(_record.Intent, member),
             ReportsDeletedClaims = false,
-            Interpret = fact =>
-                fact.Path.Contains(ObjectLabels.Role, StringComparison.Ordinal)
-                    ? InterpretRoleLabel(member, fact)
-                    : Interpret(member, fact),
+            Interpret = fact => AdjustPodDrift(member, fact),
         };
 
+    private DriftFact AdjustPodDrift(MemberLive member, DriftFact fact)
+    {
+        var isAboutRoleLabel = fact.Path.Contains(ObjectLabels.Role, StringComparison.Ordinal);
+        return isAboutRoleLabel ? AdjustRoleLabelDrift(member, fact) : AdjustDriftForMemberState(member, fact);
+    }
+
     /// <summary>A dedicated planner rule restores the role label, after checking that the member can serve clients.</summary>
-    private DriftFact InterpretRoleLabel(MemberLive member, DriftFact fact) =>
+    private DriftFact AdjustRoleLabelDrift(MemberLive member, DriftFact fact) =>
         Memory.AwaitsRole(member.Index)
             ? DriftFact.CreateNotChecked(fact.Target, fact.Path, "the label was either removed or has not been added yet")
             : fact with
@@ -143,13 +160,13 @@ internal sealed class EtcdExpectedObjects(EtcdTarget accepted, EtcdLive live, Et
                 Action = "the label is restored once the member can serve clients",
             };
 
-    private DriftFact Interpret(MemberLive member, DriftFact fact)
+    private DriftFact AdjustDriftForMemberState(MemberLive member, DriftFact fact)
     {
         if (live.Membership is null && !MemberExpectation.CanHoldData(member))
         {
             // A user may be restoring the volume. Scaling the member up would make Kubernetes create an empty PVC in its place.
-            const string Withheld = "not reverted until the member's volume or the quorum is restored";
-            return fact.Reverts ? fact with { Reverts = false, Action = Withheld } : fact;
+            const string PostponedRevertAction = "not reverted until the member's volume or the quorum is restored";
+            return fact.Reverts ? fact with { Reverts = false, Action = PostponedRevertAction } : fact;
         }
 
         var mayBeStarting = live.Membership is null ? !Memory.HasServed : Memory.IsResuming;

@@ -36,21 +36,33 @@ public sealed record EtcdHashes(
     public EtcdHashes WithCache(ResultCache? cache = null)
     {
         cache ??= new();
-        return new(
-            (target, index) => cache.GetOrCompute(MemberInputs.Create(target, index), inputs: null, () => StatefulSet(target, index)),
-            (target, index) =>
-                cache.GetOrCompute(MemberInputs.Create(target, index) with { Index = null }, inputs: null, () => Desired(target, index)),
-            (target, minAvailable) =>
-                cache.GetOrCompute(
-                    new SharedInputs(target.Cluster, target.Owner, target.Spec.ClientService, minAvailable),
-                    inputs: null,
-                    () => Shared(target, minAvailable)
-                )
+        return new EtcdHashes(
+            StatefulSet: (target, index) => GetCachedStatefulSetHash(cache, target, index),
+            Desired: (target, index) => GetCachedSettingsHash(cache, target, index),
+            Shared: (target, minAvailable) => GetCachedSharedHashes(cache, target, minAvailable)
         )
         {
-            NetworkPolicy = target => cache.GetOrCompute(PolicyInputs.Create(target), inputs: null, () => NetworkPolicy(target)),
+            NetworkPolicy = target => GetCachedNetworkPolicyHash(cache, target),
         };
     }
+
+    private string GetCachedStatefulSetHash(ResultCache cache, EtcdTarget target, int index) =>
+        cache.GetOrCompute(MemberInputs.Create(target, index), inputs: null, () => StatefulSet(target, index));
+
+    private string GetCachedSettingsHash(ResultCache cache, EtcdTarget target, int index)
+    {
+        var keyForAllMembers = MemberInputs.Create(target, index) with { Index = null };
+        return cache.GetOrCompute(keyForAllMembers, inputs: null, () => Desired(target, index));
+    }
+
+    private SharedObjectsLive GetCachedSharedHashes(ResultCache cache, EtcdTarget target, int? minAvailable)
+    {
+        var key = new SharedInputs(target.Cluster, target.Owner, target.Spec.ClientService, minAvailable);
+        return cache.GetOrCompute(key, inputs: null, () => Shared(target, minAvailable));
+    }
+
+    private string GetCachedNetworkPolicyHash(ResultCache cache, EtcdTarget target) =>
+        cache.GetOrCompute(PolicyInputs.Create(target), inputs: null, () => NetworkPolicy(target));
 
     /// <summary>
     /// All inputs that affect the hash of a member's StatefulSet. The object's annotations are omitted, because the hash excludes them.

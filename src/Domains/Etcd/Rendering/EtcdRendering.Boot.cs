@@ -7,7 +7,7 @@ namespace GitOpsOperator.Domains.Etcd.Rendering;
 public static partial class EtcdRendering
 {
     public static V1ConfigMap RenderNewClusterBoot(EtcdTarget desired, int index, string incarnation) =>
-        RenderBoot(desired, index, "new", FormatSingleMemberList(desired, index), incarnation);
+        RenderBootConfigMap(desired, index, "new", FormatSingleMemberList(desired, index), incarnation);
 
     /// <summary>
     /// Renders the boot ConfigMap for a learner's first start. <c>ETCD_INITIAL_CLUSTER</c> must exactly match the member list that
@@ -16,27 +16,37 @@ public static partial class EtcdRendering
     public static V1ConfigMap RenderJoiningBoot(EtcdTarget desired, int index, ImmutableArray<MemberEntry> members, string incarnation)
     {
         var names = new EtcdNames(desired.Cluster);
-        var initialCluster = members
+        var sortedMembers = members
             .OrderBy(member => names.ParsePeerIndex(member.PeerUrl) ?? int.MaxValue)
-            .ThenBy(member => member.PeerUrl, StringComparer.Ordinal)
-            .SelectMany(member => member.PeerUrl.Split(',').Select(url => $"{GetName(member)}={url}"));
-        return RenderBoot(desired, index, "existing", string.Join(',', initialCluster), incarnation);
-
-        // A member that has not started has no name in etcd's member list, so derive the name from its peer URL.
-        string GetName(MemberEntry member)
+            .ThenBy(member => member.PeerUrl, StringComparer.Ordinal);
+        var peers = new List<string>();
+        foreach (var member in sortedMembers)
         {
-            if (member.Started)
-            {
-                return member.Name;
-            }
-
-            return names.ParsePeerIndex(member.PeerUrl) is { } memberIndex
-                ? names.GetMemberName(memberIndex)
-                : throw new InvalidOperationException(
-                    $"{desired.Cluster}: cannot build the initial cluster list. The member at {member.PeerUrl} has no name, because it "
-                        + "has never started and is not managed by the operator"
-                );
+            var memberName = GetOrDeriveMemberName(desired.Cluster, member);
+            peers.AddRange(member.PeerUrl.Split(',').Select(url => $"{memberName}={url}"));
         }
+
+        return RenderBootConfigMap(desired, index, "existing", initialCluster: string.Join(',', peers), incarnation);
+    }
+
+    /// <summary>A member that has not started has no name in etcd's member list, so its name is derived from its peer URL.</summary>
+    private static string GetOrDeriveMemberName(ClusterKey cluster, MemberEntry member)
+    {
+        if (member.Started)
+        {
+            return member.Name;
+        }
+
+        var names = new EtcdNames(cluster);
+        if (names.ParsePeerIndex(member.PeerUrl) is { } memberIndex)
+        {
+            return names.GetMemberName(memberIndex);
+        }
+
+        throw new InvalidOperationException(
+            $"{cluster}: cannot build the initial cluster list. The member at {member.PeerUrl} has no name, because it "
+                + "has never started and is not managed by the operator"
+        );
     }
 
     /// <summary>
@@ -46,9 +56,15 @@ public static partial class EtcdRendering
     /// create a new, empty cluster and acknowledge writes.
     /// </summary>
     public static V1ConfigMap RenderSealedBoot(EtcdTarget desired, int index, string incarnation) =>
-        RenderBoot(desired, index, "existing", FormatSingleMemberList(desired, index), incarnation);
+        RenderBootConfigMap(desired, index, "existing", FormatSingleMemberList(desired, index), incarnation);
 
-    private static V1ConfigMap RenderBoot(EtcdTarget desired, int index, string state, string initialCluster, string incarnation) =>
+    private static V1ConfigMap RenderBootConfigMap(
+        EtcdTarget desired,
+        int index,
+        string state,
+        string initialCluster,
+        string incarnation
+    ) =>
         WithHash(
             new V1ConfigMap
             {

@@ -23,8 +23,8 @@ public static partial class EtcdRendering
     {
         var names = new EtcdNames(desired.Cluster);
         var tls = desired.Spec.Tls ?? new EtcdTls();
-        var service = $"{names.ClientService}.{desired.Cluster.Namespace}";
-        var peerService = $"{names.PeerService}.{desired.Cluster.Namespace}";
+        var clientServiceHost = $"{names.ClientService}.{desired.Cluster.Namespace}";
+        var peerServiceHost = $"{names.PeerService}.{desired.Cluster.Namespace}";
         return new(
             // The common name is empty, so that a member certificate cannot authenticate as an etcd user. The HTTP gateway
             // presents this certificate to its own member, and etcd would apply a name to requests that have no Accept header.
@@ -32,8 +32,8 @@ public static partial class EtcdRendering
             [
                 .. ListHostNames(desired, index),
                 names.ClientService,
-                service,
-                .. QualifyHostName(desired, $"{service}.svc"),
+                clientServiceHost,
+                .. QualifyHostName(desired, $"{clientServiceHost}.svc"),
                 "localhost",
                 "127.0.0.1",
                 "::1",
@@ -44,11 +44,13 @@ public static partial class EtcdRendering
             OptionalNames =
             [
                 $"{names.GetPodName(index)}.{names.PeerService}",
-                $"{names.GetPodName(index)}.{peerService}",
+                $"{names.GetPodName(index)}.{peerServiceHost}",
                 names.PeerService,
-                peerService,
-                .. QualifyHostName(desired, $"{peerService}.svc").Prepend($"{peerService}.svc"),
-                .. QualifyHostName(desired, $"*.{peerService}.svc").Prepend($"*.{peerService}.svc"),
+                peerServiceHost,
+                $"{peerServiceHost}.svc",
+                .. QualifyHostName(desired, $"{peerServiceHost}.svc"),
+                $"*.{peerServiceHost}.svc",
+                .. QualifyHostName(desired, $"*.{peerServiceHost}.svc"),
             ],
         };
     }
@@ -94,7 +96,8 @@ public static partial class EtcdRendering
         TrustHistory history
     )
     {
-        var secret = RenderSecret(desired, name, member is { } index ? GetMemberLabels(desired, index) : GetClusterLabels(desired));
+        var labels = member is { } memberIndex ? GetMemberLabels(desired, memberIndex) : GetClusterLabels(desired);
+        var secret = RenderSecret(desired, name, labels);
         secret.Metadata.Annotations[EtcdNames.TrustHistoryAnnotation] = history.ToString();
         secret.Data = CertificateSecret.CreateData(pair, trust);
         return secret;
@@ -128,8 +131,12 @@ public static partial class EtcdRendering
 
     private static bool HasCertificates(EtcdTarget desired) => desired.Transport.Trust is not null;
 
-    private static IEnumerable<string> ListCertificateFlags(EtcdTransport transport) =>
-        [.. transport.Clients == TlsMode.Disabled ? [] : ListTlsFlags(""), .. transport.HasPeerCertificates ? ListTlsFlags("peer-") : []];
+    private static IEnumerable<string> ListCertificateFlags(EtcdTransport transport)
+    {
+        var clientFlags = transport.Clients == TlsMode.Disabled ? [] : ListTlsFlags(prefix: "");
+        var peerFlags = transport.HasPeerCertificates ? ListTlsFlags(prefix: "peer-") : [];
+        return [.. clientFlags, .. peerFlags];
+    }
 
     private static string[] ListTlsFlags(string prefix) =>
         [

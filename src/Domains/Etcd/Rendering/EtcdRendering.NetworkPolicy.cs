@@ -13,14 +13,27 @@ public static partial class EtcdRendering
     /// all, because the imported members lack the cluster's labels. The client port accepts the clients that the manifest lists, or all
     /// clients by default. The metrics port is always open for kubelets and Prometheus.
     /// </summary>
-    public static V1NetworkPolicy RenderNetworkPolicy(EtcdTarget desired) => WithHash(RenderBareNetworkPolicy(desired));
+    public static V1NetworkPolicy RenderNetworkPolicy(EtcdTarget desired) => WithHash(RenderUnhashedNetworkPolicy(desired));
 
-    public static string HashNetworkPolicy(EtcdTarget desired) => ComputeHash(RenderBareNetworkPolicy(desired));
+    public static string HashNetworkPolicy(EtcdTarget desired) => ComputeHash(RenderUnhashedNetworkPolicy(desired));
 
-    private static V1NetworkPolicy RenderBareNetworkPolicy(EtcdTarget desired)
+    private static V1NetworkPolicy RenderUnhashedNetworkPolicy(EtcdTarget desired)
     {
         // The cluster label selects both the members and the snapshot pod.
         var clusterPods = SelectPods(new() { [ObjectLabels.Cluster] = desired.Cluster.Name });
+
+        V1NetworkPolicyPeer[]? peerSources = desired.HasForeignPeers ? null : [clusterPods];
+        V1NetworkPolicyPeer[]? clientSources = null;
+        if (desired.Spec.Clients is { } clientsJson)
+        {
+            clientSources =
+            [
+                clusterPods,
+                SelectOperator(desired.OperatorNamespace),
+                .. ListSnapshotPeers(desired),
+                .. ParsePeers(clientsJson),
+            ];
+        }
 
         return new()
         {
@@ -33,19 +46,8 @@ public static partial class EtcdRendering
                 PolicyTypes = ["Ingress"],
                 Ingress =
                 [
-                    AllowPort(EtcdNames.PeerPort, desired.HasForeignPeers ? null : [clusterPods]),
-                    AllowPort(
-                        EtcdNames.ClientPort,
-                        desired.Spec.Clients is { } clients
-                            ?
-                            [
-                                clusterPods,
-                                SelectOperator(desired.OperatorNamespace),
-                                .. ListSnapshotPeers(desired),
-                                .. ParsePeers(clients),
-                            ]
-                            : null
-                    ),
+                    AllowPort(EtcdNames.PeerPort, peerSources),
+                    AllowPort(EtcdNames.ClientPort, clientSources),
                     AllowPort(EtcdNames.MetricsPort, sources: null),
                 ],
             },

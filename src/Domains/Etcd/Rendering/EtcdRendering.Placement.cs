@@ -15,27 +15,37 @@ public static partial class EtcdRendering
     private static void IgnoreToolPods(EtcdTarget desired, V1PodSpec pod)
     {
         var toolLabels = GetToolPodLabels(desired, new EtcdNames(desired.Cluster).SnapshotPod);
-        var rules = PodPlacement
-            .ListAntiAffinityTerms(pod)
-            .Select(term => (term.LabelSelector, term.MatchLabelKeys))
-            .Concat((pod.TopologySpreadConstraints ?? []).Select(spread => (spread.LabelSelector, spread.MatchLabelKeys)));
-        foreach (var (selector, matchKeys) in rules)
+        foreach (var term in PodPlacement.ListAntiAffinityTerms(pod))
         {
-            // Kubernetes rejects a key that is in both the selector and matchLabelKeys. Such a rule already selects only members.
-            if (EtcdLabels.Matches(selector, toolLabels) && matchKeys?.Contains(ObjectLabels.Application) != true)
-            {
-                selector.MatchExpressions =
-                [
-                    .. selector.MatchExpressions ?? [],
-                    new V1LabelSelectorRequirement
-                    {
-                        Key = ObjectLabels.Application,
-                        OperatorProperty = "NotIn",
-                        Values = [EtcdLabels.ToolApplication],
-                    },
-                ];
-            }
+            ExcludeToolPodsFromSelector(term.LabelSelector, term.MatchLabelKeys, toolLabels);
         }
+
+        foreach (var constraint in pod.TopologySpreadConstraints ?? [])
+        {
+            ExcludeToolPodsFromSelector(constraint.LabelSelector, constraint.MatchLabelKeys, toolLabels);
+        }
+    }
+
+    private static void ExcludeToolPodsFromSelector(
+        V1LabelSelector selector,
+        IList<string>? matchLabelKeys,
+        Dictionary<string, string> toolLabels
+    )
+    {
+        // Kubernetes rejects a key that is in both the selector and matchLabelKeys. Such a rule already selects only members.
+        var selectsOnlyMembers = matchLabelKeys is not null && matchLabelKeys.Contains(ObjectLabels.Application);
+        if (!EtcdLabels.Matches(selector, toolLabels) || selectsOnlyMembers)
+        {
+            return;
+        }
+
+        var exclusion = new V1LabelSelectorRequirement
+        {
+            Key = ObjectLabels.Application,
+            OperatorProperty = "NotIn",
+            Values = [EtcdLabels.ToolApplication],
+        };
+        selector.MatchExpressions = [.. selector.MatchExpressions ?? [], exclusion];
     }
 
     /// <summary>
@@ -46,11 +56,8 @@ public static partial class EtcdRendering
     {
         var selectors = context.Pods.SelectMany(pod => EtcdLabels.ListAntiAffinitySelectors(pod.Spec, desired.Cluster.Namespace));
         var needsClusterLabel = desired.Spec.Clients is not null && !MayOmitClusterLabel(desired);
-        return EtcdLabels.AvoidSelectors(
-            GetToolPodLabels(desired, name),
-            selectors,
-            requiredKey: needsClusterLabel ? ObjectLabels.Cluster : null
-        );
+        var requiredKey = needsClusterLabel ? ObjectLabels.Cluster : null;
+        return EtcdLabels.AvoidSelectors(GetToolPodLabels(desired, name), selectors, requiredKey);
     }
 
     /// <summary>Returns true if the manifest has a rule because of which the snapshot pod may lack the cluster label.</summary>
@@ -58,7 +65,10 @@ public static partial class EtcdRendering
     {
         var toolLabels = GetToolPodLabels(desired, new EtcdNames(desired.Cluster).SnapshotPod);
         var partialPods = desired.Spec.Pods.ListPartialPods();
-        var selectors = partialPods.SelectMany(part => EtcdLabels.ListAntiAffinitySelectors(part.Pod, desired.Cluster.Namespace));
-        return !EtcdLabels.AvoidSelectors(toolLabels, selectors).ContainsKey(ObjectLabels.Cluster);
+        var selectors = partialPods.SelectMany(partialPod =>
+            EtcdLabels.ListAntiAffinitySelectors(partialPod.Pod, desired.Cluster.Namespace)
+        );
+        var remainingLabels = EtcdLabels.AvoidSelectors(toolLabels, selectors);
+        return !remainingLabels.ContainsKey(ObjectLabels.Cluster);
     }
 }

@@ -13,6 +13,7 @@ public static partial class EtcdRendering
     /// </summary>
     private const long NonRootId = 65532;
 
+    private const long DefaultSnapshotCount = 10000;
     private const string EtcdContainer = "etcd";
 
     private const string DataMount = "/var/lib/etcd";
@@ -31,9 +32,9 @@ public static partial class EtcdRendering
 
     /// <summary>Renders the pod with the manifest's pod settings and pod template.</summary>
     private static V1PodSpec RenderRequestedPodSpec(EtcdTarget desired, EtcdNames names, int index) =>
-        desired.Spec.Pods.ApplyTo(RenderBarePodSpec(desired, names, index));
+        desired.Spec.Pods.ApplyTo(RenderDefaultPodSpec(desired, names, index));
 
-    private static V1PodSpec RenderBarePodSpec(EtcdTarget desired, EtcdNames names, int index) =>
+    private static V1PodSpec RenderDefaultPodSpec(EtcdTarget desired, EtcdNames names, int index) =>
         new()
         {
             AutomountServiceAccountToken = false,
@@ -49,19 +50,27 @@ public static partial class EtcdRendering
             },
             Affinity = PodPlacement.RenderAntiAffinity(GetClusterSelector(desired)),
             Containers = [RenderContainer(desired, names, index)],
-            Volumes = RenderVolumes(desired, names, index) is { Count: > 0 } volumes ? volumes : null,
+            Volumes = RenderVolumesIfAny(desired, names, index),
         };
 
     /// <summary>Returns null if the platform assigns the IDs. OpenShift rejects any ID outside the range of the namespace.</summary>
     private static long? GetUserId(EtcdTarget desired) => desired.Defaults.AssignsUserIds ? NonRootId : null;
 
-    private static List<V1Volume> RenderVolumes(EtcdTarget desired, EtcdNames names, int index) =>
-        [
-            .. desired.Spec.Storage is MemberStorage.Ephemeral
-                ? [new V1Volume { Name = DataVolume, EmptyDir = new V1EmptyDirVolumeSource() }]
-                : Array.Empty<V1Volume>(),
-            .. HasCertificates(desired) ? [RenderCertificateVolume(names.GetMemberSecretName(index))] : Array.Empty<V1Volume>(),
-        ];
+    private static List<V1Volume>? RenderVolumesIfAny(EtcdTarget desired, EtcdNames names, int index)
+    {
+        var volumes = new List<V1Volume>();
+        if (desired.Spec.Storage is MemberStorage.Ephemeral)
+        {
+            volumes.Add(new V1Volume { Name = DataVolume, EmptyDir = new V1EmptyDirVolumeSource() });
+        }
+
+        if (HasCertificates(desired))
+        {
+            volumes.Add(RenderCertificateVolume(names.GetMemberSecretName(index)));
+        }
+
+        return volumes.Count > 0 ? volumes : null;
+    }
 
     private static string GetBinaryFolder(EtcdTarget desired) => (desired.Spec.ImageDetails ?? EtcdImage.Official).BinaryDirectory;
 
@@ -92,11 +101,7 @@ public static partial class EtcdRendering
 
             // The operator uses the termination message to distinguish a lost data directory from other failures.
             TerminationMessagePolicy = "FallbackToLogsOnError",
-            VolumeMounts =
-            [
-                new V1VolumeMount { Name = DataVolume, MountPath = DataMount },
-                .. HasCertificates(desired) ? [MountCertificates()] : Array.Empty<V1VolumeMount>(),
-            ],
+            VolumeMounts = HasCertificates(desired) ? [MountData(), MountCertificates()] : [MountData()],
         };
 
     /// <summary>
@@ -108,6 +113,10 @@ public static partial class EtcdRendering
     {
         var spec = desired.Spec;
         var transport = desired.Transport;
+        var snapshotCount = spec.Options.SnapshotCount ?? DefaultSnapshotCount;
+        string[] quotaFlags = EtcdVolumeSizing.ComputeAutomaticQuota(spec, desired.Defaults.FitsQuota) is { } quota
+            ? [string.Create(CultureInfo.InvariantCulture, $"--quota-backend-bytes={quota}")]
+            : [];
         return
         [
             $"--name={names.GetMemberName(index)}",
@@ -117,11 +126,9 @@ public static partial class EtcdRendering
             $"--listen-metrics-urls={GetListenUrl(EtcdNames.MetricsPort)}",
             $"--initial-advertise-peer-urls={names.GetPeerUrl(index, transport.IsEncrypted(index))}",
             $"--advertise-client-urls={names.GetClientUrl(index, transport.Clients == TlsMode.Required)}",
-            string.Create(CultureInfo.InvariantCulture, $"--snapshot-count={spec.Options.SnapshotCount ?? 10000}"),
+            string.Create(CultureInfo.InvariantCulture, $"--snapshot-count={snapshotCount}"),
             "--logger=zap",
-            .. EtcdVolumeSizing.ComputeAutomaticQuota(spec, desired.Defaults.FitsQuota) is { } quota
-                ? [string.Create(CultureInfo.InvariantCulture, $"--quota-backend-bytes={quota}")]
-                : Array.Empty<string>(),
+            .. quotaFlags,
             .. ListCertificateFlags(transport),
             .. spec.Options.Flags,
         ];
@@ -139,8 +146,11 @@ public static partial class EtcdRendering
             _ => $"{GetListenUrl(EtcdNames.ClientPort)},{GetListenUrl(EtcdNames.ClientPort, encrypted: true)}",
         };
 
-    private static string GetListenUrl(int port, bool encrypted = false) =>
-        string.Create(CultureInfo.InvariantCulture, $"{(encrypted ? "https" : "http")}://0.0.0.0:{port}");
+    private static string GetListenUrl(int port, bool encrypted = false)
+    {
+        var scheme = encrypted ? "https" : "http";
+        return string.Create(CultureInfo.InvariantCulture, $"{scheme}://0.0.0.0:{port}");
+    }
 
     /// <summary>
     /// Renders the readiness probe. /health performs a linearizable read, so a partitioned member receives no client traffic. On etcd 3.4

@@ -25,8 +25,11 @@ public static partial class EtcdRendering
     /// </summary>
     private static bool IsSeedEncrypted(EtcdTarget desired) => desired.Spec.Tls?.Peers == TlsMode.Required;
 
-    private static bool CanBumpRevision(EtcdVersion version) =>
-        version >= new EtcdVersion(3, 5, 10) || (version.Minor == 4 && version >= new EtcdVersion(3, 4, 27));
+    private static bool CanBumpRevision(EtcdVersion version)
+    {
+        var hasBackport = version.Minor == 4 && version >= new EtcdVersion(3, 4, 27);
+        return hasBackport || version >= new EtcdVersion(3, 5, 10);
+    }
 
     /// <summary>
     /// Renders the PVC for the first member of a restored cluster. The PVC is identical to the one that the member's StatefulSet would
@@ -63,50 +66,31 @@ public static partial class EtcdRendering
     {
         context ??= ToolPodContext.Empty;
         var names = new EtcdNames(desired.Cluster);
-        var store = operatorImage is null ? null : source.Store;
-        var disablesAuth = operatorImage is not null && desired.Spec.Tls is not { Clients: TlsMode.Required };
-        var isOnClaim = store is null && source.Etcd is null;
-        var path = $"{SnapshotsMount}/{(isOnClaim ? source.File : "fetched.db")}";
-        List<V1Container> steps = [];
-        List<V1Volume> volumes =
-        [
-            isOnClaim
-                ? RenderClaimVolume("snapshots", source.Claim ?? names.SnapshotClaim)
-                : new V1Volume { Name = "snapshots", EmptyDir = new() },
-            RenderClaimVolume(DataVolume, names.GetClaimName(index)),
-            .. source.Etcd is { Secret: { } secret } ? [RenderSecretVolume(secret)] : Array.Empty<V1Volume>(),
-        ];
-        if (store is not null)
+        var downloadsFromStore = operatorImage is not null && source.Store is not null;
+        var isSnapshotOnClaim = !downloadsFromStore && source.Etcd is null;
+        var snapshotFileName = isSnapshotOnClaim ? source.File : "fetched.db";
+        var snapshotPath = $"{SnapshotsMount}/{snapshotFileName}";
+
+        var volumes = RenderRestoreVolumes(names, index, source, isSnapshotOnClaim);
+        var sequentialContainers = RenderFetchContainers(desired, source, snapshotPath, operatorImage);
+        sequentialContainers.AddRange(RenderRestoreContainers(desired, index, incarnation, snapshotPath, operatorImage));
+
+        V1Container[] finalContainers = [];
+        var requiresClientCertificates = desired.Spec.Tls is { Clients: TlsMode.Required };
+        if (operatorImage is not null && !requiresClientCertificates)
         {
-            steps.Add(ToolPods.RenderOperatorTool("fetch", operatorImage!, store, ["fetch-snapshot", source.File, path], MountSnapshots()));
+            volumes.Add(RenderLoopbackKeysVolume());
+            sequentialContainers.Add(RenderLoopbackKeysContainer(operatorImage));
+            finalContainers = [RenderRestoredServer(desired, index), RenderDisableAuthContainer(operatorImage)];
         }
 
-        if (source.Etcd is { } external)
-        {
-            steps.Add(RenderCopyContainer(desired, external, path));
-        }
-
-        steps.AddRange(RenderRestoreSteps(desired, index, incarnation, path, operatorImage));
-        if (disablesAuth)
-        {
-            steps.Add(ToolPods.RenderOperatorTool("keys", operatorImage!, null, ["make-loopback-keys", LoopbackKeysMount], MountKeys()));
-            volumes.Add(
-                new()
-                {
-                    Name = LoopbackKeysVolume,
-                    EmptyDir = new() { Medium = "Memory" },
-                }
-            );
-        }
-
-        V1Container[] finalContainers = disablesAuth ? [RenderRestoredServer(desired, index), RenderDisableAuth(operatorImage!)] : [];
-        var pod = RenderToolPod(desired, names.RestorePod, index, [.. steps], finalContainers, volumes, context);
+        var pod = RenderToolPod(desired, names.RestorePod, index, [.. sequentialContainers], finalContainers, volumes, context);
 
         // A request in the manifest takes precedence, because the user may know the size of the snapshot.
-        var hasRequest = pod.Spec.Containers[0].Resources?.Requests?.ContainsKey(EphemeralStorage) == true;
-        if (!isOnClaim && !hasRequest && context.DatabaseBytes is { } estimate)
+        var hasStorageRequest = pod.Spec.Containers[0].Resources?.Requests?.ContainsKey(EphemeralStorage) ?? false;
+        if (!isSnapshotOnClaim && !hasStorageRequest && context.DatabaseBytes is { } estimatedBytes)
         {
-            RequestScratchSpace(pod, estimate);
+            RequestScratchSpace(pod, estimatedBytes);
             pod.Metadata.Annotations[SnapshotLive.ScratchAnnotation] = "true";
         }
 
@@ -116,19 +100,72 @@ public static partial class EtcdRendering
         return pod;
     }
 
-    private static V1Container[] RenderRestoreSteps(EtcdTarget desired, int index, string incarnation, string path, string? operatorImage)
+    private static List<V1Volume> RenderRestoreVolumes(EtcdNames names, int index, EtcdRestore source, bool isSnapshotOnClaim)
+    {
+        var snapshotVolume = isSnapshotOnClaim
+            ? RenderClaimVolume("snapshots", source.Claim ?? names.SnapshotClaim)
+            : new V1Volume { Name = "snapshots", EmptyDir = new() };
+        List<V1Volume> volumes = [snapshotVolume, RenderClaimVolume(DataVolume, names.GetClaimName(index))];
+        if (source.Etcd is { Secret: { } secretName })
+        {
+            volumes.Add(RenderSecretVolume(secretName));
+        }
+
+        return volumes;
+    }
+
+    private static List<V1Container> RenderFetchContainers(
+        EtcdTarget desired,
+        EtcdRestore source,
+        string snapshotPath,
+        string? operatorImage
+    )
+    {
+        List<V1Container> containers = [];
+        if (operatorImage is not null && source.Store is { } store)
+        {
+            string[] fetchArguments = ["fetch-snapshot", source.File, snapshotPath];
+            containers.Add(ToolPods.RenderOperatorTool("fetch", operatorImage, store, fetchArguments, MountSnapshots()));
+        }
+
+        if (source.Etcd is { } externalEtcd)
+        {
+            containers.Add(RenderCopyContainer(desired, externalEtcd, snapshotPath));
+        }
+
+        return containers;
+    }
+
+    private static V1Volume RenderLoopbackKeysVolume() =>
+        new()
+        {
+            Name = LoopbackKeysVolume,
+            EmptyDir = new() { Medium = "Memory" },
+        };
+
+    private static V1Container RenderLoopbackKeysContainer(string operatorImage) =>
+        ToolPods.RenderOperatorTool("keys", operatorImage, store: null, ["make-loopback-keys", LoopbackKeysMount], MountKeys());
+
+    private static V1Container[] RenderRestoreContainers(
+        EtcdTarget desired,
+        int index,
+        string incarnation,
+        string path,
+        string? operatorImage
+    )
     {
         var names = new EtcdNames(desired.Cluster);
         var image = desired.Spec.Image;
-        var tool = GetSnapshotToolPath(desired, image, desired.Spec.Version);
+        var snapshotToolPath = GetSnapshotToolPath(desired, image, desired.Spec.Version);
         var snapshotMount = MountSnapshotsReadOnly();
         string[] checkArguments = ["check-snapshot", path, $"{desired.Spec.Version}"];
         V1Container[] versionCheck = operatorImage is null
             ? []
-            : [ToolPods.RenderOperatorTool("check", operatorImage, null, checkArguments, snapshotMount)];
+            : [ToolPods.RenderOperatorTool("check", operatorImage, store: null, checkArguments, snapshotMount)];
+        var revisionFlags = CanBumpRevision(desired.Spec.Version) ? BumpRevisionFlags : [];
         string[] restoreCommand =
         [
-            tool,
+            snapshotToolPath,
             "snapshot",
             "restore",
             path,
@@ -137,10 +174,10 @@ public static partial class EtcdRendering
             $"--initial-cluster={EtcdBoot.FormatSingleMember(names, index, IsSeedEncrypted(desired))}",
             $"--initial-cluster-token={incarnation}",
             $"--initial-advertise-peer-urls={names.GetPeerUrl(index, IsSeedEncrypted(desired))}",
-            .. CanBumpRevision(desired.Spec.Version) ? BumpRevisionFlags : [],
+            .. revisionFlags,
         ];
-        var status = RenderTool("status", image, [tool, "snapshot", "status", path], snapshotMount);
-        return [status, .. versionCheck, RenderTool("restore", image, restoreCommand, snapshotMount, MountData())];
+        var statusContainer = RenderTool("status", image, [snapshotToolPath, "snapshot", "status", path], snapshotMount);
+        return [statusContainer, .. versionCheck, RenderTool("restore", image, restoreCommand, snapshotMount, MountData())];
     }
 
     private static V1VolumeMount MountData() => new() { Name = DataVolume, MountPath = DataMount };
@@ -168,30 +205,22 @@ public static partial class EtcdRendering
             MountKeys()
         );
 
-    private static V1Container RenderDisableAuth(string operatorImage) =>
+    private static V1Container RenderDisableAuthContainer(string operatorImage) =>
         ToolPods.RenderOperatorTool(
             SnapshotLive.VerifyingContainer,
             operatorImage,
-            null,
+            store: null,
             ["open-restored", LoopbackUrl, LoopbackKeysMount],
             MountKeys()
         );
 
-    private static V1Container RenderCopyContainer(EtcdTarget desired, ExternalEtcd external, string path) =>
-        RenderTool(
-            "copy",
-            desired.Spec.Image,
-            [
-                $"{GetBinaryFolder(desired)}/etcdctl",
-                $"--endpoints={external.Endpoint}",
-                .. external.Secret is null ? [] : ClientFlags,
-                GetSaveTimeoutFlag(desired),
-                "snapshot",
-                "save",
-                path,
-            ],
-            [MountSnapshots(), .. external.Secret is null ? Array.Empty<V1VolumeMount>() : [MountCertificates()]]
-        );
+    private static V1Container RenderCopyContainer(EtcdTarget desired, ExternalEtcd externalEtcd, string snapshotPath)
+    {
+        var usesTls = externalEtcd.Secret is not null;
+        var saveCommand = RenderSaveCommand(desired, externalEtcd.Endpoint, usesTls, snapshotPath);
+        V1VolumeMount[] mounts = usesTls ? [MountSnapshots(), MountCertificates()] : [MountSnapshots()];
+        return RenderTool("copy", desired.Spec.Image, saveCommand, mounts);
+    }
 
     public static string GetRestoreKey(ClusterKey cluster, int index, EtcdRestore source)
     {

@@ -18,7 +18,7 @@ public static partial class EtcdRendering
     /// <summary>Renders the client Service. It selects only voters, because a learner rejects client requests.</summary>
     public static V1Service RenderClientService(EtcdTarget desired)
     {
-        var service = RenderBareClientService(desired);
+        var service = RenderUnhashedClientService(desired);
         service.Metadata = RenderMetadata(
             desired,
             service.Metadata.Name,
@@ -34,10 +34,9 @@ public static partial class EtcdRendering
     /// <remarks><c>ComputeHash</c> ignores annotations, so any annotations from the manifest are added to the hash separately.</remarks>
     private static string HashClientService(EtcdTarget desired)
     {
-        var hash = ComputeHash(RenderBareClientService(desired));
-        return GetServiceSettings(desired).Annotations == PodSettings.EmptyJson
-            ? hash
-            : Hash($"{hash} {GetServiceSettings(desired).Annotations}");
+        var hash = ComputeHash(RenderUnhashedClientService(desired));
+        var annotationsJson = GetServiceSettings(desired).Annotations;
+        return annotationsJson == PodSettings.EmptyJson ? hash : Hash($"{hash} {annotationsJson}");
     }
 
     private static V1Service RenderBarePeerService(EtcdTarget desired)
@@ -56,7 +55,7 @@ public static partial class EtcdRendering
         );
     }
 
-    private static V1Service RenderBareClientService(EtcdTarget desired)
+    private static V1Service RenderUnhashedClientService(EtcdTarget desired)
     {
         var names = new EtcdNames(desired.Cluster);
         return RenderService(

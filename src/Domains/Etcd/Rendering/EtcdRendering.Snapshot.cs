@@ -11,7 +11,7 @@ public static partial class EtcdRendering
 {
     private const string ScratchMount = "/scratch";
     private const string RestoredFolder = $"{ScratchMount}/restored";
-    private static readonly string CopyUrl = $"http://127.0.0.1:{EtcdNames.ClientPort}";
+    private static readonly string TestServerUrl = $"http://127.0.0.1:{EtcdNames.ClientPort}";
 
     /// <summary>
     /// Renders the snapshot PVC, or returns null for ephemeral storage. The snapshot PVC is at least as large as a member's PVC. It has
@@ -25,7 +25,7 @@ public static partial class EtcdRendering
         }
 
         var names = new EtcdNames(desired.Cluster);
-        var claim = RenderClaimTemplate(desired, 0, storage with { Size = ComputeSnapshotCapacity(desired, storage) });
+        var claim = RenderClaimTemplate(desired, index: 0, storage with { Size = ComputeSnapshotCapacity(desired, storage) });
         claim.Metadata = RenderMetadata(desired, names.SnapshotClaim, GetToolLabels(desired, names.SnapshotPod));
         return claim;
     }
@@ -65,44 +65,40 @@ public static partial class EtcdRendering
     {
         context ??= ToolPodContext.Empty;
         var names = new EtcdNames(desired.Cluster);
-        var path = $"{SnapshotsMount}/{storedFile}";
+        var snapshotPath = $"{SnapshotsMount}/{storedFile}";
 
         // If the member's image has no snapshot tool, try the image of the etcd version that the cluster is changing to.
         var toolImage = EtcdImage.FindSnapshotTool(image, version) is null && verifier is not null ? verifier.Etcd : image;
-        var tool = GetSnapshotToolPath(desired, toolImage, version);
-        var scratch = new V1VolumeMount { Name = "scratch", MountPath = ScratchMount };
-        V1VolumeMount[] mounts = [MountSnapshots(), scratch];
-        string[] saveCommand =
+        var snapshotToolPath = GetSnapshotToolPath(desired, toolImage, version);
+        var scratchMount = new V1VolumeMount { Name = "scratch", MountPath = ScratchMount };
+        V1VolumeMount[] mounts = [MountSnapshots(), scratchMount];
+        V1VolumeMount[] saveMounts = encrypted ? [.. mounts, MountCertificates()] : mounts;
+        var saveCommand = RenderSaveCommand(desired, names.GetClientUrl(index, encrypted), usesTls: encrypted, snapshotPath);
+        string[] restoreCommand = [snapshotToolPath, "snapshot", "restore", snapshotPath, $"--data-dir={RestoredFolder}"];
+        V1Container[] sequentialContainers =
         [
-            $"{GetBinaryFolder(desired)}/etcdctl",
-            $"--endpoints={names.GetClientUrl(index, encrypted)}",
-            .. encrypted ? ClientFlags : [],
-            GetSaveTimeoutFlag(desired),
-            "snapshot",
-            "save",
-            path,
-        ];
-        string[] restoreCommand = [tool, "snapshot", "restore", path, $"--data-dir={RestoredFolder}"];
-        V1Container[] steps =
-        [
-            RenderTool("save", image, saveCommand, encrypted ? [.. mounts, MountCertificates()] : mounts),
-            RenderTool("status", toolImage, [tool, "snapshot", "status", path], mounts),
+            RenderTool("save", image, saveCommand, saveMounts),
+            RenderTool("status", toolImage, [snapshotToolPath, "snapshot", "status", snapshotPath], mounts),
             RenderTool(SnapshotLive.RestoringContainer, toolImage, restoreCommand, mounts),
         ];
         V1Container[] finalContainers = verifier is null
             ? []
-            : [RenderTestServer(desired, verifier, scratch), RenderVerifyContainer(desired, verifier, path, file)];
+            : [RenderTestServer(desired, verifier, scratchMount), RenderVerifyContainer(desired, verifier, snapshotPath, file)];
         List<V1Volume> volumes =
         [
             RenderClaimVolume("snapshots", names.SnapshotClaim),
             new V1Volume { Name = "scratch", EmptyDir = new V1EmptyDirVolumeSource() },
-            .. encrypted ? [RenderOperatorTlsVolume(names)] : Array.Empty<V1Volume>(),
         ];
-        var pod = RenderToolPod(desired, names.SnapshotPod, index, steps, finalContainers, volumes, context);
+        if (encrypted)
+        {
+            volumes.Add(RenderOperatorTlsVolume(names));
+        }
+        var pod = RenderToolPod(desired, names.SnapshotPod, index, sequentialContainers, finalContainers, volumes, context);
         if (context.DatabaseBytes is { } databaseBytes)
         {
             // The database can grow until the pod starts.
-            RequestScratchSpace(pod, databaseBytes / 4 * 5);
+            var bytesWithHeadroom = databaseBytes / 4 * 5;
+            RequestScratchSpace(pod, bytesWithHeadroom);
         }
 
         pod.Metadata.Annotations[SnapshotLive.FileAnnotation] = file;
@@ -114,44 +110,58 @@ public static partial class EtcdRendering
     /// Renders a container that runs a temporary etcd server on the restored snapshot. The server exposes all of the cluster's data, so it
     /// has no peers and listens only on the loopback interface.
     /// </summary>
-    private static V1Container RenderTestServer(EtcdTarget desired, SnapshotVerifierSettings verifier, V1VolumeMount scratch) =>
+    private static V1Container RenderTestServer(EtcdTarget desired, SnapshotVerifierSettings verifier, V1VolumeMount scratchMount) =>
         RenderTool(
             SnapshotLive.ServingContainer,
             verifier.Etcd,
             [
                 $"{GetBinaryFolder(desired)}/etcd",
                 $"--data-dir={RestoredFolder}",
-                $"--listen-client-urls={CopyUrl}",
-                $"--advertise-client-urls={CopyUrl}",
+                $"--listen-client-urls={TestServerUrl}",
+                $"--advertise-client-urls={TestServerUrl}",
                 $"--listen-peer-urls=http://127.0.0.1:{EtcdNames.PeerPort}",
                 .. verifier.IsTrial ? ListTrialFlags(desired.Spec) : [],
             ],
-            scratch
+            scratchMount
         );
 
-    private static V1Container RenderVerifyContainer(EtcdTarget desired, SnapshotVerifierSettings verifier, string path, string purpose)
+    private static V1Container RenderVerifyContainer(
+        EtcdTarget desired,
+        SnapshotVerifierSettings verifier,
+        string snapshotPath,
+        string purpose
+    )
     {
-        string[] retainArguments = desired.Spec.Backup?.Retain is { } retention ? ["--retain", JsonSerializer.Serialize(retention)] : [];
-        string[] uploadArguments = desired.Spec.Backup is { Store: not null } backup
-            ?
-            [
-                "--file",
-                path,
-                "--folder",
-                $"{desired.Cluster.Namespace}/{desired.Cluster.Name}/{verifier.Incarnation}",
-                "--purpose",
-                purpose,
-                "--keep",
-                backup.Keep.ToString(CultureInfo.InvariantCulture),
-                .. retainArguments,
-            ]
-            : [];
+        var uploadArguments = ListUploadArguments(desired, verifier.Incarnation, snapshotPath, purpose);
         return ToolPods.RenderOperatorTool(
             SnapshotLive.VerifyingContainer,
             verifier.Image,
             desired.Spec.Backup?.Store,
-            ["prove-snapshot", CopyUrl, .. uploadArguments],
+            ["prove-snapshot", TestServerUrl, .. uploadArguments],
             MountSnapshotsReadOnly()
         );
+    }
+
+    private static string[] ListUploadArguments(EtcdTarget desired, string incarnation, string snapshotPath, string purpose)
+    {
+        var backup = desired.Spec.Backup;
+        if (backup?.Store is null)
+        {
+            return [];
+        }
+
+        string[] retainArguments = backup.Retain is { } retention ? ["--retain", JsonSerializer.Serialize(retention)] : [];
+        return
+        [
+            "--file",
+            snapshotPath,
+            "--folder",
+            $"{desired.Cluster.Namespace}/{desired.Cluster.Name}/{incarnation}",
+            "--purpose",
+            purpose,
+            "--keep",
+            backup.Keep.ToString(CultureInfo.InvariantCulture),
+            .. retainArguments,
+        ];
     }
 }

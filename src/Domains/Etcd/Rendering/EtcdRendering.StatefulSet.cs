@@ -19,21 +19,20 @@ public static partial class EtcdRendering
     public static V1StatefulSet RenderStatefulSet(EtcdTarget desired, int index, bool voter)
     {
         var statefulSet = RenderBareStatefulSet(desired, index);
-        var hash = HashStatefulSet(desired, statefulSet);
-        var desiredHash = HashMemberSettings(desired, index);
+        var specHash = HashStatefulSet(desired, statefulSet);
+        var settingsHash = HashMemberSettings(desired, index);
         if (voter)
         {
             statefulSet.Spec.Template.Metadata.Labels[ObjectLabels.Role] = EtcdNames.VoterRole;
         }
 
-        statefulSet.Metadata.Annotations[ObjectLabels.SpecHashAnnotation] = hash;
-        statefulSet.Metadata.Annotations[ObjectLabels.DesiredHashAnnotation] = desiredHash;
-        statefulSet.Spec.Template.Metadata.Annotations = new Dictionary<string, string>(
-            PruneProtection.AddTo(ParseMap(desired.Spec.Pods.Annotations))
-        )
+        statefulSet.Metadata.Annotations[ObjectLabels.SpecHashAnnotation] = specHash;
+        statefulSet.Metadata.Annotations[ObjectLabels.DesiredHashAnnotation] = settingsHash;
+        var manifestAnnotations = ParseMap(desired.Spec.Pods.Annotations);
+        statefulSet.Spec.Template.Metadata.Annotations = new Dictionary<string, string>(PruneProtection.AddTo(manifestAnnotations))
         {
-            [ObjectLabels.SpecHashAnnotation] = hash,
-            [ObjectLabels.DesiredHashAnnotation] = desiredHash,
+            [ObjectLabels.SpecHashAnnotation] = specHash,
+            [ObjectLabels.DesiredHashAnnotation] = settingsHash,
         };
         if (desired.Transport.Trust is { } trust)
         {

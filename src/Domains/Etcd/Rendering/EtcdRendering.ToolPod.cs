@@ -41,7 +41,24 @@ public static partial class EtcdRendering
     private static string GetSaveTimeoutFlag(EtcdTarget desired)
     {
         const long BytesPerMinute = 600 * EtcdVolumeSizing.Mebibyte;
-        return string.Create(CultureInfo.InvariantCulture, $"--command-timeout={5 + (desired.Quota / BytesPerMinute)}m");
+        const long MinTimeoutMinutes = 5;
+        var timeoutMinutes = MinTimeoutMinutes + (desired.Quota / BytesPerMinute);
+        return string.Create(CultureInfo.InvariantCulture, $"--command-timeout={timeoutMinutes}m");
+    }
+
+    private static string[] RenderSaveCommand(EtcdTarget desired, string endpoint, bool usesTls, string snapshotPath)
+    {
+        var tlsFlags = usesTls ? ClientFlags : [];
+        return
+        [
+            $"{GetBinaryFolder(desired)}/etcdctl",
+            $"--endpoints={endpoint}",
+            .. tlsFlags,
+            GetSaveTimeoutFlag(desired),
+            "snapshot",
+            "save",
+            snapshotPath,
+        ];
     }
 
     /// <summary>
@@ -49,9 +66,10 @@ public static partial class EtcdRendering
     /// are omitted, because snapshot and restore pods do not mount the volumes from <c>spec.podTemplate</c>.
     /// </summary>
     private static IEnumerable<string> ListTrialFlags(EtcdSpec spec) =>
-        spec
-            .Options.ExtraFlags.Where(flag => !flag.Value.StartsWith('/') && !flag.Value.Contains("=/", StringComparison.Ordinal))
-            .Select(flag => $"--{flag.Key}={flag.Value}");
+        spec.Options.ExtraFlags.Where(flag => !ContainsFilePath(flag.Value)).Select(flag => $"--{flag.Key}={flag.Value}");
+
+    private static bool ContainsFilePath(string flagValue) =>
+        flagValue.StartsWith('/') || flagValue.Contains("=/", StringComparison.Ordinal);
 
     /// <summary>Renders a container that runs a binary from the etcd image.</summary>
     private static V1Container RenderTool(string name, string image, string[] command, params V1VolumeMount[] mounts) =>
@@ -87,23 +105,23 @@ public static partial class EtcdRendering
     {
         var metadata = RenderMetadata(desired, name, GetSchedulableLabels(desired, name, context), desired.Spec.Pods.Annotations);
         var memberPod = RenderPodSpec(desired, new EtcdNames(desired.Cluster), index);
-        var etcd = memberPod.Containers.First(container => container.Name == EtcdContainer);
-        foreach (var tool in containers.Concat(finalContainers))
+        var etcdContainer = memberPod.Containers.First(container => container.Name == EtcdContainer);
+        foreach (var toolContainer in containers.Concat(finalContainers))
         {
-            tool.Resources ??= etcd.Resources;
-            tool.SecurityContext = etcd.SecurityContext;
-            tool.TerminationMessagePolicy = "FallbackToLogsOnError";
+            toolContainer.Resources ??= etcdContainer.Resources;
+            toolContainer.SecurityContext = etcdContainer.SecurityContext;
+            toolContainer.TerminationMessagePolicy = "FallbackToLogsOnError";
         }
 
+        var hasFinalContainers = finalContainers.Length > 0;
+        var initContainers = hasFinalContainers ? containers : containers[..^1];
+        var mainContainers = hasFinalContainers ? finalContainers : [containers[^1]];
         return new()
         {
             ApiVersion = "v1",
             Kind = "Pod",
             Metadata = metadata,
-            Spec =
-                finalContainers.Length == 0
-                    ? ToolPods.RenderSpec(memberPod, containers[..^1], [containers[^1]], volumes)
-                    : ToolPods.RenderSpec(memberPod, containers, finalContainers, volumes),
+            Spec = ToolPods.RenderSpec(memberPod, initContainers, mainContainers, volumes),
         };
     }
 
@@ -114,36 +132,41 @@ public static partial class EtcdRendering
     /// </summary>
     private static void RequestScratchSpace(V1Pod pod, long bytes)
     {
-        const long Reserve = 256;
-        var mebibytes = (bytes / EtcdVolumeSizing.Mebibyte) + Reserve;
-        var minSize = new ResourceQuantity(Quantity.FromMebibytes(mebibytes).ToString());
+        const long ReserveMebibytes = 256;
+        var requiredMebibytes = (bytes / EtcdVolumeSizing.Mebibyte) + ReserveMebibytes;
 
         // Kubernetes counts an emptyDir volume against the whole pod, so one container can request the space for all containers.
         var container = pod.Spec.Containers[0];
-        var (requests, limits) = (container.Resources.Requests, container.Resources.Limits);
-        if (IsEnough(requests))
+        if (HasEnoughEphemeralStorage(container.Resources.Requests, requiredMebibytes))
         {
             return;
         }
 
         // A LimitRange adds its default limit regardless of the request, and Kubernetes rejects a request that exceeds the limit.
-        container.Resources = new V1ResourceRequirements { Requests = WithScratchSpace(requests), Limits = WithScratchSpace(limits) };
-
-        bool IsEnough(IDictionary<string, ResourceQuantity>? quantities) =>
-            quantities is not null
-            && quantities.TryGetValue(EphemeralStorage, out var quantity)
-            && quantity.ToDecimal() >= (decimal)mebibytes * EtcdVolumeSizing.Mebibyte;
-
-        Dictionary<string, ResourceQuantity> WithScratchSpace(IDictionary<string, ResourceQuantity>? quantities)
+        container.Resources = new V1ResourceRequirements
         {
-            var result = quantities?.ToDictionary() ?? [];
-            if (!IsEnough(quantities))
-            {
-                result[EphemeralStorage] = minSize;
-            }
+            Requests = WithEnoughEphemeralStorage(container.Resources.Requests, requiredMebibytes),
+            Limits = WithEnoughEphemeralStorage(container.Resources.Limits, requiredMebibytes),
+        };
+    }
 
-            return result;
+    private static bool HasEnoughEphemeralStorage(IDictionary<string, ResourceQuantity>? quantities, long requiredMebibytes) =>
+        quantities is not null
+        && quantities.TryGetValue(EphemeralStorage, out var quantity)
+        && quantity.ToDecimal() >= (decimal)requiredMebibytes * EtcdVolumeSizing.Mebibyte;
+
+    private static Dictionary<string, ResourceQuantity> WithEnoughEphemeralStorage(
+        IDictionary<string, ResourceQuantity>? quantities,
+        long requiredMebibytes
+    )
+    {
+        var updatedQuantities = quantities?.ToDictionary() ?? [];
+        if (!HasEnoughEphemeralStorage(quantities, requiredMebibytes))
+        {
+            updatedQuantities[EphemeralStorage] = new ResourceQuantity(Quantity.FromMebibytes(requiredMebibytes).ToString());
         }
+
+        return updatedQuantities;
     }
 
     private static Dictionary<string, string> GetToolLabels(EtcdTarget desired, string name) =>

@@ -45,7 +45,11 @@ public static partial class EtcdRendering
     private static string HashStatefulSet(EtcdTarget desired, V1StatefulSet statefulSet)
     {
         var hash = ComputeHash(statefulSet);
-        hash = desired.Spec.Pods.Annotations is PodSettings.EmptyJson or "" ? hash : Hash($"{hash} {desired.Spec.Pods.Annotations}");
+        var hasPodAnnotations = desired.Spec.Pods.Annotations is not (PodSettings.EmptyJson or "");
+        if (hasPodAnnotations)
+        {
+            hash = Hash($"{hash} {desired.Spec.Pods.Annotations}");
+        }
         return desired.Transport.Trust is { } trust ? Hash($"{hash} {trust}") : hash;
     }
 
@@ -75,12 +79,13 @@ public static partial class EtcdRendering
     }
 
     /// <param name="minAvailable">The minAvailable of the PodDisruptionBudget, or null to omit the budget.</param>
-    public static SharedObjectsLive HashSharedObjects(EtcdTarget desired, int? minAvailable) =>
-        new(
-            ComputeHash(RenderBarePeerService(desired)),
-            HashClientService(desired),
-            minAvailable is { } minimum ? ComputeHash(RenderBareBudget(desired, minimum)) : null
-        );
+    public static SharedObjectsLive HashSharedObjects(EtcdTarget desired, int? minAvailable)
+    {
+        var peerServiceHash = ComputeHash(RenderBarePeerService(desired));
+        var clientServiceHash = HashClientService(desired);
+        var budgetHash = minAvailable is null ? null : ComputeHash(RenderBareBudget(desired, minAvailable.Value));
+        return new SharedObjectsLive(peerServiceHash, clientServiceHash, budgetHash);
+    }
 
     private static Dictionary<string, string> GetClusterLabels(EtcdTarget desired) =>
         EtcdLabels.CreateClusterLabels(desired.Cluster.Name, desired.Owner.Label);

@@ -7,38 +7,47 @@ namespace GitOpsOperator.Domains.Etcd.Rendering;
 /// <summary>Compares the accepted manifest with the versions, data, membership, users and roles that etcd reports.</summary>
 internal static class EtcdStateDrift
 {
-    private const string Members = "etcd/members";
-    private const string Users = "etcd/authentication";
+    private const string MembersTarget = "etcd/members";
+    private const string AuthenticationTarget = "etcd/authentication";
 
-    public static DriftFact SkipProcess(string member, string reason) => DriftFact.CreateNotChecked(Members, member, reason);
+    public static DriftFact SkipProcess(string member, string reason) => DriftFact.CreateNotChecked(MembersTarget, member, reason);
 
     public static IEnumerable<DriftFact> CompareMember(EtcdTarget effective, MemberLive member, EtcdNames names, EtcdHashes hashes)
     {
-        var version = effective.Spec.Version.ToString();
+        var desiredVersion = effective.Spec.Version.ToString();
         if (MemberHealth.GetStatus(member) is not { } status)
         {
             yield return SkipProcess(names.GetMemberName(member.Index), "cannot read the member's status");
         }
-        else if (status.Version != version)
+        else if (status.Version != desiredVersion)
         {
             // If the member still needs a restart, the version difference is a pending change rather than drift. The rollout has not
             // reached the member yet or is blocked.
-            yield return new(
-                Members,
-                $"{names.GetMemberName(member.Index)}.version",
-                OutdatedMember.NeedsRestart(effective, member, hashes) ? DriftClass.Intent : DriftClass.Domain,
-                version,
-                status.Version,
-                null,
-                false,
-                "members are restarted one at a time with the version in Git"
+            var driftClass = OutdatedMember.NeedsRestart(effective, member, hashes) ? DriftClass.Intent : DriftClass.Domain;
+            yield return new DriftFact(
+                MembersTarget,
+                Path: $"{names.GetMemberName(member.Index)}.version",
+                driftClass,
+                Git: desiredVersion,
+                Live: status.Version,
+                Actor: null,
+                Reverts: false,
+                Action: "members are restarted one at a time with the version in Git"
             );
         }
 
         if (VolumeHealth.FindProblem(member) is { } error)
         {
-            var claim = $"PersistentVolumeClaim/{names.GetClaimName(member.Index)}";
-            yield return new(claim, "", DriftClass.Domain, "present", VolumeHealth.Describe(error), null, false, "the member is replaced");
+            yield return new DriftFact(
+                Target: $"PersistentVolumeClaim/{names.GetClaimName(member.Index)}",
+                Path: "",
+                DriftClass.Domain,
+                Git: "present",
+                Live: VolumeHealth.Describe(error),
+                Actor: null,
+                Reverts: false,
+                Action: "the member is replaced"
+            );
         }
 
         if (MemberHealth.IsWiped(member))
@@ -51,98 +60,126 @@ internal static class EtcdStateDrift
     {
         if (live.Membership is not { } membership)
         {
-            yield return DriftFact.CreateNotChecked(Members, "", "cannot read the member list");
+            yield return DriftFact.CreateNotChecked(MembersTarget, "", "cannot read the member list");
             yield break;
         }
 
         foreach (var unknownEntry in live.UnknownEntries)
         {
-            var description = $"{(unknownEntry.IsLearner ? "learner" : "voter")} at {unknownEntry.PeerUrl}";
-            var action = unknownEntry.Started
-                ? "not removed automatically, because the member has started"
-                : "removed, because the member never started";
-            yield return CreateMemberFact($"{unknownEntry.Id:x}", git: null, description, action);
+            yield return CreateUnknownMemberFact(unknownEntry);
         }
 
-        var departed = live.Members.Where(member =>
-            !MemberExpectation.IsStopped(record, member)
-            && !IsJoiningOrLeaving(record.Intent, member)
-            && !IsRestarting(record.Intent, member)
-            && MemberHealth.IsUnlisted(member)
-        );
-        foreach (var member in departed)
+        foreach (var member in live.Members.Where(member => HasLeftUnexpectedly(record, member)))
         {
             const string Repair =
                 "once a quorum confirms that the member was removed, the operator deletes its Kubernetes objects and adds a new member";
-            yield return CreateMemberFact(names.GetMemberName(member.Index), "listed", etcd: null, Repair);
+            yield return CreateMemberFact(names.GetMemberName(member.Index), git: "listed", etcd: null, Repair);
         }
 
-        var voters =
-            membership.Entries.Count(entry => !entry.IsLearner)
-            - live.UnknownEntries.Count(entry => !entry.IsLearner)
-            - live.ForeignVoters.Length;
-        if (voters != effective.Spec.Size && record.Intent is null or EtcdIntent.Add or EtcdIntent.Remove)
+        var listedVoterCount = membership.Entries.Count(entry => !entry.IsLearner);
+        var unmanagedVoterCount = live.UnknownEntries.Count(entry => !entry.IsLearner) + live.ForeignVoters.Length;
+        var managedVoterCount = listedVoterCount - unmanagedVoterCount;
+        var isIdleOrScaling = record.Intent is null or EtcdIntent.Add or EtcdIntent.Remove;
+        if (managedVoterCount != effective.Spec.Size && isIdleOrScaling)
         {
-            const string Scaling = "members are added or removed one at a time";
-            yield return new(Members, "voters", DriftClass.Intent, $"{effective.Spec.Size}", $"{voters}", null, Reverts: false, Scaling);
+            yield return new DriftFact(
+                MembersTarget,
+                Path: "voters",
+                DriftClass.Intent,
+                Git: $"{effective.Spec.Size}",
+                Live: $"{managedVoterCount}",
+                Actor: null,
+                Reverts: false,
+                Action: "members are added or removed one at a time"
+            );
         }
     }
 
+    private static bool HasLeftUnexpectedly(EtcdRecord record, MemberLive member) =>
+        !MemberExpectation.IsStopped(record, member)
+        && !IsJoiningOrLeaving(record.Intent, member)
+        && !IsRestarting(record.Intent, member)
+        && MemberHealth.IsUnlisted(member);
+
+    private static DriftFact CreateUnknownMemberFact(MemberEntry unknownMember)
+    {
+        var role = unknownMember.IsLearner ? "learner" : "voter";
+        var action = unknownMember.Started
+            ? "not removed automatically, because the member has started"
+            : "removed, because the member never started";
+        return CreateMemberFact($"{unknownMember.Id:x}", git: null, etcd: $"{role} at {unknownMember.PeerUrl}", action);
+    }
+
     private static DriftFact CreateMemberFact(string path, string? git, string? etcd, string action) =>
-        new(Members, path, DriftClass.Domain, git, etcd, null, Reverts: false, action);
+        new(MembersTarget, path, DriftClass.Domain, git, etcd, Actor: null, Reverts: false, action);
 
     public static IEnumerable<DriftFact> CompareAuthentication(EtcdTarget effective, EtcdLive live)
     {
-        if (effective.Spec.Auth is not { } desired || live.Record is not { HasAuth: true } record)
+        var desiredAuth = effective.Spec.Auth;
+        if (desiredAuth is null || live.Record is not { HasAuth: true })
         {
             return [];
         }
 
-        if (live.Auth is not { } auth)
+        if (live.Auth is not { } liveAuth)
         {
-            return [DriftFact.CreateNotChecked(Users, "", "cannot read the users and roles")];
+            return [DriftFact.CreateNotChecked(AuthenticationTarget, "", "cannot read the users and roles")];
         }
 
-        return
-        [
-            .. auth.IsOn ? [] : new[] { CreateFact("", "on", "off", "re-enabled") },
-            .. ListDifferences("user", auth.ListApplicableUsers(desired).ToArray(), auth.Granted.Users, user => user.Name, DescribeUser),
-            .. ListDifferences(
-                "role",
-                desired.Roles,
-                auth.Granted.Roles,
-                role => role.Name,
-                role => string.Join(", ", role.Permissions.Select(permission => $"{permission.Type} {permission.Keys.Display}"))
-            ),
-        ];
+        var facts = new List<DriftFact>();
+        if (!liveAuth.IsOn)
+        {
+            facts.Add(CreateAuthFact(path: "", git: "on", etcd: "off", action: "re-enabled"));
+        }
 
-        static string DescribeUser(EtcdUser user) =>
-            string.Join(", ", user.Roles)
-            + user.Password switch
-            {
-                null => "",
-                var password when password == EtcdPassword.Unverified => " (a different password)",
-                var password => $" (password from Secret {password.Secret})",
-            };
-
-        static IEnumerable<DriftFact> ListDifferences<T>(
-            string kind,
-            IReadOnlyList<T> git,
-            IReadOnlyList<T> etcd,
-            Func<T, string> getName,
-            Func<T, string> describe
-        ) =>
-            from name in git.Concat(etcd).Select(getName).Distinct()
-            let gitItem = git.FirstOrDefault(item => getName(item) == name)
-            let liveItem = etcd.FirstOrDefault(item => getName(item) == name)
-            where !Equals(gitItem, liveItem)
-            let gitText = gitItem is { } declared ? describe(declared) : null
-            let liveText = liveItem is { } stored ? describe(stored) : null
-            select CreateFact($"{kind} {name}", gitText, liveText, gitItem is null ? "deleted" : "updated to match Git");
-
-        static DriftFact CreateFact(string path, string? git, string? etcd, string action) =>
-            new(Users, path, DriftClass.Domain, git, etcd, null, Reverts: false, action);
+        var desiredUsers = liveAuth.ListApplicableUsers(desiredAuth).ToArray();
+        facts.AddRange(ListDifferencesByName("user", desiredUsers, liveAuth.Granted.Users, user => user.Name, DescribeUser));
+        facts.AddRange(ListDifferencesByName("role", desiredAuth.Roles, liveAuth.Granted.Roles, role => role.Name, DescribeRole));
+        return facts;
     }
+
+    private static IEnumerable<DriftFact> ListDifferencesByName<T>(
+        string kind,
+        IReadOnlyList<T> gitDefinitions,
+        IReadOnlyList<T> liveDefinitions,
+        Func<T, string> getName,
+        Func<T, string> describe
+    )
+    {
+        foreach (var name in gitDefinitions.Concat(liveDefinitions).Select(getName).Distinct())
+        {
+            var gitDefinition = gitDefinitions.FirstOrDefault(definition => getName(definition) == name);
+            var liveDefinition = liveDefinitions.FirstOrDefault(definition => getName(definition) == name);
+            if (Equals(gitDefinition, liveDefinition))
+            {
+                continue;
+            }
+
+            var gitText = gitDefinition is null ? null : describe(gitDefinition);
+            var liveText = liveDefinition is null ? null : describe(liveDefinition);
+            var action = gitDefinition is null ? "deleted" : "updated to match Git";
+            yield return CreateAuthFact($"{kind} {name}", gitText, liveText, action);
+        }
+    }
+
+    private static string DescribeUser(EtcdUser user)
+    {
+        var roleNames = string.Join(", ", user.Roles);
+        if (user.Password is null)
+        {
+            return roleNames;
+        }
+
+        return user.Password == EtcdPassword.Unverified
+            ? $"{roleNames} (a different password)"
+            : $"{roleNames} (password from Secret {user.Password.Secret})";
+    }
+
+    private static string DescribeRole(EtcdRole role) =>
+        string.Join(", ", role.Permissions.Select(permission => $"{permission.Type} {permission.Keys.Display}"));
+
+    private static DriftFact CreateAuthFact(string path, string? git, string? etcd, string action) =>
+        new(AuthenticationTarget, path, DriftClass.Domain, git, etcd, Actor: null, Reverts: false, action);
 
     /// <summary>
     /// Returns true if the operator is adding or removing the member. Returns false if another etcd client removed the member, so that the

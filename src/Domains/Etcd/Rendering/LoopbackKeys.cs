@@ -20,18 +20,17 @@ internal static class LoopbackKeys
     {
         var now = time.GetUtcNow();
         var authority = CertificateAuthority.Create("etcd", "loopback", now);
-        var pair = CertificateAuthority.Issue(authority, new(EtcdAuth.Root, ["127.0.0.1"]), Lifetime, now);
+        var rootKeyPair = CertificateAuthority.Issue(authority, new(EtcdAuth.Root, ["127.0.0.1"]), Lifetime, now);
         await File.WriteAllTextAsync(Path.Combine(folder, Authority), authority.Certificate, cancellationToken);
-        await File.WriteAllTextAsync(Path.Combine(folder, Certificate), pair.Certificate, cancellationToken);
-        await File.WriteAllTextAsync(Path.Combine(folder, Key), pair.Key, cancellationToken);
+        await File.WriteAllTextAsync(Path.Combine(folder, Certificate), rootKeyPair.Certificate, cancellationToken);
+        await File.WriteAllTextAsync(Path.Combine(folder, Key), rootKeyPair.Key, cancellationToken);
     }
 
-    public static async Task<(KeyPair Pair, string Trust)> ReadAsync(string folder, CancellationToken cancellationToken) =>
-        (
-            new(
-                await File.ReadAllTextAsync(Path.Combine(folder, Certificate), cancellationToken),
-                await File.ReadAllTextAsync(Path.Combine(folder, Key), cancellationToken)
-            ),
-            await File.ReadAllTextAsync(Path.Combine(folder, Authority), cancellationToken)
-        );
+    public static async Task<(KeyPair Pair, string Trust)> ReadAsync(string folder, CancellationToken cancellationToken)
+    {
+        var certificatePem = await File.ReadAllTextAsync(Path.Combine(folder, Certificate), cancellationToken);
+        var keyPem = await File.ReadAllTextAsync(Path.Combine(folder, Key), cancellationToken);
+        var caPem = await File.ReadAllTextAsync(Path.Combine(folder, Authority), cancellationToken);
+        return (new KeyPair(certificatePem, keyPem), caPem);
+    }
 }

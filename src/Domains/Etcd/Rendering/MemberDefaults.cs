@@ -21,27 +21,38 @@ internal static class MemberDefaults
     /// <summary>Renders a member's StatefulSet with the defaults and the trusted CAs with which the operator last applied it.</summary>
     public static V1StatefulSet RenderAsApplied(EtcdTarget desired, int index, bool voter, V1StatefulSet live)
     {
-        var withLiveTrust = desired.WithTrustFrom(live);
-        var applied = Find(withLiveTrust, index, live.GetAnnotation(ObjectLabels.SpecHashAnnotation), EtcdHashes.Rendered);
-        return EtcdRendering.RenderStatefulSet(applied ?? withLiveTrust, index, voter);
+        var targetWithLiveTrust = desired.WithTrustFrom(live);
+        var appliedTarget = Find(targetWithLiveTrust, index, live.GetAnnotation(ObjectLabels.SpecHashAnnotation), EtcdHashes.Rendered);
+        return EtcdRendering.RenderStatefulSet(appliedTarget ?? targetWithLiveTrust, index, voter);
     }
 
     /// <summary>Returns true if a changed default is the only possible reason why the hash differs from the current hash.</summary>
-    public static bool IsSameManifest(EtcdTarget desired, int index, string? specHash, EtcdHashes hashes) =>
-        desired
-            .Defaults.ListKnown()
-            // A pod template can also remove the user IDs. A commit that deletes such a template must restart the members.
-            .Where(defaults => defaults.AssignsUserIds || !desired.Defaults.AssignsUserIds)
-            .Any(defaults => hashes.StatefulSet(desired.WithDefaults(defaults), index) == specHash);
+    public static bool IsSameManifest(EtcdTarget desired, int index, string? specHash, EtcdHashes hashes)
+    {
+        // A pod template can also remove the user IDs. A commit that deletes such a template must restart the members.
+        var requiresUserIds = desired.Defaults.AssignsUserIds;
+        var candidateDefaults = desired.Defaults.ListKnown().Where(defaults => defaults.AssignsUserIds || !requiresUserIds);
+        return candidateDefaults.Any(defaults => hashes.StatefulSet(desired.WithDefaults(defaults), index) == specHash);
+    }
 
     /// <summary>Infers <see cref="EtcdRecord.FitsQuota"/> from the members, for a cluster whose record must be rebuilt.</summary>
     public static bool HaveFittedQuota(EtcdTarget desired, IEnumerable<MemberLive> members, EtcdHashes hashes)
     {
-        var withFittedQuota = desired.WithDefaults(desired.Defaults with { FitsQuota = true });
-        return members.Any(member =>
-            member.StatefulSet is { } statefulSet
-            && Find(withFittedQuota.WithStorageFrom(statefulSet), member.Index, statefulSet.SpecHash, hashes) is { } match
-            && match.Defaults.HasZonePlacement
-        );
+        var targetWithFittedQuota = desired.WithDefaults(desired.Defaults with { FitsQuota = true });
+        foreach (var member in members)
+        {
+            if (member.StatefulSet is not { } statefulSet)
+            {
+                continue;
+            }
+
+            var matchingTarget = Find(targetWithFittedQuota.WithStorageFrom(statefulSet), member.Index, statefulSet.SpecHash, hashes);
+            if (matchingTarget is { Defaults.HasZonePlacement: true })
+            {
+                return true;
+            }
+        }
+
+        return false;
     }
 }

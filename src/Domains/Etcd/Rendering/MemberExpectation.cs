@@ -1,4 +1,5 @@
 using GitOpsOperator.Domains.Etcd.Live;
+using GitOpsOperator.Domains.Etcd.Spec;
 
 namespace GitOpsOperator.Domains.Etcd.Rendering;
 
@@ -17,7 +18,7 @@ internal static class MemberExpectation
     public static bool ShouldRun(MemberTarget target, MemberLive member)
     {
         var record = target.Live.Record!;
-        var intent = record.Intent?.Index == member.Index ? record.Intent : null;
+        var memberIntent = record.Intent?.Index == member.Index ? record.Intent : null;
         if (IsStopped(record, member))
         {
             return false;
@@ -25,27 +26,33 @@ internal static class MemberExpectation
 
         if (target.Live.Membership is not null)
         {
-            return member.Entry is { Started: true } && intent is not EtcdIntent.Remove;
+            return member.Entry is { Started: true } && memberIntent is not EtcdIntent.Remove;
         }
 
-        return intent switch
+        return memberIntent switch
         {
-            EtcdIntent.Add => member.Boot is not { Sealed: false } && !AwaitsFirstBoot(member),
+            EtcdIntent.Add => member.Boot is not { Sealed: false } && !IsAwaitingFirstBootConfigMap(member),
             EtcdIntent.Remove => !HasLeftCluster(target),
             _ => true,
         };
     }
 
-    public static bool CanHoldData(MemberLive member) =>
-        member.StatefulSet is not { Terminating: true }
-        && (member.Claim is { Terminating: false } || member.Pod is { Terminating: false, Phase: PodPhase.Running });
+    public static bool CanHoldData(MemberLive member)
+    {
+        if (member.StatefulSet is { Terminating: true })
+        {
+            return false;
+        }
+
+        return member.Claim is { Terminating: false } || member.Pod is { Terminating: false, Phase: PodPhase.Running };
+    }
 
     /// <summary>
     /// Returns whether a joining member may be waiting for its DNS name. Such a member has no boot
     /// ConfigMap yet. Recreating the ConfigMap in its sealed form would prevent the member from joining. After the grace period, the result
     /// is false, so the operator treats the ConfigMap as deleted and recreates it.
     /// </summary>
-    private static bool AwaitsFirstBoot(MemberLive member) =>
+    private static bool IsAwaitingFirstBootConfigMap(MemberLive member) =>
         member is { Boot: null, StatefulSet.HasPeerCertificates: true, Pod: null or { Phase: PodPhase.Pending } }
         && !MemberHealth.IsUnresponsiveForLong(member);
 
@@ -57,6 +64,9 @@ internal static class MemberExpectation
     private static bool HasLeftCluster(MemberTarget target)
     {
         var version = target.OnCreation.Spec.Version;
-        return target.Live.Members.Any(other => MemberHealth.GetStatus(other)?.StorageVersion?.HasNewerMinorThan(version) == true);
+        return target.Live.Members.Any(member => HasNewerStorageVersionThan(member, version));
     }
+
+    public static bool HasNewerStorageVersionThan(MemberLive member, EtcdVersion version) =>
+        MemberHealth.GetStatus(member)?.StorageVersion is { } storageVersion && storageVersion.HasNewerMinorThan(version);
 }

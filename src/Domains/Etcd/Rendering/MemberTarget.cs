@@ -20,15 +20,15 @@ internal readonly record struct MemberTarget(EtcdTarget Accepted, EtcdLive Live,
     {
         get
         {
-            if (Member.StatefulSet is not { } set)
+            if (Member.StatefulSet is not { } statefulSet)
             {
                 return Accepted;
             }
 
             // Volume claim templates are immutable, so a difference in them is never drift.
-            var knownManifest = Waiting is null ? null : FindSetManifest(set, trust: null);
-            var manifest = knownManifest ?? Accepted.WithStorageFrom(set);
-            return MemberDefaults.Find(manifest, Index, set.SpecHash, Hashes) ?? manifest;
+            var knownManifest = Waiting is null ? null : FindTargetMatchingStatefulSet(statefulSet, trust: null);
+            var manifest = knownManifest ?? Accepted.WithStorageFrom(statefulSet);
+            return MemberDefaults.Find(manifest, Index, statefulSet.SpecHash, Hashes) ?? manifest;
         }
     }
 
@@ -36,14 +36,22 @@ internal readonly record struct MemberTarget(EtcdTarget Accepted, EtcdLive Live,
     /// The manifest from which the member's StatefulSet was rendered, or its pod if the StatefulSet is missing. Null if that is unknown.
     /// The trusted CAs change without a commit, so they may differ from the current ones.
     /// </summary>
-    public AcceptedSpec? KnownManifest => Member.StatefulSet is { } set ? FindSetManifest(set, set.Trust)?.Source : FindPodManifest();
+    public AcceptedSpec? KnownManifest =>
+        Member.StatefulSet is { } statefulSet ? FindTargetMatchingStatefulSet(statefulSet, statefulSet.Trust)?.Source : FindPodManifest();
 
     /// <summary>The spec that the member's pod runs, or that its next pod will run if it has none. Null if that is unknown.</summary>
-    public EtcdSpec? RunningSpec =>
-        (Member.Pod is { } pod && pod.DesiredHash != Member.StatefulSet?.DesiredHash ? FindPodManifest() : KnownManifest)?.Spec;
+    public EtcdSpec? RunningSpec
+    {
+        get
+        {
+            var differsFromStatefulSet = Member.Pod is { } pod && pod.DesiredHash != Member.StatefulSet?.DesiredHash;
+            var runningManifest = differsFromStatefulSet ? FindPodManifest() : KnownManifest;
+            return runningManifest?.Spec;
+        }
+    }
 
     /// <summary>The manifest from which the operator creates the member's StatefulSet if the StatefulSet is missing.</summary>
-    public EtcdTarget OnCreation => WithoutDowngrade(Intent is { IsRepair: true } ? Repaired : Planned);
+    public EtcdTarget OnCreation => KeepNewerReleaseUntilDowngradeStarts(Intent is { IsRepair: true } ? Repaired : PlannedTarget);
 
     /// <summary>The manifest with which the operator restarts the member at its turn.</summary>
     public EtcdTarget OnRestart => Intent is { IsRepair: true } ? Repaired : Accepted;
@@ -56,8 +64,8 @@ internal readonly record struct MemberTarget(EtcdTarget Accepted, EtcdLive Live,
     {
         get
         {
-            var repaired = Waiting is { } waiting ? GetRepairedTarget(waiting) : Accepted;
-            return repaired with { Transport = repaired.Transport with { Moving = [] } };
+            var repairedTarget = Waiting is { } waitingMembers ? GetRepairedTarget(waitingMembers) : Accepted;
+            return repairedTarget with { Transport = repairedTarget.Transport with { Moving = [] } };
         }
     }
 
@@ -65,20 +73,45 @@ internal readonly record struct MemberTarget(EtcdTarget Accepted, EtcdLive Live,
     /// True if a restart with <see cref="Repaired"/> would change the member's settings and keep its version. After an interrupted restart,
     /// the StatefulSet can have a version that the pod has never run.
     /// </summary>
-    public bool IsRepairable =>
-        Member.StatefulSet is { } set
-        && OutdatedMember.NeedsRestart(Accepted, Member, Hashes)
-        && PodRunsLastVersion(set)
-        && Repaired is var repaired
-        && repaired.Spec.Version == LastVersion
-        && OutdatedMember.NeedsRestart(repaired.WithStorageFrom(set), Member, Hashes);
+    public bool IsRepairable
+    {
+        get
+        {
+            if (Member.StatefulSet is not { } statefulSet)
+            {
+                return false;
+            }
 
-    private bool PodRunsLastVersion(StatefulSetLive set) =>
-        Member.Pod?.Image is not { } image || image == set.Image || GetImageVersion(image) == LastVersion;
+            if (!OutdatedMember.NeedsRestart(Accepted, Member, Hashes) || !PodRunsLastVersion(statefulSet))
+            {
+                return false;
+            }
+
+            var repairedTarget = Repaired;
+            var keepsVersion = repairedTarget.Spec.Version == LastVersion;
+            return keepsVersion && OutdatedMember.NeedsRestart(repairedTarget.WithStorageFrom(statefulSet), Member, Hashes);
+        }
+    }
+
+    private bool PodRunsLastVersion(StatefulSetLive statefulSet)
+    {
+        var podImage = Member.Pod?.Image;
+        return podImage is null || podImage == statefulSet.Image || GetImageVersion(podImage) == LastVersion;
+    }
 
     /// <summary>The etcd version that the member reports, or else the version of its image. Null if both are unknown.</summary>
-    public EtcdVersion? LastVersion =>
-        MemberHealth.GetVersion(Member) ?? (Member.StatefulSet?.Image is { } image ? GetImageVersion(image) : null);
+    public EtcdVersion? LastVersion
+    {
+        get
+        {
+            if (MemberHealth.GetVersion(Member) is { } reportedVersion)
+            {
+                return reportedVersion;
+            }
+
+            return Member.StatefulSet?.Image is { } image ? GetImageVersion(image) : null;
+        }
+    }
 
     /// <summary>
     /// The etcd version that last wrote the member's data, or null if it is unknown. For a member that is restarting and does not respond
@@ -105,9 +138,7 @@ internal readonly record struct MemberTarget(EtcdTarget Accepted, EtcdLive Live,
                 return null;
             }
 
-            var hasRestarted = Live.Members.Any(member =>
-                MemberHealth.GetStatus(member)?.StorageVersion?.HasNewerMinorThan(oldVersion) == true
-            );
+            var hasRestarted = Live.Members.Any(member => MemberExpectation.HasNewerStorageVersionThan(member, oldVersion));
             return hasRestarted ? Accepted.Spec.Version : oldVersion;
         }
     }
@@ -120,16 +151,16 @@ internal readonly record struct MemberTarget(EtcdTarget Accepted, EtcdLive Live,
     /// A member that waits for its restart keeps the previous manifest. A new member uses the accepted manifest, but runs the release of
     /// the other members until the rollout of the new release has started.
     /// </summary>
-    private EtcdTarget Planned
+    private EtcdTarget PlannedTarget
     {
         get
         {
-            if (Waiting is not { } waiting)
+            if (Waiting is not { } waitingMembers)
             {
                 return Accepted;
             }
 
-            if (IsNewMember(waiting))
+            if (IsNewMember(waitingMembers))
             {
                 return IsUpgradePending() ? WithPreviousRelease() : Accepted;
             }
@@ -139,24 +170,25 @@ internal readonly record struct MemberTarget(EtcdTarget Accepted, EtcdLive Live,
                 return Accepted;
             }
 
-            var source = FindPodManifest() ?? ChoosePreviousManifest(waiting);
-            var previous = WithRepairs(source, GetQuotaRepair(source));
+            var baseManifest = FindPodManifest() ?? ChoosePreviousManifest(waitingMembers);
+            var previousTarget = WithRepairs(baseManifest, FindRequiredQuotaRepair(baseManifest));
 
             // If Kubernetes rejects the previous manifest, use the accepted settings, because only a newer commit can fix the error.
-            return Member.IsSetRefused ? WithPreviousRelease().WithStorage(previous.Spec.Storage) : previous;
+            return Member.IsSetRefused ? WithPreviousRelease().WithStorage(previousTarget.Spec.Storage) : previousTarget;
         }
     }
 
-    private bool IsNewMember(WaitingMembers waiting) => Intent is EtcdIntent.Add || !waiting.Indexes.Contains(Index);
+    private bool IsNewMember(WaitingMembers waitingMembers) => Intent is EtcdIntent.Add || !waitingMembers.Indexes.Contains(Index);
 
     /// <param name="trust">The CA certificates with which to compare the hashes, or null for the current certificates.</param>
-    private EtcdTarget? FindSetManifest(StatefulSetLive set, string? trust)
+    private EtcdTarget? FindTargetMatchingStatefulSet(StatefulSetLive statefulSet, string? trust)
     {
-        foreach (var candidate in ListEarlierTargets().Prepend(Accepted).Select(desired => desired.WithStorageFrom(set)))
+        foreach (var knownTarget in ListEarlierTargets().Prepend(Accepted))
         {
-            var isOtherTrust = trust is not null && candidate.Transport.Trust is not null;
-            var compared = isOtherTrust ? candidate with { Transport = candidate.Transport with { Trust = trust } } : candidate;
-            if (Hashes.Desired(compared, Index) == set.DesiredHash)
+            var candidate = knownTarget.WithStorageFrom(statefulSet);
+            var shouldReplaceTrust = trust is not null && candidate.Transport.Trust is not null;
+            var targetToHash = shouldReplaceTrust ? candidate with { Transport = candidate.Transport with { Trust = trust } } : candidate;
+            if (Hashes.Desired(targetToHash, Index) == statefulSet.DesiredHash)
             {
                 return candidate;
             }
@@ -171,17 +203,22 @@ internal readonly record struct MemberTarget(EtcdTarget Accepted, EtcdLive Live,
     /// </summary>
     private AcceptedSpec? FindPodManifest()
     {
-        if (Waiting is not { } waiting || Member.Pod?.DesiredHash is not { } hash)
+        var podHash = Member.Pod?.DesiredHash;
+        if (Waiting is null || podHash is null)
         {
             return null;
         }
 
-        var storages = ListEarlierManifests(waiting).Select(source => source.Spec.Storage).Distinct().ToArray();
-        foreach (var candidate in ListEarlierTargets().Append(Accepted).SelectMany(desired => storages.Select(desired.WithStorage)))
+        var earlierStorages = ListEarlierManifests(Waiting).Select(manifest => manifest.Spec.Storage).Distinct().ToArray();
+        foreach (var knownTarget in ListEarlierTargets().Append(Accepted))
         {
-            if (Hashes.Desired(candidate, Index) == hash)
+            foreach (var storage in earlierStorages)
             {
-                return candidate.Source;
+                var candidate = knownTarget.WithStorage(storage);
+                if (Hashes.Desired(candidate, Index) == podHash)
+                {
+                    return candidate.Source;
+                }
             }
         }
 
@@ -191,11 +228,16 @@ internal readonly record struct MemberTarget(EtcdTarget Accepted, EtcdLive Live,
     /// <summary>Lists every earlier manifest with every combination of repairs that a member may have received.</summary>
     private IEnumerable<EtcdTarget> ListEarlierTargets()
     {
-        foreach (var earlier in Waiting is { } waiting ? ListEarlierManifests(waiting) : [])
+        if (Waiting is not { } waitingMembers)
+        {
+            yield break;
+        }
+
+        foreach (var earlierManifest in ListEarlierManifests(waitingMembers))
         {
             foreach (var repairs in PendingRepairs.Combinations)
             {
-                yield return WithRepairs(earlier, repairs);
+                yield return WithRepairs(earlierManifest, repairs);
             }
         }
     }
@@ -204,63 +246,73 @@ internal readonly record struct MemberTarget(EtcdTarget Accepted, EtcdLive Live,
     /// Returns an earlier manifest with the given repairs. New storage settings apply immediately if they do not require a new volume, so
     /// that the volume can be expanded before the restart.
     /// </summary>
-    private EtcdTarget WithRepairs(AcceptedSpec earlier, RepairSettings repairs)
+    private EtcdTarget WithRepairs(AcceptedSpec earlierManifest, RepairSettings repairs)
     {
-        var spec = PendingRepairs.Apply(earlier.Spec, Accepted.Spec, repairs);
-        var storage = EtcdVolume.CanKeep(Member.Claim, spec.Storage, Accepted.Spec.Storage) ? Accepted.Spec.Storage : spec.Storage;
-        return Accepted.WithManifest(earlier with { Spec = spec with { Storage = storage } }, Live);
+        var spec = PendingRepairs.Apply(earlierManifest.Spec, Accepted.Spec, repairs);
+        var canKeepVolume = EtcdVolume.CanKeep(Member.Claim, spec.Storage, Accepted.Spec.Storage);
+        var storage = canKeepVolume ? Accepted.Spec.Storage : spec.Storage;
+        return Accepted.WithManifest(earlierManifest with { Spec = spec with { Storage = storage } }, Live);
     }
 
-    private EtcdTarget GetRepairedTarget(WaitingMembers waiting)
+    private EtcdTarget GetRepairedTarget(WaitingMembers waitingMembers)
     {
         var knownManifest = KnownManifest is { } manifest && manifest.Spec.Version == LastVersion ? manifest : null;
-        var source = knownManifest ?? ChoosePreviousManifest(waiting);
-        if (LastVersion is { } version && version != source.Spec.Version)
+        var baseManifest = knownManifest ?? ChoosePreviousManifest(waitingMembers);
+        if (LastVersion is { } version && version != baseManifest.Spec.Version)
         {
             return Accepted;
         }
 
         // A member with unknown settings may depend on the pod settings of an intermediate commit, such as a node selector.
-        var isUnknown = knownManifest is null && Member.StatefulSet is not null;
-        var isJoining = IsNewMember(waiting) && Member.Entry is not { IsLearner: false };
+        var hasUnknownSettings = knownManifest is null && Member.StatefulSet is not null;
+        var isJoining = IsNewMember(waitingMembers) && Member.Entry is not { IsLearner: false };
         var isRetryingJoin = isJoining && Live.Record!.FailedJoins > 0;
-        var podRepair = isUnknown || isRetryingJoin ? RepairSettings.Pod : RepairSettings.None;
-        var repairs = podRepair | PendingRepairs.FindNeeded(Member) | GetQuotaRepair(source);
-        var repaired = WithRepairs(source, repairs);
-        return isJoining && repairs.HasFlag(RepairSettings.Pod) ? repaired.WithStorage(Accepted.Spec.Storage) : repaired;
+        var podRepair = hasUnknownSettings || isRetryingJoin ? RepairSettings.Pod : RepairSettings.None;
+        var repairs = podRepair | PendingRepairs.FindNeeded(Member) | FindRequiredQuotaRepair(baseManifest);
+        var repairedTarget = WithRepairs(baseManifest, repairs);
+        var shouldUseAcceptedStorage = isJoining && repairs.HasFlag(RepairSettings.Pod);
+        return shouldUseAcceptedStorage ? repairedTarget.WithStorage(Accepted.Spec.Storage) : repairedTarget;
     }
 
-    private RepairSettings GetQuotaRepair(AcceptedSpec earlier) => PendingRepairs.FindNeeded(Live, earlier.Spec, Accepted);
+    private RepairSettings FindRequiredQuotaRepair(AcceptedSpec earlierManifest) =>
+        PendingRepairs.FindNeeded(Live, earlierManifest.Spec, Accepted);
 
     /// <summary>Returns the previous manifest. If the data has outgrown its quota, prefers a quota that other members use.</summary>
-    private AcceptedSpec ChoosePreviousManifest(WaitingMembers waiting)
+    private AcceptedSpec ChoosePreviousManifest(WaitingMembers waitingMembers)
     {
-        var previous = ListPreviousQuotaVariants(waiting);
-        foreach (var source in previous)
+        var quotaVariants = ListPreviousQuotaVariants(waitingMembers);
+        foreach (var variant in quotaVariants)
         {
-            if (GetQuotaRepair(source) == RepairSettings.None)
+            var needsQuotaRepair = FindRequiredQuotaRepair(variant) != RepairSettings.None;
+            if (!needsQuotaRepair)
             {
-                return source;
+                return variant;
             }
         }
 
-        return previous[0];
+        return quotaVariants[0];
     }
 
     /// <summary>Lists the previous manifest, first with its own quota and then with the quota of each intermediate manifest.</summary>
-    private List<AcceptedSpec> ListPreviousQuotaVariants(WaitingMembers waiting)
+    private List<AcceptedSpec> ListPreviousQuotaVariants(WaitingMembers waitingMembers)
     {
-        var accepted = Accepted;
         var previousSpec = Accepted.PreviousSpec;
-        var quotaVariants = (waiting.Intermediate ?? [])
-            .Select(other => PendingRepairs.Apply(previousSpec, other.Spec, RepairSettings.Quota))
-            .Where(spec => accepted.ComputeQuota(spec) <= accepted.Quota);
-        return [.. quotaVariants.Prepend(previousSpec).Select(spec => waiting.Previous with { Spec = spec })];
+        List<AcceptedSpec> variants = [waitingMembers.Previous with { Spec = previousSpec }];
+        foreach (var intermediateManifest in waitingMembers.Intermediate ?? [])
+        {
+            var specWithIntermediateQuota = PendingRepairs.Apply(previousSpec, intermediateManifest.Spec, RepairSettings.Quota);
+            if (Accepted.ComputeQuota(specWithIntermediateQuota) <= Accepted.Quota)
+            {
+                variants.Add(waitingMembers.Previous with { Spec = specWithIntermediateQuota });
+            }
+        }
+
+        return variants;
     }
 
     /// <summary>Lists every manifest other than the accepted one that a member may have been created from, without later repairs.</summary>
-    private List<AcceptedSpec> ListEarlierManifests(WaitingMembers waiting) =>
-        [.. ListPreviousQuotaVariants(waiting), .. waiting.Intermediate ?? [], WithPreviousRelease().Source];
+    private List<AcceptedSpec> ListEarlierManifests(WaitingMembers waitingMembers) =>
+        [.. ListPreviousQuotaVariants(waitingMembers), .. waitingMembers.Intermediate ?? [], WithPreviousRelease().Source];
 
     /// <summary>
     /// Returns true if the rollout of the new release has not started, because the release is untested or restarts are postponed. Members
@@ -270,27 +322,36 @@ internal readonly record struct MemberTarget(EtcdTarget Accepted, EtcdLive Live,
     private bool IsUpgradePending()
     {
         var spec = Accepted.Spec;
-        var previous = Accepted.PreviousSpec.Version;
-        var versions = Live.Voters.Select(MemberHealth.GetVersion).ToArray();
-        var isGrowing = spec.Storage is MemberStorage.Persistent && versions.Length < spec.Size && !versions.Contains(spec.Version);
-        var isAnyUpgraded = versions.Any(version => version?.HasNewerMinorThan(previous) == true);
-        return (Live.Record!.SnapshotDue || isGrowing) && !isAnyUpgraded;
+        var previousVersion = Accepted.PreviousSpec.Version;
+        var voterVersions = Live.Voters.Select(MemberHealth.GetVersion).ToArray();
+        var isGrowingBeforeUpgrade =
+            spec.Storage is MemberStorage.Persistent && voterVersions.Length < spec.Size && !voterVersions.Contains(spec.Version);
+        var isRolloutHeldBack = Live.Record!.SnapshotDue || isGrowingBeforeUpgrade;
+        var isAnyVoterUpgraded = voterVersions.OfType<EtcdVersion>().Any(version => version.HasNewerMinorThan(previousVersion));
+        return isRolloutHeldBack && !isAnyVoterUpgraded;
     }
 
-    private EtcdTarget WithPreviousRelease() =>
-        Accepted.PreviousSpec is var previousSpec && previousSpec.Version == Accepted.Spec.Version
-            ? Accepted
-            : WithRelease(Accepted, FormerRelease.FromSpec(previousSpec));
+    private EtcdTarget WithPreviousRelease()
+    {
+        var previousSpec = Accepted.PreviousSpec;
+        return previousSpec.Version == Accepted.Spec.Version ? Accepted : WithRelease(Accepted, FormerRelease.FromSpec(previousSpec));
+    }
 
     /// <summary>
     /// Keeps the newer release if a downgrade is pending and no voter has been downgraded yet. At that stage, the older release could
     /// neither open a member's data nor join the cluster.
     /// </summary>
-    private EtcdTarget WithoutDowngrade(EtcdTarget desired) =>
-        Live.Record?.DowngradedFrom is { } release
-        && !Live.Voters.Any(voter => MemberHealth.GetVersion(voter) is { } version && release.Version.HasNewerMinorThan(version))
-            ? WithRelease(desired, release)
-            : desired;
+    private EtcdTarget KeepNewerReleaseUntilDowngradeStarts(EtcdTarget desired)
+    {
+        if (Live.Record?.DowngradedFrom is not { } newerRelease)
+        {
+            return desired;
+        }
+
+        var voterVersions = Live.Voters.Select(MemberHealth.GetVersion).OfType<EtcdVersion>();
+        var isAnyVoterDowngraded = voterVersions.Any(version => newerRelease.Version.HasNewerMinorThan(version));
+        return isAnyVoterDowngraded ? desired : WithRelease(desired, newerRelease);
+    }
 
     private static EtcdTarget WithRelease(EtcdTarget desired, FormerRelease release) =>
         desired with
@@ -304,8 +365,10 @@ internal readonly record struct MemberTarget(EtcdTarget Accepted, EtcdLive Live,
     private EtcdVersion? FindVersionInManifest(string image)
     {
         // The tag may have been reassigned to another version, so prefer the manifest that the member runs.
-        var (accepted, previousSpec) = (Accepted.Spec, Accepted.PreviousSpec);
-        EtcdSpec[] manifests = Waiting?.Indexes.Contains(Index) == true ? [previousSpec, accepted] : [accepted, previousSpec];
-        return manifests.FirstOrDefault(manifest => manifest.Image == image)?.Version;
+        var isWaitingForRestart = Waiting is { } waitingMembers && waitingMembers.Indexes.Contains(Index);
+        EtcdSpec[] specsByPreference = isWaitingForRestart
+            ? [Accepted.PreviousSpec, Accepted.Spec]
+            : [Accepted.Spec, Accepted.PreviousSpec];
+        return specsByPreference.FirstOrDefault(spec => spec.Image == image)?.Version;
     }
 }

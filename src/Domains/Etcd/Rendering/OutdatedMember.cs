@@ -14,7 +14,7 @@ internal static class OutdatedMember
     /// </summary>
     public static bool NeedsRestart(EtcdTarget effective, MemberLive member, EtcdHashes hashes)
     {
-        if (member.StatefulSet is not { Terminating: false } set)
+        if (member.StatefulSet is not { Terminating: false } statefulSet)
         {
             return false;
         }
@@ -24,29 +24,41 @@ internal static class OutdatedMember
             return true;
         }
 
-        if (
-            member.Claim is { } claim
-            && effective.Spec.Storage is MemberStorage.Persistent { Size: var size }
-            && claim.IsExpansionRefused(size)
-        )
+        // Ignore the new volume size if Kubernetes rejected the expansion, because a restart would not expand the volume either.
+        var target = IsExpansionRefused(effective, member) ? effective.WithStorageFrom(statefulSet) : effective;
+        if (IsObjectOutdated(target, member, hashes, statefulSet.SpecHash, statefulSet.DesiredHash))
         {
-            // Ignore the new volume size. Kubernetes rejected the expansion, and a restart would not expand the volume either.
-            effective = effective.WithStorageFrom(set);
+            return true;
         }
 
+        return member.Pod is { Terminating: false, SpecHash: not null } pod
+            && IsObjectOutdated(target, member, hashes, pod.SpecHash, pod.DesiredHash);
+    }
+
+    private static bool IsExpansionRefused(EtcdTarget target, MemberLive member) =>
+        member.Claim is { } claim && target.Spec.Storage is MemberStorage.Persistent storage && claim.IsExpansionRefused(storage.Size);
+
+    /// <summary>
+    /// Compares the hash of the manifest settings first, because a match makes rendering unnecessary. If the object lacks that hash,
+    /// compares only the hash of the rendered spec.
+    /// </summary>
+    private static bool IsObjectOutdated(
+        EtcdTarget target,
+        MemberLive member,
+        EtcdHashes hashes,
+        string? liveSpecHash,
+        string? liveSettingsHash
+    )
+    {
         // A member without a pod has no process to restart, and the new defaults may be what Kubernetes requires.
-        var isPodRefused = member.Pod is null && set.PodRefusal is not null;
-        var takesNewDefaults = effective.Spec.RolloutPolicy == RolloutPolicy.Always || isPodRefused;
-        return HashesDiffer(set.SpecHash, set.DesiredHash) || IsPodOutdated();
+        var isPodRefused = member.Pod is null && member.StatefulSet?.PodRefusal is not null;
+        var shouldAdoptNewDefaults = target.Spec.RolloutPolicy == RolloutPolicy.Always || isPodRefused;
+        if (liveSettingsHash is null || shouldAdoptNewDefaults)
+        {
+            return liveSpecHash != hashes.StatefulSet(target, member.Index);
+        }
 
-        bool IsPodOutdated() => member.Pod is { Terminating: false, SpecHash: not null } pod && HashesDiffer(pod.SpecHash, pod.DesiredHash);
-
-        // Compare the hash of the manifest settings first, because a match makes rendering unnecessary. If the object lacks that hash,
-        // compare only the hash of the rendered spec.
-        bool HashesDiffer(string? specHash, string? desiredHash) =>
-            desiredHash is null || takesNewDefaults
-                ? specHash != hashes.StatefulSet(effective, member.Index)
-                : desiredHash != hashes.Desired(effective, member.Index)
-                    && !MemberDefaults.IsSameManifest(effective, member.Index, specHash, hashes);
+        var haveSettingsChanged = liveSettingsHash != hashes.Desired(target, member.Index);
+        return haveSettingsChanged && !MemberDefaults.IsSameManifest(target, member.Index, liveSpecHash, hashes);
     }
 }

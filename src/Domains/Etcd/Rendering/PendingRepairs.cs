@@ -41,13 +41,14 @@ internal static class PendingRepairs
             return RepairSettings.None;
         }
 
-        if (member.Pod is not { Problem: not null, WaitingReason: null })
+        var pod = member.Pod;
+        if (pod?.Problem is null || pod.WaitingReason is not null)
         {
             return RepairSettings.Pod;
         }
 
         // A container also shows an exit after a node outage, and a slow kubelet may not have started it since.
-        var keepsCrashing = MemberHealth.IsUnresponsiveBeyondGrace(member) && member.Pod.Restarts >= PodMessages.CrashLoopRestarts;
+        var keepsCrashing = MemberHealth.IsUnresponsiveBeyondGrace(member) && pod.Restarts >= PodMessages.CrashLoopRestarts;
         return keepsCrashing ? RepairSettings.Pod | RepairSettings.Options : RepairSettings.None;
     }
 
@@ -57,19 +58,24 @@ internal static class PendingRepairs
     /// </summary>
     public static RepairSettings FindNeeded(EtcdLive live, EtcdSpec earlier, EtcdTarget accepted)
     {
-        var quota = accepted.ComputeQuota(earlier);
-        var isFull = IsOutOfSpace(live) || live.Members.Any(member => MemberHealth.GetStatus(member)?.DbSizeBytes >= quota);
-        return isFull && accepted.Quota > quota ? RepairSettings.Quota : RepairSettings.None;
+        var earlierQuota = accepted.ComputeQuota(earlier);
+        var isFull = IsOutOfSpace(live) || live.Members.Any(member => MemberHealth.GetStatus(member)?.DbSizeBytes >= earlierQuota);
+        return isFull && accepted.Quota > earlierQuota ? RepairSettings.Quota : RepairSettings.None;
     }
 
     /// <summary>Returns whether a NOSPACE alarm is active and the accepted quota is larger than that of a waiting member.</summary>
-    public static bool CanClearAlarm(EtcdLive live, EtcdTarget accepted) =>
-        IsOutOfSpace(live)
-        && live.Record?.Waiting is { } waiting
-        && (waiting.Intermediate ?? [])
-            .Select(source => source.Spec)
-            .Prepend(accepted.PreviousSpec)
-            .Any(earlier => FindNeeded(live, earlier, accepted) == RepairSettings.Quota);
+    public static bool CanClearAlarm(EtcdLive live, EtcdTarget accepted)
+    {
+        var waitingMembers = live.Record?.Waiting;
+        if (!IsOutOfSpace(live) || waitingMembers is null)
+        {
+            return false;
+        }
+
+        var intermediateSpecs = (waitingMembers.Intermediate ?? []).Select(manifest => manifest.Spec);
+        var earlierSpecs = intermediateSpecs.Prepend(accepted.PreviousSpec);
+        return earlierSpecs.Any(earlierSpec => FindNeeded(live, earlierSpec, accepted) == RepairSettings.Quota);
+    }
 
     private static bool IsOutOfSpace(EtcdLive live) => live.Alarms.Any(alarm => alarm.Name == MemberAlarm.NoSpace);
 
@@ -96,11 +102,11 @@ internal static class PendingRepairs
             return spec with { Options = accepted.Options with { ExtraFlags = supportedFlags } };
         }
 
-        return repairs.HasFlag(RepairSettings.Quota)
-            ? spec with
-            {
-                Options = spec.Options with { QuotaBackendBytes = accepted.Options.QuotaBackendBytes },
-            }
-            : spec;
+        if (repairs.HasFlag(RepairSettings.Quota))
+        {
+            return spec with { Options = spec.Options with { QuotaBackendBytes = accepted.Options.QuotaBackendBytes } };
+        }
+
+        return spec;
     }
 }

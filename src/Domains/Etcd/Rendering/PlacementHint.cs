@@ -22,12 +22,10 @@ internal static class PlacementHint
     public static V1StatefulSet Add(V1StatefulSet set, IList<string> stayingMembers)
     {
         var pod = set.Spec.Template.Spec;
-        var topologies = PodPlacement
-            .ListAntiAffinityTerms(pod)
-            .Select(term => term.TopologyKey)
-            .Union((pod.TopologySpreadConstraints ?? []).Select(spread => spread.TopologyKey))
-            .ToArray();
-        if (stayingMembers.Count == 0 || topologies.Length == 0)
+        var antiAffinityKeys = PodPlacement.ListAntiAffinityTerms(pod).Select(term => term.TopologyKey);
+        var spreadKeys = (pod.TopologySpreadConstraints ?? []).Select(constraint => constraint.TopologyKey);
+        var topologyKeys = antiAffinityKeys.Union(spreadKeys).ToArray();
+        if (stayingMembers.Count == 0 || topologyKeys.Length == 0)
         {
             return set;
         }
@@ -44,7 +42,7 @@ internal static class PlacementHint
                 },
             ],
         };
-        var terms = topologies.Select(key => new V1WeightedPodAffinityTerm
+        var terms = topologyKeys.Select(key => new V1WeightedPodAffinityTerm
         {
             Weight = MaxWeight,
             PodAffinityTerm = new() { TopologyKey = key, LabelSelector = selector },
@@ -53,20 +51,26 @@ internal static class PlacementHint
         pod.Affinity.PodAntiAffinity ??= new();
         pod.Affinity.PodAntiAffinity.PreferredDuringSchedulingIgnoredDuringExecution =
         [
-            .. ListPreferences(set),
+            .. ListPreferredAntiAffinityTerms(set),
             .. terms.SelectMany(term => Enumerable.Repeat(term, TermsPerTopology)),
         ];
         return set;
     }
 
     /// <summary>Adds the hint of the live StatefulSet, so that the hint does not count as drift.</summary>
-    public static V1StatefulSet CopyFromLive(V1StatefulSet rendered, V1StatefulSet? live)
+    public static V1StatefulSet CopyFromLive(V1StatefulSet renderedSet, V1StatefulSet? liveSet)
     {
-        var firstExtraTerm = ListPreferences(live).ElementAtOrDefault(ListPreferences(rendered).Count);
-        var expressions = firstExtraTerm?.PodAffinityTerm.LabelSelector?.MatchExpressions;
-        return expressions is [{ Key: ObjectLabels.Member, Values: { } stayingMembers }] ? Add(rendered, stayingMembers) : rendered;
+        var renderedTermCount = ListPreferredAntiAffinityTerms(renderedSet).Count;
+        var firstExtraLiveTerm = ListPreferredAntiAffinityTerms(liveSet).Skip(renderedTermCount).FirstOrDefault();
+        var expressions = firstExtraLiveTerm?.PodAffinityTerm.LabelSelector?.MatchExpressions;
+        if (expressions is [{ Key: ObjectLabels.Member, Values: { } stayingMembers }])
+        {
+            return Add(renderedSet, stayingMembers);
+        }
+
+        return renderedSet;
     }
 
-    private static IList<V1WeightedPodAffinityTerm> ListPreferences(V1StatefulSet? set) =>
+    private static IList<V1WeightedPodAffinityTerm> ListPreferredAntiAffinityTerms(V1StatefulSet? set) =>
         set?.Spec?.Template.Spec.Affinity?.PodAntiAffinity?.PreferredDuringSchedulingIgnoredDuringExecution ?? [];
 }

@@ -16,14 +16,13 @@ public sealed record ToolPodContext(IReadOnlyList<V1Pod> Pods, long? DatabaseByt
     /// <summary>The context of a cluster that has no members.</summary>
     public static readonly ToolPodContext Empty = new([], null);
 
-    public static ToolPodContext Read(EtcdLive live, CachedKind<V1Pod> pods) =>
-        new(
-            [
-                .. pods
-                    .Objects.ListByPrefix(live.Cluster.Namespace, $"{live.Cluster.Name}-")
-                    .Select(entry => entry.Value)
-                    .Where(pod => pod.GetLabel(ObjectLabels.Cluster) == live.Cluster.Name),
-            ],
-            live.Members.Max(member => MemberHealth.GetStatus(member)?.DbSizeBytes)
-        );
+    public static ToolPodContext Read(EtcdLive live, CachedKind<V1Pod> pods)
+    {
+        var clusterPods = pods
+            .Objects.ListByPrefix(live.Cluster.Namespace, $"{live.Cluster.Name}-")
+            .Select(cacheEntry => cacheEntry.Value)
+            .Where(pod => pod.GetLabel(ObjectLabels.Cluster) == live.Cluster.Name);
+        var largestDatabaseBytes = live.Members.Max(member => MemberHealth.GetStatus(member)?.DbSizeBytes);
+        return new ToolPodContext([.. clusterPods], largestDatabaseBytes);
+    }
 }

@@ -18,25 +18,33 @@ internal static class VoterBudget
         }
 
         // An eviction would destroy the data of a member whose PVC was deleted, so allow no eviction until that member is replaced.
-        if (live.Members.Any(member => member.Entry is not { IsLearner: true } && VolumeHealth.IsEndangered(member)))
+        var isVoterDataAtRisk = live.Members.Any(member => member.Entry is not { IsLearner: true } && VolumeHealth.IsEndangered(member));
+        if (isVoterDataAtRisk)
         {
-            return Math.Max(1, Math.Max(live.Voters.Count(), live.Members.Count(HasVoterLabel)));
+            var voterCount = Math.Max(live.Voters.Count(), live.Members.Count(HasVoterLabel));
+            return Math.Max(1, voterCount);
         }
 
         var labeledVoters = live.Members.Where(member => member.StatefulSet is { VoterRole: true }).ToArray();
-        var ignoresDesiredSize =
+        var shouldIgnoreDesiredSize =
             IsGrowthStalled(live)
             || live.Record?.Intent is EtcdIntent.Update { Pod: not null }
             || labeledVoters.Any(member => OutdatedMember.NeedsRestart(effective, member, hashes));
         var currentSize = Math.Max(labeledVoters.Length, live.Voters.Count());
-        return Quorum.GetMajority(Math.Max(ignoresDesiredSize ? 1 : effective.Spec.Size, currentSize));
+        var minSize = shouldIgnoreDesiredSize ? 1 : effective.Spec.Size;
+        return Quorum.GetMajority(Math.Max(minSize, currentSize));
     }
 
     /// <summary>Checks both the pod template and the pod, because the label may have been removed from one of them.</summary>
     public static bool HasVoterLabel(MemberLive member) => member.StatefulSet is { VoterRole: true } || member.Pod is { VoterRole: true };
 
-    private static bool IsGrowthStalled(EtcdLive live) =>
-        live.Record?.Intent is EtcdIntent.Add { Index: var index }
-            ? live.Members.Any(member => member.Index == index && MemberHealth.GetNotRunningReason(member) is not null)
-            : live.Record is { FailedJoins: >= EtcdRecord.JoinsBeforePause };
+    private static bool IsGrowthStalled(EtcdLive live)
+    {
+        if (live.Record?.Intent is EtcdIntent.Add { Index: var joiningIndex })
+        {
+            return live.Members.Any(member => member.Index == joiningIndex && MemberHealth.GetNotRunningReason(member) is not null);
+        }
+
+        return live.Record is { FailedJoins: >= EtcdRecord.JoinsBeforePause };
+    }
 }
