@@ -8,8 +8,8 @@ namespace GitOpsOperator.Domains.Etcd.Certificates;
 /// <summary>Validates an externally issued certificate against the private key and trust bundle in its Secret.</summary>
 internal static class ExternalCertificateValidator
 {
-    private const string ServerUse = "1.3.6.1.5.5.7.3.1";
-    private const string ClientUse = "1.3.6.1.5.5.7.3.2";
+    private const string ServerAuthOid = "1.3.6.1.5.5.7.3.1";
+    private const string ClientAuthOid = "1.3.6.1.5.5.7.3.2";
 
     /// <param name="isServer">True if the certificate must be valid for server authentication as well as client authentication.</param>
     /// <returns>
@@ -17,18 +17,18 @@ internal static class ExternalCertificateValidator
     /// </returns>
     public static (string? Authority, string? Error) Check(V1Secret secret, bool isServer, DateTimeOffset now)
     {
-        var name = $"Secret {secret.Metadata.Name}";
+        var secretDescription = $"Secret {secret.Metadata.Name}";
         var (certificate, loadError) = CertificateSecret.LoadCertificate(secret);
         using (certificate)
         {
             if (certificate is null)
             {
-                return (null, loadError);
+                return (Authority: null, Error: loadError);
             }
 
-            if (FindError(certificate, isServer, now) is { } leafError)
+            if (FindValidityOrUsageError(certificate, isServer, now) is { } leafError)
             {
-                return (null, $"the certificate in {name} {leafError}");
+                return (Authority: null, Error: $"the certificate in {secretDescription} {leafError}");
             }
 
             return FindSigningCa(certificate, secret, now);
@@ -37,25 +37,29 @@ internal static class ExternalCertificateValidator
 
     private static (string? Authority, string? Error) FindSigningCa(X509Certificate2 certificate, V1Secret secret, DateTimeOffset now)
     {
-        var name = $"Secret {secret.Metadata.Name}";
+        var secretDescription = $"Secret {secret.Metadata.Name}";
         var trustedCas = new X509Certificate2Collection();
         try
         {
             trustedCas.ImportFromPem(CertificateSecret.ReadText(secret, CertificateSecret.TrustKey) ?? "");
-            if (trustedCas.FirstOrDefault(authority => IsSignedBy(certificate, authority, now)) is not { } signer)
+            if (trustedCas.FirstOrDefault(authority => IsSignedDirectlyBy(certificate, authority, now)) is not { } signer)
             {
-                return (null, $"the certificate in {name} {DescribeMissingSigner(certificate, secret)}");
+                return (Authority: null, Error: $"the certificate in {secretDescription} {DescribeMissingSigner(certificate, secret)}");
             }
 
-            return CertificateAuthority.FindError(signer) is { } caError
-                ? (null, $"the CA certificate ({CertificateSecret.TrustKey}) in {name} {caError}")
-                : (signer.ExportCertificatePem(), null);
+            if (CertificateAuthority.FindError(signer) is { } caError)
+            {
+                return (Authority: null, Error: $"the CA certificate ({CertificateSecret.TrustKey}) in {secretDescription} {caError}");
+            }
+
+            return (Authority: signer.ExportCertificatePem(), Error: null);
         }
         catch (CryptographicException)
         {
             return (
-                null,
-                $"{CertificateSecret.TrustKey} or {CertificateSecret.CertificateKey} in {name} contains invalid certificate data"
+                Authority: null,
+                Error: $"{CertificateSecret.TrustKey} or {CertificateSecret.CertificateKey} in {secretDescription} "
+                    + "contains invalid certificate data"
             );
         }
         finally
@@ -93,7 +97,7 @@ internal static class ExternalCertificateValidator
         }
     }
 
-    private static string? FindError(X509Certificate2 certificate, bool isServer, DateTimeOffset now)
+    private static string? FindValidityOrUsageError(X509Certificate2 certificate, bool isServer, DateTimeOffset now)
     {
         if (certificate.NotAfter <= now)
         {
@@ -112,15 +116,15 @@ internal static class ExternalCertificateValidator
             return null;
         }
 
-        if (usages.All(usage => usage.Value != ClientUse))
+        if (usages.All(usage => usage.Value != ClientAuthOid))
         {
             return "does not have the clientAuth extended key usage, which is required to connect to etcd";
         }
 
-        return isServer && usages.All(usage => usage.Value != ServerUse) ? "does not have the serverAuth extended key usage" : null;
+        return isServer && usages.All(usage => usage.Value != ServerAuthOid) ? "does not have the serverAuth extended key usage" : null;
     }
 
-    private static bool IsSignedBy(X509Certificate2 certificate, X509Certificate2 authority, DateTimeOffset now)
+    private static bool IsSignedDirectlyBy(X509Certificate2 certificate, X509Certificate2 authority, DateTimeOffset now)
     {
         using var chain = new X509Chain
         {
@@ -133,6 +137,7 @@ internal static class ExternalCertificateValidator
                 CustomTrustStore = { authority },
             },
         };
-        return chain.Build(certificate) && chain.ChainElements.Count == 2;
+        const int ChainLengthWithoutIntermediates = 2;
+        return chain.Build(certificate) && chain.ChainElements.Count == ChainLengthWithoutIntermediates;
     }
 }

@@ -31,11 +31,13 @@ internal static class CheckSnapshotCommand
         command.SetAction(
             async (parsed, cancellationToken) =>
             {
-                var text = parsed.GetRequiredValue(version);
-                var desired = EtcdVersion.TryParse(text, out var valid)
-                    ? valid
-                    : throw new CommandException($"invalid etcd version '{text}'");
-                EnsureCompatible(parsed.GetRequiredValue(file), desired);
+                var versionText = parsed.GetRequiredValue(version);
+                if (!EtcdVersion.TryParse(versionText, out var desiredVersion))
+                {
+                    throw new CommandException($"invalid etcd version '{versionText}'");
+                }
+
+                EnsureCompatible(parsed.GetRequiredValue(file), desiredVersion);
 
                 // The operator compares the size with the quota, which a commit can raise while the pod exists.
                 await VerifySnapshotCommand.WriteResultAsync(new FileInfo(parsed.GetRequiredValue(file)).Length, cancellationToken);
@@ -51,14 +53,14 @@ internal static class CheckSnapshotCommand
         // Reject the snapshot only if it comes from a newer minor release than the desired version. An older version is allowed, because a
         // newly created etcd cluster initially reports an old cluster version even if its members are newer.
         if (
-            ReadVersion(path) is { } version
-            && version.HasNewerMinorThan(desired)
-            && EtcdVersionRules.CheckSnapshot(version, desired) is { } refusal
+            ReadVersion(path) is { } snapshotVersion
+            && snapshotVersion.HasNewerMinorThan(desired)
+            && EtcdVersionRules.CheckSnapshot(snapshotVersion, desired) is { } refusal
         )
         {
             throw new CommandException(
-                $"cannot restore a snapshot from etcd {version.MinorRelease} with spec.version {desired}: {refusal.Reason}. Set "
-                    + $"spec.version to a {version.MinorRelease} release, or use a different snapshot"
+                $"cannot restore a snapshot from etcd {snapshotVersion.MinorRelease} with spec.version {desired}: {refusal.Reason}. Set "
+                    + $"spec.version to a {snapshotVersion.MinorRelease} release, or use a different snapshot"
             );
         }
     }
@@ -70,7 +72,8 @@ internal static class CheckSnapshotCommand
         try
         {
             var storedVersion = new BoltFile(file).FindValue("cluster"u8, "clusterVersion"u8);
-            return storedVersion is { } value && EtcdVersion.TryParse(Encoding.UTF8.GetString(value), out var version) ? version : null;
+            var versionText = storedVersion is null ? null : Encoding.UTF8.GetString(storedVersion);
+            return EtcdVersion.TryParse(versionText, out var version) ? version : null;
         }
         catch (InvalidDataException)
         {

@@ -55,14 +55,14 @@ internal static class DisableRestoredAuthCommands
         command.SetAction(
             async (parsed, cancellationToken) =>
             {
-                var result = await DisableAuthAsync(
+                var testRestore = await DisableAuthAsync(
                     parsed.GetRequiredValue(url),
                     parsed.GetRequiredValue(folder),
                     VerifySnapshotCommand.StartupTimeout,
                     TimeProvider.System,
                     cancellationToken
                 );
-                await VerifySnapshotCommand.WriteResultAsync<SnapshotVerification>(new(result, Object: null), cancellationToken);
+                await VerifySnapshotCommand.WriteResultAsync<SnapshotVerification>(new(testRestore, Object: null), cancellationToken);
                 return ExitCode.Success;
             }
         );
@@ -78,8 +78,8 @@ internal static class DisableRestoredAuthCommands
         CancellationToken cancellationToken
     )
     {
-        var (pair, trust) = await LoopbackKeys.ReadAsync(folder, cancellationToken);
-        using var etcd = new EtcdEndpoint(url, EtcdEndpoints.DefaultDeadline, time, identity: new(pair, trust));
+        var (keyPair, trustBundle) = await LoopbackKeys.ReadAsync(folder, cancellationToken);
+        using var etcd = new EtcdEndpoint(url, EtcdEndpoints.DefaultDeadline, time, identity: new(keyPair, trustBundle));
         return await VerifySnapshotCommand.PollUntilServingAsync(
             async () =>
             {

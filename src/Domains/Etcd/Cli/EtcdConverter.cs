@@ -23,10 +23,13 @@ public sealed class EtcdConverter(ImmutableArray<ManifestKind> foreignKinds) : I
             return null;
         }
 
-        var state = new ManifestReader([new EtcdClusterKind(), .. foreignKinds]).Read([file]);
-        request.Terminal.Warn(state.Findings.Select(finding => finding.ToString()));
-        var converted = state.Manifests.OfType<EtcdClusterManifest>().Where(manifest => manifest.WrittenFor is not null).ToList();
-        foreach (var manifest in converted)
+        var readResult = new ManifestReader([new EtcdClusterKind(), .. foreignKinds]).Read([file]);
+        request.Terminal.Warn(readResult.Findings.Select(finding => finding.ToString()));
+        var convertedManifests = readResult
+            .Manifests.OfType<EtcdClusterManifest>()
+            .Where(manifest => manifest.WrittenFor is not null)
+            .ToList();
+        foreach (var manifest in convertedManifests)
         {
             await request.Parsed.InvocationConfiguration.Output.WriteAsync(
                 NativeManifestWriter.Write(manifest).AsMemory(),
@@ -34,11 +37,11 @@ public sealed class EtcdConverter(ImmutableArray<ManifestKind> foreignKinds) : I
             );
         }
 
-        if (state.Findings.Any(finding => finding.Severity == FindingSeverity.Error))
+        if (readResult.Findings.Any(finding => finding.Severity == FindingSeverity.Error))
         {
             return Verdict.Blocked;
         }
 
-        return converted.Count > 0 ? Verdict.Done : null;
+        return convertedManifests.Count > 0 ? Verdict.Done : null;
     }
 }

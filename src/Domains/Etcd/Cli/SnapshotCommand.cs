@@ -27,20 +27,7 @@ internal static class SnapshotCommand
         };
         var context = new Option<string?>("--context") { Description = "Kubeconfig context to use. Defaults to the current context" };
         var @namespace = new Option<string?>("--namespace", "-n") { Description = "Namespace of the cluster" };
-        var timeout = new Option<int>("--timeout")
-        {
-            Description = "Seconds to wait for the snapshot",
-
-            // The operator reports a pod that cannot be scheduled only after the provisioning limit.
-            DefaultValueFactory = _ => (int)WaitLimits.Provisioning.TotalSeconds + 600,
-        };
-        timeout.Validators.Add(result =>
-        {
-            if (result.GetValueOrDefault<int>() is < 1 or > 86400)
-            {
-                result.AddError("--timeout must be between 1 and 86400 seconds");
-            }
-        });
+        var timeout = CreateTimeoutOption();
         var command = new OperatorCommand(
             "snapshot",
             """
@@ -84,6 +71,26 @@ internal static class SnapshotCommand
         return command;
     }
 
+    private static Option<int> CreateTimeoutOption()
+    {
+        const int SnapshotSeconds = 600;
+        const int MaxSeconds = 86400;
+        var timeout = new Option<int>("--timeout")
+        {
+            Description = "Seconds to wait for the snapshot",
+            // The operator reports a pod that cannot be scheduled only after the provisioning limit.
+            DefaultValueFactory = _ => (int)WaitLimits.Provisioning.TotalSeconds + SnapshotSeconds,
+        };
+        timeout.Validators.Add(parsedOption =>
+        {
+            if (parsedOption.GetValueOrDefault<int>() is < 1 or > MaxSeconds)
+            {
+                parsedOption.AddError($"--timeout must be between 1 and {MaxSeconds} seconds");
+            }
+        });
+        return timeout;
+    }
+
     internal static ClusterKey? ParseClusterKey(string clusterName, string? @namespace = null) =>
         ClusterKey.TryParse(clusterName, out var key, @namespace) && key.Domain == "etcd" ? key : null;
 
@@ -98,27 +105,27 @@ internal static class SnapshotCommand
     {
         var client = connection.Client;
         var names = new EtcdNames(cluster);
-        var record =
+        var recordConfigMap =
             await ReadConfigMapAsync(client, cluster.Namespace, names.Record, cancellationToken)
             ?? throw new CommandException(
                 $"Cluster {cluster} not found: ConfigMap {names.Record} does not exist in namespace {cluster.Namespace}"
             );
-        var file = SnapshotRequest.CreateFileName(time.GetUtcNow());
-        var result =
-            await RequestAndWaitAsync(connection, cluster, record, file, timeout, time, loggers, cancellationToken)
+        var fileName = SnapshotRequest.CreateFileName(time.GetUtcNow());
+        var requestResult =
+            await RequestAndWaitAsync(connection, cluster, recordConfigMap, fileName, timeout, time, loggers, cancellationToken)
             ?? throw new CommandException(
                 $"Timed out after {timeout.TotalSeconds:0} s waiting for a snapshot of {cluster}. Check that the operator is "
                     + "running, then check the cluster's status. Snapshots are postponed while the cluster is suspended, has "
                     + "no healthy member, or has a member change in progress."
             );
-        if (result.Error is { } error)
+        if (requestResult.Error is { } error)
         {
             throw new CommandException($"Cannot take a snapshot of {cluster}: {error}");
         }
 
         await Console.Error.WriteLineAsync($"Kubernetes API: {connection.Client.BaseUri}");
         Console.WriteLine(
-            $"Snapshot {result.Path ?? file} of {cluster} was verified and stored on PVC {names.SnapshotClaim} in namespace "
+            $"Snapshot {requestResult.Path ?? fileName} of {cluster} was verified and stored on PVC {names.SnapshotClaim} in namespace "
                 + $"{cluster.Namespace}"
         );
     }
@@ -127,8 +134,8 @@ internal static class SnapshotCommand
     private static async Task<SnapshotRequestResult?> RequestAndWaitAsync(
         ApiConnection connection,
         ClusterKey cluster,
-        V1ConfigMap record,
-        string file,
+        V1ConfigMap recordConfigMap,
+        string fileName,
         TimeSpan timeout,
         TimeProvider time,
         ILoggerFactory loggers,
@@ -151,10 +158,10 @@ internal static class SnapshotCommand
         var watch = watchedRecord.RunAsync(watchCancellation.Token);
         try
         {
-            var request = SnapshotRequest.Render(cluster, record.GetLabel(ObjectLabels.Owner), file);
+            var request = SnapshotRequest.Render(cluster, recordConfigMap.GetLabel(ObjectLabels.Owner), fileName);
             await SubmitRequestAsync(client, request, linkedCancellation.Token);
-            await watchedRecord.WaitAsync(map => FindResult(map) is not null, linkedCancellation.Token);
-            return FindResult(watchedRecord.Current);
+            await watchedRecord.WaitAsync(configMap => FindRequestResult(configMap, fileName) is not null, linkedCancellation.Token);
+            return FindRequestResult(watchedRecord.Current, fileName);
         }
         catch (OperationCanceledException) when (deadline.IsCancellationRequested && !cancellationToken.IsCancellationRequested)
         {
@@ -166,11 +173,17 @@ internal static class SnapshotCommand
             await watchCancellation.CancelAsync();
             await watch.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
+    }
 
-        SnapshotRequestResult? FindResult(V1ConfigMap? configMap) =>
-            configMap is not null && EtcdRecordJson.Read(configMap).Record?.LastRequestResult is { } result && result.File == file
-                ? result
-                : null;
+    private static SnapshotRequestResult? FindRequestResult(V1ConfigMap? recordConfigMap, string requestedFileName)
+    {
+        if (recordConfigMap is null)
+        {
+            return null;
+        }
+
+        var lastResult = EtcdRecordJson.Read(recordConfigMap).Record?.LastRequestResult;
+        return lastResult?.File == requestedFileName ? lastResult : null;
     }
 
     private static async Task<V1ConfigMap?> ReadConfigMapAsync(

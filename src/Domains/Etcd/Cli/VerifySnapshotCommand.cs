@@ -49,25 +49,31 @@ internal static class VerifySnapshotCommand
         command.SetAction(
             async (parsed, cancellationToken) =>
             {
-                var result = await QueryAsync(parsed.GetRequiredValue(url), StartupTimeout, TimeProvider.System, cancellationToken);
+                var testRestore = await QueryAsync(parsed.GetRequiredValue(url), StartupTimeout, TimeProvider.System, cancellationToken);
                 var objectStore = parsed.GetValue(store) is { } storeJson ? StoreCommands.ParseStore(storeJson) : null;
-                var uploadedObject = objectStore is null ? null : await UploadAsync(objectStore);
+                if (objectStore is null)
+                {
+                    await WriteResultAsync(new SnapshotVerification(testRestore, Object: null), cancellationToken);
+                    return ExitCode.Success;
+                }
+
+                var objectName = await StoreCommands.UploadAsync(
+                    objectStore,
+                    parsed.GetRequiredValue(file),
+                    parsed.GetRequiredValue(folder),
+                    parsed.GetRequiredValue(purpose),
+                    parsed.GetRequiredValue(keep),
+                    ParseRetention(parsed.GetValue(retain)),
+                    cancellationToken
+                );
 
                 // Omit the CA bundle, because Kubernetes limits a termination message to 4 KiB.
-                var reportedStore = objectStore is null ? null : objectStore with { Authorities = null };
-                await WriteResultAsync(new SnapshotVerification(result, uploadedObject) { Store = reportedStore }, cancellationToken);
+                var reportedStore = objectStore with
+                {
+                    Authorities = null,
+                };
+                await WriteResultAsync(new SnapshotVerification(testRestore, objectName) { Store = reportedStore }, cancellationToken);
                 return ExitCode.Success;
-
-                Task<string> UploadAsync(ObjectStore objectStore) =>
-                    StoreCommands.UploadAsync(
-                        objectStore,
-                        parsed.GetRequiredValue(file),
-                        parsed.GetRequiredValue(folder),
-                        parsed.GetRequiredValue(purpose),
-                        parsed.GetRequiredValue(keep),
-                        ParseRetention(parsed.GetValue(retain)),
-                        cancellationToken
-                    );
             }
         );
         return command;

@@ -1,6 +1,7 @@
 using GitOpsOperator.Domains.Etcd.Spec;
 using GitOpsOperator.Drift.Owners;
 using GitOpsOperator.Specs.Kubernetes;
+using GitOpsOperator.Specs.Reading;
 using GitOpsOperator.Specs.Yaml;
 
 namespace GitOpsOperator.Domains.Etcd.Migration;
@@ -123,11 +124,12 @@ internal sealed class CoreOsClusterKind : OtherClusterKind
             WarnIfSet(resources, "limits", "ignored, because only the storage request determines the size of a PVC");
         }
 
-        foreach (var name in (string[])["dataSource", "dataSourceRef", "selector", "volumeMode", "volumeName"])
+        string[] unsupportedFieldNames = ["dataSource", "dataSourceRef", "selector", "volumeMode", "volumeName"];
+        foreach (var fieldName in unsupportedFieldNames)
         {
             RejectIfSet(
                 claim,
-                name,
+                fieldName,
                 "not supported, because only a volume's size and storage class can be configured (spec.storage: "
                     + "{size: …, storageClassName: …}). Remove this field"
             );
@@ -142,35 +144,15 @@ internal sealed class CoreOsClusterKind : OtherClusterKind
     {
         var flags = new List<ForeignFlag>();
         var otherVariables = new List<(YamlNode Item, string Path)>();
-        foreach (var (item, path) in pod.GetItems("etcdEnv"))
+        foreach (var (variable, path) in pod.GetItems("etcdEnv"))
         {
-            if (
-                item is not YamlMapping mapping
-                || mapping["name"] is not YamlScalar { Text: var name }
-                || !name.StartsWith("ETCD_", StringComparison.Ordinal)
-            )
+            if (variable is YamlMapping mapping && FindFlagName(mapping) is { } flagName)
             {
-                otherVariables.Add((item, path));
-                continue;
+                flags.AddRange(ReadFlagIfSet(flagName, new Fields(mapping, path, pod.Findings)));
             }
-
-            var reader = CreateReader(pod.Findings);
-            var variable = reader.OpenSection(new(mapping, path, pod.Findings), "CoreOsVariable");
-            var value = variable["value"].Text;
-            RejectIfSet(
-                variable,
-                "valueFrom",
-                "not supported for ETCD_ variables, because etcd flags must be set directly in the manifest. Use value instead of "
-                    + "valueFrom"
-            );
-            reader.ValidateRemaining(variable);
-#pragma warning disable CA1308 // Flags are in lower case.
-            var flag = name["ETCD_".Length..].Replace('_', '-').ToLowerInvariant();
-#pragma warning restore CA1308
-            if (value is { Length: > 0 })
+            else
             {
-                // etcd treats an empty variable as unset.
-                flags.Add(new(flag, value, variable.GetLocation("value"), path));
+                otherVariables.Add((variable, path));
             }
         }
 
@@ -181,15 +163,54 @@ internal sealed class CoreOsClusterKind : OtherClusterKind
         }
     }
 
-    private static void AddContainerVariables(SpecSection pod, TranslatedSpec translated, List<(YamlNode Item, string Path)> entries)
+    /// <summary>Returns the etcd flag that an environment variable sets, or null if its name does not start with <c>ETCD_</c>.</summary>
+    private static string? FindFlagName(YamlMapping variable)
+    {
+        const string Prefix = "ETCD_";
+        if (variable["name"] is YamlScalar { Text: var variableName } && variableName.StartsWith(Prefix, StringComparison.Ordinal))
+        {
+#pragma warning disable CA1308 // Flags are in lower case.
+            return variableName[Prefix.Length..].Replace('_', '-').ToLowerInvariant();
+#pragma warning restore CA1308
+        }
+
+        return null;
+    }
+
+    private static ForeignFlag[] ReadFlagIfSet(string flagName, Fields variableFields)
+    {
+        var reader = CreateReader(variableFields.Findings);
+        var variable = reader.OpenSection(variableFields, "CoreOsVariable");
+        var flagValue = variable["value"].Text;
+        RejectIfSet(
+            variable,
+            "valueFrom",
+            "not supported for ETCD_ variables, because etcd flags must be set directly in the manifest. Use value instead of valueFrom"
+        );
+        reader.ValidateRemaining(variable);
+
+        // etcd treats an empty variable as unset.
+        if (string.IsNullOrEmpty(flagValue))
+        {
+            return [];
+        }
+
+        return [new ForeignFlag(flagName, flagValue, variable.GetLocation("value"), variableFields.Path)];
+    }
+
+    private static void AddContainerVariables(
+        SpecSection pod,
+        TranslatedSpec translated,
+        List<(YamlNode Item, string Path)> variablesWithPaths
+    )
     {
         var location = pod.GetLocation("etcdEnv");
-        var variables = TranslatedSpec.CreateList(location, entries.Select(entry => entry.Item));
+        var variables = TranslatedSpec.CreateList(location, variablesWithPaths.Select(variable => variable.Item));
         var container = TranslatedSpec.CreateMapping(location, ("name", TranslatedSpec.CreateText(location, "etcd")), ("env", variables));
         translated.SetField(TranslatedSpec.CreateList(location, container), pod.GetPath("etcdEnv"), "podTemplate", "spec", "containers");
-        foreach (var (index, (_, path)) in entries.Index())
+        for (var index = 0; index < variablesWithPaths.Count; index++)
         {
-            translated.SetOriginPath($"spec.podTemplate.spec.containers[0].env[{index}]", path);
+            translated.SetOriginPath($"spec.podTemplate.spec.containers[0].env[{index}]", variablesWithPaths[index].Path);
         }
     }
 }

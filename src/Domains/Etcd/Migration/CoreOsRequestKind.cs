@@ -31,20 +31,24 @@ internal abstract class CoreOsRequestKind : ManifestKind
     /// Returns the snapshot's path in the bucket, and the <c>s3</c> fields that describe the same bucket in this operator's format. Backups
     /// and restores use the same fields.
     /// </summary>
-    protected static (string Path, string Fields) ReadStore(Fields spec)
+    protected static SnapshotLocation ReadSnapshotLocation(Fields spec)
     {
         if (spec.ReadMapping("s3", StoreHint) is not { } store)
         {
             // GitOps Operator supports object stores other than Amazon S3 only through their S3-compatible API.
-            return ("FILE", "bucket: BUCKET, endpoint: URL, credentialsSecret: NAME");
+            return new SnapshotLocation(ObjectPath: "FILE", S3Fields: "bucket: BUCKET, endpoint: URL, credentialsSecret: NAME");
         }
 
-        var path = (store.ReadText("path", StoreHint) ?? "BUCKET/FILE").Split('/', 2);
-        var endpoint = store.ReadText("endpoint", StoreHint) is { Length: > 0 } url ? $", endpoint: {DisplayText.Shorten(url)}" : "";
-        var file = path.Length > 1 ? DisplayText.Shorten(path[1], maxLength: 200) : "FILE";
-        var secret = DisplayText.Shorten(store.ReadText("awsSecret", StoreHint) ?? "NAME");
-        return (file, $"bucket: {DisplayText.Shorten(path[0])}{endpoint}, credentialsSecret: {secret}");
+        var bucketAndPath = (store.ReadText("path", StoreHint) ?? "BUCKET/FILE").Split('/', 2);
+        var bucketName = DisplayText.Shorten(bucketAndPath[0]);
+        var objectPath = bucketAndPath.Length > 1 ? DisplayText.Shorten(bucketAndPath[1], maxLength: 200) : "FILE";
+        var endpoint = store.ReadText("endpoint", StoreHint);
+        var endpointField = string.IsNullOrEmpty(endpoint) ? "" : $", endpoint: {DisplayText.Shorten(endpoint)}";
+        var secretName = DisplayText.Shorten(store.ReadText("awsSecret", StoreHint) ?? "NAME");
+        return new SnapshotLocation(objectPath, S3Fields: $"bucket: {bucketName}{endpointField}, credentialsSecret: {secretName}");
     }
+
+    protected sealed record SnapshotLocation(string ObjectPath, string S3Fields);
 }
 
 /// <summary>Reads <c>EtcdBackup</c>, which requests a single snapshot or periodic snapshots.</summary>
@@ -60,7 +64,7 @@ internal sealed class CoreOsBackupKind : CoreOsRequestKind
     public override ClusterManifest? Read(Metadata? metadata, Fields spec)
     {
         var policy = spec.ReadMapping("backupPolicy", PolicyHint);
-        if (policy?.ReadInteger("backupIntervalInSecond", PolicyHint) is not { Sign: > 0 } interval)
+        if (policy?.ReadInteger("backupIntervalInSecond", PolicyHint) is not { Sign: > 0 } intervalSeconds)
         {
             spec.Findings.Warn(
                 spec.Location,
@@ -72,13 +76,13 @@ internal sealed class CoreOsBackupKind : CoreOsRequestKind
         }
 
         var requestedCount = policy.ReadInteger("maxBackups", PolicyHint) is { Sign: > 0 } maxBackups ? maxBackups : MaxKept;
-        var keep = (int)BigInteger.Clamp(requestedCount, BackupSettings.MinKept, MaxKept);
-        var (path, store) = ReadStore(spec);
+        var keepCount = (int)BigInteger.Clamp(requestedCount, BackupSettings.MinKept, MaxKept);
+        var (path, s3Fields) = ReadSnapshotLocation(spec);
         spec.AddError(
             "backupPolicy",
             "scheduled EtcdBackup resources are not supported, so the cluster would have no backups. Add backup: {schedule: "
-                + $"\"{ToCronSchedule(interval)}\", keep: {keep}, "
-                + $"s3: {{{store}, prefix: {path}/}}}} to the spec in {TargetManifest}, and remove "
+                + $"\"{ToCronSchedule(intervalSeconds)}\", keep: {keepCount}, "
+                + $"s3: {{{s3Fields}, prefix: {path}/}}}} to the spec in {TargetManifest}, and remove "
                 + $"this EtcdBackup. {CredentialsHint}",
             EtcdValidationRules.NoCounterpart
         );
@@ -89,16 +93,26 @@ internal sealed class CoreOsBackupKind : CoreOsRequestKind
     /// Returns the closest cron schedule that fires at least once per interval. Cron can express only intervals that divide an hour or a
     /// day evenly.
     /// </summary>
-    private static string ToCronSchedule(BigInteger seconds)
+    private static string ToCronSchedule(BigInteger intervalSeconds)
     {
-        if (seconds < 3600)
+        const int SecondsPerMinute = 60;
+        const int SecondsPerHour = 3600;
+        const int MinutesPerHour = 60;
+        const int HoursPerDay = 24;
+        const string DailySchedule = "0 3 * * *";
+        if (intervalSeconds < SecondsPerHour)
         {
-            return string.Create(CultureInfo.InvariantCulture, $"*/{FindLargestDivisor(60, (int)seconds / 60)} * * * *");
+            var minuteStep = FindLargestDivisor(MinutesPerHour, max: (int)intervalSeconds / SecondsPerMinute);
+            return string.Create(CultureInfo.InvariantCulture, $"*/{minuteStep} * * * *");
         }
 
-        return seconds < 86400
-            ? string.Create(CultureInfo.InvariantCulture, $"0 */{FindLargestDivisor(24, (int)seconds / 3600)} * * *")
-            : "0 3 * * *";
+        if (intervalSeconds < HoursPerDay * SecondsPerHour)
+        {
+            var hourStep = FindLargestDivisor(HoursPerDay, max: (int)intervalSeconds / SecondsPerHour);
+            return string.Create(CultureInfo.InvariantCulture, $"0 */{hourStep} * * *");
+        }
+
+        return DailySchedule;
     }
 
     private static int FindLargestDivisor(int number, int max) =>
@@ -118,11 +132,11 @@ internal sealed class CoreOsRestoreKind : CoreOsRequestKind
 
     public override ClusterManifest? Read(Metadata? metadata, Fields spec)
     {
-        var (path, store) = ReadStore(spec);
+        var (path, s3Fields) = ReadSnapshotLocation(spec);
         spec.Findings.AddError(
             spec.Location,
             "spec",
-            $"EtcdRestore is not supported, so the cluster would start empty. Add restore: {{file: {path}, s3: {{{store}}}}} "
+            $"EtcdRestore is not supported, so the cluster would start empty. Add restore: {{file: {path}, s3: {{{s3Fields}}}}} "
                 + $"to the spec in {TargetManifest}, and remove this EtcdRestore. {CredentialsHint}. "
                 + "If the cluster has already been restored, "
                 + "you only need to remove this EtcdRestore",

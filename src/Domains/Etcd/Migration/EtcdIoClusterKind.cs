@@ -27,12 +27,15 @@ internal sealed class EtcdIoClusterKind : OtherClusterKind
         TranslateVersion(spec, translated);
         TranslateStorage(spec, translated);
         TranslateTls(spec, translated);
-        ForeignFlag.AddToSpec(translated, ReadOptions(spec));
-        if (spec.GetSection("podTemplate") is not { } template)
+        ForeignFlag.AddToSpec(translated, ParseCommandLineFlags(spec));
+        if (spec.GetSection("podTemplate") is { } template)
         {
-            return;
+            TranslatePodTemplate(template, translated, cluster);
         }
+    }
 
+    private static void TranslatePodTemplate(SpecSection template, TranslatedSpec translated, string cluster)
+    {
         if (template.GetSection("metadata") is { } metadata)
         {
             translated.CopyField(metadata, "labels", "podLabels");
@@ -57,14 +60,21 @@ internal sealed class EtcdIoClusterKind : OtherClusterKind
     private static void TranslateVersion(SpecSection spec, TranslatedSpec translated)
     {
         translated.CopyField(spec, "version", "version");
-        if (
-            spec.Mapping["version"] is YamlScalar { Type: ScalarType.Text, Text: var tag } scalar
-            && EtcdImage.ParseTagVersion(tag) is { } version
-            && tag != $"v{version}"
-        )
+        if (spec.Mapping["version"] is not YamlScalar { Type: ScalarType.Text } imageTag)
         {
-            translated.SetField(TranslatedSpec.CreateText(scalar.Location, version.ToString()), spec.GetPath("version"), "version");
-            translated.SetField(scalar, spec.GetPath("version"), "image", "tag");
+            return;
+        }
+
+        if (EtcdImage.ParseTagVersion(imageTag.Text) is not { } version)
+        {
+            return;
+        }
+
+        var isOfficialTagFormat = imageTag.Text == $"v{version}";
+        if (!isOfficialTagFormat)
+        {
+            translated.SetField(TranslatedSpec.CreateText(imageTag.Location, version.ToString()), spec.GetPath("version"), "version");
+            translated.SetField(imageTag, spec.GetPath("version"), "image", "tag");
         }
     }
 
@@ -151,44 +161,33 @@ internal sealed class EtcdIoClusterKind : OtherClusterKind
     /// Parses <c>etcdOptions</c> like Go's flag package. A flag starts with one or two dashes, and its value follows "=" or is the next
     /// argument.
     /// </summary>
-    private static IEnumerable<ForeignFlag> ReadOptions(SpecSection spec)
+    private static List<ForeignFlag> ParseCommandLineFlags(SpecSection spec)
     {
-        ForeignFlag? pendingFlag = null;
-        foreach (var (item, path) in spec.GetItems("etcdOptions"))
+        var flags = new List<ForeignFlag>();
+        var canLastFlagTakeValue = false;
+        foreach (var (argumentNode, path) in spec.GetItems("etcdOptions"))
         {
-            if (spec.ReadNodeText(item, path, spec.GetAdvice("etcdOptions")) is not { } text)
+            if (spec.ReadNodeText(argumentNode, path, spec.GetAdvice("etcdOptions")) is not { } argument)
             {
                 continue;
             }
 
-            if (!text.StartsWith('-') && pendingFlag is not null)
+            var isValueOfLastFlag = canLastFlagTakeValue && !argument.StartsWith('-');
+            if (isValueOfLastFlag)
             {
-                yield return pendingFlag with
-                {
-                    Value = text,
-                };
-                pendingFlag = null;
-                continue;
+                flags[^1] = flags[^1] with { Value = argument };
+                canLastFlagTakeValue = false;
             }
-
-            if (pendingFlag is not null)
+            else
             {
-                yield return pendingFlag;
-            }
-
-            var parts = text.TrimStart('-').Split('=', 2);
-            var hasValue = parts.Length > 1;
-            var flag = new ForeignFlag(parts[0], hasValue ? parts[1] : "true", item.Location, path);
-            pendingFlag = hasValue ? null : flag;
-            if (hasValue)
-            {
-                yield return flag;
+                var nameAndValue = argument.TrimStart('-').Split('=', 2);
+                var hasInlineValue = nameAndValue.Length > 1;
+                var flagValue = hasInlineValue ? nameAndValue[1] : "true";
+                flags.Add(new ForeignFlag(nameAndValue[0], flagValue, argumentNode.Location, path));
+                canLastFlagTakeValue = !hasInlineValue;
             }
         }
 
-        if (pendingFlag is not null)
-        {
-            yield return pendingFlag;
-        }
+        return flags;
     }
 }

@@ -19,27 +19,46 @@ internal sealed record ForeignFlag(string Name, string Value, SourceLocation Loc
     public static void AddToSpec(TranslatedSpec spec, IEnumerable<ForeignFlag> flags)
     {
         var allFlags = flags.ToList();
-        if (allFlags.Find(flag => flag.Name is Mode or Retention) is { } first)
+        if (allFlags.Find(flag => flag.Name is Mode or Retention) is { } compactionFlag)
         {
             // Start with etcd's auto-compaction defaults (server/embed/config.go). The mode is periodic, and the retention is 0, which
             // disables compaction.
-            allFlags.InsertRange(0, [first with { Name = Mode, Value = "periodic" }, first with { Name = Retention, Value = "0" }]);
+            var defaultMode = compactionFlag with
+            {
+                Name = Mode,
+                Value = "periodic",
+            };
+            var defaultRetention = compactionFlag with { Name = Retention, Value = "0" };
+            allFlags.InsertRange(0, [defaultMode, defaultRetention]);
         }
 
         foreach (var flag in allFlags)
         {
-            string[] optionPath = flag.Name switch
+            if (FindDedicatedOptionPath(flag.Name) is { } optionPath)
             {
-                "quota-backend-bytes" => ["quotaBackendBytes"],
-                Mode or Retention => ["autoCompaction", flag.Name[Compaction.Length..]],
-                _ when EtcdOptions.Numbers.FirstOrDefault(number => number.Flag == flag.Name) is { } number => [number.Name],
-                _ => ["extraFlags", flag.Name],
-            };
-            var value =
-                optionPath[0] == "extraFlags"
-                    ? TranslatedSpec.CreateText(flag.Location, flag.Value)
-                    : TranslatedSpec.CreateScalar(flag.Location, flag.Value);
-            spec.SetField(value, flag.Origin, ["options", .. optionPath]);
+                spec.SetField(TranslatedSpec.CreateScalar(flag.Location, flag.Value), flag.Origin, ["options", .. optionPath]);
+            }
+            else
+            {
+                spec.SetField(TranslatedSpec.CreateText(flag.Location, flag.Value), flag.Origin, "options", "extraFlags", flag.Name);
+            }
         }
+    }
+
+    /// <summary>Returns the path of the field in <c>spec.options</c> that replaces the flag, or null if the flag has none.</summary>
+    private static string[]? FindDedicatedOptionPath(string flagName)
+    {
+        if (EtcdOptions.Numbers.FirstOrDefault(option => option.Flag == flagName) is { } numericOption)
+        {
+            return [numericOption.Name];
+        }
+
+        return flagName switch
+        {
+            "quota-backend-bytes" => ["quotaBackendBytes"],
+            Mode => ["autoCompaction", "mode"],
+            Retention => ["autoCompaction", "retention"],
+            _ => null,
+        };
     }
 }

@@ -21,40 +21,46 @@ internal sealed class MemberSelectors(params IReadOnlyCollection<(string Key, st
         (entry.Key.Text, entry.Value) switch
         {
             ("nodeAffinity", _) => entry.Value,
-            ("matchLabels", YamlMapping pairs) => TranslateLabels(pairs),
+            ("matchLabels", YamlMapping matchLabels) => TranslateLabels(matchLabels),
             ("matchExpressions", YamlSequence list) => TranslatedSpec.CreateList(list.Location, list.Items.Select(TranslateExpression)),
             _ => Translate(entry.Value),
         };
 
-    private YamlMapping TranslateLabels(YamlMapping pairs) =>
-        WithEntries(
-            pairs,
-            pairs.Entries.Select(pair => pair with { Key = TranslateKey(pair.Key, [pair.Value]) }).DistinctBy(pair => pair.Key.Text)
-        );
+    private YamlMapping TranslateLabels(YamlMapping matchLabels)
+    {
+        var translatedLabels = matchLabels.Entries.Select(label => label with { Key = TranslateKey(label.Key, [label.Value]) });
+        return WithEntries(matchLabels, translatedLabels.DistinctBy(label => label.Key.Text));
+    }
 
     private YamlNode TranslateExpression(YamlNode node)
     {
-        if (
-            node is not YamlMapping expression
-            || expression["key"] is not YamlScalar key
-            || expression["values"] is not YamlSequence values
-        )
+        if (node is YamlMapping expression && expression["key"] is YamlScalar key && expression["values"] is YamlSequence values)
         {
-            return node;
+            var translatedKey = TranslateKey(key, values.Items);
+            var translatedFields = expression.Entries.Select(field =>
+                field.Key.Text == "key" ? field with { Value = translatedKey } : field
+            );
+            return WithEntries(expression, translatedFields);
         }
 
-        return WithEntries(
-            expression,
-            expression.Entries.Select(entry => entry.Key.Text == "key" ? entry with { Value = TranslateKey(key, values.Items) } : entry)
-        );
+        return node;
     }
 
-    private YamlScalar TranslateKey(YamlScalar key, List<YamlNode> values)
+    private YamlScalar TranslateKey(YamlScalar key, List<YamlNode> selectedValues)
     {
-        bool SelectsOnly(string text) => values.Count > 0 && values.All(value => value is YamlScalar scalar && scalar.Text == text);
-        var nativeKey = labels.FirstOrDefault(label => label.Key == key.Text && SelectsOnly(label.Value)).NativeKey;
-        return nativeKey is null ? key : TranslatedSpec.CreateText(key.Location, nativeKey);
+        foreach (var (foreignKey, foreignValue, nativeKey) in labels)
+        {
+            if (key.Text == foreignKey && ContainsOnly(selectedValues, foreignValue))
+            {
+                return TranslatedSpec.CreateText(key.Location, nativeKey);
+            }
+        }
+
+        return key;
     }
+
+    private static bool ContainsOnly(List<YamlNode> nodes, string text) =>
+        nodes.Count > 0 && nodes.All(node => node is YamlScalar scalar && scalar.Text == text);
 
     private static YamlMapping WithEntries(YamlMapping mapping, IEnumerable<YamlEntry> entries)
     {

@@ -16,25 +16,25 @@ internal static class NativeManifestWriter
     {
         var kind = new EtcdClusterKind();
         var metadata = new Dictionary<string, object> { ["name"] = manifest.Key.Name, ["namespace"] = manifest.Key.Namespace };
-        foreach (var (name, pairs) in new[] { ("labels", manifest.Labels), ("annotations", manifest.Annotations) })
+        if (!manifest.Labels.IsEmpty)
         {
-            if (!pairs.IsEmpty)
-            {
-                metadata[name] = pairs;
-            }
+            metadata["labels"] = manifest.Labels;
         }
 
-        using var spec = JsonDocument.Parse(EtcdSpecFields.Write(manifest.Spec));
-        return "---\n"
-            + Yaml.Serialize(
-                new Dictionary<string, object?>
-                {
-                    ["apiVersion"] = kind.ApiVersion,
-                    ["kind"] = kind.Name,
-                    ["metadata"] = metadata,
-                    ["spec"] = ToPlainObject(spec.RootElement),
-                }
-            );
+        if (!manifest.Annotations.IsEmpty)
+        {
+            metadata["annotations"] = manifest.Annotations;
+        }
+
+        using var specJson = JsonDocument.Parse(EtcdSpecFields.Write(manifest.Spec));
+        var document = new Dictionary<string, object?>
+        {
+            ["apiVersion"] = kind.ApiVersion,
+            ["kind"] = kind.Name,
+            ["metadata"] = metadata,
+            ["spec"] = ToPlainObject(specJson.RootElement),
+        };
+        return "---\n" + Yaml.Serialize(document);
     }
 
     private static object? ToPlainObject(JsonElement element) =>

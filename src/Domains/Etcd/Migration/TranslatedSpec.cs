@@ -17,7 +17,7 @@ internal sealed class TranslatedSpec(Fields foreignSpec)
     private readonly YamlMapping _spec = CreateMapping(foreignSpec.Location);
 
     /// <summary>The path of each field in the original manifest, keyed by its translated path.</summary>
-    private readonly Dictionary<string, string> _origins = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, string> _originByTranslatedPath = new(StringComparer.Ordinal);
 
     /// <summary>Copies a field that has the same meaning in both formats. A null field counts as absent, as it does in Go.</summary>
     /// <param name="path">The path of the target field, relative to <c>spec</c>.</param>
@@ -51,7 +51,7 @@ internal sealed class TranslatedSpec(Fields foreignSpec)
         SetOriginPath(FindingList.JoinPath(parentPath, path[^1]), origin);
     }
 
-    public void SetOriginPath(string path, string origin) => _origins[path] = origin;
+    public void SetOriginPath(string path, string origin) => _originByTranslatedPath[path] = origin;
 
     public static YamlMapping CreateMapping(SourceLocation location, params IEnumerable<(string Key, YamlNode Value)> entries)
     {
@@ -86,22 +86,35 @@ internal sealed class TranslatedSpec(Fields foreignSpec)
 
     private Finding MapToOriginalField(Finding finding)
     {
-        var (path, origin) = _origins
-            .Where(entry => IsWithin(finding.Field, entry.Key))
-            .OrderByDescending(entry => entry.Key.Length)
-            .FirstOrDefault();
-        var field = path is null ? Root : origin + finding.Field[path.Length..];
-        return field == finding.Field
-            ? finding
-            : finding with
-            {
-                Field = field,
-                Message = $"{finding.Message} (this field maps to {finding.Field} in {NativeKind.ApiVersion})",
-            };
+        var originalField = GetOriginalFieldPath(finding.Field);
+        if (originalField == finding.Field)
+        {
+            return finding;
+        }
+
+        return finding with
+        {
+            Field = originalField,
+            Message = $"{finding.Message} (this field maps to {finding.Field} in {NativeKind.ApiVersion})",
+        };
     }
 
-    private static bool IsWithin(string field, string path) =>
-        field.StartsWith(path, StringComparison.Ordinal) && field.AsSpan(path.Length) is [] or ['.' or '[', ..];
+    private string GetOriginalFieldPath(string translatedPath)
+    {
+        var closestAncestorPath = _originByTranslatedPath.Keys.Where(path => IsWithin(translatedPath, path)).MaxBy(path => path.Length);
+        if (closestAncestorPath is null)
+        {
+            return Root;
+        }
+
+        var relativePath = translatedPath[closestAncestorPath.Length..];
+        return _originByTranslatedPath[closestAncestorPath] + relativePath;
+    }
+
+    private static bool IsWithin(string fieldPath, string ancestorPath) =>
+        fieldPath == ancestorPath
+        || fieldPath.StartsWith($"{ancestorPath}.", StringComparison.Ordinal)
+        || fieldPath.StartsWith($"{ancestorPath}[", StringComparison.Ordinal);
 
     private static void SetEntry(YamlMapping mapping, string name, YamlNode value)
     {

@@ -16,8 +16,8 @@ internal sealed class BoltFile(Stream file)
     private const int FlagsOffset = 8;
     private const int CountOffset = 10;
     private const int OverflowOffset = 12;
-    private const ushort Branch = 1;
-    private const ushort Leaf = 2;
+    private const ushort BranchPageFlag = 1;
+    private const ushort LeafPageFlag = 2;
 
     /// <summary>The maximum size of one read in bytes. The limit protects against invalid page sizes in a corrupt file.</summary>
     private const int MaxReadBytes = 16 * 1024 * 1024;
@@ -30,59 +30,63 @@ internal sealed class BoltFile(Stream file)
     /// <summary>Finds the value of a key in a bucket. Null if there is no such bucket or key.</summary>
     public byte[]? FindValue(ReadOnlySpan<byte> bucket, ReadOnlySpan<byte> key)
     {
-        var meta = ReadBytes(HeaderSize, 24);
+        const int PageSizeOffset = 8;
+        const int RootPageOffset = 16;
+        var meta = ReadBytes(offset: HeaderSize, length: RootPageOffset + sizeof(ulong));
         if (BinaryPrimitives.ReadUInt32LittleEndian(meta) != Magic)
         {
             throw new InvalidDataException("The file is not a bbolt database");
         }
 
-        _pageSize = BinaryPrimitives.ReadInt32LittleEndian(meta.AsSpan(8));
-        var rootPage = ReadPage(BinaryPrimitives.ReadUInt64LittleEndian(meta.AsSpan(16)));
-        if (FindValue(rootPage, bucket) is not { } bucketData)
+        _pageSize = BinaryPrimitives.ReadInt32LittleEndian(meta.AsSpan(PageSizeOffset));
+        var rootPage = ReadPage(BinaryPrimitives.ReadUInt64LittleEndian(meta.AsSpan(RootPageOffset)));
+        if (FindInTree(rootPage, bucket) is not { } bucketData)
         {
             return null;
         }
 
         // A small bucket is stored inline after the bucket header, and its root page number is 0.
-        var root = BinaryPrimitives.ReadUInt64LittleEndian(SlicePage(bucketData, 0, BucketSize));
-        return FindValue(root == 0 ? bucketData[BucketSize..] : ReadPage(root), key);
+        var bucketPageNumber = BinaryPrimitives.ReadUInt64LittleEndian(SlicePage(bucketData, offset: 0, BucketSize));
+        var isInlineBucket = bucketPageNumber == 0;
+        var bucketPage = isInlineBucket ? bucketData[BucketSize..] : ReadPage(bucketPageNumber);
+        return FindInTree(bucketPage, key);
     }
 
-    private byte[]? FindValue(byte[] page, ReadOnlySpan<byte> key)
+    private byte[]? FindInTree(byte[] page, ReadOnlySpan<byte> key)
     {
         for (var level = 0; level < MaxDepth; level++)
         {
             var header = SlicePage(page, 0, HeaderSize);
             var flags = BinaryPrimitives.ReadUInt16LittleEndian(header[FlagsOffset..]);
-            var count = BinaryPrimitives.ReadUInt16LittleEndian(header[CountOffset..]);
-            if ((flags & Leaf) != 0)
+            var elementCount = BinaryPrimitives.ReadUInt16LittleEndian(header[CountOffset..]);
+            if ((flags & LeafPageFlag) != 0)
             {
-                return FindInLeaf(page, count, key);
+                return FindInLeaf(page, elementCount, key);
             }
 
-            if ((flags & Branch) == 0 || count == 0)
+            if ((flags & BranchPageFlag) == 0 || elementCount == 0)
             {
                 throw new InvalidDataException("A database page has no keys");
             }
 
-            page = ReadPage(FindChildPage(page, count, key));
+            page = ReadPage(FindChildPageNumber(page, elementCount, key));
         }
 
         throw new InvalidDataException("The database pages form a cycle");
     }
 
-    private static byte[]? FindInLeaf(byte[] page, int count, ReadOnlySpan<byte> key)
+    private static byte[]? FindInLeaf(byte[] page, int elementCount, ReadOnlySpan<byte> key)
     {
-        for (var i = 0; i < count; i++)
+        for (var i = 0; i < elementCount; i++)
         {
-            var offset = HeaderSize + (i * ElementSize);
-            var element = SlicePage(page, offset, ElementSize);
-            var position = ReadInt32(element[4..]);
+            var elementOffset = HeaderSize + (i * ElementSize);
+            var element = SlicePage(page, elementOffset, ElementSize);
+            var keyOffset = ReadInt32(element[4..]);
             var keySize = ReadInt32(element[8..]);
             var valueSize = ReadInt32(element[12..]);
-            if (SlicePage(page, offset + position, keySize).SequenceEqual(key))
+            if (SlicePage(page, elementOffset + keyOffset, keySize).SequenceEqual(key))
             {
-                return SlicePage(page, offset + position + keySize, valueSize).ToArray();
+                return SlicePage(page, elementOffset + keyOffset + keySize, valueSize).ToArray();
             }
         }
 
@@ -93,31 +97,31 @@ internal sealed class BoltFile(Stream file)
     /// Returns the number of the child page that would contain the key. This is the last child page whose first key is less than or equal
     /// to the requested key.
     /// </summary>
-    private static ulong FindChildPage(byte[] page, int count, ReadOnlySpan<byte> key)
+    private static ulong FindChildPageNumber(byte[] page, int elementCount, ReadOnlySpan<byte> key)
     {
-        var childPage = 0UL;
-        for (var i = 0; i < count; i++)
+        var childPageNumber = 0UL;
+        for (var i = 0; i < elementCount; i++)
         {
-            var offset = HeaderSize + (i * ElementSize);
-            var element = SlicePage(page, offset, ElementSize);
+            var elementOffset = HeaderSize + (i * ElementSize);
+            var element = SlicePage(page, elementOffset, ElementSize);
             var keyOffset = ReadInt32(element);
             var keySize = ReadInt32(element[4..]);
-            if (i > 0 && SlicePage(page, offset + keyOffset, keySize).SequenceCompareTo(key) > 0)
+            if (i > 0 && SlicePage(page, elementOffset + keyOffset, keySize).SequenceCompareTo(key) > 0)
             {
                 break;
             }
 
-            childPage = BinaryPrimitives.ReadUInt64LittleEndian(element[8..]);
+            childPageNumber = BinaryPrimitives.ReadUInt64LittleEndian(element[8..]);
         }
 
-        return childPage;
+        return childPageNumber;
     }
 
-    private byte[] ReadPage(ulong number)
+    private byte[] ReadPage(ulong pageNumber)
     {
-        var offset = checked((long)number * _pageSize);
-        var overflow = BinaryPrimitives.ReadUInt32LittleEndian(ReadBytes(offset, HeaderSize).AsSpan(OverflowOffset));
-        return ReadBytes(offset, (overflow + 1L) * _pageSize);
+        var offset = checked((long)pageNumber * _pageSize);
+        var overflowPageCount = BinaryPrimitives.ReadUInt32LittleEndian(ReadBytes(offset, HeaderSize).AsSpan(OverflowOffset));
+        return ReadBytes(offset, (overflowPageCount + 1L) * _pageSize);
     }
 
     private byte[] ReadBytes(long offset, long length)
